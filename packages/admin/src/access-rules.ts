@@ -15,34 +15,34 @@ import {
 /** A client that reads and writes the access rules. */
 export type AccessClient = Pick<Meridian, "create" | "get" | "set">;
 
-/** Time for a call, and a way to give it up. */
+/** Options for a call that reads or changes the access rules. */
 export interface AccessCallOptions {
   readonly deadlineMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Accepts rules under which the caller can change them no more. */
+  /** Applies the change even if it leaves the caller unable to edit the rules. */
   readonly force?: boolean | undefined;
 }
 
-/** What an identity is to be permitted or denied. */
+/** A role or rule to grant to an identity, or to revoke from it. */
 export interface Grant {
   /** An identity as in a binding; see `AccessBinding`. */
   readonly identity: string;
   /**
-   * Name of a role. Default: a role of the identity's own, named after it. Without a rule, the
-   * identity gets or loses the whole role.
+   * Role name. Defaults to the identity's personal role, which is named after it. Without `rule`,
+   * the whole role is granted or revoked.
    */
   readonly role?: string | undefined;
   readonly rule?: AccessRule | undefined;
 }
 
-/** The answer to whether an identity may do something. */
+/** The result of an access check. */
 export interface AccessAnswer {
   readonly permitted: boolean;
-  /** What permits it. Absent: nothing does, there are no rules, or the identity needs none. */
+  /** The permit that matched. Absent if none did, there are no rules, or for a superuser. */
   readonly by?: Permit | undefined;
 }
 
-/** How often the table is read again because another client has written it meanwhile. */
+/** Maximum compare-and-set attempts when other clients write the table concurrently. */
 const attemptsMax = 16;
 
 const empty: AccessTable = { version: 1, roles: {}, bindings: [] };
@@ -59,7 +59,7 @@ export async function accessTable(
 }
 
 /**
- * Permits something to an identity. Returns the table afterwards.
+ * Grants a role or rule to an identity and returns the updated table.
  * @throws {MeridianError} BAD_ARGUMENTS if the identity, role or rule is not valid, or if the
  * caller would lock itself out; otherwise as `Meridian.set`.
  */
@@ -72,8 +72,8 @@ export function grantAccess(
 }
 
 /**
- * Takes back what an identity may do: a rule of its own role, a role, or everything. Rejects like
- * `grantAccess`, and with NO_NODE if there is nothing to take back.
+ * Revokes a rule of an identity's personal role, a whole role, or all of its access. Rejects like
+ * `grantAccess`, and with NO_NODE if there is nothing to revoke.
  */
 export function revokeAccess(
   client: AccessClient,
@@ -84,8 +84,8 @@ export function revokeAccess(
 }
 
 /**
- * Chooses paths at and below which audit records contain permitted writes, in the place of those
- * before. Rejects like `grantAccess`, and with NO_NODE if there are no access rules.
+ * Replaces the list of subtrees in which permitted writes are audited. Rejects like `grantAccess`,
+ * and with NO_NODE if there are no access rules.
  */
 export function auditWrites(
   client: AccessClient,
@@ -118,7 +118,7 @@ export function whoMay(table: AccessTable | undefined, path: string): readonly P
   return table === undefined ? [] : new AccessRules(table).who(path);
 }
 
-/** Name of the role that belongs to one identity alone. */
+/** Name of an identity's personal role. */
 export function ownRole(identity: string): string {
   const name = identity
     .toLowerCase()
@@ -150,7 +150,7 @@ function granted(table: AccessTable, { identity, role, rule }: Grant): AccessTab
   return { ...table, roles, bindings: bound(table.bindings, name, identity) };
 }
 
-/** Finds what the table could store, and what no caller would ever match. */
+/** Reports identity and region names that the table accepts but that can never match a caller. */
 function faultOfNames(identity: string, regions: readonly string[] = []): string | undefined {
   if (/,\s*(?:meridian:|user:|group:|anyone$)/.test(identity)) {
     return `"${identity}" is several identities: grant to one after the other`;
@@ -160,7 +160,7 @@ function faultOfNames(identity: string, regions: readonly string[] = []): string
   return `regions are names in lower-case letters, such as eu-west; found "${wrong}"`;
 }
 
-/** Adds a rule. One for the same callers and path gets its verbs as well. */
+/** Adds a rule, merging its verbs into an existing rule with the same prefix and regions. */
 function merged(rules: readonly AccessRule[], rule: AccessRule): readonly AccessRule[] {
   const known = rules.find((each) => isAlike(each, rule));
   if (known === undefined) return [...rules, rule];
@@ -218,7 +218,7 @@ function verbsIn(rules: readonly AccessRule[]): number {
   return rules.reduce((sum, { verbs }) => sum + verbs.length, 0);
 }
 
-/** Drops the role of an identity's own once nothing is bound to it. */
+/** Drops a personal role once it has no bindings. */
 function withoutLoose(table: AccessTable, role: string): AccessTable {
   if (table.bindings.some((binding) => binding.role === role)) return table;
   const roles = Object.entries(table.roles).filter(([name]) => name !== role);
@@ -249,7 +249,7 @@ async function read(client: AccessClient, options: AccessCallOptions): Promise<F
   throw new MeridianError("UNSUPPORTED", `these access rules are of a newer release: ${table}`);
 }
 
-/** Compares and sets the table, again while another client was faster. */
+/** Updates the table by compare-and-set, retrying on conflict. */
 async function edit(
   client: AccessClient,
   options: AccessCallOptions,

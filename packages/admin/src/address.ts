@@ -1,9 +1,9 @@
 import type { TopologySnapshot } from "@meridian/client";
 
-/** A node as a topology names it. */
+/** A node's entry in the topology. */
 export type TopologyNode = NonNullable<TopologySnapshot["nodes"]>[number];
 
-/** Where a node is reached from a region, as host:port; "" when nothing is known. */
+/** The host:port at which a region reaches a node, or "" if unknown. */
 export function addressFor(node: TopologyNode, region: string | undefined): string {
   const { address = "", addressFrom } = node;
   if (addressFrom === undefined || region === undefined) return address;

@@ -2,41 +2,41 @@ import { createHash } from "node:crypto";
 import type { ChannelCallOptions } from "@meridian/client";
 import type { Encodable, IAuditRequest, IAuditResponse } from "@meridian/wire";
 
-/** A connection to one node, as far as its audit records are concerned. */
+/** A connection for reading one node's audit records. */
 export interface AuditChannel {
   audit(request: Encodable<IAuditRequest>, options?: ChannelCallOptions): Promise<IAuditResponse>;
   close(): unknown;
 }
 
-/** What a caller did at a node, or was refused. */
+/** One action that a node performed for a caller, or refused. */
 export interface AuditRecord {
-  /** Counts the records of the node, from 1. */
+  /** Per-node sequence number, starting at 1. */
   readonly sequence: number;
   /** ISO 8601. */
   readonly time: string;
-  /** What the caller had proved of itself, as `scheme:id`. */
+  /** The caller's authenticated identities, as `scheme:id`. */
   readonly who: readonly string[];
   /** host:port of the caller. */
   readonly from: string;
   readonly action: string;
-  /** Empty for what concerns no path. */
+  /** Path that the action targets, or "" if it has none. */
   readonly path: string;
   readonly decision: "done" | "refused";
-  /** Why a caller was turned away before it could ask for anything. */
+  /** Why the caller was rejected before it could send a request. */
   readonly reason?: string;
   readonly position: { readonly cluster: string; readonly index: number };
-  /** Acts before this one that were too many to be recorded. */
+  /** Number of actions dropped since the previous record because too many arrived. */
   readonly skipped?: number;
-  /** SHA-256 of the record before, in hexadecimal. */
+  /** SHA-256 of the previous record, in hexadecimal. */
   readonly before: string;
 }
 
-/** What is wrong with the records of a node, or how they end. */
+/** The result of verifying a node's audit hash chain. */
 export interface AuditCheck {
   readonly count: number;
-  /** The first record that does not follow from the one before it. Undefined: all do. */
+  /** Sequence number of the first record that breaks the chain, or undefined if it is intact. */
   readonly brokenAt: number | undefined;
-  /** SHA-256 of the last record. Kept elsewhere, it proves later that nothing was cut off. */
+  /** SHA-256 of the last record. Store it elsewhere to detect truncation later. */
   readonly last: string;
 }
 
@@ -52,12 +52,12 @@ export class AuditReader {
     this.#channel = channel;
   }
 
-  /** The newest records, at most `limit`. What is read next comes after them. */
+  /** Returns up to `limit` of the newest records and moves the cursor past them. */
   async newest(limit: number): Promise<readonly AuditRecord[]> {
     return this.#take(await this.#channel.audit({ limit, newest: true }, { deadlineMs }));
   }
 
-  /** The records after those that were read. */
+  /** Returns the next page of records. */
   async next(): Promise<readonly AuditRecord[]> {
     return this.#take(await this.#channel.audit({ after: this.#after }, { deadlineMs }));
   }
@@ -85,8 +85,8 @@ export class AuditReader {
 }
 
 /**
- * Checks that each record follows from the one before. `earlier` is the result for the records
- * before these; without it, the first one is taken as it is.
+ * Verifies the hash chain of `records`. `earlier` is the result for the preceding records; without
+ * it, the first record is trusted.
  */
 export function verifyRecords(
   records: readonly string[],

@@ -1,19 +1,19 @@
 import type { IMemberProgress, IStatusResponse } from "@meridian/wire";
 import type { NodeView } from "./node-view.ts";
 
-/** A cluster, put together from what its nodes say. */
+/** The status of a cluster, aggregated from its members' responses. */
 export interface ClusterStatus {
   readonly name: string;
-  /** The node that leads in the newest term that any node knows; "" if none knows one. */
+  /** Leader of the highest reported term, or "" if unknown. */
   readonly leader: string;
   readonly leaderRegion: string;
   readonly term: number;
   readonly incarnation: number;
   /** Highest index that any member knows to be committed. */
   readonly commitIndex: number;
-  /** Its members, edges left out; each with whether it answered. */
+  /** The members and their reachability, excluding edges. */
   readonly members: readonly ClusterMember[];
-  /** How far the leader takes the others to be; empty when the leader did not answer. */
+  /** Replication progress as tracked by the leader. Empty if the leader did not respond. */
   readonly progress: readonly IMemberProgress[];
   readonly sessions: number;
   /** The leader says that another region could take over without loss; false for regions. */
@@ -58,8 +58,7 @@ function clusterStatus(
   const statuses = members.flatMap(({ status }) => (status === undefined ? [] : [status]));
   const newest = statuses.reduce<IStatusResponse | undefined>(newer, undefined);
   const leader = newest?.leader ?? "";
-  // Only a leader of the newest term speaks for the cluster: an older one may not know yet that it
-  // is none.
+  // Trust only the leader of the highest term: an earlier leader may not know that it was deposed.
   const leading = statuses.find(({ node, term }) => node === leader && term === newest?.term);
   return {
     name,
@@ -75,7 +74,7 @@ function clusterStatus(
   };
 }
 
-/** By incarnation, then by term; among equals one that knows its leader. */
+/** Picks the newer status by incarnation, then term. On a tie, prefers one that names a leader. */
 function newer(best: IStatusResponse | undefined, status: IStatusResponse): IStatusResponse {
   if (best === undefined) return status;
   const order =

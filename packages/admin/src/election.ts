@@ -1,58 +1,58 @@
 import { type IMembership, type IStandForElectionResponse, MeridianError } from "@meridian/wire";
 
-/** How an election by hand reaches the group. */
+/** Options for `Election`. */
 export interface ElectionOptions {
   readonly cluster: string;
-  /** Who of the group answers, and what each says of it. */
+  /** Fetches the membership as seen by each reachable member. */
   readonly look: () => Promise<readonly IMembership[]>;
-  /** Asks a member to stand. Rejects with its refusal. */
+  /** Asks a member to campaign. Rejects if it refuses. */
   readonly stand: (node: string, deadlineMs: number) => Promise<IStandForElectionResponse>;
-  /** Time in which the group may find a leader by itself. */
-  readonly patienceMs: number;
+  /** How long to wait for the group to elect a leader on its own. */
+  readonly graceMs: number;
   /** Monotonic milliseconds. */
   readonly nowMs: () => number;
 }
 
-/** Time for one voter: it gives up by itself after about two election timeouts. */
+/** Deadline for one voter's campaign, which normally ends after about two election timeouts. */
 const standMs = 15_000;
 
 /**
- * An election by hand, for a group whose leadership is held by voters that are gone: the others
- * may not begin by themselves. They are asked in turn, those that keep data first. A witness may
- * have to lead for a moment, when it alone has the end of the log: it gives that to the others,
- * steps down, and then one of them can be elected.
+ * A manual election, for when leadership is pinned to a voter group that is down and the other
+ * voters may not campaign on their own. They are asked to campaign in turn, witnesses last. If only
+ * a witness has the tail of the log, it leads briefly, replicates the tail and steps down, so that
+ * a voter with data can win.
  */
 export class Election {
   readonly #options: ElectionOptions;
   #missedAtMs: number | undefined;
   #elected = "";
-  /** Group that keeps all others from leading. Empty: there is none, or there is a leader. */
+  /** Voter group that leadership is pinned to, or "" if there is none or a leader exists. */
   #holder = "";
-  /** Why each was not elected, by node. */
+  /** Why each node's campaign failed. */
   readonly #refusals = new Map<string, string>();
 
   constructor(options: ElectionOptions) {
     this.#options = options;
   }
 
-  /** Who was elected last by hand. Empty: there was no such election. */
+  /** Winner of the last manual election, or "" if there was none. */
   get elected(): string {
     return this.#elected;
   }
 
   /**
-   * An attempt was refused. When no leader has been found for long, asks for an election. The node
-   * that leads now; empty when none was elected.
+   * Handles a refused attempt, and starts an election once the group has been leaderless for
+   * `graceMs`. Returns the new leader, or "" if none was elected.
    */
   async after({ code }: MeridianError, untilMs: number): Promise<string> {
     if (code !== "CHANGE_EARLY") return await this.#missed(untilMs);
-    // Who says so leads, and answers.
+    // Only a live leader returns CHANGE_EARLY.
     this.#missedAtMs = undefined;
     this.#holder = "";
     return "";
   }
 
-  /** The error for a caller that waited in vain: the result of the last round, or the refusal. */
+  /** The error to report at the deadline: why the last election failed, or else `refusal`. */
   explained(refusal: MeridianError): MeridianError {
     if (this.#holder === "") return refusal;
     const none = "no voter of another group answers";
@@ -64,9 +64,9 @@ export class Election {
   }
 
   async #missed(untilMs: number): Promise<string> {
-    const { nowMs, patienceMs, look } = this.#options;
+    const { nowMs, graceMs, look } = this.#options;
     this.#missedAtMs ??= nowMs();
-    if (nowMs() - this.#missedAtMs < patienceMs) return "";
+    if (nowMs() - this.#missedAtMs < graceMs) return "";
     const told = await look();
     const isLed = told.some(({ leader }) => leader !== "");
     this.#holder = isLed ? "" : (told.find(({ heldBy }) => heldBy !== "")?.heldBy ?? "");
@@ -85,14 +85,14 @@ export class Election {
     return "";
   }
 
-  /** Who leads then; empty: it was refused. */
+  /** Asks `node` to campaign. Returns the new leader, or "" on failure. */
   async #ask(node: string, deadlineMs: number): Promise<string> {
     try {
       return (await this.#options.stand(node, deadlineMs)).leader;
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       const { code, description } = error;
-      // A last try that there was no time for tells less than the one before.
+      // If the overall deadline cut this attempt short, the previous error is more useful.
       const isCut = code === "DEADLINE" && deadlineMs < standMs && this.#refusals.has(node);
       const text = description.startsWith(node) ? description : `${node}: ${description}`;
       if (!isCut) this.#refusals.set(node, text);
@@ -101,7 +101,7 @@ export class Election {
   }
 }
 
-/** Voters that say of themselves that another group holds them back; witnesses last. */
+/** Voters that report leadership as pinned to another group, witnesses last. */
 function standIns(told: readonly IMembership[]): readonly string[] {
   const held = told.flatMap(({ toldBy, heldBy, members }) => {
     const own = members.find(({ node }) => node === toldBy);

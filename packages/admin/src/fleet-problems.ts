@@ -3,8 +3,8 @@ import type { FleetStatus } from "./fleet-status.ts";
 import type { NodeView } from "./node-view.ts";
 
 /**
- * What is wrong with a fleet, a sentence each, the worst first: regions that are gone, clusters
- * without a leader, regions that are cut off, nodes that do not answer. Empty: nothing is.
+ * Lists a fleet's problems, one sentence each, most severe first: regions that are down, leaderless
+ * clusters, partitioned regions, unreachable nodes. Empty if the fleet is healthy.
  */
 export function fleetProblems(fleet: FleetStatus): readonly string[] {
   const { nodes, clusters } = fleet;
@@ -49,7 +49,7 @@ function problemsOf({ name, leader, members }: ClusterStatus): readonly string[]
   return leader === "" ? [`${name} has no leader: it takes no writes`] : [];
 }
 
-/** What is wrong with the other systems that have parts of a region's tree. */
+/** Problems with a region's external backends. */
 function backendsOf({ region, status }: NodeView): readonly string[] {
   return (status?.backends ?? []).flatMap(({ name, root, state, reason, kept }) => {
     const away = `${region} cannot use ${name}, which has ${root}: ${reason}`;
@@ -60,7 +60,7 @@ function backendsOf({ region, status }: NodeView): readonly string[] {
   });
 }
 
-/** Members of an earlier release hold up what they could not read. The leader knows which. */
+/** Features blocked by members on an older release. The leader reports which members these are. */
 function upgradesOf({ nodes, clusters }: FleetStatus): readonly string[] {
   return Object.keys(clusters).flatMap((name) => {
     const members = nodes.flatMap(({ status }) => (status?.cluster === name ? [status] : []));
@@ -73,12 +73,12 @@ function upgradesOf({ nodes, clusters }: FleetStatus): readonly string[] {
   });
 }
 
-/** A restriction came, and not everything that it forbids has left the disk. */
+/** Describes a node that still has data on disk that a new residency rule forbids. */
 function residueOf({ node, region }: NodeView): string {
   return `${node} is still removing data from its disk that may no longer be in ${region}`;
 }
 
-/** What the members of a region say of its way to the others; the leader decides it. */
+/** Describes a region's partition state, preferring its leader's report. */
 function partitionOf(region: string, nodes: readonly NodeView[]): readonly string[] {
   const own = nodes.flatMap(({ cluster, status }) => {
     return cluster === region && status !== undefined ? [status] : [];
@@ -96,7 +96,7 @@ function absent(nodes: readonly NodeView[]): readonly string[] {
   });
 }
 
-/** What the partition states mean for a region; the others mean nothing bad. */
+/** Descriptions of the unhealthy partition states. */
 const partitions: ReadonlyMap<string, string> = new Map([
   ["ISOLATED", "is cut off from the global tier: strict data cannot be written there"],
   ["SUSPECT", "hears nothing from the global tier"],

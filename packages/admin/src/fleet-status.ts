@@ -4,20 +4,20 @@ import { addressFor } from "./address.ts";
 import { clusterStatuses, type ClusterStatus } from "./cluster-status.ts";
 import type { NodeView } from "./node-view.ts";
 
-/** A connection to one node, as far as its status is concerned. */
+/** A connection for reading one node's status and topology. */
 export type StatusChannel = Pick<ClientChannel, "status" | "topology" | "close">;
 
-/** How to look. */
+/** Options for `fleetStatus`. */
 export interface FleetStatusOptions {
-  /** Makes a connection to `host:port`; it is closed when the node has answered or not. */
+  /** Opens a channel to `host:port`. It is closed after the query, even on failure. */
   openChannel(address: string): StatusChannel;
-  /** Region of the observer: nodes are asked at the address that is meant for it. */
+  /** The caller's region, which selects the address used for each node. */
   readonly region?: string | undefined;
-  /** Time for each node's answer; all are asked at once. Default 2 s. */
+  /** Deadline per node. Nodes are queried in parallel. Default 2 s. */
   readonly deadlineMs?: number | undefined;
 }
 
-/** The fleet as it was found. */
+/** The status of all nodes and clusters at the time of a poll. */
 export interface FleetStatus {
   readonly nodes: readonly NodeView[];
   /** By name, "global" first. */
@@ -29,16 +29,16 @@ export interface FleetStatus {
 }
 
 const deadlineMs = 2_000;
-/** Time for a leader that answers to name the members of its cluster. */
+/** Deadline for fetching the member list from a reachable leader. */
 const membersMsMax = 700;
 
 /** States of former members, and of nodes that wait to become members. */
 const [removed, waiting] = ["removed", "waiting"] as const;
 
 /**
- * Asks every node of a topology for its status, all at once. A node that does not answer is part of
- * the result. Members that were added or removed since the topology was written are known from the
- * leaders; those that do not belong to it are listed as long as they answer.
+ * Queries the status of every node in a topology, in parallel. Unreachable nodes are included in
+ * the result. The leaders supply membership changes made since the topology was written; nodes that
+ * are not members are listed only while they respond.
  */
 export async function fleetStatus(
   topology: TopologySnapshot,
@@ -72,7 +72,7 @@ function placeOf(
   };
 }
 
-/** Corrects what the topology says of clusters whose leaders can be asked. */
+/** Updates the topology's view of each cluster with the membership that its leader reports. */
 async function asLeadersSay(
   views: readonly NodeView[],
   options: FleetStatusOptions,
@@ -88,7 +88,7 @@ async function asLeadersSay(
     if (!sure.has(view.cluster) || view.role === "edge") return [view];
     const place = now.get(view.node);
     if (place !== undefined) return [{ ...view, role: place.role, group: place.group }];
-    // A successor answers at the address of the member whose place it took.
+    // A replacement responds at the address of the member that it replaced.
     if (view.status === undefined || now.has(view.status.node)) return [];
     return [{ ...view, role: view.status.state === waiting ? waiting : removed }];
   });
@@ -104,7 +104,7 @@ async function membersSaidBy(
 ): Promise<readonly Place[]> {
   const channel = options.openChannel(address);
   try {
-    // It has just told its status. What it does not say soon, the topology says well enough.
+    // The leader has just responded, so use a short deadline and fall back to the topology.
     const limitMs = Math.min(options.deadlineMs ?? deadlineMs, membersMsMax);
     const { nodes } = await channel.topology({ deadlineMs: limitMs });
     const own = nodes.filter((node) => node.cluster === cluster && node.role !== "edge");

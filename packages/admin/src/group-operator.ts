@@ -14,7 +14,7 @@ interface CallOptions {
   readonly deadlineMs: number;
 }
 
-/** A connection to one node, as far as the members of its group are concerned. */
+/** A connection to one node for membership and leadership requests. */
 export interface OperatorChannel {
   members(options: CallOptions): Promise<IMembersResponse>;
   changeMembers(
@@ -29,47 +29,47 @@ export interface OperatorChannel {
   close(): unknown;
 }
 
-/** What came of a release. */
+/** The result of releasing a leadership hold. */
 export interface Release extends IHoldLeadershipResponse {
-  /** Who was made to lead by hand, since no leader was found; empty: that was not needed. */
+  /** Winner of the manual election, or "" if none was needed. */
   readonly elected: string;
 }
 
-/** Which group, and how to reach it. */
+/** Options for `GroupOperator`. */
 export interface GroupOperatorOptions {
   readonly cluster: string;
-  /** host:port of nodes that were members once, in the order in which to ask them. */
+  /** host:port of current or former members, in the order in which to try them. */
   readonly seeds: readonly string[];
   /** Makes a connection to `host:port`; it is closed after each call. */
   openChannel(address: string): OperatorChannel;
-  /** Region of the caller: members are asked at the address that is meant for it. */
+  /** The caller's region, which selects the address used for each member. */
   readonly region: string;
-  /** Time for a whole change, with all attempts. */
+  /** Deadline for a whole change, including retries. */
   readonly deadlineMs: number;
-  /** A change is asked for again while this finds that waiting may help. */
+  /** Returns true if a change that was refused with CHANGE_EARLY should be retried. */
   readonly waitsFor?: (refusal: MeridianError) => boolean;
   /** Monotonic milliseconds. */
   readonly nowMs: () => number;
   readonly pause: (forMs: number) => Promise<void>;
 }
 
-/** Time for one node to say who the members are. */
+/** Deadline for one membership request. */
 const lookMs = 2_000;
 const pauseMs = 200;
-/** So long a group is left to find a leader by itself, and no more than this part of all time. */
+/** Grace period before a manual election, capped at `leaderlessPart` of the deadline. */
 const leaderlessMs = 3_000;
 const leaderlessPart = 0.25;
-/** What a leader says that has just begun, or is about to end. */
+/** Error hint from a leader that was just elected or is about to step down. */
 const passing = "unready";
 
 /**
- * Changes the members of one group from outside: finds out who leads it, asks there, and asks
- * again when the answer was lost or another node leads by now. That is safe, as what is so already
- * is not done again.
+ * A client for changing the membership of one group. It finds the leader, sends it the request, and
+ * retries if the response is lost or leadership moves. Retries are safe because changes are
+ * idempotent.
  */
 export class GroupOperator {
   readonly #options: GroupOperatorOptions;
-  /** Addresses by node, as last told. */
+  /** Last reported address of each member. */
   #addresses: ReadonlyMap<string, string> = new Map();
 
   constructor(options: GroupOperatorOptions) {
@@ -77,9 +77,8 @@ export class GroupOperator {
   }
 
   /**
-   * Who belongs to the group: as its leader says, or, when that cannot be reached, as any member
-   * does.
-   * @throws {MeridianError} REGION_UNAVAILABLE or GLOBAL_UNAVAILABLE when no member answers.
+   * Fetches the membership from the leader or, if it is unreachable, from another member.
+   * @throws {MeridianError} REGION_UNAVAILABLE or GLOBAL_UNAVAILABLE when no member responds.
    */
   async membership(): Promise<IMembership> {
     let best: IMembership | undefined;
@@ -100,8 +99,8 @@ export class GroupOperator {
   }
 
   /**
-   * Changes members, and resolves when that is settled.
-   * @throws {MeridianError} what the leader refused it with, DEADLINE, or as `membership` does.
+   * Changes the membership, and resolves when the change is complete.
+   * @throws {MeridianError} the leader's error, DEADLINE, or the errors of `membership`.
    */
   change(request: Encodable<IChangeMembersRequest>): Promise<IChangeMembersResponse> {
     return this.#atLeader((channel, options) => channel.changeMembers(request, options));
@@ -113,16 +112,16 @@ export class GroupOperator {
   }
 
   /**
-   * Lets leadership go where it will. Where no leader is found, since the group that holds
-   * leadership is gone, voters of the others are asked to stand for election first. Rejects as
-   * `change` does; NOT_LEADER says who was asked and why none was elected.
+   * Releases the leadership hold. If there is no leader because the holding group is down, first
+   * asks voters of the other groups to campaign. Rejects like `change`; a NOT_LEADER error lists
+   * the voters asked and why each failed.
    */
   async release(): Promise<Release> {
     const { cluster, nowMs, deadlineMs } = this.#options;
     const election = new Election({
       cluster,
       nowMs,
-      patienceMs: Math.min(leaderlessMs, deadlineMs * leaderlessPart),
+      graceMs: Math.min(leaderlessMs, deadlineMs * leaderlessPart),
       look: () => this.#askAll(),
       stand: (node, ms) => this.#stand(node, ms),
     });
@@ -133,7 +132,7 @@ export class GroupOperator {
     return { ...released, elected: election.elected };
   }
 
-  /** `election`: what gets the group a leader where none is found. */
+  /** Runs `call` at the leader, with retries. Uses `election`, if given, when there is none. */
   async #atLeader<T>(
     call: (channel: OperatorChannel, options: CallOptions) => Promise<T>,
     election?: Election,
@@ -151,7 +150,7 @@ export class GroupOperator {
       if (isOver) throw election?.explained(refusal) ?? refusal;
       if (!this.#mayRepeat(refusal, wasLost)) throw refusal;
       wasLost ||= isLoss(refusal);
-      // Two that name each other must not send the caller to and fro.
+      // Never follow two hints in a row: two nodes may each name the other as leader.
       hint = refusal.code === "NOT_LEADER" && hint === "" ? refusal.hint : "";
       if (hint === "" && election !== undefined) hint = await election.after(refusal, untilMs);
       if (hint === "") await pause(Math.min(pauseMs + refusal.retryAfterMs, untilMs - nowMs()));
@@ -202,7 +201,7 @@ export class GroupOperator {
     return membership;
   }
 
-  /** What all members say that can be reached. */
+  /** Fetches the membership from every reachable member. */
   async #askAll(): Promise<readonly IMembership[]> {
     const asked = this.#candidates().map((address) =>
       this.#ask(address).catch((error: unknown) => void refusalOf(error)),
@@ -226,7 +225,7 @@ export class GroupOperator {
     this.#addresses = new Map(told.filter(([, address]) => address !== ""));
   }
 
-  /** Members as last told, then those that were members once. */
+  /** Addresses to try: the last reported members, then the seeds. */
   #candidates(): readonly string[] {
     return [...new Set([...this.#addresses.values(), ...this.#options.seeds])];
   }
@@ -248,7 +247,7 @@ export class GroupOperator {
   }
 }
 
-/** What leaves open whether the leader did what it was asked. */
+/** Whether an error leaves the outcome of the request unknown. */
 function isLoss({ code }: MeridianError): boolean {
   return code === "REGION_UNAVAILABLE" || code === "GLOBAL_UNAVAILABLE" || code === "UNKNOWN";
 }

@@ -1,19 +1,19 @@
 import type { IStatusResponse, MeridianError } from "@meridian/wire";
 
-/** A node, and what it says of itself. */
+/** A node and the status that it reports. */
 export interface NodeView {
   readonly node: string;
   readonly region: string;
   /**
-   * As configured, or as its cluster's leader says; "removed" when it belongs to it no longer,
-   * "waiting" when it says itself that it is to be added.
+   * The role from the configuration or the cluster's leader. It is "removed" for a former member,
+   * and "waiting" for a node that reports that it is waiting to be added.
    */
   readonly role: string;
   readonly group: string;
   readonly cluster: string;
   readonly address: string;
-  /** Undefined when it did not answer. */
+  /** The node's status, or undefined if it did not respond. */
   readonly status: IStatusResponse | undefined;
-  /** Why it did not answer. */
+  /** Why the status request failed. */
   readonly error: MeridianError | undefined;
 }

@@ -3,30 +3,28 @@ import { type Meridian, MeridianError, type NodeValue } from "@meridian/client";
 /** Where the quotas of subtrees are kept, as a JSON array of `Quota`. */
 export const quotasPath = "/meridian/quotas";
 
-/** A bound on all that is at or below a path; at least one of the two. */
+/** Limits on a subtree. At least one of `nodesMax` and `bytesMax` must be set. */
 export interface Quota {
   readonly path: string;
-  /** Nodes, that of the path included. Without it any number. */
+  /** Maximum number of nodes, including the subtree's root. Unlimited if absent. */
   readonly nodesMax?: number | undefined;
-  /** Bytes of data and of paths. Without it any number. */
+  /** Maximum bytes of data and paths. Unlimited if absent. */
   readonly bytesMax?: number | undefined;
 }
 
-/** What reads and writes the table. */
+/** A client that reads and writes the quota table. */
 export type QuotaClient = Pick<Meridian, "create" | "get" | "set">;
 
-/** Time for a call, and a way to give it up. */
+/** Deadline and abort signal for a quota call. */
 export interface QuotaCallOptions {
   readonly deadlineMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How often a table is read again if another writer was faster. */
+/** Maximum compare-and-set attempts when other clients write the table concurrently. */
 const attemptsMax = 16;
 
-/**
- * The quotas as they are asked for, in the order of their table. Rejects as `Meridian.get` does.
- */
+/** Returns the configured quotas in table order. Rejects like `Meridian.get`. */
 export async function quotas(
   client: QuotaClient,
   options: QuotaCallOptions = {},
@@ -35,9 +33,9 @@ export async function quotas(
 }
 
 /**
- * Puts a quota in force, in the place of one of the same path. Gives all quotas afterwards.
- * @throws {MeridianError} BAD_ARGUMENTS for a quota that makes no sense; OVERLOADED when others
- * write the table all the time; otherwise as `Meridian.set`.
+ * Adds or replaces the quota for a path and returns all quotas.
+ * @throws {MeridianError} BAD_ARGUMENTS for an invalid quota; OVERLOADED if every attempt conflicts
+ * with another writer; otherwise as `Meridian.set`.
  */
 export function putQuota(
   client: QuotaClient,
@@ -52,7 +50,7 @@ export function putQuota(
   });
 }
 
-/** Ends a quota; one that is not there has ended already. Rejects as `putQuota` does. */
+/** Removes the quota for a path, if there is one. Rejects like `putQuota`. */
 export function removeQuota(
   client: QuotaClient,
   path: string,
@@ -63,7 +61,7 @@ export function removeQuota(
 
 interface Table {
   readonly quotas: readonly Quota[];
-  /** Undefined: there is no table yet. */
+  /** Version of the table's node, or undefined if it does not exist. */
   readonly version: number | undefined;
 }
 
@@ -75,12 +73,12 @@ async function read(client: QuotaClient, options: QuotaCallOptions): Promise<Tab
     if (codeOf(error) === "NO_NODE") return { quotas: [], version: undefined };
     throw error;
   }
-  // The tree takes nothing else, so that there is nothing to be checked.
+  // The tree validates the table on write, so the cast is safe.
   const known = node.text === "" ? [] : (JSON.parse(node.text) as readonly Quota[]);
   return { quotas: known, version: node.stat.version };
 }
 
-/** Compares and sets the table, and repeats this while other writers are faster. */
+/** Updates the table by compare-and-set, retrying on conflict. */
 async function edit(
   client: QuotaClient,
   options: QuotaCallOptions,

@@ -2,41 +2,41 @@ import type { TopologySnapshot } from "@meridian/client";
 import type { IQuotasResponse, IQuotaUsage } from "@meridian/wire";
 import { addressFor, type TopologyNode } from "./address.ts";
 
-/** A connection to one node, as far as quotas are concerned. */
+/** A connection for reading quota usage from one node. */
 export interface QuotaChannel {
   quotas(options: { readonly deadlineMs: number }): Promise<IQuotasResponse>;
   close(): unknown;
 }
 
-/** How to look. */
+/** Options for `quotaUsages`. */
 export interface QuotaUsageOptions {
-  /** Makes a connection to `host:port`; it is closed when the node has answered or not. */
+  /** Opens a channel to `host:port`. It is closed after the query, even on failure. */
   openChannel(address: string): QuotaChannel;
-  /** Region of the observer: asked at the addresses for it, and for what every region writes. */
+  /** The caller's region. Selects node addresses, and whose count is used for eventual zones. */
   readonly region?: string | undefined;
-  /** Time for one node's answer; the members of a cluster are asked in turn. Default 2 s. */
+  /** Deadline per node. The members of a cluster are tried in turn. Default 2 s. */
   readonly deadlineMs?: number | undefined;
 }
 
-/** A quota and what is used of it. */
+/** A quota and its current usage. */
 export interface QuotaUsage {
   readonly path: string;
-  /** Undefined: any number. */
+  /** Maximum number of nodes, or undefined if unlimited. */
   readonly nodesMax: number | undefined;
   readonly bytesMax: number | undefined;
   readonly nodes: number;
   readonly bytes: number;
-  /** What was there before the quota is still being counted, and nothing is refused yet. */
+  /** Whether existing nodes are still being counted. The quota is not enforced until that ends. */
   readonly isCounting: boolean;
-  /** Cluster that owns the path and refuses what is beyond; "": each region its own writes. */
+  /** Cluster that owns the path and enforces the quota, or "" if each region enforces it. */
   readonly owner: string;
-  /** Cluster whose tree was counted; another than the owner when that cannot be reached. */
+  /** Cluster that reported the usage. Differs from `owner` if the owner is unreachable. */
   readonly toldBy: string;
 }
 
-/** What was found. */
+/** The result of `quotaUsages`. */
 export interface QuotaUsages {
-  /** In the order of their table. */
+  /** The usage of each quota, in table order. */
   readonly quotas: readonly QuotaUsage[];
   /** Clusters of which no member answered. */
   readonly unreachable: readonly string[];
@@ -44,7 +44,7 @@ export interface QuotaUsages {
 
 const deadlineMs = 2_000;
 
-/** Asks one member of each cluster what is used of the quotas; the owner of a path knows best. */
+/** Queries quota usage from one member of each cluster, preferring the count of a path's owner. */
 export async function quotaUsages(
   topology: TopologySnapshot,
   options: QuotaUsageOptions,
@@ -57,7 +57,7 @@ export async function quotaUsages(
     else told.push(answer);
   });
   await Promise.all(asked);
-  // The owner of the table itself knows its order first.
+  // The cluster that owns the table has its latest order, so it goes first.
   told.sort((a, b) => rankOf(a, options) - rankOf(b, options));
   const quotas = new Map<string, QuotaUsage>();
   for (const { cluster, quotas: usages } of told) {
@@ -70,7 +70,7 @@ export async function quotaUsages(
   return { quotas: [...quotas.values()], unreachable: unreachable.sort() };
 }
 
-/** Members that keep a tree, by cluster, those of the observer's region first. */
+/** Members that keep a tree, by cluster. */
 function membersOf({ nodes = [] }: TopologySnapshot): Map<string, TopologyNode[]> {
   const clusters = new Map<string, TopologyNode[]>();
   for (const node of nodes) {
@@ -94,7 +94,7 @@ async function askInTurn(
     try {
       return await channel.quotas({ deadlineMs: options.deadlineMs ?? deadlineMs });
     } catch {
-      // The next node may answer. A cluster without any answer is part of the result.
+      // Try the next node. If none responds, the cluster is reported as unreachable.
     } finally {
       await channel.close();
     }
@@ -102,7 +102,7 @@ async function askInTurn(
   return undefined;
 }
 
-/** For paths that every region writes, the count of the own region is used. */
+/** Whether this is the local region's count for a path that every region writes. */
 function isNear({ owner }: IQuotaUsage, cluster: string, { region }: QuotaUsageOptions): boolean {
   return owner === "" && cluster === region;
 }

@@ -8,7 +8,7 @@ import {
 } from "@meridian/wire";
 import type { NodeView } from "./node-view.ts";
 
-/** A connection to one node, as far as its sessions are concerned. */
+/** A connection for listing one node's sessions. */
 export interface SessionsChannel {
   sessions(
     request: Encodable<ISessionsRequest>,
@@ -17,26 +17,26 @@ export interface SessionsChannel {
   close(): unknown;
 }
 
-/** How to look. */
+/** Options for `listSessions`. */
 export interface SessionListOptions {
-  /** Makes a connection to `host:port`; it is closed when the node has answered or not. */
+  /** Opens a channel to `host:port`. It is closed after the query, even on failure. */
   openChannel(address: string): SessionsChannel;
-  /** Time for one page of one node; all nodes are asked at once. Default 2 s. */
+  /** Deadline per page. Nodes are queried in parallel. Default 2 s. */
   readonly deadlineMs?: number | undefined;
 }
 
-/** A session, put together from what the members of its cluster know. */
+/** A session, aggregated from the responses of its cluster's members. */
 export interface SessionView {
   readonly cluster: string;
   readonly session: number;
   readonly timeoutMs: number;
-  /** Since the leader last knew it alive; undefined when no leader was found. */
+  /** Time since the leader last heard from the session, or undefined if no leader responded. */
   readonly silentMs: number | undefined;
   /** Ephemeral nodes that it owns. */
   readonly ephemerals: number;
-  /** Writes that it has had applied. */
+  /** Number of the session's writes that have been applied. */
   readonly writes: number;
-  /** Where its client is connected; undefined: nowhere that answered. */
+  /** The client's connection, or undefined if no reachable member reports one. */
   readonly connection: SessionConnection | undefined;
 }
 
@@ -44,9 +44,9 @@ export interface SessionView {
 export interface SessionConnection {
   /** Node that serves it. */
   readonly node: string;
-  /** Region that the client says it is in; "" when it does not. */
+  /** Region that the client reports, or "" if it reports none. */
   readonly region: string;
-  /** host:port that it comes from. */
+  /** host:port of the client. */
   readonly address: string;
   /** Watches of this connection; others may be kept without a session. */
   readonly watches: number;
@@ -56,20 +56,20 @@ export interface SessionConnection {
 export interface SessionList {
   /** By cluster, then by id. */
   readonly sessions: readonly SessionView[];
-  /** Members that did not answer: who is connected there is not known. */
+  /** Members that did not respond. Their connections are missing from the list. */
   readonly unreachable: readonly string[];
-  /** Why a member does not show its sessions to this caller; undefined when all do. */
+  /** The permission error, if any member denied the caller access to its sessions. */
   readonly refusal?: Error | undefined;
 }
 
 const deadlineMs = 2_000;
 const pageMax = 1_000;
-/** Pages of one node at most: beyond it more than anybody reads, and an end to the asking. */
+/** Maximum pages fetched from one node, so that the listing always terminates. */
 const pagesMax = 200;
 
 /**
- * Lists the sessions of the clusters that nodes of a fleet belong to. All members that keep a tree
- * are asked: each knows the clients that are connected to it, the leader knows who lives.
+ * Lists the sessions of the nodes' clusters. Queries every member that keeps a tree, because each
+ * knows only its own connections and only the leader tracks liveness.
  */
 export async function listSessions(
   nodes: readonly NodeView[],
@@ -118,13 +118,13 @@ async function ask(member: NodeView, options: SessionListOptions): Promise<Tale>
   }
 }
 
-/** The error of a caller who may not see something; undefined for any other. */
+/** Returns `error` if it is PERMISSION_DENIED, otherwise undefined. */
 export function refusalIn(error: unknown): Error | undefined {
   const isRefusal = error instanceof MeridianError && error.code === "PERMISSION_DENIED";
   return isRefusal ? error : undefined;
 }
 
-/** The newest list counts for which sessions there are; the others add their connections. */
+/** Takes the sessions from the most up-to-date member, and their connections from all members. */
 function joined(cluster: string, tales: readonly Tale[]): readonly SessionView[] {
   const answered = tales.flatMap(({ member, pages = [] }) => {
     const [first] = pages;

@@ -1,6 +1,6 @@
 import type { Meridian } from "@meridian/client";
 
-/** The operations that a checker uses of a client. */
+/** The client methods that the consistency checker uses. */
 export type CheckedClient = Pick<
   Meridian,
   "region" | "token" | "get" | "set" | "create" | "children" | "watch"

@@ -6,11 +6,11 @@ import { Register } from "./register.ts";
 import { type ConsistencyScore, Tally, type Violation } from "./tally.ts";
 import { WatchJudge } from "./watch-judge.ts";
 
-/** What a checker is made of. */
+/** Options for `ConsistencyChecker`. */
 export interface ConsistencyCheckerOptions {
-  /** Node that only this checker writes. It goes by itself when the checker is gone. */
+  /** Path of the register, which only this checker writes. It expires after the checker stops. */
   readonly path: string;
-  /** Monotonic. */
+  /** Monotonic time in milliseconds. */
   readonly nowMs: () => number;
   readonly random: () => number;
   readonly onViolation: (violation: Violation) => void;
@@ -19,29 +19,29 @@ export interface ConsistencyCheckerOptions {
 const deadlineMs = 5_000;
 /** The register is deleted after this time without a write. */
 const lifeMs = 600_000;
-/** Rounding, and the time between an answer's age and the answer. */
+/** Tolerance for rounding and for the delay between measuring staleness and responding. */
 const ageSlackMs = 1_000;
 
-/** Whatever comes of a sampled operation that fails: availability is measured elsewhere. */
+/** Ignores a failed operation: availability is measured elsewhere. */
 const unanswered = (): undefined => undefined;
 
 /**
- * Checks the promises of a platform beside its clients. It writes growing numbers to a register of
- * its own and reads them in every region, so it knows what each answer may be. A round is one write
- * and a handful of reads in one region, so that the load does not depend on the size of the fleet.
+ * Checks the consistency guarantees of a live platform. It writes increasing numbers to its own
+ * register and reads them in every region, so it knows which values each read may return. A round
+ * is one write and a few reads in one region, so the load does not depend on the size of the fleet.
  */
 export class ConsistencyChecker {
   readonly #options: ConsistencyCheckerOptions;
   readonly #register = new Register();
   readonly #tally: Tally;
   readonly #mirrors: MirrorCheck;
-  /** The first one writes. */
+  /** One client per checked region. The first is the writer. */
   readonly #clients: CheckedClient[] = [];
   readonly #judges = new Map<CheckedClient, WatchJudge>();
   readonly #stopping = new AbortController();
   /** Highest value that each client has seen. */
   readonly #seen = new Map<CheckedClient, number>();
-  /** Version that the register has, for a conditional write; undefined: not known. */
+  /** Version of the register for the next conditional write, or undefined if unknown. */
   #version: number | undefined;
   #round = 0;
 
@@ -51,7 +51,7 @@ export class ConsistencyChecker {
     this.#mirrors = new MirrorCheck(this.#tally, options.random);
   }
 
-  /** Checks a region as well, with a client that is in it. */
+  /** Adds the client's region to the regions that are checked. */
   add(client: CheckedClient): void {
     this.#clients.push(client);
     this.#judges.set(client, new WatchJudge(client.region, this.#register, this.#tally));
@@ -79,7 +79,7 @@ export class ConsistencyChecker {
     ]);
   }
 
-  /** Compares the replicas of each cluster, as a look at the fleet has found them. */
+  /** Compares the replica digests of each cluster in a fleet status. */
   noteFleet(fleet: FleetStatus): void {
     noteReplicas(fleet, this.#tally);
   }
@@ -101,7 +101,7 @@ export class ConsistencyChecker {
       this.#register.acknowledge(value, nowMs());
       return value;
     } catch {
-      // The write may still happen; the next one requires the version that it finds.
+      // The write may still commit, so the next one rereads the version first.
       this.#version = undefined;
       return 0;
     }
@@ -172,7 +172,7 @@ export class ConsistencyChecker {
     this.#seen.set(client, Math.max(value, this.#seen.get(client) ?? 0));
   }
 
-  /** Undefined when there was no answer. A register that is gone counts as 0. */
+  /** Reads the register, or returns undefined on failure. If it vanished early, its value is 0. */
   async #read(
     client: CheckedClient,
     options: Parameters<CheckedClient["get"]>[1],
@@ -202,7 +202,7 @@ export class ConsistencyChecker {
           if (event.kind === "changed") judge?.onEvent(Number(event.text));
         }
       } catch {
-        // A watch that cannot go on without a gap says so; the next one begins anew.
+        // A watch fails if it cannot resume without a gap. Open a new one.
       }
       if (!signal.aborted) await new Promise((resolve) => setTimeout(resolve, deadlineMs).unref());
     }

@@ -1,19 +1,19 @@
 import type { CheckedClient } from "./checked-client.ts";
 import type { Tally } from "./tally.ts";
 
-/** Children that one step of the walk looks at. */
+/** Maximum children listed in one step of the walk. */
 const childrenMax = 50;
 /** Larger values are not read. */
 const bytesMax = 64 * 1024;
 const deadlineMs = 5_000;
 
-/** A node as its owner has it. */
+/** The state of a node, read from its owner or from a mirror. */
 interface Original {
   readonly path: string;
   readonly mzxid: number;
   readonly version: number;
   readonly data: Uint8Array;
-  /** It lies in an eventual zone. */
+  /** Whether the node is in an eventual zone. */
   readonly isShared: boolean;
 }
 
@@ -48,7 +48,7 @@ export class MirrorCheck {
     this.#tally.note("mirrors", { region: region.region, text, evidence });
   }
 
-  /** The next node of the walk, which begins anew below a leaf; undefined in an empty tree. */
+  /** Next path of the walk, which restarts after a leaf. Undefined if none or too large. */
   async #next(owner: CheckedClient): Promise<string | undefined> {
     const at = this.#at;
     this.#at = "/";
@@ -79,7 +79,7 @@ async function compare(
   "equal" | "gone" | { readonly original: Original; readonly copy: Original | undefined }
 > {
   const original = await read(owner, path, { consistency: "strict" });
-  // Every region has its own history of the nodes that all write.
+  // In an eventual zone every region has its own history, so the copies are not comparable.
   if (original === undefined || original.isShared) return "gone";
   const copy = await read(region, path, { consistency: "regional", after: owner.token });
   return copy !== undefined && isEqualOrNewer(copy, original) ? "equal" : { original, copy };

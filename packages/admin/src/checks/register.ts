@@ -1,15 +1,15 @@
-/** A value that the checker wrote, and when the answer came. */
+/** A value that the checker wrote, and when the write was acknowledged. */
 interface Acknowledged {
   readonly value: number;
   readonly atMs: number;
 }
 
-/** Values that are remembered: more than an hour of one write in four seconds. */
+/** Maximum values retained: over an hour's worth at one write every four seconds. */
 const keptMax = 1_000;
 
 /**
- * What a checker knows of the register that it alone writes: numbers that only grow. From this
- * follows which values a read may return. Times are the checker's own, monotonic.
+ * A model of the checker's single-writer register, which holds increasing numbers. It determines
+ * which values a read may return. Times come from the checker's monotonic clock.
  */
 export class Register {
   #begun = 0;
@@ -23,12 +23,12 @@ export class Register {
     return this.#begun;
   }
 
-  /** The write of a value was acknowledged. */
+  /** Records that the write of `value` was acknowledged. */
   acknowledge(value: number, atMs: number): void {
     this.#acknowledged = [...this.#acknowledged, { value, atMs }].slice(-keptMax);
   }
 
-  /** A strict read has returned a value. */
+  /** Records the value that a strict read returned. */
   noteRead(value: number, atMs: number): void {
     if (value > this.#read.value) this.#read = { value, atMs };
   }
@@ -38,19 +38,19 @@ export class Register {
     return this.#acknowledged.at(-1);
   }
 
-  /** Lowest value that a read of the state at a time may return. */
+  /** Lowest value that a read of the state as of `atMs` may return. */
   floorAt(atMs: number): number {
     const known = this.#acknowledged.findLast((each) => each.atMs < atMs);
     return known?.value ?? 0;
   }
 
-  /** Lowest value that a strict read may return which began at a time. */
+  /** Lowest value that a strict read started at `atMs` may return. */
   strictFloorAt(atMs: number): number {
     const read = this.#read.atMs < atMs ? this.#read.value : 0;
     return Math.max(this.floorAt(atMs), read);
   }
 
-  /** Acknowledged values between two others: a watch that reports these two has to report them. */
+  /** Acknowledged values strictly between `after` and `before`, which a watch must not skip. */
   between(after: number, before: number): readonly number[] {
     return this.#acknowledged.flatMap(({ value }) => {
       return value > after && value < before ? [value] : [];

@@ -1,4 +1,4 @@
-/** What a platform promises, as far as it is checked. */
+/** A consistency guarantee that the checker verifies. */
 export type CheckedPromise =
   /** A strict read returns the latest acknowledged write. */
   | "strict reads"
@@ -6,26 +6,26 @@ export type CheckedPromise =
   | "monotonic reads"
   /** A read with the token of a write returns that write or a later one. */
   | "read your writes"
-  /** An answer that is at most so old contains what was acknowledged before. */
+  /** A read includes every write acknowledged longer ago than its reported staleness. */
   | "stated age"
   /** A watch reports every change, once and in order. */
   | "watches"
-  /** A region's copy of a node is that of its owner. */
+  /** A region's copy of a node matches the owner's. */
   | "mirrors"
-  /** Members of a cluster hold the same at the same index. */
+  /** Members of a cluster hold the same state at the same index. */
   | "replicas";
 
-/** An operation that broke a promise. */
+/** An operation that violated a guarantee. */
 export interface Violation {
   readonly promise: CheckedPromise;
   /** Region in which it was seen; "" for none. */
   readonly region: string;
   readonly text: string;
-  /** What was expected, what came, and from where. */
+  /** The expected result, the actual result and its source. */
   readonly evidence: object;
 }
 
-/** How often a promise was checked. */
+/** Check and violation counts for one guarantee. */
 export interface PromiseTally {
   readonly promise: CheckedPromise;
   readonly checked: number;
@@ -34,7 +34,7 @@ export interface PromiseTally {
 
 /** The consistency score of a platform. */
 export interface ConsistencyScore {
-  /** Share of the checked operations that kept their promise, from 0 to 1; undefined before any. */
+  /** Fraction of checks that passed, from 0 to 1, or undefined before the first check. */
   readonly score: number | undefined;
   readonly promises: readonly PromiseTally[];
 }
@@ -49,7 +49,7 @@ const promises: readonly CheckedPromise[] = [
   "replicas",
 ];
 
-/** Counts what checkers have found. */
+/** Counts checks and violations per guarantee. */
 export class Tally {
   readonly #counts = new Map(promises.map((name) => [name, { checked: 0, violated: 0 }]));
   readonly #onViolation: (violation: Violation) => void;
@@ -58,7 +58,7 @@ export class Tally {
     this.#onViolation = onViolation;
   }
 
-  /** Counts one operation; `violation` is undefined if the promise was kept. */
+  /** Counts one check. `violation` is undefined if it passed. */
   note(promise: CheckedPromise, violation?: Omit<Violation, "promise">): void {
     const counts = this.#counts.get(promise);
     if (counts === undefined) return;

@@ -1,7 +1,7 @@
 import type { Register } from "./register.ts";
 import type { Tally } from "./tally.ts";
 
-/** A watch may be this much later than a read in the same region. */
+/** Maximum time by which a watch may lag behind a read in the same region. */
 const lateMsMax = 10_000;
 
 /** Compares the events of a watch on the register with what was written to it. */
@@ -19,13 +19,13 @@ export class WatchJudge {
     this.#tally = tally;
   }
 
-  /** The watch was opened anew: it reports from now on. */
+  /** Resets the state after the watch is reopened. */
   restart(): void {
     this.#last = undefined;
     this.#due = undefined;
   }
 
-  /** The watch has reported a value. */
+  /** Checks a watch event for duplicates, reordering and gaps. */
   onEvent(value: number): void {
     const last = this.#last;
     this.#last = value;
@@ -39,7 +39,7 @@ export class WatchJudge {
     this.#tell(`a watch in ${this.#region} left out changes`, { last, reported: value, missing });
   }
 
-  /** A read in the same region has returned a value: the watch has to report it as well. */
+  /** Checks that the watch catches up with a value that was read in the same region. */
   onRead(value: number, nowMs: number): void {
     const due = this.#due;
     if (this.#last === undefined || this.#last >= (due?.value ?? value)) {

@@ -1,13 +1,13 @@
 import type { ChannelCallOptions } from "@meridian/client";
 import type { IUsageResponse } from "@meridian/wire";
 
-/** A connection to one node, as far as its usage is concerned. */
+/** A connection for reading one node's usage counters. */
 export interface UsageChannel {
   usage(options?: ChannelCallOptions): Promise<IUsageResponse>;
   close(): unknown;
 }
 
-/** A node that is asked. */
+/** A node whose usage is queried. */
 export interface CountedNode {
   readonly node: string;
   readonly address: string;
@@ -15,21 +15,21 @@ export interface CountedNode {
   readonly role: string;
 }
 
-/** What is paid for, and where the prices come from. */
+/** Data transfer prices and their source. */
 export interface Prices {
   readonly source: string;
-  /** Day of which the prices are. */
+  /** Date on which the prices were collected. */
   readonly date: string;
   /** US dollars for a gigabyte that leaves a region for another one. */
   transferFrom(region: string): number;
 }
 
-/** How to ask, and what things cost. */
+/** Options for `fleetCost`. */
 export interface FleetCostOptions {
-  /** Makes a connection to `host:port`; it is closed when the node has answered or not. */
+  /** Opens a channel to `host:port`. It is closed after the query, even on failure. */
   openChannel(address: string): UsageChannel;
   readonly prices: Prices;
-  /** US dollars for one node and hour. Default 0: transfer alone. */
+  /** US dollars per node-hour. Defaults to 0, which prices only data transfer. */
   readonly nodeHour?: number | undefined;
   readonly deadlineMs?: number | undefined;
 }
@@ -47,19 +47,19 @@ export interface ShareCost {
   readonly name: string;
   readonly operations: number;
   readonly dollars: number;
-  /** Undefined without operations. */
+  /** Cost per million operations, or undefined if there were none. */
   readonly dollarsPerMillion: number | undefined;
 }
 
 /** What a fleet has cost since its nodes started. */
 export interface FleetCost {
-  /** By bytes, most first. */
+  /** Links between regions, in descending order of bytes. */
   readonly links: readonly LinkCost[];
   readonly regions: readonly ShareCost[];
   /** The tiers: global, regional and edge. */
   readonly tiers: readonly ShareCost[];
   readonly total: ShareCost;
-  /** Where the prices come from, and of which day they are. */
+  /** Source of the prices, which were collected on `date`. */
   readonly source: string;
   readonly date: string;
   /** Nodes that did not answer. */
@@ -70,7 +70,7 @@ const deadlineMs = 2_000;
 const hourMs = 3_600_000;
 const gigabyte = 1e9;
 
-/** What one node did, and its price. */
+/** The usage and cost of one node. */
 interface NodeCost {
   readonly region: string;
   readonly tier: string;

@@ -3,7 +3,7 @@ import type { Encodable, IEvent, IEventsRequest, IEventsResponse } from "@meridi
 import { refusalIn } from "../session-list.ts";
 import { type FleetEvent, mergeEvents, type SeenEvent } from "./merge-events.ts";
 
-/** A connection to one node, as far as its events are concerned. */
+/** A connection for reading one node's events. */
 export interface EventsChannel {
   events(
     request: Encodable<IEventsRequest>,
@@ -12,17 +12,17 @@ export interface EventsChannel {
   close(): unknown;
 }
 
-/** How to look. */
+/** Options for `FleetEvents`. */
 export interface FleetEventsOptions {
-  /** Makes a connection to `host:port`; it is closed when the node has answered or not. */
+  /** Opens a channel to `host:port`. It is closed after the query, even on failure. */
   openChannel(address: string): EventsChannel;
-  /** What ended before is left out, in milliseconds since 1970. */
+  /** Omits events that ended before this time, in milliseconds since 1970. */
   readonly sinceMs: number;
-  /** Time for each node's answer; all are asked at once. Default 2 s. */
+  /** Deadline per node. Nodes are queried in parallel. Default 2 s. */
   readonly deadlineMs?: number | undefined;
 }
 
-/** What happened, and who could not be asked. */
+/** The fleet's merged events, and the nodes that could not be queried. */
 export interface FleetEventList {
   /** Oldest first. */
   readonly events: readonly FleetEvent[];
@@ -30,11 +30,11 @@ export interface FleetEventList {
   readonly unreachable: readonly string[];
   /** Nodes of a version that keeps no events. */
   readonly older: readonly string[];
-  /** Why a node does not show its events to this caller; undefined when all do. */
+  /** The permission error, if any node denied the caller access to its events. */
   readonly refusal?: Error | undefined;
 }
 
-/** What is known of one node's events. */
+/** The cursor and cached events of one node. */
 interface Known {
   last: number;
   readonly events: Map<string, IEvent>;
@@ -43,8 +43,8 @@ interface Known {
 const deadlineMs = 2_000;
 
 /**
- * The events of all nodes. Each look asks only for what is new, and keeps what nodes told that are
- * down now.
+ * Collects the events of all nodes. Each poll fetches only new events, and cached events are kept
+ * when their node goes down.
  */
 export class FleetEvents {
   readonly #options: FleetEventsOptions;
@@ -54,7 +54,7 @@ export class FleetEvents {
     this.#options = options;
   }
 
-  /** Asks all nodes at once. */
+  /** Polls all nodes in parallel. */
   async look(
     nodes: readonly { readonly node: string; readonly address: string }[],
   ): Promise<FleetEventList> {
@@ -80,7 +80,7 @@ export class FleetEvents {
       const request = { sinceMs, after: known.last };
       const options = { deadlineMs: this.#options.deadlineMs ?? deadlineMs };
       const { events, last } = await channel.events(request, options);
-      // A node that lost its disk counts anew.
+      // A node that lost its disk restarts its sequence numbers.
       if (last < known.last) known.last = 0;
       else known.last = last;
       for (const event of events) known.events.set(`${event.key} ${event.fromMs}`, event);

@@ -1,8 +1,8 @@
 import type { IEvent } from "@meridian/wire";
 
-/** Something that happened to a platform, put together from what its nodes saw. */
+/** A platform event, merged from the reports of the nodes that saw it. */
 export interface FleetEvent {
-  /** The same each time the events are put together. */
+  /** Identifier that is stable across merges. */
   readonly id: string;
   /** election, failover, partition, node, membership, zones, session, operator, alarm … */
   readonly kind: string;
@@ -14,11 +14,11 @@ export interface FleetEvent {
   readonly region: string;
   /** Milliseconds since 1970. */
   readonly fromMs: number;
-  /** Undefined while it lasts. */
+  /** End time, or undefined while the event is ongoing. */
   readonly toMs: number | undefined;
   /** Nodes that saw it. */
   readonly seenBy: readonly string[];
-  /** What proves it, as JSON; "" for most. */
+  /** Supporting evidence as JSON, or "" for most events. */
   readonly evidence: string;
 }
 
@@ -28,12 +28,12 @@ export interface SeenEvent extends IEvent {
 }
 
 /**
- * What has one key and follows within this time is one event: nodes notice at different moments,
- * and a new leader begins to watch when the old one has ended.
+ * Reports with the same key and at most this gap are one event. Nodes notice at different times,
+ * and a new leader starts monitoring only after the old one stops.
  */
 const slackMs = 15_000;
 
-/** Events as all nodes together saw them, oldest first. */
+/** Merges per-node reports into fleet events, oldest first. */
 export function mergeEvents(seen: readonly SeenEvent[]): readonly FleetEvent[] {
   const chains = new Map<string, Chain[]>();
   for (const event of seen.toSorted((a, b) => a.fromMs - b.fromMs)) {
@@ -47,7 +47,7 @@ export function mergeEvents(seen: readonly SeenEvent[]): readonly FleetEvent[] {
   return grouped(explained(merged.toSorted((a, b) => a.fromMs - b.fromMs)));
 }
 
-/** What several nodes saw of one event, by begin. */
+/** The reports of one event, ordered by start time. */
 type Chain = [SeenEvent, ...SeenEvent[]];
 
 function endOf(events: Chain): number {
@@ -75,7 +75,7 @@ function merge(events: Chain): FleetEvent {
   };
 }
 
-/** A member that was cut off learns late of an election: the first to know has seen it best. */
+/** Picks the report that ended first, since a partitioned member learns of an election late. */
 function elected(events: Chain): SeenEvent {
   const over = events.filter(({ kind, toMs }) => toMs !== 0 && kind !== "node");
   const [best] = over.toSorted((a, b) => a.toMs - b.toMs);
@@ -85,7 +85,7 @@ function elected(events: Chain): SeenEvent {
   return { ...events[0], text: `${members} members hear no leader of ${cluster}` };
 }
 
-/** Elections without a request are explained by the leader that was lost, if it was. */
+/** Attributes elections without a cause to the loss of the previous leader, if it was reported. */
 function explained(events: readonly FleetEvent[]): readonly FleetEvent[] {
   const lost = events.filter(({ kind }) => kind === "node");
   return events.map((event) => {
@@ -98,10 +98,10 @@ function explained(events: readonly FleetEvent[]): readonly FleetEvent[] {
   });
 }
 
-/** Nodes of a region that are lost within this time are lost together. */
+/** Node failures in one region within this window count as simultaneous. */
 const togetherMs = 5_000;
 
-/** Nodes that a region loses at once, and finds again at once, are one event. */
+/** Combines the events of nodes in one region that fail and recover together. */
 function grouped(events: readonly FleetEvent[]): readonly FleetEvent[] {
   const result: FleetEvent[] = [];
   const counts = new Map<FleetEvent, number>();
