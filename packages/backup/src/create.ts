@@ -3,13 +3,13 @@ import type { Manifest } from "./archive/format.ts";
 import { Recording, type RecordingOptions } from "./recording.ts";
 import type { BackupStore } from "./store/store.ts";
 
-/** What to back up, and for how long. */
+/** Options for `createBackup`. */
 export interface CreateOptions extends RecordingOptions {
-  /** Goes on with every change until the signal comes; else one snapshot is taken. */
+  /** Whether to keep recording changes after the snapshot, until `signal` aborts. */
   readonly follow: boolean;
   /** With `follow`: a new backup takes over after this time. Default: never. */
   readonly renewMs?: number;
-  /** Told when no new backup could be made. The old one goes on, and another attempt follows. */
+  /** Called when a renewal fails. The old backup continues, and the renewal is retried. */
   readonly onRenewalFailed?: (error: Error) => void;
 }
 
@@ -18,12 +18,12 @@ export interface CreateOptions extends RecordingOptions {
  * them even if the clocks of this machine and the platform differ by as much.
  */
 const overlapMs = 10_000;
-/** Time until the next attempt, unless the period is shorter. */
+/** Delay before a failed renewal is retried, capped at `renewMs`. */
 const retryMs = 600_000;
 
 /**
- * Backs up a subtree as one region sees it: its own data and the copies of all others. Returns the
- * last backup that was begun and is of use.
+ * Backs up a subtree as one region sees it, including its mirrors of other clusters. Returns the
+ * manifest of the latest usable backup.
  */
 export async function createBackup(
   meridian: Pick<Meridian, "changes">,
@@ -50,8 +50,8 @@ export async function createBackup(
 }
 
 /**
- * Writes two backups until the next one can take over, and ends the other: the current one, or the
- * next one if it failed. Returns whether the next one goes on.
+ * Records both backups until `next` can take over, then finishes `current`. If `next` fails,
+ * discards it instead. Returns whether `next` took over.
  */
 async function succeed(
   current: Recording,
@@ -76,7 +76,7 @@ async function succeed(
     await current.finish();
     return true;
   }
-  // It must not stay: a restore would take it for the latest state.
+  // Delete the failed backup, or a restore would mistake it for the latest state.
   await next.discard();
   if (prepared.status === "rejected") onRenewalFailed?.(prepared.reason as Error);
   return false;

@@ -2,25 +2,25 @@ import type { Meridian, MultiOperation, Stat } from "@meridian/client";
 
 import type { NodeRecord } from "./archive/format.ts";
 
-/** Operations of a client that raise the numbers of a node's children. */
+/** The client methods needed to advance a node's sequence counter. */
 export type NumberingClient = Pick<Meridian, "exists" | "multi">;
 
-/** Digits that a sequential node ends with. */
+/** Length of a sequential node's numeric suffix. */
 const digits = 10;
-/** Numbers that one multi uses up at most: half of what it may hold, as each one is freed too. */
+/** Maximum sequence numbers that one multi consumes. Each takes a create and a delete. */
 export const numbersAtOnceMax: number = 64;
 /**
- * Numbers that are passed over one by one: more would take minutes. Names with higher ones are
- * rarely of sequential nodes, but telephone numbers and the like.
+ * Maximum sequence numbers to skip; more would take minutes. Higher suffixes are usually phone
+ * numbers or the like rather than sequence numbers.
  */
 const passedMax = 100_000;
-/** Others may create nodes there meanwhile. */
+/** Maximum consecutive attempts, since other clients may create children concurrently. */
 const triesMax = 10;
 
 /**
- * A node numbers its sequential children by how many it has had. One that was made anew begins at
- * 0, and would give out numbers below those that came back, and then the same ones. This makes it
- * go on above them. Returns the parents for which it could not, with the reason.
+ * Advances each parent's sequence counter past its restored children. A recreated parent counts
+ * from 0, so new sequential nodes would sort before the restored ones and later collide with them.
+ * Returns the parents for which this failed, with the reason.
  */
 export async function numberAbove(
   meridian: NumberingClient,
@@ -43,7 +43,7 @@ export async function numberAbove(
   return failures;
 }
 
-/** Uses up the numbers up to the highest of these. Returns why it could not. */
+/** Advances the parent's sequence counter past `numbers`. Returns an error message on failure. */
 async function passOver(
   meridian: NumberingClient,
   parent: string,
@@ -72,13 +72,13 @@ async function passOver(
 
 /** Number that the next sequential child of a node gets. */
 export function nextNumber(parent: Pick<Stat, "cversion" | "numChildren"> | undefined): number {
-  // Each child that was made and is there counts once, each one that is gone twice.
+  // `cversion` counts each existing child once and each deleted child twice.
   return ((parent?.cversion ?? 0) + (parent?.numChildren ?? 0)) / 2;
 }
 
 /**
- * Uses numbers up: creates so many sequential children and deletes them again, all at once. `from`
- * is the next number, and `name` what the children are called before theirs.
+ * Builds a multi that consumes `count` sequence numbers by creating and deleting sequential
+ * children. `from` is the next sequence number, and `name` is the children's name prefix.
  */
 export function usingNumbers(
   parent: string,

@@ -1,21 +1,21 @@
 import { latestOf, seriesOf } from "./archive/choice.ts";
 import type { Manifest } from "./archive/format.ts";
 
-/** Which backups may go. With both rules, only those that both let go. */
+/** Retention rules. If both are set, a backup is pruned only when both allow it. */
 export interface PruneRules {
-  /** Whole backups of each path and region that stay. */
+  /** Number of complete backups to keep per path and region. */
   readonly keep?: number | undefined;
-  /** Backups that ended later stay. Milliseconds since 1970. */
+  /** Prunes only backups that ended before this time, in milliseconds since 1970. */
   readonly endedBeforeMs?: number | undefined;
   readonly nowMs: number;
 }
 
 /**
- * The backups that can be deleted, oldest first. These always stay:
- * - the latest whole backup of each path and region, and all that are later, whole or not;
- * - backups that are being written;
- * - backups whose description is lost, because their path is not known;
- * - the last one that knows the highest incarnation of a cluster, since a restore must begin a
+ * Lists the backups that can be deleted, oldest first. These are always kept:
+ * - the latest complete backup of each path and region, and all later ones, complete or not;
+ * - backups in progress;
+ * - backups whose manifest is lost, because their path is unknown;
+ * - the last backup that records a cluster's highest incarnation, since a restore must start a
  *   higher one.
  */
 export function prunable(manifests: readonly Manifest[], rules: PruneRules): readonly Manifest[] {
@@ -40,7 +40,7 @@ export function prunable(manifests: readonly Manifest[], rules: PruneRules): rea
   return [...deleted, ...there.filter(({ id }) => going.has(id))];
 }
 
-/** Backups of one path and region that the rules let go, latest first. */
+/** The backups of one series that the rules allow deleting, latest first. */
 function expendable(
   manifests: readonly Manifest[],
   { keep = 1, endedBeforeMs = Infinity, nowMs }: PruneRules,

@@ -4,25 +4,25 @@ import type { Manifest, NodeRecord } from "./archive/format.ts";
 import { BackupWriter } from "./archive/writer.ts";
 import type { BackupStore } from "./store/store.ts";
 
-/** What a recording contains, and its surroundings. */
+/** Options for `Recording`. */
 export interface RecordingOptions {
-  /** With all below it. */
+  /** Root of the subtree to back up. */
   readonly path: string;
   /** Region that the changes come from. */
   readonly region?: string | undefined;
-  /** Incarnation of each cluster. A platform that is restored begins later ones. */
+  /** Incarnation of each cluster. A restored platform starts higher ones. */
   readonly incarnations?: Readonly<Record<string, number>> | undefined;
-  /** Ends the recording. What has come so far counts. */
+  /** Stops the recording. Changes received so far are kept. */
   readonly signal?: AbortSignal;
   readonly nowMs: () => number;
-  /** Told after each segment. */
+  /** Called after each periodic flush and after the final one. */
   readonly onProgress?: (manifest: Manifest) => void;
 }
 
-/** Changes are written at least this often: so much a continuous backup loses at most. */
+/** Flush interval, which bounds how much a continuous backup can lose. */
 const flushPeriodMs = 2_000;
 
-/** A backup while it is written, from a change stream of its own. */
+/** A backup in progress, fed by its own change stream. */
 export class Recording {
   readonly #options: RecordingOptions;
   readonly #store: BackupStore;
@@ -31,7 +31,7 @@ export class Recording {
   readonly #events: AsyncIterator<ChangesEvent, undefined>;
   #flushedMs: number;
   #wholeMs = Infinity;
-  /** Position in the followed cluster up to which everything has come. */
+  /** Last position received from the followed cluster. */
   #place: Position | undefined;
 
   constructor(meridian: Pick<Meridian, "changes">, store: BackupStore, options: RecordingOptions) {
@@ -52,12 +52,12 @@ export class Recording {
     return this.#writer.manifest;
   }
 
-  /** When the snapshot was whole; Infinity before. */
+  /** When the snapshot completed, or Infinity if it has not yet. */
   get wholeMs(): number {
     return this.#wholeMs;
   }
 
-  /** Whether everything that the other recording has from its stream has come here too. */
+  /** Whether this recording has caught up with the stream position of `other`. */
   hasReached(other: Recording): boolean {
     const [own, others] = [this.#place, other.#place];
     if (others === undefined) return true;
@@ -65,7 +65,7 @@ export class Recording {
     return own.incarnation > others.incarnation || own.index >= others.index;
   }
 
-  /** Records until `isEnough`, which is asked after each event. False: the stream has ended. */
+  /** Records until `isEnough` returns true after an event. Returns false if the stream ends. */
   async until(isEnough: () => boolean): Promise<boolean> {
     const { signal, nowMs } = this.#options;
     try {
@@ -77,13 +77,13 @@ export class Recording {
         if (nowMs() - this.#flushedMs >= flushPeriodMs) await this.#flush();
       }
     } catch (error) {
-      // Asked to stop: what has come so far counts.
+      // An abort is a normal stop: keep the changes received so far.
       if (signal?.aborted !== true) throw error;
       return false;
     }
   }
 
-  /** Writes what has come, and ends the backup. */
+  /** Flushes pending changes and finishes the backup. */
   async finish(): Promise<Manifest> {
     await this.close();
     await this.#flush();

@@ -10,22 +10,22 @@ export interface RestoreResult {
   readonly created: number;
   readonly changed: number;
   readonly unchanged: number;
-  /** Nodes of sessions that are gone. */
+  /** Number of ephemeral nodes, which are not restored. */
   readonly skipped: number;
   /** Nodes that the platform refused, and why; at most the first hundred. */
   readonly refused: readonly { readonly path: string; readonly reason: string }[];
 }
 
 const refusedMax = 100;
-/** Refusals that would come again for every node. */
+/** Errors that abort the restore, because every other node would fail the same way. */
 const fatal = ["REGION_UNAVAILABLE", "GLOBAL_UNAVAILABLE", "DEADLINE", "UNAUTHENTICATED"];
 
-/** Writes on their way at a time. */
+/** Maximum writes in flight. */
 const openMax = 256;
 
 /**
- * Writes nodes into a running platform, parents first. Nodes that are there get their data back;
- * others stay. New sequential nodes get numbers above those that came back.
+ * Writes nodes into a running platform, parents first. Existing nodes are overwritten, and nodes
+ * not in the backup are left alone. Sequence counters are advanced past the restored nodes.
  */
 export async function restoreNodes(
   meridian: RestoringClient,
@@ -80,7 +80,7 @@ async function put(
   return "changed";
 }
 
-/** Nodes by the number of their ancestors: a parent is there before its children. */
+/** Groups nodes by depth, so that parents are created before their children. */
 function byDepth(nodes: Iterable<NodeRecord>): readonly (readonly NodeRecord[])[] {
   const levels: NodeRecord[][] = [];
   for (const node of nodes) {

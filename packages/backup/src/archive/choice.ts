@@ -3,8 +3,8 @@ import type { Manifest } from "./format.ts";
 import { beginsMs, hasTransaction, type Moment } from "./reader.ts";
 
 /**
- * The backup that comes closest to a time. Of two that come equally close, a given time is in the
- * older one for certain; for the latest state the newer one is shorter.
+ * Picks the backup that reaches closest to `timeMs`. On a tie, a given time picks the older backup,
+ * which is sure to cover it; the default picks the newer one, which has less to replay.
  */
 export function latestOf(
   manifests: readonly Manifest[],
@@ -15,14 +15,14 @@ export function latestOf(
   return order.toSorted((a, b) => reachMs(a) - reachMs(b)).at(-1);
 }
 
-/** Later backups of a series can take the place of earlier ones: a path, as one region has it. */
+/** Key of a backup's series: its region and path. Later backups supersede earlier ones in it. */
 export function seriesOf({ path, region = "" }: Manifest): string {
   return `${region}:${path}`;
 }
 
 /**
- * The backup to restore a moment from, of the path and region that were backed up last. Interrupted
- * ones count only if there is no other. Undefined if none reaches back so far.
+ * Picks the backup to restore `moment` from, within the most recently backed up series. Interrupted
+ * backups are a last resort. Returns undefined if none reaches back that far.
  *
  * @param manifests In the order of `listBackups`.
  */
@@ -34,7 +34,7 @@ export async function backupFor(
   const reaching = manifests.filter(
     (each) => typeof moment === "string" || beginsMs(each) <= moment,
   );
-  // A lost description counts: the caller refuses it, and restores no older state unnoticed.
+  // Include lost manifests, so that the caller fails instead of silently restoring older state.
   const usable = reaching.filter(({ isWhole, lost }) => isWhole || lost !== undefined);
   const candidates = usable.length > 0 ? usable : reaching;
   const last = candidates.at(-1);

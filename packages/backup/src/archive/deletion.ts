@@ -1,12 +1,12 @@
 import type { BackupStore } from "../store/store.ts";
 import type { Manifest } from "./format.ts";
 
-/** Deletes on their way at a time. */
+/** Maximum deletes in flight. */
 const openMax = 32;
 
 /**
- * Deletes a backup. Its description says so first and goes last. If the deletion is interrupted,
- * the rest is no backup any more, and the next `prunable` has it again.
+ * Deletes a backup. The manifest is marked as deleted first and removed last, so after an
+ * interruption the remaining files are not listed as a backup and `prunable` returns them again.
  */
 export async function deleteBackup(store: BackupStore, manifest: Manifest): Promise<void> {
   const { id } = manifest;
@@ -22,7 +22,7 @@ export async function deleteBackup(store: BackupStore, manifest: Manifest): Prom
   await store.delete(description);
 }
 
-/** Files of other names stay. An interrupted write leaves a `.part`. */
+/** Whether a file belongs to a backup, including `.part` files left by interrupted writes. */
 function isPartOf(id: string, name: string): boolean {
   const isBelow = name.startsWith(`${id}/`);
   return (

@@ -3,24 +3,24 @@ import { gunzipSync, gzipSync } from "node:zlib";
 
 import type { AccessEntry } from "@meridian/client";
 
-/** What became of one node. */
+/** The state of one node after a change. */
 export interface NodeRecord {
   readonly path: string;
   /** Base64; undefined: the node was deleted. */
   readonly data?: string;
   readonly container?: true;
   readonly ttlMs?: number;
-  /** Who may do what with it. Absent: everybody everything, or the backup is older. */
+  /** The node's ACL. Absent if it is unrestricted or the backup predates this field. */
   readonly access?: readonly AccessEntry[];
-  /** It belonged to a session, and is not restored. */
+  /** Set for ephemeral nodes, which are not restored. */
   readonly ephemeral?: true;
   /** The whole change as the platform encodes it, without path and data. Base64. */
   readonly exact?: string;
 }
 
-/** Changes that were made together, a line of a segment. */
+/** An atomic set of changes, stored as one line of a segment. */
 export interface Transaction {
-  /** Milliseconds since 1970; that of the snapshot for its parts. */
+  /** Time of the transaction or snapshot part, in milliseconds since 1970. */
   readonly timeMs: number;
   /** `CLUSTER@INDEX`; "" for parts of the snapshot. */
   readonly position: string;
@@ -33,7 +33,7 @@ export interface Transaction {
 export interface Segment {
   readonly name: string;
   readonly sha256: string;
-  /** Length of what counts. The file may have more, which was written but not described. */
+  /** Valid length in bytes. The file may be longer if a write never reached the manifest. */
   readonly bytes?: number;
   readonly kind: "snapshot" | "changes";
   readonly transactions: number;
@@ -41,40 +41,40 @@ export interface Segment {
   readonly toMs: number;
 }
 
-/** Describes a backup. It is written anew with every segment, so that what is there counts. */
+/** Describes a backup. Rewritten after every segment write, so that flushed data is restorable. */
 export interface Manifest {
   readonly format: 1;
   readonly id: string;
-  /** Path that was backed up, with all below it. */
+  /** Root of the subtree that was backed up. */
   readonly path: string;
-  /** Region whose copy it is. Others may hold more or less. Absent in the oldest backups. */
+  /** Region that was backed up; other regions may hold other data. Absent in old backups. */
   readonly region?: string | undefined;
   readonly startedMs: number;
   /** Incarnation of each cluster, as far as known. */
   readonly incarnations?: Readonly<Record<string, number>>;
-  /** The snapshot is whole; without it the backup restores a part only. */
+  /** Whether the snapshot is complete. If not, a restore is partial. */
   readonly isWhole: boolean;
-  /** State up to this moment is in it. */
+  /** Latest time that the backup covers. */
   readonly untilMs: number;
   readonly segments: readonly Segment[];
   /**
-   * Until then it counts as being written, by the clock of the machine that writes it. Once it is
-   * finished: the time of its end.
+   * The backup is considered in progress until this time, by the writer's clock. For a finished
+   * backup, the time at which it finished.
    */
   readonly openUntilMs?: number;
-  /** Its deletion has begun: it is no backup any more. */
+  /** Set once deletion has begun. The backup can no longer be restored. */
   readonly isDeleted?: true;
-  /** Set if the stored description was lost, and this one was made from the other files. */
+  /** Set if the stored manifest was lost and this one was rebuilt from the segments. */
   readonly lost?: "missing" | "damaged";
 }
 
-/** Packs lines into the content of a segment. More can be put behind it. */
+/** Encodes transactions as gzipped JSON lines. Results can be concatenated. */
 export function packed(transactions: readonly Transaction[]): Buffer {
   const text = transactions.map((each) => `${JSON.stringify(each)}\n`).join("");
   return gzipSync(text, { level: 6 });
 }
 
-/** Reads a segment back. Undefined when its digest does not hold. */
+/** Decodes a segment, or returns undefined if its digest does not match. */
 export function unpacked(
   content: Buffer,
   { sha256, bytes }: Pick<Segment, "sha256" | "bytes">,

@@ -1,15 +1,15 @@
 import { crc32, inflateRawSync, type Zlib } from "node:zlib";
 import { linesOf, type Transaction } from "./format.ts";
 
-/** How every part of a file begins: gzip, without a name or a time. */
+/** Start of every gzip member in a segment: a header without a name or timestamp. */
 const magic = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0]);
 const headerBytes = 10;
 /** Checksum and length of the text. */
 const trailerBytes = 8;
 
 /**
- * The transactions before the first damage in a file. Each write adds a part with a checksum of its
- * own, so the parts before the damaged one hold what they held.
+ * Recovers the transactions before the first corruption in a segment. Each flush appends a gzip
+ * member with its own checksum, so earlier members can still be verified.
  */
 export function intactStart(content: Buffer): readonly Transaction[] {
   const texts: Buffer[] = [];
@@ -25,7 +25,7 @@ export function intactStart(content: Buffer): readonly Transaction[] {
 function firstPart(content: Buffer): { readonly text: Buffer; readonly bytes: number } | undefined {
   if (!content.subarray(0, magic.length).equals(magic)) return undefined;
   try {
-    // With `info`, zlib also tells how many bytes it has used.
+    // With `info`, zlib also reports how many input bytes it consumed.
     const { buffer, engine } = inflateRawSync(content.subarray(headerBytes), {
       info: true,
     }) as unknown as { readonly buffer: Buffer; readonly engine: Zlib };

@@ -9,7 +9,7 @@ import {
 } from "./format.ts";
 import { rebuiltManifest } from "./rebuilt-manifest.ts";
 
-/** A file of a backup that is not there, or can be used only up to the damage. */
+/** A backup file that is missing or corrupt. */
 export interface Damage {
   readonly file: string;
   readonly reason: "missing" | "damaged";
@@ -20,22 +20,22 @@ export interface RestoredState {
   /** By path. */
   readonly nodes: ReadonlyMap<string, NodeRecord>;
   readonly damages: readonly Damage[];
-  /** Time of the last transaction that is in it. */
+  /** Time of the last transaction included. */
   readonly atMs: number;
 }
 
-/** A moment: milliseconds since 1970, or the last transaction that counts, as `CLUSTER@INDEX`. */
+/** A restore point: milliseconds since 1970, or the last transaction as `CLUSTER@INDEX`. */
 export type Moment = number | string;
 
 /**
- * The backups of a store, oldest first. One whose description cannot be read is described anew from
- * its other files. Those whose deletion was interrupted are no backups, and are left out.
+ * Lists the backups in a store, oldest first. Unreadable manifests are rebuilt from the segments.
+ * Partially deleted backups are omitted.
  */
 export async function listBackups(store: BackupStore): Promise<readonly Manifest[]> {
   return (await storedBackups(store)).filter(({ isDeleted }) => isDeleted !== true);
 }
 
-/** As `listBackups`, with those whose deletion was interrupted. */
+/** Like `listBackups`, but includes partially deleted backups. */
 export async function storedBackups(store: BackupStore): Promise<readonly Manifest[]> {
   const files = new Map<string, string[]>();
   for (const path of await store.list()) {
@@ -54,12 +54,12 @@ export async function storedBackups(store: BackupStore): Promise<readonly Manife
   return found;
 }
 
-/** Time of the earliest state that a backup has: that of its snapshot. */
+/** Time of a backup's snapshot, which is its earliest restore point. */
 export function beginsMs({ segments, startedMs }: Manifest): number {
   return segments[0]?.fromMs ?? startedMs;
 }
 
-/** Reads all of a backup back. Empty: every file is there and holds what it held. */
+/** Reads a whole backup and returns its missing or corrupt files. */
 export async function verifyBackup(
   store: BackupStore,
   manifest: Manifest,
@@ -67,19 +67,19 @@ export async function verifyBackup(
   return (await stateAt(store, manifest, Infinity)).damages;
 }
 
-/** The part of a file of a backup that is not after a moment. */
+/** The transactions of one segment, up to the restore point. */
 export interface Replayed {
   readonly transactions: readonly Transaction[];
-  /** Set if the file cannot be used, or only up to the damage. */
+  /** Set if the file is missing or corrupt. */
   readonly damage?: Damage;
   /** Digest of the file. */
   readonly sha256: string;
 }
 
 /**
- * The transactions of a backup up to a moment, file by file. Damaged files are named, and count up
- * to the damage.
- * @throws {Error} if the moment is a transaction that the backup does not have.
+ * Yields a backup's transactions up to `moment`, one segment at a time. A corrupt segment is
+ * reported, and its intact prefix is used.
+ * @throws {Error} if `moment` is a transaction that the backup does not have.
  */
 export async function* replay(
   store: BackupStore,
@@ -118,7 +118,7 @@ export async function hasTransaction(
   return false;
 }
 
-/** The nodes of a backup as they were at a moment. Damaged files are named. */
+/** Rebuilds the nodes of a backup as of `moment`, and reports damaged files. */
 export async function stateAt(
   store: BackupStore,
   manifest: Manifest,

@@ -3,8 +3,8 @@ import type { BackupStore } from "../store/store.ts";
 import { digestOf, linesOf, type Manifest, type Segment } from "./format.ts";
 
 /**
- * Describes a backup whose description is lost, from its other files. Which files were there is not
- * known any more, so the backup does not count as sound. Undefined if no file can be read.
+ * Rebuilds a lost manifest from the backup's segments. Missing segments can no longer be detected,
+ * so the result is marked as `lost`. Returns undefined if no segment is readable.
  */
 export async function rebuiltManifest(
   store: BackupStore,

@@ -1,16 +1,16 @@
 import type { BackupStore } from "../store/store.ts";
 import { digestOf, type Manifest, packed, type Segment, type Transaction } from "./format.ts";
 
-/** Text of a segment before it is packed, at most about this much. */
+/** Approximate uncompressed size at which pending transactions are flushed. */
 const segmentBytesMax = 8 * 1024 * 1024;
-/** A file of changes takes more until it has this size, so that months are not a million files. */
+/** A change segment is appended to until it reaches this size, to limit the number of files. */
 const changesBytesMax = 1024 * 1024;
-/** A backup without a sign of life for this long is not written any more. */
+/** A backup is considered abandoned after this long without a manifest update. */
 const openMs = 300_000;
-/** Time between two signs of life when nothing changes. */
+/** Interval between heartbeat updates of the manifest while nothing changes. */
 const signMs = 60_000;
 
-/** What a backup is of, and the clock. */
+/** Options for `BackupWriter`. */
 export interface WriterOptions {
   readonly path: string;
   readonly region?: string | undefined;
@@ -18,14 +18,14 @@ export interface WriterOptions {
   readonly nowMs: () => number;
 }
 
-/** Writes a backup, segment by segment. What was flushed is safe, whatever happens later. */
+/** Writes a backup, segment by segment. Flushed transactions survive a later failure. */
 export class BackupWriter {
   readonly #store: BackupStore;
   readonly #nowMs: () => number;
   #manifest: Manifest;
   #waiting: Transaction[] = [];
   #waitingBytes = 0;
-  /** The last file, if it takes more. */
+  /** The last segment, if it can still be appended to. */
   #open: { readonly segment: Segment; readonly content: Buffer } | undefined;
 
   constructor(store: BackupStore, { path, region, incarnations = {}, nowMs }: WriterOptions) {
@@ -41,7 +41,7 @@ export class BackupWriter {
     return this.#manifest;
   }
 
-  /** Adds a transaction; writes a segment when enough has come together. */
+  /** Buffers a transaction, and flushes when the buffer is full. */
   async add(transaction: Transaction): Promise<void> {
     this.#waiting.push(transaction);
     this.#note(transaction);
@@ -51,13 +51,13 @@ export class BackupWriter {
     if (this.#waitingBytes >= segmentBytesMax) await this.flush();
   }
 
-  /** The snapshot is whole: what follows are changes. */
+  /** Flushes and marks the snapshot as complete. Later transactions are changes. */
   async endSnapshot(): Promise<void> {
     await this.flush();
     await this.#describe({ isWhole: true });
   }
 
-  /** Writes what waits. */
+  /** Writes pending transactions to a segment and updates the manifest. */
   async flush(): Promise<void> {
     const transactions = this.#waiting;
     const [first] = transactions;
@@ -84,7 +84,7 @@ export class BackupWriter {
     this.#open = isWhole && content.byteLength < changesBytesMax ? { segment, content } : undefined;
   }
 
-  /** Writes what waits. The backup is not written any more. */
+  /** Flushes pending transactions and marks the backup as finished. */
   async finish(): Promise<void> {
     await this.flush();
     if (this.#manifest.openUntilMs === undefined) return;
@@ -96,7 +96,7 @@ export class BackupWriter {
     if (this.#nowMs() >= openUntilMs - openMs + signMs) await this.#describe({});
   }
 
-  /** A cluster may begin another incarnation while it is followed. */
+  /** Tracks each cluster's highest incarnation, which may change during the backup. */
   #note({ position, incarnation = 0 }: Transaction): void {
     const [cluster = ""] = position.split("@");
     const { incarnations = {} } = this.#manifest;

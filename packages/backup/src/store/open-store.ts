@@ -3,9 +3,9 @@ import { S3Store } from "./s3-store.ts";
 import type { BackupStore } from "./store.ts";
 
 /**
- * Opens the place that a location names: a directory, or `s3://BUCKET/FOLDER` with the variables
- * that other tools for S3 read.
- * @throws {Error} that names the variables which are missing.
+ * Opens the store at `location`: a directory, or `s3://BUCKET/FOLDER` configured by the standard
+ * AWS environment variables.
+ * @throws {Error} if the bucket name or the credentials are missing.
  */
 export function openStore(location: string, environment: NodeJS.ProcessEnv): BackupStore {
   if (!location.startsWith("s3://")) return new DirectoryStore(location);

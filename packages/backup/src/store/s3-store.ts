@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { AwsClient } from "aws4fetch";
 import type { BackupStore } from "./store.ts";
 
-/** Where an S3-compatible store is, and who asks. */
+/** Location and credentials of an S3-compatible store. */
 export interface S3Options {
   readonly bucket: string;
   /** Folder within the bucket; "" for all of it. */
@@ -14,7 +14,7 @@ export interface S3Options {
   readonly secretAccessKey: string;
 }
 
-/** A server that answered before is asked again this often, for 32 seconds in all. */
+/** Maximum retries against a server that has responded before: 32 seconds of backoff in total. */
 const retriesMax = 7;
 const retryMs = 250;
 
@@ -75,7 +75,7 @@ export class S3Store implements BackupStore {
     return this.#checked(await this.#fetch(url, init));
   }
 
-  /** A continuous backup outlives a break of the network. A wrong address fails at once. */
+  /** Retries network errors once the server has responded, so a wrong address fails at once. */
   async #fetch(url: string, init: RequestInit): Promise<Response> {
     for (let attempt = 0; ; attempt += 1) {
       try {
@@ -98,7 +98,7 @@ export class S3Store implements BackupStore {
   }
 }
 
-/** Text of an XML element. */
+/** Decodes XML entities. */
 function plain(text: string): string {
   const entities: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'" };
   return text.replace(/&(\w+);/g, (_, name: string) => entities[name] ?? "&");

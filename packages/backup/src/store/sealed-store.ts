@@ -14,9 +14,8 @@ export class SealedError extends Error {
 }
 
 /**
- * Encrypts all files of a store with AES-256-GCM, each under a nonce of its own. The name of a file
- * is part of what is checked, so files cannot change places. Without a key, files that are not
- * encrypted are read and written as they are.
+ * Wraps a store to encrypt each file with AES-256-GCM and a fresh nonce. The file name is
+ * authenticated too, so files cannot be swapped. Without a key, unencrypted files pass through.
  */
 export function sealedStore(store: BackupStore, key: Buffer | undefined): BackupStore {
   return {
@@ -39,7 +38,9 @@ function seal(key: Buffer, name: string, content: Buffer): Buffer {
   return Buffer.concat([magic, fingerprintOf(key), nonce, cipher.getAuthTag(), sealed]);
 }
 
-/** Returns what cannot be decrypted as it is: its digest then shows the damage. */
+/**
+ * Decrypts a file. If authentication fails, returns it unchanged so that its digest check fails.
+ */
 function open(key: Buffer | undefined, name: string, content: Buffer): Buffer {
   const isSealed = content.subarray(0, magic.length).equals(magic);
   if (!isSealed) {

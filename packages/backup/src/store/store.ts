@@ -1,10 +1,10 @@
-/** A place for backups: files by name, `/` between their parts. */
+/** Storage for backups: files addressed by `/`-separated names. */
 export interface BackupStore {
-  /** Where it is, for people. */
+  /** Human-readable location of the store. */
   readonly location: string;
-  /** Writes a file whole, over one of that name. */
+  /** Writes a whole file, replacing any file of that name. */
   write(name: string, content: Buffer): Promise<void>;
-  /** Undefined when there is no file of that name. */
+  /** Reads a file, or returns undefined if it does not exist. */
   read(name: string): Promise<Buffer | undefined>;
   /** Deletes a file, if it is there. */
   delete(name: string): Promise<void>;
