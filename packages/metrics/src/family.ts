@@ -18,12 +18,12 @@ export interface Family {
 /** Formats that a scraper may ask for. */
 export type Exposition = "prometheus" | "openmetrics";
 
-/** Families as text. */
+/** Renders metric families in a text exposition format. */
 export async function expose(
   families: readonly Family[],
   format: Exposition,
 ): Promise<{ readonly contentType: string; readonly text: string }> {
-  // Loaded when it is first asked for: many nodes are never scraped.
+  // Loaded lazily, because many nodes are never scraped.
   const { Registry } = await import("prom-client");
   const registry = new Registry<typeof Registry.OPENMETRICS_CONTENT_TYPE>();
   registry.setContentType(
@@ -37,7 +37,7 @@ export async function expose(
   return { contentType: registry.contentType, text: await registry.metrics() };
 }
 
-/** What the registry reads of a metric; it renames counters, so the name is read each time. */
+/** Adapts a family for the registry. That renames counters, so `get` rereads the name. */
 function metricOf({ name, help, type, samples }: Family): Metric {
   const metric = {
     name,

@@ -2,20 +2,20 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo, Server, Socket } from "node:net";
 import { expose, type Family } from "./family.ts";
 
-/** What the HTTP port of a node answers from. */
+/** The node state that the metrics server exposes. */
 export interface Observed {
-  /** Families at this moment. */
+  /** Collects the current metric families. */
   families(): Promise<readonly Family[]> | readonly Family[];
   /** Whether the node serves clients. */
   readonly ready: boolean;
-  /** Creates what accepts connections, for a port with certificates. Default: plain text. */
+  /** Creates the listener for a TLS port. Defaults to plaintext. */
   readonly acceptor?: ((onSocket: (socket: Socket) => void) => Acceptor) | undefined;
 }
 
-/** A server below HTTP. */
+/** A listener that hands its sockets to the HTTP server. */
 type Acceptor = Pick<Server, "listen" | "once" | "address" | "close">;
 
-/** The HTTP port of a node, bound and answering. */
+/** A running HTTP server for metrics and health checks. */
 export interface MetricsServer {
   /** host:port as bound. */
   readonly address: string;

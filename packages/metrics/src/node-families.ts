@@ -3,20 +3,20 @@ import { errorCodeName, type Encodable, type IStatusResponse } from "@meridian/w
 import { transferPrices } from "./cost/transfer-prices.ts";
 import type { Family, Sample } from "./family.ts";
 
-/** What a node says of itself. */
+/** The status that a node reports. */
 export type NodeStatus = Encodable<IStatusResponse>;
 
-/** Facts of the process that the status does not have. */
+/** Process-level measurements that are not part of the status. */
 export interface ProcessFacts {
   /** Processor time used since the start. */
   readonly cpuSeconds: number;
-  /** Free space where the data lies; undefined for a node without a directory. */
+  /** Free space on the data volume, or undefined if the node has no data directory. */
   readonly diskFreeBytes?: number | undefined;
-  /** End of the node's certificate, in seconds since 1970; undefined without certificates. */
+  /** Expiry of the node's certificate in seconds since 1970, or undefined without TLS. */
   readonly certificateEndSeconds?: number | undefined;
-  /** Connections are not encrypted and come from other machines, and nothing confirms that. */
+  /** Whether the node accepts remote plaintext connections without an explicit opt-in. */
   readonly isOpen: boolean;
-  /** Events that the node noted since its start, by kind. */
+  /** Number of events since startup, by kind. */
   readonly events?: ReadonlyMap<string, number> | undefined;
   /** Traffic between this node's region and others. */
   readonly links?: readonly LinkBytes[] | undefined;

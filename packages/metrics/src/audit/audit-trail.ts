@@ -5,10 +5,10 @@ import { dirname } from "node:path";
 import type { AuditedAct } from "@meridian/serving";
 import type { Encodable, IAuditRequest, IAuditResponse } from "@meridian/wire";
 
-/** Where audit records are kept, and whose they are. */
+/** Options for `AuditTrail`. */
 export interface AuditTrailOptions {
   readonly node: string;
-  /** Undefined for a node without a directory: its records are gone with the process. */
+  /** Path of the audit file, or undefined to keep records only in memory. */
   readonly file: string | undefined;
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;
@@ -16,24 +16,24 @@ export interface AuditTrailOptions {
   readonly onFailure: (error: Error) => void;
 }
 
-/** Size at which a file is closed and the one before it deleted. */
+/** Size at which the file is rotated. Only one older file is kept. */
 const fileBytesMax = 4 * 1024 * 1024;
-/** Records of a node without a file. */
+/** Records retained in memory when there is no file. */
 const heldMax = 2_000;
-/** Refusals of one caller that are recorded in a second. The next record counts the others. */
+/** Maximum refusals recorded per caller per second. The next record counts those dropped. */
 const refusalsPerSecond = 50;
-/** Records in one answer, and about how many characters. */
+/** Maximum records per response. `pageLengthMax` roughly limits their total length. */
 const pageMax = 5_000;
 const pageLengthMax = 1024 * 1024;
-/** Records that wait for a slow disk. More are counted, not kept. */
+/** Maximum characters pending a write. Further records are dropped and counted. */
 const waitingLengthMax = 4 * 1024 * 1024;
 
-/** What `before` says in the first record of a node. */
+/** The `before` hash of a node's first record. */
 const nothingBefore = "";
 
 /**
- * Records of who did what, one JSON line each. Every record holds the SHA-256 of the one before, so
- * none can be changed or taken out unnoticed. Two files of bounded size keep the newest.
+ * An audit log with one JSON line per record. Each record holds the SHA-256 of the previous one, so
+ * editing or removing a record breaks the chain. Two files of bounded size keep the newest.
  */
 export class AuditTrail {
   readonly #options: AuditTrailOptions;
@@ -41,12 +41,12 @@ export class AuditTrail {
   #hash = nothingBefore;
   #fileBytes = 0;
   #held: string[] = [];
-  /** Lines that the file does not have yet. */
+  /** Lines not yet written to the file. */
   #waiting: string[] = [];
   #waitingLength = 0;
   #writing: Promise<void> | undefined;
   #hasFailed = false;
-  /** Acts that were not recorded since the last record. */
+  /** Number of actions dropped since the last record. */
   #skipped = 0;
   #second = 0;
   readonly #refusals = new Map<string, number>();
@@ -83,12 +83,12 @@ export class AuditTrail {
     this.#keep(line);
   };
 
-  /** Answers the admin API. */
+  /** Returns a page of records for the admin API. */
   async list({ after, limit, newest }: IAuditRequest): Promise<Encodable<IAuditResponse>> {
     await this.settled();
     const { node, file } = this.#options;
     const lines = file === undefined ? this.#held : await linesIn(file);
-    // The first page has every line, also a damaged one.
+    // The first page starts at the first line, even if it is corrupt.
     const first = after === 0 ? 0 : lines.findIndex((line) => sequenceOf(line) > after);
     const found = first === -1 ? [] : lines.slice(first);
     const count = limit === 0 ? pageMax : Math.min(limit, pageMax);
@@ -160,7 +160,7 @@ export class AuditTrail {
     this.#fileBytes += Buffer.byteLength(text);
   }
 
-  /** Goes on with the chain of an earlier process. A last line that was cut off is taken away. */
+  /** Resumes the hash chain from disk, truncating a torn last line. */
   #load(): void {
     const { file } = this.#options;
     if (file === undefined) return;

@@ -1,4 +1,4 @@
-/** Prices of data that leaves a region for another one, and where they come from. */
+/** Inter-region data transfer prices and their source. */
 export interface TransferPrices {
   readonly source: string;
   /** Day on which the table was collected. */
@@ -7,7 +7,7 @@ export interface TransferPrices {
   transferFrom(region: string): number;
 }
 
-/** Dollars per gigabyte, by what the name of the sending region begins with. */
+/** Dollars per gigabyte, by name prefix of the source region. */
 const outOf: readonly (readonly [string, number])[] = [
   ["us", 0.02],
   ["ca", 0.02],
@@ -24,12 +24,12 @@ const outOf: readonly (readonly [string, number])[] = [
   ["af", 0.147],
   ["me", 0.1105],
 ];
-/** For regions that are not listed. */
+/** Default price for unlisted regions. */
 const otherwise = 0.02;
 
 /**
- * What AWS charges for data between regions. Names of the local platform stand for the regions that
- * have its round trips, such as `apac` for ap-northeast-1.
+ * AWS prices for inter-region transfer. Each local platform region is priced as the AWS region
+ * whose latency it models, such as `apac` for ap-northeast-1.
  */
 export const transferPrices: TransferPrices = {
   source: "AWS prices, collected in github.com/skyplane-project/skyplane, aws_transfer_costs.csv",

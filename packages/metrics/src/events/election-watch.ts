@@ -1,12 +1,12 @@
 import type { EventJournal } from "./event-journal.ts";
 
-/** Who leads, as a member of the cluster knows it. */
+/** The current term and leader, as seen by one member. */
 export interface Leadership {
   readonly term: number;
   readonly leader: string | undefined;
 }
 
-/** The member that watches. */
+/** Options for `ElectionWatch`. */
 export interface ElectionWatchOptions {
   readonly journal: EventJournal;
   readonly node: string;
@@ -19,26 +19,26 @@ export interface ElectionWatchOptions {
 const toldAfterMs = 3_000;
 
 /**
- * Notes each election: the old leader, the new one, and the time between them. All members note the
- * same election under the same key: that of the term that ended.
+ * Records each election: the old leader, the new one and the gap between them. Events are keyed by
+ * the term that ended, so all members use the same key.
  */
 export class ElectionWatch {
   readonly #options: ElectionWatchOptions;
   #known: { readonly term: number; readonly leader: string } | undefined;
   #lostAtMs: number | undefined;
-  /** Why leadership is about to move, as an operator asked. */
+  /** Cause of the leadership change that an operator has requested. */
   #cause = "";
 
   constructor(options: ElectionWatchOptions) {
     this.#options = options;
   }
 
-  /** The next election has this cause. */
+  /** Sets the cause to record for the next election. */
   expect(cause: string): void {
     this.#cause = cause;
   }
 
-  /** Call it at each change, and now and then. */
+  /** Checks for a leadership change. Call it on every change, and periodically. */
   look({ term, leader }: Leadership): void {
     const { journal, node, cluster, wallMs } = this.#options;
     const nowMs = Math.floor(wallMs());
@@ -54,14 +54,14 @@ export class ElectionWatch {
       return;
     }
     if (known?.term === term && known.leader === leader) return this.#found(known);
-    // A member that starts learns of an election that is long over; only the winner tells of that.
+    // A starting member may learn of an old election, so it records one only if it won.
     if (known !== undefined || leader === node) this.#elected(term, leader, nowMs);
     this.#known = { term, leader };
     this.#lostAtMs = undefined;
     this.#cause = "";
   }
 
-  /** The leader is heard again, and is the same. */
+  /** Ends the event when contact with the same leader is restored. */
   #found({ term, leader }: { readonly term: number; readonly leader: string }): void {
     if (this.#lostAtMs === undefined) return;
     const { journal, node } = this.#options;

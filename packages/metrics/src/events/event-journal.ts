@@ -3,17 +3,17 @@ import { readFileSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Encodable, IEvent, IEventsRequest, IEventsResponse } from "@meridian/wire";
 
-/** An event as it is kept; see `Event` in the admin API. */
+/** A stored event. See `Event` in the admin API. */
 export type KeptEvent = Readonly<IEvent>;
 
-/** What is said of an event when it begins; the rest is filled in. */
+/** The fields that a caller supplies for a new event. The rest get defaults. */
 export type EventFacts = Pick<KeptEvent, "key" | "kind" | "text"> & Partial<KeptEvent>;
 
-/** Where events are kept, and whose they are. */
+/** Options for `EventJournal`. */
 export interface EventJournalOptions {
   readonly node: string;
   readonly cluster: string;
-  /** Undefined for a node without a directory: its events are gone with the process. */
+  /** Path of the journal file, or undefined to keep events only in memory. */
   readonly file: string | undefined;
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;
@@ -21,30 +21,29 @@ export interface EventJournalOptions {
   readonly onFailure: (error: Error) => void;
 }
 
-/** Events that are kept; the oldest go first. */
+/** Maximum events retained. The oldest are evicted first. */
 const keptMax = 500;
-/** Lines after which the file is written anew with what is kept. */
+/** Line count at which the file is compacted to the retained events. */
 const linesMax = 4 * keptMax;
 const pageMax = 1_000;
 const textMax = 500;
 const evidenceMax = 8_192;
 
 /**
- * What happened to a node and its cluster, in memory and in a file of one JSON line for each change
- * of an event. Both are bounded. An event that a stopped node left open ends when the node was last
- * heard of.
+ * A bounded journal of node and cluster events, kept in memory and in a file with one JSON line per
+ * update. On restart, events left open are closed at the file's last modification time.
  */
 export class EventJournal {
   readonly #options: EventJournalOptions;
-  /** By sequence number at which they changed last, ascending. */
+  /** Retained events, in the order of their last update. */
   #events: KeptEvent[] = [];
   #last = 0;
-  /** Since the start, by kind. */
+  /** Number of events since startup, by kind. */
   readonly counts: Map<string, number> = new Map([["violation", 0]]);
   #lines = 0;
   #written: Promise<void> = Promise.resolve();
   #isBroken = false;
-  /** The last line of the file was cut off: the next one begins anew. */
+  /** Whether the file ends in a torn line, so that the next write must start with a newline. */
   #isTorn = false;
 
   constructor(options: EventJournalOptions) {
@@ -52,32 +51,32 @@ export class EventJournal {
     this.#load();
   }
 
-  /** Notes an event that is over as soon as it begins, or whose end is known. */
+  /** Records an instantaneous or already finished event. */
   add(facts: EventFacts): number {
     const nowMs = this.#nowMs();
     return this.#keep({ ...whole(facts, nowMs), toMs: facts.toMs ?? facts.fromMs ?? nowMs });
   }
 
-  /** Notes an event that lasts, unless one with its key does already. */
+  /** Opens an ongoing event, unless one with the same key is already open. */
   begin(facts: EventFacts): void {
     const open = this.#events.some(({ key, toMs }) => key === facts.key && toMs === 0);
     if (!open) this.#keep({ ...whole(facts, this.#nowMs()), toMs: 0 });
   }
 
-  /** Ends the events that last and whose key is, or begins with, `prefix`. */
+  /** Closes all open events whose key starts with `prefix`. */
   end(prefix: string, change: Partial<KeptEvent> = {}): void {
     const open = this.#events.filter(({ key, toMs }) => toMs === 0 && key.startsWith(prefix));
     for (const event of open) this.#keep({ ...event, toMs: this.#nowMs(), ...change });
   }
 
-  /** Keys of the events that last. */
+  /** The keys of open events that start with `prefix`. */
   open(prefix: string): readonly string[] {
     return this.#events.flatMap(({ key, toMs }) => {
       return toMs === 0 && key.startsWith(prefix) ? [key] : [];
     });
   }
 
-  /** Answers the admin API. */
+  /** Returns a page of events for the admin API. */
   list({ sinceMs, after, limit }: IEventsRequest): Encodable<IEventsResponse> {
     const { node, cluster } = this.#options;
     const events = this.#events.filter(({ sequence, toMs }) => {
@@ -87,7 +86,7 @@ export class EventJournal {
     return { events: events.slice(-count), last: this.#last, node, cluster };
   }
 
-  /** Resolves when everything noted so far is in the file. */
+  /** Resolves when all pending writes to the file have finished. */
   settled(): Promise<void> {
     return this.#written;
   }
@@ -123,7 +122,7 @@ export class EventJournal {
     if (isFull) this.#lines = all.length;
     this.#written = this.#written
       .then(async () => {
-        // The first event may come before anything else in the node's directory.
+        // The node's directory may not exist yet.
         if (isFirst) await mkdir(dirname(file), { recursive: true });
         await (isFull ? writeAnew(file, all.join("")) : appendFile(file, text));
       })
@@ -133,7 +132,7 @@ export class EventJournal {
       });
   }
 
-  /** Reads what an earlier process has left. A last line that was cut off is of no use. */
+  /** Loads the journal from disk, ignoring a torn last line. */
   #load(): void {
     const { file } = this.#options;
     if (file === undefined) return;

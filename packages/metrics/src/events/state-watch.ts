@@ -1,15 +1,15 @@
 import type { NodeStatus } from "../node-families.ts";
 import type { EventJournal } from "./event-journal.ts";
 
-/** A zone as the table names it. */
+/** An entry of the zone table. */
 interface NamedZone {
   readonly prefix: string;
 }
 
-/** What is looked at now and then. */
+/** A periodic sample of a node's state. */
 export interface Observation {
   readonly status: NodeStatus;
-  /** Members by name, each with its standing; empty for an edge. */
+  /** The role of each member, by name. Empty on an edge. */
   readonly members: ReadonlyMap<string, string>;
   readonly zones: { readonly version: number; readonly zones: readonly NamedZone[] };
 }
@@ -20,12 +20,12 @@ const partitions: ReadonlyMap<string, string> = new Map([
   ["HEALING", "is back, and catches up"],
 ]);
 
-/** Looks at a node's status and notes what is new: partitions, lost members, changes of tables. */
+/** Records events for partitions, unreachable members, and membership and zone table changes. */
 export class StateWatch {
   readonly #journal: EventJournal;
   readonly #regionOf: (node: string) => string;
   #before: Observation | undefined;
-  /** Clusters that were heard once: in a platform that starts, none is cut off. */
+  /** Clusters reached at least once. Others may still be starting, which is not a partition. */
   readonly #heard = new Set<string>();
 
   constructor(journal: EventJournal, regionOf: (node: string) => string) {
@@ -49,7 +49,7 @@ export class StateWatch {
     const key = `partition/${region}/`;
     const sentence = partitions.get(partitionState);
     if (sentence === undefined) return this.#journal.end(key);
-    // One event from the first silence until everything is caught up.
+    // One event spans from isolation until the region has caught up.
     if (
       partitionState !== "ISOLATED" ||
       !this.#heard.has("global") ||
@@ -60,7 +60,7 @@ export class StateWatch {
     this.#journal.begin({ key, kind: "partition", level: "bad", region, text });
   }
 
-  /** The leader tells which members it does not hear. */
+  /** On the leader, records which members are unreachable. */
   #noteMembersDown({ members = [], state, cluster = "", node }: NodeStatus): void {
     const down = state === "leader" ? members.filter(({ active }) => active !== true) : [];
     const keys = new Set(down.map((member) => `node/${member.node ?? ""}/`));
@@ -74,7 +74,7 @@ export class StateWatch {
     }
   }
 
-  /** A region that is itself cut off says nothing of the others. */
+  /** Records unreachable clusters, unless this region is itself partitioned. */
   #noteMirrors({ mirrors = [], partitionState, region = "", state }: NodeStatus): void {
     const isFit = state === "leader" && partitionState === "CONNECTED";
     for (const { origin = "", connected } of mirrors) {
@@ -108,9 +108,9 @@ export class StateWatch {
   }
 
   #noteMembership({ members: old }: Observation, { members, status }: Observation): void {
-    // A member that was just started learns who belongs to its group.
+    // Learning the initial membership at startup is not a change.
     if (old.size === 0) return;
-    const changed = [...members].filter(([node, standing]) => old.get(node) !== standing);
+    const changed = [...members].filter(([node, role]) => old.get(node) !== role);
     const gone = [...old.keys()].filter((node) => !members.has(node));
     const { cluster = "" } = status;
     const told = [

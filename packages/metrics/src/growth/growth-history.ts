@@ -7,23 +7,23 @@ import type { IGrowthSample } from "@meridian/wire";
 /** How large a node was at one time; see `GrowthSample` in the admin API. */
 export type GrowthSample = Readonly<IGrowthSample>;
 
-/** Where samples are kept. */
+/** Options for `GrowthHistory`. */
 export interface GrowthHistoryOptions {
-  /** Undefined for a node without a directory: its samples are gone with the process. */
+  /** Path of the history file, or undefined to keep samples only in memory. */
   readonly file: string | undefined;
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;
-  /** Called when the file cannot be written; later samples are tried again. */
+  /** Called when the file cannot be written. The write is retried with the next sample. */
   readonly onFailure: (error: Error) => void;
 }
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
-/** Samples of so many days are kept by the hour; older ones by the day. */
+/** Days for which hourly samples are kept. Older ones are thinned to one a day. */
 const hourlyDays = 7;
 const keptDays = 400;
 
-/** How a node has grown: a sample an hour, of which those of the last week and one a day stay. */
+/** The history of a node's size: hourly samples for the last week, and daily ones before that. */
 export class GrowthHistory {
   readonly #options: GrowthHistoryOptions;
   #samples: readonly GrowthSample[];
@@ -34,7 +34,7 @@ export class GrowthHistory {
     this.#samples = options.file === undefined ? [] : samplesIn(options.file);
   }
 
-  /** By time, ascending. */
+  /** The retained samples, oldest first. */
   get samples(): readonly GrowthSample[] {
     return this.#samples;
   }
@@ -43,7 +43,7 @@ export class GrowthHistory {
   look(take: () => Omit<GrowthSample, "atMs">): void {
     const atMs = Math.floor(this.#options.wallMs());
     const lastMs = this.#samples.at(-1)?.atMs ?? -Infinity;
-    // A clock that was set back would otherwise end the samples until it catches up.
+    // Also sample if the clock went backwards, or sampling would stall until it caught up.
     if (atMs >= lastMs && atMs - lastMs < hourMs) return;
     const earlier = this.#samples.filter((sample) => sample.atMs < atMs);
     this.#samples = thinned([...earlier, { ...take(), atMs }], atMs);
@@ -69,7 +69,7 @@ export class GrowthHistory {
   }
 }
 
-/** Leaves of each older day its first sample, and nothing of what is too old. */
+/** Keeps only the first sample of each older day, and drops expired samples. */
 function thinned(samples: readonly GrowthSample[], nowMs: number): readonly GrowthSample[] {
   const dayOf = ({ atMs }: GrowthSample): number => Math.floor(atMs / dayMs);
   return samples.filter((sample, at) => {
@@ -80,7 +80,7 @@ function thinned(samples: readonly GrowthSample[], nowMs: number): readonly Grow
   });
 }
 
-/** Reads what an earlier process has left; lines that are no samples are of no use. */
+/** Loads the samples from disk. Returns none if the file is missing or cannot be parsed. */
 function samplesIn(file: string): readonly GrowthSample[] {
   try {
     return readFileSync(file, "utf8")

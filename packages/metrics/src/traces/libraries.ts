@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import type * as Api from "@opentelemetry/api";
 
-/** What the node uses of OpenTelemetry's SDK for traces. */
+/** The subset of OpenTelemetry's tracing SDK that the node uses. */
 interface Sdk {
   readonly BatchSpanProcessor: new (options: {
     readonly exporter: Exporter;
@@ -17,7 +17,7 @@ interface Sdk {
   };
 }
 
-/** Sends spans to a collector. `done` gets the code 0 when the collector has taken them. */
+/** Sends spans to a collector. `done` receives code 0 on success. */
 export interface Exporter {
   export(spans: readonly object[], done: (result: { readonly code: number }) => void): void;
   forceFlush?(): Promise<void>;

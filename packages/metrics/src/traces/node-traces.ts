@@ -10,15 +10,15 @@ import {
 import type { IRequest } from "@meridian/wire";
 import { type Exporter, type Libraries, loadLibraries } from "./libraries.ts";
 
-/** Where traces go, and what is recorded. */
+/** The collector endpoint and sampling rate. */
 export interface TraceSettings {
   /** Address of an OTLP receiver over HTTP, such as http://127.0.0.1:4318. */
   readonly endpoint: string;
-  /** Share of the operations that the node records although their clients record none: 0 to 1. */
+  /** Sampling rate, from 0 to 1, for requests that carry no trace context. */
   readonly sample: number;
 }
 
-/** The node that records, as collectors show it. */
+/** The resource attributes that identify a node in traces. */
 export interface TracedNode {
   readonly node: string;
   readonly region: string;
@@ -26,24 +26,24 @@ export interface TracedNode {
   readonly version: string;
 }
 
-/** What the traces of a node take from their surroundings. */
+/** Dependencies of `NodeTraces`. */
 export interface TraceSurroundings {
   readonly nowMs: () => number;
   readonly random: () => number;
   readonly log: Log;
 }
 
-/** Spans that wait for the collector. Further ones are dropped. */
+/** Maximum spans queued for export. Further spans are dropped. */
 const waitingMax = 4_096;
-/** The usual period of OpenTelemetry. Each sending costs more than recording its spans. */
+/** Export interval, OpenTelemetry's default. An export costs more than recording its spans. */
 const sendPeriodMs = 5_000;
 const sendMsMax = 5_000;
-/** Time for the last spans when the node stops. */
+/** Deadline for the final flush at shutdown. */
 const farewellMs = 500;
-/** Requests recorded in a second, however many the clients ask for: the queue holds their spans. */
+/** Maximum requests traced per second, whatever clients ask for, so that spans fit the queue. */
 const requestsPerSecondMax = 250;
 
-/** Outcomes that callers expect: they are no errors of a server. */
+/** Expected error codes, which do not mark a span as failed. */
 const ordinary: ReadonlySet<string> = new Set([
   "NO_NODE",
   "NODE_EXISTS",
@@ -52,8 +52,8 @@ const ordinary: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Records spans with OpenTelemetry, and sends them to a collector in the background. A collector
- * that does not answer costs nothing but its spans.
+ * Records spans with OpenTelemetry and exports them in the background. If the collector is
+ * unreachable, spans are dropped and requests are unaffected.
  */
 export class NodeTraces implements Traces {
   readonly #api: Libraries["api"];
@@ -110,7 +110,7 @@ export class NodeTraces implements Traces {
     return this.#begin(step, kind, traceparent, attributes);
   }
 
-  /** Sends what waits, for a short time, and records nothing more. */
+  /** Flushes pending spans, with a short deadline, and stops recording. */
   async close(): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<void>((resolve) => {
@@ -120,7 +120,7 @@ export class NodeTraces implements Traces {
     clearTimeout(timer);
   }
 
-  /** The client decides if it records at all; else the node does, for some. */
+  /** Follows the client's sampling decision, or samples locally if there is no trace context. */
   #isRecorded(parent: string, isUpkeep: boolean): boolean {
     if (parent === "" && (isUpkeep || this.#surroundings.random() >= this.#sample)) return false;
     if (parent !== "" && !isSampled(parent)) return false;
@@ -141,7 +141,7 @@ export class NodeTraces implements Traces {
     const [, traceId = "", spanId = ""] = parent.split("-");
     const origin = { traceId, spanId, traceFlags: 1, isRemote: true };
     const context = parent === "" ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, origin);
-    // What arrives elsewhere is not awaited by the operation. The link says so.
+    // The link marks replication as asynchronous: the operation does not wait for it.
     const links = name === "arrive" && parent !== "" ? [{ context: origin }] : [];
     return recording(this.#tracer.startSpan(name, { kind, attributes, links }, context));
   }
@@ -165,7 +165,7 @@ function recording(span: Span): TraceSpan {
   };
 }
 
-/** Logs once that the collector takes nothing, and once that it does again. */
+/** Wraps an exporter to log once when exports start failing and once when they recover. */
 function reporting(exporter: Exporter, url: string, log: Log): Exporter {
   let isLost = false;
   return {
