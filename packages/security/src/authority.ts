@@ -30,7 +30,7 @@ export interface Validity {
   readonly days: number;
 }
 
-/** What a certificate is issued for. */
+/** The subject of a certificate. */
 export interface Subject {
   readonly identity: Identity;
   /** Names and IP addresses that clients connect to; empty for a certificate of a client. */
@@ -39,7 +39,7 @@ export interface Subject {
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 const dayMs = 86_400_000;
-/** Clocks of other machines may be behind: a new certificate counts there as well. */
+/** Certificates are backdated by this much to tolerate clock skew. */
 const backdatedMs = 5 * 60_000;
 
 /** Creates the root certificate of a platform, which signs all others. */
@@ -54,14 +54,14 @@ export async function createAuthority(platform: string, validity: Validity): Pro
     extensions: [
       new BasicConstraintsExtension(true, 0, true),
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
-      // Roots that follow each other have the same name: the identifiers tell them apart.
+      // Successive roots share a name, so the key identifier distinguishes them.
       await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
   return { certificate: pem(certificate), key: await keyPem(keys.privateKey) };
 }
 
-/** Issues a certificate that both ends of a connection can show. */
+/** Issues a certificate for both server and client authentication. */
 export async function issueCertificate(
   authority: KeyPair,
   { identity, hosts }: Subject,
@@ -81,7 +81,7 @@ export async function issueCertificate(
     subject: `CN=${identity.name}`,
     issuer: issuer.subject,
     notBefore: period.notBefore,
-    // A certificate that outlives its authority is refused at once by some and late by others.
+    // Never outlive the CA: TLS implementations differ on when they reject such a certificate.
     notAfter: new Date(Math.min(period.notAfter.getTime(), issuer.notAfter.getTime())),
     publicKey: keys.publicKey,
     ...(await importKey(authority.key)),
@@ -104,7 +104,7 @@ function newKeys(): Promise<CryptoKeyPair> {
   ]) as Promise<CryptoKeyPair>;
 }
 
-/** The key of an authority, which may be one that another tool made. */
+/** Imports a CA's private key, which another tool may have generated. */
 async function importKey(key: string): Promise<SigningKey> {
   const secret = createPrivateKey(key);
   const { namedCurve = "" } = secret.asymmetricKeyDetails ?? {};
@@ -117,7 +117,7 @@ async function importKey(key: string): Promise<SigningKey> {
   return { signingKey: imported as CryptoKey, signingAlgorithm: kind };
 }
 
-/** How an authority signs. */
+/** A CA's signing key and algorithm. */
 interface SigningKey {
   readonly signingKey: CryptoKey;
   readonly signingAlgorithm: typeof rsa | (typeof curves)[string];
@@ -133,7 +133,7 @@ const curves: Readonly<
   secp384r1: { name: "ECDSA", namedCurve: "P-384", hash: "SHA-384" },
 };
 
-/** Random, and positive as RFC 5280 wants it. */
+/** Generates a random serial number, positive as RFC 5280 requires. */
 function serialNumber(): string {
   const bytes = randomBytes(16);
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;

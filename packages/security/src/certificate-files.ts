@@ -2,25 +2,25 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync, unwatchFile, watchFile } from "node:fs";
 import { identityOfNames, type RenewedTls, type Tls } from "@meridian/transport";
 
-/** Where the certificates of one side lie. */
+/** Paths of the TLS files of a client or server. */
 export interface TlsFiles {
-  /** Roots that are trusted; several may stand behind each other while they are replaced. */
+  /** File of trusted root certificates. It may hold several during a CA rotation. */
   readonly authority: string;
   readonly certificate: string;
   readonly key: string;
 }
 
-/** Certificates in files, read again whenever these change. */
+/** Certificates that are reloaded when their files change. */
 export interface WatchedCertificates extends RenewedTls {
   close(): void;
 }
 
-/** How soon a changed file is noticed. */
+/** Interval at which the files are polled for changes. */
 const pollMs = 2_000;
 
 /**
- * Reads certificates.
- * @throws {Error} that names the file, when one is missing, is no PEM, or belongs to another key.
+ * Reads and validates TLS files.
+ * @throws {Error} naming the file, if it is missing, is not PEM, or does not match the key.
  */
 export function readCertificates({ authority, certificate, key }: TlsFiles): Tls {
   const tls = { authority: read(authority), certificate: read(certificate), key: read(key) };
@@ -39,7 +39,7 @@ export function readCertificates({ authority, certificate, key }: TlsFiles): Tls
   );
 }
 
-/** What an operator should know of certificates that can be used. */
+/** Returns warnings about expiry, a missing identity or loose key file permissions. */
 export function concernsOf({ certificate, key }: TlsFiles, tls: Tls, now: Date): readonly string[] {
   const concerns: string[] = [];
   const own = new X509Certificate(tls.certificate);
@@ -51,7 +51,7 @@ export function concernsOf({ certificate, key }: TlsFiles, tls: Tls, now: Date):
     const consequence = "so every caller with a certificate of its authority may do everything";
     concerns.push(`${certificate} names no identity (meridian://…), ${consequence}`);
   }
-  // Windows has no such modes.
+  // Windows has no POSIX permission bits.
   if (process.platform !== "win32" && (statSync(key).mode & othersMask) !== 0) {
     concerns.push(`everybody on this machine can read ${key}: \`chmod o= ${key}\``);
   }
@@ -62,7 +62,7 @@ function hasExpired({ certificate }: Tls, now: Date): boolean {
   return Date.parse(new X509Certificate(certificate).validTo) <= now.getTime();
 }
 
-/** Permissions of those who are neither the owner of a file nor in its group. */
+/** The file mode bits for "other" users. */
 const othersMask = 0o007;
 
 function certificatesIn(pem: Buffer): readonly X509Certificate[] {
@@ -71,9 +71,9 @@ function certificatesIn(pem: Buffer): readonly X509Certificate[] {
 }
 
 /**
- * Reads certificates and keeps up with their files. Files that cannot be used are reported, and the
- * certificates from before stay in place. `onPlain` makes a node take plain text too.
- * @throws {Error} like `readCertificates`, for the first reading.
+ * Reads certificates and reloads them when their files change. A failed reload is reported to
+ * `onFault` and keeps the previous certificates. With `onPlain`, a node also accepts plaintext.
+ * @throws {Error} like `readCertificates`, if the initial load fails.
  */
 export function watchCertificates(
   files: TlsFiles,
@@ -121,7 +121,7 @@ export function watchCertificates(
 function read(path: string): Buffer {
   try {
     const bytes = readFileSync(path);
-    // A byte order mark before the first line would hide it.
+    // Skip any byte order mark, which would hide the PEM header from the parser.
     return bytes.subarray(Math.max(0, bytes.indexOf("-----BEGIN ")));
   } catch (error) {
     throw new Error(`cannot read ${path}: ${(error as Error).message}`, { cause: error });

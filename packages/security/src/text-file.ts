@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 
 /**
- * Text of a file in UTF-8 or, by its mark, in UTF-16, as shells and editors on Windows write it.
- * The mark is no part of the text.
- * @throws {Error} if the file cannot be read, or has other bytes.
+ * Reads a file as UTF-8, or as UTF-16LE if it has that byte order mark, as files written on Windows
+ * often do. The mark is stripped.
+ * @throws {Error} if the file cannot be read or decoded.
  */
 export function readTextFile(path: string): string {
   const bytes = readFileSync(path);

@@ -2,31 +2,30 @@ import { readFileSync, renameSync, unwatchFile, watchFile, writeFileSync } from 
 import type { JSONWebKeySet, JWKSCacheInput, JWTVerifyGetKey } from "jose";
 import { readTextFile } from "../text-file.ts";
 
-/** The keys of an issuer of tokens, kept up to date. */
+/** A token issuer's public keys, refreshed automatically. */
 export interface IssuerKeys {
   readonly find: JWTVerifyGetKey;
   close(): void;
 }
 
-/** Where the keys of an issuer come from, and where they are kept. */
+/** The source and cache of an issuer's keys. */
 export interface KeySource {
   /** URL or file of a JSON web key set. */
   readonly jwks: string;
-  /** Keys of a URL are stored in this file, so that a node can start while it is cut off. */
+  /** File that caches keys fetched from a URL, so that a node can start while partitioned. */
   readonly cache?: string | undefined;
   readonly onFault: (error: Error) => void;
 }
 
 const refreshMs = 10 * 60_000;
-/** Shortest time between two requests for an unknown key that a token names. */
+/** Minimum interval between refetches triggered by an unknown key ID. */
 const cooldownMs = 30_000;
 const fetchMs = 5_000;
 const pollMs = 2_000;
 
 /**
- * Opens the keys of an issuer. Keys that were fetched once stay in use while the issuer cannot be
- * reached, however long that lasts.
- * @throws {Error} that names the file, if there is one and it holds no keys.
+ * Loads an issuer's keys. Fetched keys stay in use indefinitely while the issuer is unreachable.
+ * @throws {Error} naming the file, if `jwks` is a file without a valid key set.
  */
 export async function openIssuerKeys(source: KeySource): Promise<IssuerKeys> {
   return /^https?:/.test(source.jwks) ? remoteKeys(source) : fileKeys(source);
@@ -80,7 +79,7 @@ async function fileKeys({ jwks: path, onFault }: KeySource): Promise<IssuerKeys>
   };
 }
 
-/** Keys of an earlier run; none if the file is missing or damaged. */
+/** Reads the cached keys. Returns none if the file is missing or corrupt. */
 function readCache(path: string): JWKSCacheInput {
   try {
     return JSON.parse(readFileSync(path, "utf8")) as JWKSCacheInput;

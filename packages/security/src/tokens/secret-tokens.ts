@@ -1,6 +1,6 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 
-/** A static token as its file keeps it: without the secret. */
+/** The stored form of a static token, with a hash instead of the secret. */
 export interface SecretToken {
   readonly name: string;
   /** Groups that its owner is in. */
@@ -18,7 +18,7 @@ export interface SecretTokens {
   readonly tokens: readonly SecretToken[];
 }
 
-/** What a new token is for, and until when. */
+/** The owner and validity period of a new token. */
 export interface TokenOwner {
   readonly name: string;
   readonly groups: readonly string[];
@@ -30,7 +30,7 @@ const dayMs = 86_400_000;
 const secretBytes = 32;
 const form = /^mrd_(.+)_([0-9a-f]{64})$/;
 
-/** Makes a token: its text, which cannot be recovered later, and what its file keeps of it. */
+/** Generates a token. Returns its text, which cannot be recovered later, and its stored form. */
 export function createSecretToken({ name, groups, from, days }: TokenOwner): {
   readonly text: string;
   readonly kept: SecretToken;
@@ -49,8 +49,8 @@ export function createSecretToken({ name, groups, from, days }: TokenOwner): {
 }
 
 /**
- * What is wrong with a token of a file, which people may have changed. Without a date that can be
- * read, it would never expire.
+ * Validates a stored token, which may have been edited by hand, and returns the problem, if any. A
+ * token with an unparsable expiry would never expire.
  */
 export function faultOfSecretToken(token: Partial<SecretToken> | null): string | undefined {
   const { name, groups, salt, hash, expires } = token ?? {};
@@ -72,8 +72,8 @@ export function isSecretToken(text: string): boolean {
 }
 
 /**
- * The identities that a static token proves.
- * @throws {Error} with the reason, if it is none of `tokens` or too old.
+ * Verifies a static token and returns its identities.
+ * @throws {Error} if the token is unknown, does not match or has expired.
  */
 export function identitiesOfSecret(
   text: string,

@@ -1,7 +1,7 @@
 import type { JWTPayload } from "jose";
 import { type IssuerKeys, openIssuerKeys } from "./issuer-keys.ts";
 
-/** An issuer whose signed tokens count, such as a company's login service. */
+/** A trusted JWT issuer, such as a company's identity provider. */
 export interface TrustedIssuer {
   /** Claim `iss` of its tokens. */
   readonly issuer: string;
@@ -11,18 +11,18 @@ export interface TrustedIssuer {
   readonly audience: string;
 }
 
-/** What a valid token proves, and until when. */
+/** The identities and expiry of a verified token. */
 export interface SignedProof {
   readonly identities: readonly string[];
   readonly untilMs: number;
 }
 
-/** Only signatures whose keys are public: an issuer's key must not be good for forging tokens. */
+/** Only asymmetric algorithms, so that an issuer's public key cannot be used to forge tokens. */
 const algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"].concat(
   ["ES256", "ES384", "ES512"],
   ["EdDSA", "Ed25519"],
 );
-/** Clocks of issuers may be off by so much. */
+/** Tolerated clock skew between an issuer and this node. */
 const clockToleranceSeconds = 30;
 
 /** Checks tokens that trusted issuers signed. */
@@ -33,7 +33,7 @@ export class SignedTokens {
     this.#issuers = new Map(issuers.map((each) => [each.issuer, each]));
   }
 
-  /** Opens the keys of all issuers. `cacheOf` names the file that keeps those of a URL. */
+  /** Loads the keys of all issuers. `cacheOf` returns the cache file for keys from a URL. */
   static async open(
     issuers: readonly TrustedIssuer[],
     cacheOf: (issuer: string) => string | undefined,
@@ -46,7 +46,10 @@ export class SignedTokens {
     return new SignedTokens(await Promise.all(opening));
   }
 
-  /** @throws {Error} that says why the token is not valid. */
+  /**
+   * Verifies a JWT.
+   * @throws {Error} with the reason if the token is invalid.
+   */
   async prove(token: string): Promise<SignedProof> {
     const { decodeJwt, jwtVerify } = await import("jose");
     let claimed: JWTPayload;
@@ -85,7 +88,7 @@ function identitiesOf({ sub = "", groups }: JWTPayload): readonly string[] {
   return [`user:${sub}`, ...names.map((name) => `group:${name}`)];
 }
 
-/** Errors of jose, by their code, in words that name the cause. */
+/** Converts a jose error to a message that names the cause. */
 function reasonOf(
   {
     code,

@@ -20,16 +20,16 @@ export interface TokenSettings {
   readonly admins: readonly string[];
 }
 
-/** What a token book needs besides its settings. */
+/** Dependencies of `TokenBook`. */
 export interface TokenSurroundings {
-  /** Directory for the keys of issuers; undefined: they are fetched at every start. */
+  /** Directory that caches issuer keys. If undefined, they must be fetched at every start. */
   readonly data?: string | undefined;
   readonly wallMs: () => number;
   readonly onFault: (error: Error) => void;
 }
 
 const pollMs = 2_000;
-/** A checked token is not checked again for so long, unless it expires. */
+/** How long a verified token is cached, unless it expires sooner. */
 const rememberedMs = 60_000;
 const rememberedMax = 10_000;
 
@@ -39,7 +39,7 @@ export class TokenBook implements TokenVerifier {
   readonly #secretsFile: string | undefined;
   readonly #signed: SignedTokens;
   readonly #surroundings: TokenSurroundings;
-  /** Signed tokens that were valid, the oldest first. */
+  /** Cache of verified JWTs, oldest first. */
   readonly #known = new Map<string, { readonly identities: readonly string[]; untilMs: number }>();
   readonly #reload = (): void => this.#read();
   #secrets: SecretTokens = { tokens: [] };
@@ -55,7 +55,10 @@ export class TokenBook implements TokenVerifier {
     this.#surroundings = surroundings;
   }
 
-  /** @throws {Error} that names the file, if one cannot be read. */
+  /**
+   * Loads the static tokens and issuer keys.
+   * @throws {Error} naming the file, if one cannot be read.
+   */
   static async open(settings: TokenSettings, surroundings: TokenSurroundings): Promise<TokenBook> {
     const { secrets, issuers } = settings;
     const { data, onFault } = surroundings;
