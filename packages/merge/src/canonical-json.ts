@@ -1,14 +1,14 @@
-/** Levels of arrays and objects within each other. */
+/** Maximum nesting depth of arrays and objects. */
 const depthMax = 32;
 
-/** Text was no JSON that every region reads alike. */
+/** A JSON value cannot be canonicalized identically in every region. */
 export class UnfitJson extends Error {
   override readonly name = "UnfitJson";
 }
 
 /**
- * JSON text with sorted keys and without spaces: equal for equal values.
- * @throws {UnfitJson} when a value cannot be kept exactly, or is nested too deeply.
+ * Serializes a value with sorted keys and no whitespace, so equal values give equal strings.
+ * @throws {UnfitJson} if a value cannot be represented exactly or is nested too deeply.
  */
 export function canonicalJson(value: unknown, depth = 0): string {
   if (depth > depthMax) throw new UnfitJson(`values may be nested ${depthMax} levels deep`);
@@ -24,7 +24,7 @@ export function canonicalJson(value: unknown, depth = 0): string {
   );
 }
 
-/** An object of JSON texts by key. */
+/** Serializes an object from keys and already encoded values, sorted by key. */
 export function jsonObject(fields: readonly (readonly [string, string])[]): string {
   const sorted = fields.toSorted(([a], [b]) => (a < b ? -1 : 1));
   return `{${sorted.map(([key, text]) => `${JSON.stringify(key)}:${text}`).join(",")}}`;

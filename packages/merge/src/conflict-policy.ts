@@ -5,7 +5,7 @@ import { compareStamps } from "./stamp.ts";
 import { excerpt, partsOf, wholeNumber } from "./typed-data.ts";
 import { utf8Bytes } from "./utf8.ts";
 
-/** What becomes of values that regions write at the same time. */
+/** How concurrent writes from different regions are resolved. */
 export type ConflictPolicy = (typeof conflictPolicies)[number];
 
 /** All policies, the default first. */
@@ -23,7 +23,7 @@ export const conflictPolicies = [
 /** A policy, and the regions that it prefers. */
 export interface ConflictRule {
   readonly conflict: ConflictPolicy;
-  /** `region-priority`: the most important region first. Others follow by name. */
+  /** For `region-priority`, regions in descending priority. Unlisted ones follow by name. */
   readonly priority?: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export function isConflictPolicy(text: unknown): text is ConflictPolicy {
   return (conflictPolicies as readonly unknown[]).includes(text);
 }
 
-/** Why data is no value under a policy, as a phrase; undefined: it is one. */
+/** Why `data` is invalid under a policy, or undefined if it is valid. */
 export function unfitData(conflict: ConflictPolicy, data: Uint8Array): string | undefined {
   if (conflict === "counter") {
     return wholeNumber(data) === undefined
@@ -45,8 +45,8 @@ export function unfitData(conflict: ConflictPolicy, data: Uint8Array): string | 
 }
 
 /**
- * Why a write cannot be done although its data is a value under the policy: a region's share of a
- * counter has to stay a number that is exact.
+ * Why a write of valid data must be rejected, or undefined if it is allowed. A region's
+ * contribution to a counter must remain a safe integer.
  */
 export function unfitWrite(
   conflict: ConflictPolicy,
@@ -66,9 +66,9 @@ export function unfitWrite(
 }
 
 /**
- * The state after a region has made the value of a node `data`, which must fit. In a counter the
- * difference to the value before is added, in sets and maps that is added and removed which
- * differs: so a write that was made for the present value keeps what other regions do meanwhile.
+ * Returns the state after a region writes `data`, which must be valid under the policy. Counters,
+ * sets and maps record only the difference from the previous value, so that concurrent updates from
+ * other regions are preserved.
  */
 export function writeValue(
   rule: ConflictRule,
@@ -86,7 +86,7 @@ export function writeValue(
   return replaceParts(before, dot, typeof parts === "string" ? new Map() : parts);
 }
 
-/** The state that stands for a value written while the latest write still won. */
+/** Converts a value written under last-writer-wins to replicated state. */
 export function adoptValue(
   rule: ConflictRule,
   dot: Dot,
@@ -101,7 +101,7 @@ export function adoptValue(
   return { ...written, seen: new Map([...seen, ...written.seen]) };
 }
 
-/** What readers of the node see. */
+/** The value that readers of the node see. */
 export function shownValue(rule: ConflictRule, state: ReplicatedValue): Uint8Array {
   switch (rule.conflict) {
     case "counter":
@@ -119,13 +119,13 @@ export function shownValue(rule: ConflictRule, state: ReplicatedValue): Uint8Arr
   }
 }
 
-/** Values of the node itself that were written at the same time, the one that is shown first. */
+/** The node's concurrent values, with the winner first. */
 export function concurrentValues(rule: ConflictRule, state: ReplicatedValue): readonly Version[] {
   const values = state.versions.filter(({ key }) => key === "");
   return values.length < 2 ? values : values.toSorted(orderOf(rule));
 }
 
-/** Values that lost against others written at the same time, each with the one that won. */
+/** Values that lost to concurrent writes, each paired with the winner. */
 export function lostValues(
   rule: ConflictRule,
   state: ReplicatedValue,
@@ -166,7 +166,7 @@ function fieldsOf(state: ReplicatedValue): readonly (readonly [string, string])[
   return fields;
 }
 
-/** What is counted, beginning with what the node held before it was a counter. */
+/** The counter's value: all tallies, plus the node's value before it became a counter. */
 function total({ versions, tallies }: ReplicatedValue): bigint {
   const latest = latestByKey(versions).get("");
   let sum = latest === undefined ? 0n : (wholeNumber(latest.data) ?? 0n);

@@ -7,9 +7,9 @@ import {
   type Version,
 } from "./replicated-value.ts";
 
-/** When and where a region writes, and the number of that write. */
+/** Identifies a write by its timestamp, region and per-region sequence number. */
 export interface Dot extends Stamp {
-  /** Larger than that of every write of the region that the state includes. */
+  /** Sequence number, higher than that of any write from this region in the state. */
   readonly count: number;
 }
 
@@ -18,7 +18,7 @@ const nothing = new Uint8Array(0);
 /** A value as a region writes it: an element, a field, or the whole node. */
 type Part = Partial<Pick<Version, "key" | "text" | "data">>;
 
-/** Replaces all values that the writer has seen by one. */
+/** Replaces all values that the writer has observed with `data`. */
 export function replaceValue(
   before: ReplicatedValue | undefined,
   dot: Dot,
@@ -27,7 +27,7 @@ export function replaceValue(
   return after(before, dot, [versionOf(dot, { data })], before?.tallies ?? []);
 }
 
-/** Deletes all that the writer has seen; what others write meanwhile stays. */
+/** Deletes all values that the writer has observed. Concurrent writes survive. */
 export function deleteValue(before: ReplicatedValue | undefined, dot: Dot): ReplicatedValue {
   const tallies = (before?.tallies ?? []).map((tally): Tally => {
     return { ...tally, deletedCount: tally.count, deletedSum: tally.sum };
@@ -36,8 +36,8 @@ export function deleteValue(before: ReplicatedValue | undefined, dot: Dot): Repl
 }
 
 /**
- * Makes the parts of a set or map these. Parts that readers see already keep the dot of their own
- * write, so that another region's removal of them still counts.
+ * Replaces the elements of a set or the fields of a map with `parts`. Unchanged parts keep their
+ * original dot, so that a concurrent removal in another region still applies.
  */
 export function replaceParts(
   before: ReplicatedValue | undefined,
@@ -51,11 +51,11 @@ export function replaceParts(
   const known = new Set(kept.map(({ key }) => key));
   const added = [...parts].filter(([key]) => !known.has(key));
   const versions = added.map(([key, text]) => versionOf(dot, { key, text }));
-  // The node itself is a part too: it outlives a deletion that has not seen this write.
+  // Add a version for the node itself, so that it survives a concurrent delete.
   return after(before, dot, [...kept, ...versions, versionOf(dot, {})], []);
 }
 
-/** Adds to what a region has added to a counter. */
+/** Adds `amount` to a region's contribution to a counter. */
 export function addToTally(
   before: ReplicatedValue | undefined,
   dot: Dot,

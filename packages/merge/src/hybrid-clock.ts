@@ -1,6 +1,6 @@
 import { compareTimes, type HybridTime } from "./stamp.ts";
 
-/** How far a remote clock may be ahead before the own one no longer follows it. */
+/** Maximum lead of a remote timestamp that the local clock still follows. */
 export const driftMaxMs: number = 60_000;
 
 /** The clock before its first event. */
@@ -17,10 +17,9 @@ export function tick(clock: HybridTime, wallMs: number): HybridTime {
 }
 
 /**
- * The clock after seeing a remote time, so that later local events come after it. A time more than
- * `driftMaxMs` ahead of the wall clock is not followed: one wrong clock must not carry all others
- * along. A writer that then overwrites what bears such a time must stamp it later than that by
- * itself.
+ * Advances the clock to a remote timestamp, so that later local events order after it. Timestamps
+ * more than `driftMaxMs` ahead of the wall clock are ignored, so that one bad clock cannot skew the
+ * rest. A caller that overwrites a value with such a timestamp must pick a later one itself.
  */
 export function observe(clock: HybridTime, seen: HybridTime, wallMs: number): HybridTime {
   if (seen.ms > wallMs + driftMaxMs) return clock;

@@ -13,27 +13,27 @@ export interface Version extends Stamp {
   readonly data: Uint8Array;
 }
 
-/** What one region has added to a counter. */
+/** One region's contribution to a counter. */
 export interface Tally {
   readonly region: string;
   /** Number of the region's last write to the counter. */
   readonly count: number;
-  /** Sum of all that the region has added up to that write. */
+  /** Sum of the region's increments up to write `count`. */
   readonly sum: number;
-  /** As `count` and `sum`, at the last deletion that had seen the region's tally. */
+  /** The `count` observed by the last delete. `deletedSum` is the corresponding `sum`. */
   readonly deletedCount: number;
   readonly deletedSum: number;
 }
 
 /**
- * State of a node that several regions write to at the same time. Any two states have a least state
- * that includes both, see `mergeValues`: so regions that have seen the same writes hold the same
- * state, in whatever order and however often the writes arrived.
+ * The state of a node that several regions write concurrently, as a state-based CRDT. Any two
+ * states have a least upper bound (see `mergeValues`), so regions that have seen the same writes
+ * converge regardless of reordering or duplication.
  */
 export interface ReplicatedValue {
-  /** All writes that the state includes, also those whose values are gone. */
+  /** All writes that the state includes, even those since overwritten or deleted. */
   readonly seen: VersionVector;
-  /** The largest stamp among them. */
+  /** The highest stamp of any included write. */
   readonly latest: Stamp;
   /** Values that no included write has replaced, sorted by key, then region. */
   readonly versions: readonly Version[];
@@ -41,7 +41,7 @@ export interface ReplicatedValue {
   readonly tallies: readonly Tally[];
 }
 
-/** The least state that includes two others; `a` itself when `b` brings nothing new. */
+/** The least upper bound of two states. Returns `a` itself if it already includes `b`. */
 export function mergeValues(a: ReplicatedValue, b: ReplicatedValue): ReplicatedValue {
   const order = compareVectors(a.seen, b.seen);
   if (order === "equal" || order === "after") return a;
@@ -54,12 +54,12 @@ export function mergeValues(a: ReplicatedValue, b: ReplicatedValue): ReplicatedV
   };
 }
 
-/** Whether a write is included in a state, whatever became of its value. */
+/** Whether a version vector includes a write. */
 export function includes(seen: VersionVector, region: string, count: number): boolean {
   return count <= (seen.get(region) ?? 0);
 }
 
-/** A node exists while a value of it, or something added to it, outlives all deletions. */
+/** Whether the node is deleted, meaning that no value or increment has survived. */
 export function isDeleted({ versions, tallies }: ReplicatedValue): boolean {
   return versions.length === 0 && tallies.every(({ count, deletedCount }) => count <= deletedCount);
 }
@@ -81,7 +81,7 @@ export function latestByKey(versions: readonly Version[]): ReadonlyMap<string, V
   return latest;
 }
 
-/** A value stays when both have it, or when the other has not seen the write that made it. */
+/** Keeps each version that both states have, or whose write the other state has not seen. */
 function mergeVersions(a: ReplicatedValue, b: ReplicatedValue): readonly Version[] {
   const known = new Set(b.versions.map(nameOf));
   const shared = new Set<string>();
@@ -101,7 +101,7 @@ function nameOf({ region, count, key }: Version): string {
   return `${count} ${region} ${key}`;
 }
 
-/** Each region's tally only grows, so that the larger count is the newer one. */
+/** Merges tallies by region. `count` only increases, so the higher one is newer. */
 function mergeTallies(a: readonly Tally[], b: readonly Tally[]): readonly Tally[] {
   if (b.length === 0) return a;
   const merged = new Map(a.map((tally) => [tally.region, tally]));

@@ -2,13 +2,13 @@
 export interface HybridTime {
   /** Wall clock, milliseconds since 1970. */
   readonly ms: number;
-  /** Tells events of one millisecond apart. */
+  /** Logical counter that orders events within one millisecond. */
   readonly counter: number;
 }
 
 /**
- * When and where a value was written. Stamps that one region gives to one register only grow, so
- * that no two values of it bear the same.
+ * When and where a value was written. A region's stamps for one register strictly increase, so they
+ * are unique.
  */
 export interface Stamp extends HybridTime {
   readonly region: string;
@@ -19,7 +19,7 @@ export function compareTimes(a: HybridTime, b: HybridTime): number {
   return a.ms - b.ms || a.counter - b.counter;
 }
 
-/** Orders stamps by time, then by region name in code units, so that every region decides alike. */
+/** Orders stamps by time, then by region name in code units, so that all regions agree. */
 export function compareStamps(a: Stamp, b: Stamp): number {
   const byTime = compareTimes(a, b);
   if (byTime !== 0 || a.region === b.region) return byTime;

@@ -3,30 +3,30 @@ import { partsOf, wholeNumber } from "./typed-data.ts";
 import { jsonObject } from "./canonical-json.ts";
 import { utf8Bytes } from "./utf8.ts";
 
-/** A value that was written for another than the one that is there now. */
+/** The inputs of a three-way merge: a late write, its base value and the current value. */
 export interface Divergence {
-  /** The value that it was written for; empty: none. */
+  /** The value that the late write was based on. Empty if there was none. */
   readonly base: Uint8Array;
   readonly own: Uint8Array;
   readonly ownMs: number;
-  /** The value that is there now. */
+  /** The current value. */
   readonly other: Uint8Array;
   readonly otherMs: number;
 }
 
-/** What becomes of a late write and of what is there. */
+/** The result of merging a late write with the current value. */
 export interface LateMerge {
-  /** The value of both. */
+  /** The merged value. */
   readonly data: Uint8Array;
-  /** What of the late write does not count, because the other value is later. */
+  /** The part of the late write that lost to a newer current value. */
   readonly lost?: Uint8Array;
-  /** What of the other value does not count, because the late write is later. */
+  /** The part of the current value that the late write overwrote. */
   readonly replaced?: Uint8Array;
 }
 
 /**
- * What to make of a late write where one cluster decides: the latest write wins, and counters, sets
- * and maps take over what it changed. Undefined: the value that is there stays.
+ * Merges a late write into a node that one cluster owns. Under `lww` the newer write wins;
+ * counters, sets and maps apply the write's delta. Returns undefined to keep the current value.
  */
 export function mergeLate(conflict: ConflictPolicy, late: Divergence): LateMerge | undefined {
   const { base, own, ownMs, other, otherMs } = late;
@@ -40,7 +40,7 @@ export function mergeLate(conflict: ConflictPolicy, late: Divergence): LateMerge
     case "map":
       return mergeParts(conflict, late);
     case "lww":
-      // An earlier write of the same region was merged: what this one was made for is there.
+      // The base is still current, as when an earlier write from the same region was merged.
       if (isEqual(base, other)) return { data: own };
       return ownMs > otherMs ? { data: own, replaced: other } : undefined;
     case "fww":
@@ -54,8 +54,8 @@ export function mergeLate(conflict: ConflictPolicy, late: Divergence): LateMerge
 type Parts = ReadonlyMap<string, string>;
 
 /**
- * Takes over each part that the late write made, changed or removed. Of a field that both sides
- * have changed the later value counts, and a changed field outlives its removal.
+ * Applies the additions, updates and removals of a late write. If both sides changed a field, the
+ * newer value wins, and an update wins over a removal.
  */
 function mergeParts(conflict: "set" | "map", late: Divergence): LateMerge | undefined {
   const [from, to, now] = [late.base, late.own, late.other].map((data) => partsOf(conflict, data));
@@ -70,7 +70,7 @@ function mergeParts(conflict: "set" | "map", late: Divergence): LateMerge | unde
   };
 }
 
-/** The parts of both sides, and those of either that do not count. */
+/** Merges the parts of both sides, and collects the losing values of each. */
 function joined([from, to, now]: readonly [Parts, Parts, Parts], isLater: boolean) {
   const parts = new Map(now);
   const lost = new Map<string, string>();

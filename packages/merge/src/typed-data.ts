@@ -1,7 +1,7 @@
 import { canonicalJson, UnfitJson } from "./canonical-json.ts";
 import { utf8Text } from "./utf8.ts";
 
-/** The number that a counter's data says; no data says 0. */
+/** Parses a counter's data, or returns undefined if it is invalid. Empty data is 0. */
 export function wholeNumber(data: Uint8Array): bigint | undefined {
   if (data.byteLength === 0) return 0n;
   const text = utf8Text(data).trim();
@@ -9,7 +9,7 @@ export function wholeNumber(data: Uint8Array): bigint | undefined {
   return Number.isSafeInteger(Number(text)) ? BigInt(text) : undefined;
 }
 
-/** Elements of a set, or fields of a map, as JSON; a text says what is wrong. No data: no parts. */
+/** Parses set elements or map fields to canonical JSON. Returns an error message if invalid. */
 export function partsOf(
   conflict: "set" | "map",
   data: Uint8Array,

@@ -1,9 +1,9 @@
-/** Units that are put together at a time. */
+/** Maximum code units per call of `String.fromCharCode`. */
 const runMax = 4_096;
 
-/** Text of UTF-8 bytes, "" when they are none. Without anything from outside of the language. */
+/** Decodes UTF-8, or returns "" if it is invalid. Uses only ECMAScript built-ins. */
 export function utf8Text(bytes: Uint8Array): string {
-  // Nearly always, and many times faster than the escapes below.
+  // Fast path for ASCII, the common case.
   if (bytes.every((byte) => byte < 0x80)) return asciiText(bytes);
   let encoded = "";
   for (const byte of bytes) encoded += `%${byte.toString(16).padStart(2, "0")}`;
@@ -22,7 +22,7 @@ export function utf8Bytes(text: string): Uint8Array {
   return bytes;
 }
 
-/** A unit for each byte. */
+/** Encodes text as UTF-8, in a string with one code unit per byte. */
 function binaryOf(text: string): string {
   return encodeURIComponent(text).replaceAll(/%(..)/g, (_escape, hex: string) => {
     return String.fromCharCode(Number.parseInt(hex, 16));

@@ -1,10 +1,10 @@
-/** Number of the last write of each region that is included; a region that is missing counts 0. */
+/** Sequence number of the last included write from each region. A missing region counts as 0. */
 export type VersionVector = ReadonlyMap<string, number>;
 
 /** How two vectors relate. */
 export type VectorOrder = "equal" | "before" | "after" | "concurrent";
 
-/** Compares what two vectors include. */
+/** Compares two version vectors in causal order. */
 export function compareVectors(a: VersionVector, b: VersionVector): VectorOrder {
   const ahead = includesMore(a, b);
   const behind = includesMore(b, a);
