@@ -16,10 +16,10 @@ import {
 } from "./incarnations/newer-incarnation.ts";
 import { ManualElection } from "./leadership/manual-election.ts";
 
-/** What makes a group member a member of the global tier. */
+/** Options for `GlobalMember`. */
 export interface GlobalMemberOptions extends GroupMemberOptions {
   /**
-   * Called once, after this member has stopped, when it is to go on in another incarnation: see
+   * Called once, after this member has stopped, if it must restart in another incarnation. See
    * `moveToIncarnation`.
    */
   readonly onIncarnation?: (change: IncarnationChange) => void;
@@ -37,7 +37,7 @@ export class GlobalMember {
   readonly #election: ManualElection;
   readonly #promotion: ForcedPromotion;
   readonly #newer: NewerIncarnation;
-  /** Term in which this member, leading, wrote down where its incarnation begins. */
+  /** Last term in which this member, as leader, tried to record the incarnation's fork point. */
   #forkTerm = 0;
 
   constructor(options: GlobalMemberOptions) {
@@ -114,7 +114,7 @@ export class GlobalMember {
     this.member.stop();
   }
 
-  /** The first leader of an incarnation writes down its fork, for members of the abandoned one. */
+  /** As an incarnation's first leader, records the fork point for members of the abandoned one. */
   #writeFork(replica: Replica): void {
     const { term, forced } = replica.soft;
     if (this.#forkTerm === term || !replica.isSettled || forced) return;

@@ -22,8 +22,8 @@ export function abandonedSuffix(log: Log, fork: Fork): AbandonedSuffix {
 }
 
 /**
- * Lines of JSON: one for each entry of the suffix, and a last one with their number. Entries that
- * only the snapshot holds are counted as `unlisted`.
+ * Yields one JSON line per entry of the suffix, then a summary line. Entries that exist only in the
+ * snapshot are counted as `unlisted`.
  */
 export function* suffixLines(
   log: Log,

@@ -14,7 +14,7 @@ import {
 } from "@meridian/wire";
 import type { IncarnationChange } from "./newer-incarnation.ts";
 
-/** What a forced promotion needs of its member. */
+/** Options for `ForcedPromotion`. */
 export interface ForcedPromotionOptions {
   readonly place: { readonly node: NodeId; readonly region: string };
   readonly incarnation: number;
@@ -23,11 +23,11 @@ export interface ForcedPromotionOptions {
   readonly regionOf: (node: NodeId) => string | undefined;
   readonly clock: Clock;
   readonly log: Log;
-  /** Stops this member, which then goes on in the new incarnation. */
+  /** Stops this member, which then restarts in the new incarnation. */
   readonly onChange: (change: IncarnationChange) => void;
 }
 
-/** How far the log and the snapshot of a voter reach, by which it can or cannot take part. */
+/** A voter's log and snapshot positions, which determine whether it can join the promotion. */
 interface Offer {
   readonly node: NodeId;
   readonly last: ILogPoint;
@@ -36,20 +36,20 @@ interface Offer {
 }
 
 /**
- * Distance of the new incarnation's first term from the highest known one. What is left of the
- * abandoned incarnation may elect leaders for years without reaching that term, so an index and a
- * term name one entry in all histories together.
+ * Gap between the highest known term and the new incarnation's first term. Survivors of the
+ * abandoned incarnation could hold elections for years without reaching it, so an index and term
+ * identify one entry across all histories.
  */
 const termLead = 2 ** 30;
-/** Time for answers to leave before the member stops. */
+/** Delay before the member stops, so that pending responses can be sent. */
 const answerMs = 100;
 const none: ILogPoint = { index: 0, term: 0 };
 
 /**
- * Promotes one voter group, as an operator orders when the others are lost: the group alone forms a
- * new incarnation of the cluster. First all its voters are asked, and a majority must be able to
- * take part. Then each of them makes the new configuration durable and restarts with it, and they
- * elect a leader. Repeating the order completes an interrupted promotion.
+ * Promotes one voter group to a new incarnation of the cluster, at an operator's request, when the
+ * other groups are lost. First the group's voters are polled, and a majority must be eligible. Each
+ * then persists the new configuration and restarts with it, and they elect a leader. Retrying the
+ * request completes an interrupted promotion.
  */
 export class ForcedPromotion {
   readonly #options: ForcedPromotionOptions;
@@ -101,7 +101,7 @@ export class ForcedPromotion {
     return { incarnation: from + 1, members };
   }
 
-  /** Answers another voter of the group that carries out a promotion. */
+  /** Handles a request from the voter that coordinates a promotion. */
   answer(from: NodeId, request: IRefoundRequest): Encodable<IRefoundResponse> {
     const offer = this.#offer();
     const refusal = this.#refusal(request, offer);
@@ -165,7 +165,7 @@ export class ForcedPromotion {
     return { able, begun, reasons };
   }
 
-  /** Orders the other voters to begin; returns those that do. */
+  /** Asks the other voters to start the new incarnation, and returns those that accept. */
   async #order(
     others: readonly NodeId[],
     from: number,
@@ -245,8 +245,8 @@ function alone(
 }
 
 /**
- * The voters of which any could lead the others. A snapshot cannot be taken back, so each needs a
- * log that reaches at least as far as the newest snapshot. Voters further behind join later, empty.
+ * The voters whose logs reach the newest snapshot, so that any of them could lead. A snapshot
+ * cannot be rolled back. Voters further behind join later with empty state.
  */
 function compatible(offers: readonly Offer[]): readonly Offer[] {
   const ceiling = newestSnapshot(offers);

@@ -1,7 +1,7 @@
 import type { Log } from "@meridian/consensus";
 import type { Fork } from "@meridian/replica";
 
-/** Terms listed in a fork. A member that diverged before them gives up more than necessary. */
+/** Maximum terms in a fork. A member that diverged earlier discards more than necessary. */
 const termsMax = 64;
 
 /**
@@ -23,7 +23,7 @@ export function findFork(log: Log, fork: Fork): Fork | undefined {
   }
   const found = { incarnation, firstTerm, last: { index, term }, terms };
   if (applied === undefined) return found;
-  // Of entries that were compacted away, the log no longer tells where they were committed.
+  // The log cannot show in which incarnation a compacted entry was committed.
   const isShared = applied.index <= index && log.term(applied.index) === applied.term;
   return { ...found, applied, sharedIndex: isShared ? applied.index : 0 };
 }

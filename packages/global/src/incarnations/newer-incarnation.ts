@@ -2,7 +2,7 @@ import type { Configuration, NodeId } from "@meridian/consensus";
 import { configurationCodec, forkOf } from "@meridian/replica";
 import { type Encodable, type IMeetResponse, MeetOutcome } from "@meridian/wire";
 
-/** Why a member goes on in another incarnation of its cluster. */
+/** Describes a member's move to another incarnation of its cluster. */
 export interface IncarnationChange {
   /**
    * "promoted": an operator promoted the member's voter group, and its log continues. "abandoned":
@@ -13,10 +13,10 @@ export interface IncarnationChange {
   readonly configuration: Configuration;
 }
 
-/** Pause between two questions about a newer incarnation. */
+/** Minimum interval between queries about a newer incarnation. */
 const askPeriodMs = 1_000;
 
-/** Finds out from peers that the cluster has a newer incarnation, and what its members are. */
+/** Discovers a newer incarnation of the cluster, and its configuration, from peers. */
 export class NewerIncarnation {
   readonly #meet: (to: NodeId) => Promise<IMeetResponse>;
   readonly #nowMs: () => number;
@@ -25,7 +25,7 @@ export class NewerIncarnation {
   #over = false;
 
   constructor(options: {
-    /** Introduces this member to a peer, whose answer names its incarnation. */
+    /** Sends a `meet` request to a peer. The response carries the peer's incarnation. */
     readonly meet: (to: NodeId) => Promise<IMeetResponse>;
     readonly nowMs: () => number;
     /** Called at most once. */
@@ -36,19 +36,19 @@ export class NewerIncarnation {
     this.#onFound = options.onFound;
   }
 
-  /** A peer refused this member because of a newer incarnation: asks the peer for it. */
+  /** Queries a peer that has rejected this member as superseded. */
   ask(peer: NodeId): void {
     const nowMs = this.#nowMs();
     if (this.#over || nowMs - this.#askedAtMs < askPeriodMs) return;
     this.#askedAtMs = nowMs;
     this.#meet(peer).then(
       (answer) => this.hear(answer),
-      // The peer is gone again: the next one to refuse this member is asked.
+      // The peer is unreachable. The next rejection triggers another query.
       () => {},
     );
   }
 
-  /** Takes any answer to an introduction, which may name a newer incarnation. */
+  /** Checks a `meet` response for a newer incarnation. */
   hear({ outcome, incarnation, configuration }: IMeetResponse): void {
     if (this.#over || outcome !== MeetOutcome.SUPERSEDED || configuration.length === 0) return;
     this.#over = true;
@@ -61,12 +61,12 @@ export class NewerIncarnation {
   }
 }
 
-/** The answer to a member of an older incarnation that introduces itself. */
+/** The response to a `meet` request from a member of an older incarnation. */
 export function supersededBy(
   incarnation: number,
   configuration: Configuration,
 ): Encodable<IMeetResponse> {
-  // Until its first leader has written down the fork, the new incarnation may still fail to start.
+  // Until its first leader has recorded the fork, the new incarnation may still fail to start.
   const isCertain = forkOf(configuration)?.last !== undefined;
   const encoded = isCertain ? configurationCodec.encode(configuration) : new Uint8Array(0);
   return { outcome: MeetOutcome.SUPERSEDED, incarnation, configuration: encoded };

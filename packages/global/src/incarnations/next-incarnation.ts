@@ -9,9 +9,9 @@ import type { IncarnationChange } from "./newer-incarnation.ts";
  * Prepares the data of a stopped member for another incarnation. Takes ownership of the storage and
  * closes it.
  *
- * If the member's incarnation was abandoned, the entries beyond the fork are first written to a
- * file, one by one, and counted: they are neither merged nor lost, and the old data stays in a
- * folder of its own. The member then starts empty, under the birth that the others know.
+ * If the member's incarnation was abandoned, the entries after the fork are exported to a file
+ * rather than merged, and the old data is kept in a separate directory. The member then starts
+ * empty, keeping the `birth` by which its peers know it.
  * @throws {StorageError}
  */
 export async function moveToIncarnation(

@@ -4,21 +4,21 @@ import { type Clock, every, type Log } from "@meridian/serving";
 import type { Caller } from "@meridian/transport";
 import { type Encodable, type IStandForElectionResponse, MeridianError } from "@meridian/wire";
 
-/** What a manual election needs of its member. */
+/** Options for `ManualElection`. */
 export interface ManualElectionOptions {
   readonly place: { readonly node: string };
   readonly clock: Clock;
   readonly log: Log;
   readonly replica: Replica;
   readonly leader: RecentLeader;
-  /** The other voters have agreed that this member takes part. */
+  /** Whether the other voters have admitted this member. */
   readonly isAdmitted: () => boolean;
 }
 
 const pollMs = 20;
-/** A campaign ends by itself after about two election timeouts, unless the clock stands still. */
+/** Deadline for a campaign, which ends after about two election timeouts unless ticks stall. */
 const campaignMaxMs = 10_000;
-/** Pause before a retry after a refusal that passes with time. */
+/** Suggested retry delay after a transient refusal. */
 const retryAfterMs = 500;
 
 /**
@@ -57,7 +57,7 @@ export class ManualElection {
     }
   }
 
-  /** Ends the current campaign for its callers. */
+  /** Makes pending `stand` calls reject. */
   stop(): void {
     this.#stopped = true;
   }
@@ -75,7 +75,7 @@ export class ManualElection {
         const isLate = this.#stopped || clock.nowMs() - startedAtMs > campaignMaxMs;
         if (isCampaigning && !isLate) return;
         cancel();
-        // A campaign forgets the old leader, unless it never began.
+        // Campaigning clears the known leader, but a campaign that never began leaves a stale one.
         if (!isLate && leader !== undefined && this.#options.leader.node === leader) {
           resolve({ leader, term });
         } else reject(isLate ? stillOpen() : this.#notElected());
