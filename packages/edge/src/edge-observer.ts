@@ -38,7 +38,7 @@ import {
 import { type ChosenParts, hasPath, PartChoice } from "./parts/part-choice.ts";
 import { RegionProbe } from "./upstream/region-probe.ts";
 
-/** What an edge observer is made of. */
+/** Options for `EdgeObserver`. */
 export interface EdgeObserverOptions {
   readonly node: string;
   readonly region: string;
@@ -58,21 +58,21 @@ export interface EdgeObserverOptions {
   readonly meter?: OperationMeter | undefined;
   /** Records traces. */
   readonly traces?: Traces | undefined;
-  /** Keeps what clients do and what they are refused. */
+  /** Records client actions and refusals in the audit trail. */
   readonly record?: RecordAct | undefined;
   readonly limits: SessionLimits;
   /**
-   * Memory for the copy of the tree, which then has the parts that are read most. Undefined: it has
-   * everything.
+   * Memory budget for the mirror, which then holds only the most-read subtrees. Unlimited if
+   * undefined.
    */
   readonly mirrorBytesMax?: number | undefined;
 }
 
-/** Silence of the whole upstream region after which the edge follows the next one. */
+/** The edge fails over to the next region after this long without an upstream connection. */
 const regionSilenceMaxMs = 10_000;
 /**
- * Minimum time for which the edge stays with a more distant region. Returning costs a full
- * snapshot, which a region that comes and goes is not worth.
+ * Minimum time before failing back to the nearest region. Each switch costs a full snapshot, so the
+ * edge avoids following a flapping region.
  */
 const awayMsMin = 30_000;
 
@@ -84,7 +84,7 @@ interface Mirror {
   readonly freshness: Freshness;
   /** Index up to which the region's history was applied. */
   index: number;
-  /** The parts that it has of what edges copy only where it is read. */
+  /** The on-demand subtrees that this mirror holds. */
   readonly parts: ChosenParts;
 }
 
@@ -105,14 +105,14 @@ export class EdgeObserver implements ServingNode {
   #follower: ChangeFollower;
   /** The mirror that a new snapshot is loaded into. */
   #next: Mirror | undefined;
-  /** The snapshot is complete, and the changes after it follow. */
+  /** Whether `#next` has a complete snapshot and can apply changes. */
   #seeded = false;
   #upstream = 0;
   #upstreamHeardAtMs: number;
   /** When the edge last changed to another region. */
   #movedAtMs = 0;
   readonly #wayBack: RegionProbe;
-  /** Chooses what is copied of the zones on demand or, with little room, of everything. */
+  /** Selects the subtrees to mirror: in on-demand zones, or everywhere if memory is limited. */
   readonly #choice: PartChoice;
 
   constructor(options: EdgeObserverOptions) {
@@ -152,7 +152,7 @@ export class EdgeObserver implements ServingNode {
     return { node, region, tier: "edge", cluster: this.#mirror.cluster };
   }
 
-  /** A mirror is loaded, so clients can be served. */
+  /** Whether a mirror is loaded, so that clients can be served. */
   get ready(): boolean {
     return this.#mirror.index > 0;
   }
@@ -260,7 +260,7 @@ export class EdgeObserver implements ServingNode {
       uptimeMs: Math.floor(clock.nowMs() - this.#startedAtMs),
       memoryBytes: this.#options.memoryBytes(),
       ...loopFields(this.#options.loopDelay?.()),
-      // That of a part would differ from those of the region.
+      // The digest of a partial mirror would not match the region's.
       digest: isWhole ? tree.digest() : "",
       parts: [...this.#mirror.parts.parts],
     };
@@ -313,7 +313,7 @@ export class EdgeObserver implements ServingNode {
     };
   }
 
-  /** Other parts are to be copied. Those that are there are served until the new ones are. */
+  /** Reloads the mirror with the new selection of subtrees, serving the old one meanwhile. */
   #copyAnew(): void {
     this.#next = undefined;
     this.#seeded = false;
@@ -327,10 +327,7 @@ export class EdgeObserver implements ServingNode {
       .map((upstream) => follow(addressFor(upstream, region)));
   }
 
-  /**
-   * The cluster that is followed now. Until its snapshot is complete, the mirror of another is
-   * served.
-   */
+  /** The current upstream cluster. The previous mirror is served until its snapshot is complete. */
   get #followed(): string {
     return this.#options.upstreams[this.#upstream] ?? this.#mirror.cluster;
   }
@@ -343,7 +340,7 @@ export class EdgeObserver implements ServingNode {
   }
 
   #begin(): Position {
-    // An incomplete snapshot is of no use.
+    // Discard an incomplete snapshot.
     if (!this.#seeded) this.#next = undefined;
     const { incarnation, index } = this.#target ?? { incarnation: 0, index: 0 };
     return { cluster: this.#followed, incarnation, index };
@@ -376,12 +373,12 @@ export class EdgeObserver implements ServingNode {
       const applied = target.tree.mirror(decodeTransaction(transaction));
       if (target === this.#mirror) this.sessions.onApplied(applied);
     }
-    // A zone may not be here any more: clients begin anew, and go elsewhere for it.
+    // A zone may have been evicted. Make clients reconnect, so that they find it elsewhere.
     if (target.tree.evictedIndex !== evictedIndex) this.#restart();
     this.#follower.credit(costBytes);
   }
 
-  /** Arrives with every frame of changes, and several times a second without changes. */
+  /** Handles a bookmark, sent with every frame of changes and several times a second when idle. */
   #onBookmark({ position, ages }: IBookmark, askedAtMs: number): void {
     const target = this.#target;
     if (position === undefined || target === undefined) return;
@@ -408,15 +405,15 @@ export class EdgeObserver implements ServingNode {
     this.#restart();
   }
 
-  /** Lets clients and followers reconnect. */
+  /** Makes clients and followers reconnect. */
   #restart(): void {
     this.#feed.onRestored();
     this.sessions.onRestored();
   }
 
   /**
-   * Changes to the next region when the whole upstream region is silent, and back to the nearest
-   * one when that can be followed again.
+   * Fails over to the next region when the upstream region is unreachable, and back to the nearest
+   * one when it recovers.
    */
   #watchUpstream(): void {
     const { clock, upstreams } = this.#options;

@@ -1,34 +1,34 @@
 import { type Clock, partOf, type PartReads, Popularity } from "@meridian/serving";
 import type { Change, Tree } from "@meridian/tree";
 
-/** The tables that rule a platform are always there. */
+/** The system tables, which are always mirrored. */
 const tables = "/meridian";
-/** What a node takes besides its path and data. */
+/** Memory overhead per node, excluding its path and data. */
 const nodeBytes = 400;
-/** Two mirrors are there while one replaces the other. */
+/** One mirror's share of the memory budget. Two coexist during a reload. */
 const share = 0.45;
-/** Between two looks whether other parts are read by now. */
+/** Interval between reviews of the selection. */
 const reviewMs = 60_000;
-/** Other parts have to bring this share of all reads to be worth a new copy. */
+/** Minimum gain in hit rate that justifies reloading the mirror. */
 const gainMin = 0.05;
-/** Parts that are considered. */
+/** Maximum number of candidate parts. */
 const partsMax = 1_000;
-/** Parts of unknown size in one copy, which grows with what is known. */
+/** Initial limit on parts of unknown size per mirror. It grows as more sizes become known. */
 const unknownMin = 32;
-/** Reads are reported upstream after this time. */
+/** Interval between reports of read counts to the upstream region. */
 const reportMs = 20_000;
 
 /** The parts of the tree that an edge copies. */
 export interface ChosenParts {
-  /** In the form of a change stream. */
+  /** The path prefixes to request from the change stream. */
   readonly prefixes: readonly string[];
   readonly parts: ReadonlySet<string>;
 }
 
 /**
- * Chooses the parts of the tree that an edge has room for: those that are read most. An edge that
- * starts knows them from the reads at other edges. An edge without a limit copies in parts only the
- * zones that are on demand, and has room for all that are read.
+ * Selects the most-read subtrees (parts) that fit in an edge's memory. A new edge starts from the
+ * read counts of other edges. Without a memory limit, the selection applies only to on-demand
+ * zones, and ignores the size of each part.
  */
 export class PartChoice {
   readonly #clock: Clock;
@@ -42,13 +42,13 @@ export class PartChoice {
   #unreported = new Map<string, number>();
   #reviewedAtMs: number;
   #reportedAtMs: number;
-  /** Bytes of the copy that is being made, by part. */
+  /** Bytes loaded into the new mirror so far, by part. */
   #copied = new Map<string, number>();
   #copiedBytes = 0;
   /** The parts that are copied, or served. */
   #chosen: ChosenParts = chosenOf([]);
 
-  /** `bytesMax`: memory for the copy, also while it is replaced. Undefined: there is no limit. */
+  /** `bytesMax` is the memory budget, including during a reload, or undefined for no limit. */
   constructor(bytesMax: number | undefined, clock: Clock) {
     this.#clock = clock;
     this.#bytesMax = bytesMax === undefined ? Infinity : bytesMax * share;
@@ -61,12 +61,12 @@ export class PartChoice {
     return this.#chosen;
   }
 
-  /** Whether the edge has room for a part of the tree only. */
+  /** Whether the mirror has a memory limit. */
   get isLimited(): boolean {
     return this.#bytesMax < Infinity;
   }
 
-  /** Nothing is known yet of what is read. */
+  /** Whether no part has been selected yet. */
   get isBare(): boolean {
     return this.#chosen.parts.size === 0;
   }
@@ -90,15 +90,15 @@ export class PartChoice {
     return reads;
   }
 
-  /** Takes over what is read at other edges. True: the choice has changed. */
+  /** Adds read counts from other edges. Returns true if the selection changed. */
   learn(popular: readonly PartReads[]): boolean {
     for (const { path, reads } of popular) this.#popularity.add(path, reads);
     return this.isBare && this.#choose();
   }
 
   /**
-   * Looks now and then whether other parts are read more, or these have grown too large. True: the
-   * choice has changed.
+   * Periodically reselects if other parts have become more popular or the mirror has outgrown its
+   * budget. Returns true if the selection changed.
    */
   review({ nodeCount, dataBytes }: Pick<Tree, "nodeCount" | "dataBytes">): boolean {
     const nowMs = this.#clock.nowMs();
@@ -108,15 +108,15 @@ export class PartChoice {
     return this.#choose(nodeCount * nodeBytes + dataBytes > this.#bytesMax);
   }
 
-  /** A copy of the chosen parts begins. */
+  /** Resets the size counters when a new snapshot starts loading. */
   begin(): void {
     this.#copied = new Map();
     this.#copiedBytes = 0;
   }
 
-  /** Nodes were copied. True: they take too much room, and the choice has changed. */
+  /** Counts loaded nodes. Returns true if they exceed the budget and force a new selection. */
   add(nodes: readonly Change[]): boolean {
-    // Where all that is read fits, sizes do not matter.
+    // Sizes do not matter without a memory limit.
     if (!this.isLimited) return false;
     let last = "";
     for (const { path, data } of nodes) {
@@ -127,12 +127,12 @@ export class PartChoice {
     }
     if (this.#copiedBytes <= this.#bytesMax) return false;
     this.finish();
-    // How large the rest of the last one is remains unknown.
+    // The last part is only partly loaded, so estimate it at twice its size so far.
     this.#sizes.set(last, 2 * (this.#sizes.get(last) ?? 0));
     return this.#choose(true);
   }
 
-  /** The copy is complete. */
+  /** Records the size of each loaded part. */
   finish(): void {
     for (const [part, bytes] of this.#copied) this.#sizes.set(part, bytes);
   }
@@ -141,14 +141,14 @@ export class PartChoice {
     for (const [path, count] of this.#reads) {
       this.#popularity.add(path, count);
       const known = this.#unreported.get(path);
-      // The parts that are read most come soon enough.
+      // The report is full. A popular part will make it into a later one.
       if (known === undefined && this.#unreported.size >= partsMax) continue;
       this.#unreported.set(path, (known ?? 0) + count);
     }
     this.#reads = new Map();
   }
 
-  /** Chooses anew. True: it is worth a new copy, or has to be because of the room. */
+  /** Reselects the parts if the gain justifies a reload or `mustChange`. Returns true if so. */
   #choose(mustChange = false): boolean {
     const popular = this.#popularity.top(partsMax);
     const known = [...this.#sizes.values()].filter((bytes) => bytes > 0);

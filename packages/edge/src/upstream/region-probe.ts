@@ -2,7 +2,7 @@ import type { OpenFollow } from "@meridian/serving";
 import type { FrameStream } from "@meridian/transport";
 import { type Encodable, type IFollowFrame, OpenOutcome } from "@meridian/wire";
 
-/** What a probe needs. */
+/** Options for `RegionProbe`. */
 export interface RegionProbeOptions {
   /** Name of this edge for the producer's status page. */
   readonly consumer: string;
@@ -15,8 +15,8 @@ export interface RegionProbeOptions {
 }
 
 /**
- * Finds out whether a cluster can be followed, by asking its members in turn. It gives them no
- * credit, so they send nothing but their answer.
+ * Probes a cluster's members in turn to find out whether it can be followed. The probe grants no
+ * flow-control credit, so members send only their response to the open request.
  */
 export class RegionProbe {
   readonly #options: RegionProbeOptions;
@@ -27,7 +27,7 @@ export class RegionProbe {
     this.#options = options;
   }
 
-  /** Asks the next member, and gives up an open question. */
+  /** Cancels any pending probe and probes the next member. */
   look(): void {
     this.stop();
     const { producers, consumer, region, cluster, onFound } = this.#options;
@@ -50,7 +50,7 @@ export class RegionProbe {
     stream.send({ open: { consumer, region, ownOnly: false, from } });
   }
 
-  /** Stops asking. */
+  /** Cancels any pending probe. */
   stop(): void {
     const stream = this.#stream;
     this.#stream = undefined;
