@@ -1,12 +1,12 @@
 import type { ConsistencyScore, FleetEvent } from "@meridian/admin";
 import { duration } from "./state.ts";
 
-/** A change of leadership is news for so long. */
+/** How long a failover summary stays on the page. */
 const newsMs = 900_000;
 
 /**
- * What the last change of leadership cost clients, and whether anything was lost by it; undefined
- * if there was none lately.
+ * Summarizes the last failover: how long writes stalled, and whether the checks confirm that none
+ * was lost. Returns undefined if there was no recent failover.
  */
 export function aftermath(
   events: readonly FleetEvent[],

@@ -8,7 +8,7 @@ interface FoundNode {
   readonly path: string;
   readonly data: string;
   readonly encoding?: "base64";
-  /** Consistency of the zone that it lies in. */
+  /** Consistency level of the node's zone. */
   readonly consistency: string;
   readonly zone: string;
   readonly owner: string;

@@ -19,7 +19,7 @@ function Dialog(props: {
   );
 }
 
-/** The nodes of a region, and what can be done to it. */
+/** Shows a region's nodes and the actions available for it. */
 export function RegionDialog(props: {
   readonly seen: Seen;
   readonly region: string;
@@ -35,7 +35,7 @@ export function RegionDialog(props: {
   );
 }
 
-/** Asks whether a session is to end. */
+/** Asks for confirmation before closing a session. */
 export function SessionDialog(props: {
   readonly seen: Seen;
   readonly target: string;
@@ -50,7 +50,7 @@ export function SessionDialog(props: {
   );
 }
 
-/** Buttons that first say what will come of them. */
+/** Action buttons that show their effect and ask for confirmation. */
 function Actions(props: {
   readonly token: string;
   readonly actions: readonly OfferedAction[];

@@ -4,7 +4,7 @@ import { duration } from "./state.ts";
 
 const hourMs = 3_600_000;
 
-/** The last hour as a band, each event where it was. */
+/** A horizontal timeline of the last hour's events. */
 export function EventBand(props: {
   readonly events: readonly FleetEvent[];
   readonly nowMs: number;
@@ -28,7 +28,7 @@ export function EventBand(props: {
   );
 }
 
-/** What happened, newest first. */
+/** Lists events, newest first. */
 export function TimeLine(props: {
   readonly events: readonly FleetEvent[];
   readonly nowMs: number;

@@ -2,7 +2,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { JSX } from "preact";
 import type { View } from "../server/view.ts";
 
-/** The part of uPlot that is used; it is loaded by a script of its own. */
+/** The subset of uPlot that the page uses. A separate script loads the library. */
 interface Chart {
   setData(data: readonly (readonly (number | null)[])[]): void;
   setSize(size: { readonly width: number; readonly height: number }): void;
@@ -18,14 +18,14 @@ interface Point {
 
 const height = 180;
 const spanMs = 300_000;
-/** More names than this say less than the table does. */
+/** Maximum regions in the legend. With more, the table is easier to read. */
 const legendMax = 12;
 const colours = ["#3b82f6", "#f59e0b", "#10b981", "#8b5cf6", "#ef4444", "#14b8a6", "#ec4899"];
 
-/** The last five minutes, whichever page was open meanwhile. */
+/** Samples of the last five minutes, kept across page changes. */
 let points: readonly Point[] = [];
 
-/** Remembers how old the copies of the global state are. */
+/** Records the staleness of each region's copy of the global state. */
 export function noteAges({ atMs, copies }: View): void {
   if (points.at(-1)?.atMs === atMs) return;
   const column = copies.origins.indexOf("global");

@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { ask, duration } from "./state.ts";
 import { Table } from "./table.tsx";
 
-/** A value that lost, as the server describes it. */
+/** A value that lost a conflict, as reported by the server. */
 interface Loss {
   readonly id: string;
   readonly path: string;
@@ -14,7 +14,7 @@ interface Loss {
   readonly lostTo: string;
 }
 
-/** Values that lost to others written at the same time. */
+/** Lists values that lost to concurrent writes. */
 export function Conflicts(): JSX.Element {
   const { answer, error } = useAnswer<{ readonly entries: readonly Loss[] }>("ask/journal");
   return (
@@ -49,7 +49,7 @@ interface ListedSession {
   readonly region?: string;
 }
 
-/** Clients with a session, and what ends one. */
+/** Lists open sessions, each with a button to close it. */
 export function Sessions(props: {
   readonly onEnd: ((target: string) => void) | undefined;
 }): JSX.Element {
@@ -93,7 +93,7 @@ export function Sessions(props: {
   );
 }
 
-/** Asks now and every few seconds, while the page is open. */
+/** Polls an API path immediately and then every five seconds while the component is mounted. */
 export function useAnswer<T>(path: string): {
   readonly answer: T | undefined;
   readonly error: string;
@@ -117,7 +117,7 @@ export function useAnswer<T>(path: string): {
   return { answer, error };
 }
 
-/** Why there is no list. */
+/** Shows an error or empty-state message in place of a list. */
 export function Note(props: {
   readonly error: string;
   readonly isEmpty: boolean;

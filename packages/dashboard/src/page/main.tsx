@@ -26,7 +26,7 @@ type PageName = (typeof pages)[number];
 
 const recentMax = 8;
 
-/** Follows the server; the browser connects again by itself. */
+/** Subscribes to the server's event stream. The browser reconnects automatically. */
 function useMessages(): { readonly message: Message | undefined; readonly isLive: boolean } {
   const [message, setMessage] = useState<Message>();
   const [isLive, setLive] = useState(true);
@@ -44,7 +44,7 @@ function useMessages(): { readonly message: Message | undefined; readonly isLive
   return { message, isLive };
 }
 
-/** The part of the address behind `#` names the page, so that it can be linked to. */
+/** Reads the current page from the URL fragment, so that pages can be linked to. */
 function usePageName(): PageName {
   const read = (): PageName => pages.find((name) => `#${name}` === location.hash) ?? "overview";
   const [name, setName] = useState(read);

@@ -14,7 +14,7 @@ export function RegionMap({ view }: { readonly view: View }): JSX.Element | null
       .then(setMap, () => undefined);
     return () => controller.abort();
   }, [names]);
-  // Regions with names of their own have no place on the map.
+  // Regions with custom names have no known coordinates.
   if (map === undefined || Object.keys(map.places).length === 0) return null;
   const leader = view.clusters.find(({ name }) => name === "global")?.leaderRegion;
   const from = leader === undefined ? undefined : map.places[leader];
@@ -56,7 +56,7 @@ function worst({ health }: RegionRow): Health {
   return order.find((each) => health.includes(each)) ?? "none";
 }
 
-/** Where the name stands: to the left when another region is close to the right. */
+/** Positions a region's label, on the left if another region is close on the right. */
 function besides(name: string, { places }: WorldMap): object {
   const [x = 0, y = 0] = places[name] ?? [];
   const isCrowded = Object.values(places).some(([otherX, otherY]) => {

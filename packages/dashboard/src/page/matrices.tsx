@@ -4,7 +4,7 @@ import type { View } from "../server/view.ts";
 import { duration } from "./state.ts";
 import { Table } from "./table.tsx";
 
-/** Round trips between regions: rows ask, columns answer. */
+/** Round-trip times between regions. Rows are sources and columns are destinations. */
 export function LatencyMatrix({ view }: { readonly view: View }): JSX.Element {
   return (
     <Matrix view={view} origins={view.copies.origins.filter((name) => name !== "global")}>
@@ -72,7 +72,7 @@ function Matrix(props: {
   );
 }
 
-/** What would be lost if a region were gone for good. */
+/** Shows the expected data loss if a region failed permanently. */
 export function Losses({ view }: { readonly view: View }): JSX.Element {
   return (
     <Table heads={["if lost now", "entries lost", "written in the last"]}>

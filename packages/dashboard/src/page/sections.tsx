@@ -4,7 +4,7 @@ import { Table } from "./table.tsx";
 
 const words = { good: "ok", warning: "slow", bad: "bad", none: "–" } as const;
 
-/** Every region and every check; the words behind a colour are in its title. */
+/** Shows every health check for every region, with details in tooltips. */
 export function HealthMatrix(props: {
   readonly view: View;
   readonly checks: readonly string[];

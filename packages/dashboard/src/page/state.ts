@@ -8,18 +8,18 @@ export interface OfferedAction {
   readonly label: string;
 }
 
-/** What the server sends each second. */
+/** The update that the server sends every second. */
 export interface Message extends Observation {
   readonly actions: readonly OfferedAction[];
   readonly token: string;
 }
 
-/** A message with a view: before there is one, the page waits. */
+/** A message that contains a view. The page waits for the first one. */
 export interface Seen extends Message {
   readonly view: View;
 }
 
-/** Does something. Resolves with what went wrong, if anything did. */
+/** Runs an action on the server. Resolves with its error message, if any. */
 export async function act(
   token: string,
   name: string,
@@ -34,7 +34,7 @@ export async function act(
   return error;
 }
 
-/** Asks the server for something that is not part of the view. Rejects with what went wrong. */
+/** Fetches data that is not part of the view. Rejects with the server's error. */
 export async function ask<T>(path: string, about: Readonly<Record<string, string>>): Promise<T> {
   const response = await fetch(`/api/${path}?${new URLSearchParams(about)}`);
   const answer = (await response.json()) as T & { readonly error?: string };
@@ -42,7 +42,7 @@ export async function ask<T>(path: string, about: Readonly<Record<string, string
   return answer;
 }
 
-/** A duration in a few letters: `340 ms`, `12 s`, `5 min`. */
+/** Formats a duration compactly: `340 ms`, `12 s`, `5 min`. */
 export function duration(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
   if (ms < 90_000) return `${(ms / 1_000).toFixed(ms < 10_000 ? 1 : 0)} s`;

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from "preact";
 
-/** A table with heads; rows are given as `<tr>`. */
+/** A table with column headers. Pass the rows as `<tr>` children. */
 export function Table(props: {
   readonly heads: readonly string[];
   readonly class?: string;

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 
-/** A file of the page, as it is sent. */
+/** A gzipped static file and its content type. */
 export interface Asset {
   readonly type: string;
   readonly gzipped: Buffer;
@@ -16,7 +16,7 @@ const types: Readonly<Record<string, string>> = {
   js: "text/javascript; charset=utf-8",
 };
 
-/** Libraries of the page: name below `/assets/`, and where it comes from. */
+/** Maps each library's name under `/assets/` to its file in an npm package. */
 const libraries: Readonly<Record<string, string>> = {
   "preact.js": "preact/dist/preact.mjs",
   "hooks.js": "preact/hooks/dist/hooks.mjs",
@@ -34,7 +34,7 @@ const modules = [
   .flatMap((names) => names.split(" "))
   .map((name) => `${name}.js`);
 
-/** Every file that the dashboard needs beside its code: a bundle takes them along. */
+/** All static files of the dashboard, which a bundle must include. */
 export const assetNames: readonly string[] = [
   "index.html",
   "page.css",
@@ -42,12 +42,12 @@ export const assetNames: readonly string[] = [
   ...Object.keys(libraries),
 ];
 
-/** Where `bundle.mjs` of the command puts the files of the page, as seen from this file. */
+/** Where the CLI's `bundle.mjs` puts the assets, relative to this file. */
 const bundled = "../../../cli/dist/bundle/dashboard";
 
 /**
- * Finds a file of the page by its name: in this package and its libraries, or beside the bundle of
- * an installed command. Undefined when there is none of that name.
+ * Finds an asset by name in this package, in its dependencies, or next to the bundle of an
+ * installed CLI. Returns undefined if it does not exist.
  */
 export function findAsset(name: string): string | undefined {
   if (!assetNames.includes(name)) return undefined;
@@ -64,12 +64,12 @@ function fileOfLibrary(path: string): string | undefined {
     const manifest = createRequire(import.meta.url).resolve(`${name}/package.json`);
     return join(dirname(manifest), ...rest);
   } catch {
-    // An installed command has no libraries.
+    // The bundled CLI is installed without these packages.
     return undefined;
   }
 }
 
-/** The files of the page, each read and packed once. */
+/** A cache of assets, each read and compressed once. */
 export class Assets {
   readonly #known = new Map<string, Asset>();
 

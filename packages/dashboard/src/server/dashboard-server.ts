@@ -7,50 +7,50 @@ import { Observer, type ObserverOptions } from "./observer.ts";
 import type { View } from "./view.ts";
 import { worldMap } from "./world-map.ts";
 
-/** Something that the page lets a person do, after it has shown what will come of it. */
+/** An operator action. The page shows its effect and asks for confirmation first. */
 export interface Action {
   readonly name: string;
-  /** What it is done to. */
+  /** The kind of target. */
   readonly on: "region" | "session";
-  /** What it is called on the button; `{target}` stands for the region or session. */
+  /** Button label. `{target}` is replaced by the region or session. */
   readonly label: string;
-  /** What will come of it, for the question. */
+  /** Describes the effect for the confirmation prompt. */
   readonly effect: (target: string, view: View) => string;
   readonly run: (target: string) => Promise<unknown>;
 }
 
-/** A method of the admin API, called with JSON at a node. */
+/** A JSON request to one node's admin API. */
 export interface JsonCall {
   readonly node: string;
   readonly method: string;
   readonly request: object;
 }
 
-/** What the dashboard shows and does. */
+/** Options for `serveDashboard`. */
 export interface DashboardOptions extends ObserverOptions {
   readonly host: string;
   readonly port: number;
   readonly actions?: readonly Action[];
-  /** What further pages ask for, by name. */
+  /** Handlers for the queries of the detail pages, by name. */
   readonly questions?: Readonly<Record<string, (about: URLSearchParams) => Promise<object>>>;
-  /** Answers the JSON twin of the admin API. */
+  /** Handles requests to the JSON gateway of the admin API. */
   readonly call?: (call: JsonCall) => Promise<object>;
 }
 
-/** A dashboard that is served. */
+/** A running dashboard server. */
 export interface Dashboard {
   readonly url: string;
   close(): Promise<void>;
 }
 
-/** How often the fleet is looked at while a page is open. */
+/** Interval at which the fleet is polled while a page is open. */
 const periodMs = 1_000;
-/** So long after the last page was closed the consistency is checked no longer. */
+/** Consistency checks stop this long after the last page closes. */
 const restAfterMs = 60_000;
 const watchersMax = 64;
 const bodyBytesMax = 64 * 1024;
 
-/** The page loads nothing from elsewhere. Its import map is written into it. */
+/** Content security policy: no external resources. The import map needs inline scripts. */
 const policy = [
   "default-src 'self'",
   "img-src 'self' data:",
@@ -58,7 +58,7 @@ const policy = [
   "style-src 'self' 'unsafe-inline'",
 ].join("; ");
 
-/** Serves the page of a platform. The fleet is looked at only while a page is open. */
+/** Serves a platform's dashboard. The fleet is polled only while a page is open. */
 export async function serveDashboard(options: DashboardOptions): Promise<Dashboard> {
   const pages = new DashboardPages(options);
   const server = createServer((request, response) => {
@@ -89,7 +89,7 @@ class DashboardPages {
   readonly #assets = new Assets();
   readonly #observer: Observer;
   readonly #watchers = new Set<ServerResponse>();
-  /** Sent with the page; an action of another site does not know it. */
+  /** CSRF token, sent to the page and required for actions. */
   readonly #token = randomBytes(16).toString("hex");
   #timer: NodeJS.Timeout | undefined;
   #rest: NodeJS.Timeout | undefined;
@@ -120,7 +120,7 @@ class DashboardPages {
     response.end(asset.gzipped);
   }
 
-  /** What the page asks for once it is loaded. */
+  /** Handles the page's API requests. */
   async #answerPage(
     path: string,
     searchParams: URLSearchParams,
@@ -148,7 +148,7 @@ class DashboardPages {
     await this.#observer.rest();
   }
 
-  /** A name that another site made point here must not reach the platform. */
+  /** Checks the Host header to prevent DNS rebinding. */
   #isForUs({ headers }: IncomingMessage): boolean {
     const name = (headers.host ?? "").replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
     if (/^[\d.]+$|^[0-9a-f:]+$|^localhost$/.test(name)) return true;
@@ -183,12 +183,12 @@ class DashboardPages {
     if (last === this.#last) return;
     this.#last = last;
     for (const watcher of this.#watchers) {
-      // A page that does not read gets the next view instead.
+      // Skip slow clients; they get a later view instead.
       if (watcher.writableLength === 0) watcher.write(`data: ${last}\n\n`);
     }
   }
 
-  /** What would come of an action. */
+  /** Responds with a description of an action's effect. */
   #tellEffect(about: URLSearchParams, response: ServerResponse): void {
     const { view } = this.#observer;
     const action = this.#options.actions?.find(({ name }) => name === about.get("name"));
@@ -198,13 +198,13 @@ class DashboardPages {
     tell(response, 200, { effect: action.effect(about.get("target") ?? "", view) });
   }
 
-  /** The JSON twin of the admin API: `/v1/NODE/METHOD`. */
+  /** Handles the JSON gateway of the admin API: `/v1/NODE/METHOD`. */
   async #call(path: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [, , node = "", method = ""] = path.split("/").map(decodeURIComponent);
     const { call } = this.#options;
     if (call === undefined) return tell(response, 404, { error: "there is no admin API here" });
     const isPost = request.method === "POST";
-    // Pages of other sites cannot send this type without asking first, which is not granted.
+    // A cross-origin request with this content type needs a CORS preflight, which fails.
     if (isPost && request.headers["content-type"]?.startsWith("application/json") !== true) {
       return tell(response, 415, { error: "send JSON, with content-type: application/json" });
     }
@@ -260,7 +260,7 @@ function parsed(body: string): object | undefined {
   }
 }
 
-/** Sends an answer, or why there is none. */
+/** Sends the result as JSON, or the error with status 409. */
 async function reply(response: ServerResponse, answer: Promise<object>): Promise<void> {
   try {
     tell(response, 200, await answer);

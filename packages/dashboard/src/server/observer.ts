@@ -1,7 +1,7 @@
 import type { ConsistencyScore, FleetEvent, FleetEventList, FleetStatus } from "@meridian/admin";
 import { checks, type View, viewOf } from "./view.ts";
 
-/** Checks of the consistency of a platform, while they run. */
+/** A handle to running consistency checks. */
 export interface ObservedChecks {
   readonly score: ConsistencyScore;
   readonly missing: readonly string[];
@@ -9,21 +9,21 @@ export interface ObservedChecks {
   close(): Promise<void>;
 }
 
-/** Where a dashboard looks. */
+/** The dashboard's data sources. */
 export interface ObserverOptions {
-  /** Looks at the fleet. A rejection is shown, and the last view stays. */
+  /** Polls the fleet's status. If it rejects, the page shows the error and keeps the last view. */
   readonly look: () => Promise<FleetStatus>;
-  /** Asks the nodes what happened. */
+  /** Fetches the nodes' events. */
   readonly events?: (fleet: FleetStatus) => Promise<FleetEventList>;
-  /** Begins to check the consistency of the platform. */
+  /** Starts the consistency checks. */
   readonly startChecks?: () => Promise<ObservedChecks>;
   readonly nowMs: () => number;
 }
 
-/** What a page is sent. */
+/** The result of one poll, as sent to the page. */
 export interface Observation {
   readonly view: View | undefined;
-  /** Why the fleet could not be looked at. */
+  /** Why the poll failed, if it did. */
   readonly error: string | undefined;
   /** Columns of the health matrix. */
   readonly checks: readonly string[];
@@ -38,7 +38,7 @@ export interface Observation {
 
 const eventsMax = 200;
 
-/** Looks at a fleet, one look at a time however many pages ask. */
+/** Polls a fleet. Concurrent callers share one poll. */
 export class Observer {
   readonly #options: ObserverOptions;
   #looking: Promise<Observation> | undefined;
@@ -51,7 +51,7 @@ export class Observer {
     this.#options = options;
   }
 
-  /** What was seen last. */
+  /** The most recent view. */
   get view(): View | undefined {
     return this.#view;
   }
@@ -63,7 +63,7 @@ export class Observer {
     return this.#looking;
   }
 
-  /** Begins to check the consistency, if that was not begun. */
+  /** Starts the consistency checks, unless they are already running. */
   check(): void {
     // Without checks the page shows everything else.
     this.#checks ??= this.#options.startChecks?.().catch(() => undefined);

@@ -19,12 +19,12 @@ export interface CopyMatrix {
   }[];
 }
 
-/** What would be lost if the region of a cluster were gone now, for good. */
+/** The data that a cluster would lose if its region failed permanently now. */
 export interface ExpectedLoss {
   readonly cluster: string;
-  /** At most so many entries of its log; undefined when no copy is known. */
+  /** Upper bound on the log entries lost, or undefined if no copy is known. */
   readonly entries: number | undefined;
-  /** At most what was written in so many milliseconds. */
+  /** Upper bound on the window of lost writes, in milliseconds. */
   readonly ageMs: number | undefined;
 }
 
@@ -73,7 +73,7 @@ export function expectedLosses(
   });
 }
 
-/** Its quorum spans regions, so each acknowledged write is in two of them. */
+/** Whether the cluster's quorum spans regions, so that two hold each acknowledged write. */
 function isSpread({ members }: ClusterStatus): boolean {
   const voters = members.filter(({ role }) => role !== "regional-observer");
   return new Set(voters.map(({ region }) => region)).size > 2;

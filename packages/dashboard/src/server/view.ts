@@ -33,7 +33,7 @@ interface NodeRow {
   readonly loopDelayMs: number;
 }
 
-/** What one check says of a region. */
+/** The result of one health check for a region. */
 export type Health = "good" | "warning" | "bad" | "none";
 
 /** A row of the health matrix. */
@@ -45,7 +45,7 @@ export interface RegionRow {
   readonly clients: number;
 }
 
-/** Everything that the page shows of one moment. */
+/** A snapshot of everything that the page shows. */
 export interface View extends Verdict {
   readonly atMs: number;
   readonly problems: readonly string[];
@@ -61,12 +61,12 @@ export interface View extends Verdict {
 /** Columns of the health matrix. */
 export const checks: readonly string[] = ["nodes", "leader", "connection", "copies", "load"];
 
-/** A copy older than this is worth a warning; five times as old, it is bad. */
+/** Staleness that triggers a warning. Five times this value is rated bad. */
 const ageWarningMs = 2_000;
-/** An event loop that comes so late holds clients up. */
+/** Event loop delay that triggers a warning. */
 const delayWarningMs = 100;
 
-/** Makes the view of a fleet as it was found at a moment. */
+/** Builds the view from a fleet status polled at `atMs`. */
 export function viewOf(fleet: FleetStatus, atMs: number): View {
   const problems = fleetProblems(fleet);
   const clusters = Object.values(fleet.clusters).map((cluster): ClusterRow => {
@@ -134,7 +134,7 @@ function regionRow(name: string, fleet: FleetStatus): RegionRow {
   const cluster = fleet.clusters[name];
   const states = up.map(({ partitionState }) => partitionState).filter((state) => state !== "");
   const state = states.find((each) => each !== "CONNECTED") ?? states[0];
-  // A copy of a cluster that is down grows old everywhere: that is no fault of this region.
+  // Mirrors of a cluster that is down go stale everywhere, so do not blame this region.
   const ages = up.flatMap(({ mirrors }) =>
     mirrors
       .filter(({ origin }) => fleet.clusters[origin]?.leader !== "")

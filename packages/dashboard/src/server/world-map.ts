@@ -8,11 +8,11 @@ export interface WorldMap {
   readonly width: number;
   readonly height: number;
   readonly land: string;
-  /** Place of each known region, in the units of the path. */
+  /** Position of each known region, in the path's coordinates. */
   readonly places: Readonly<Record<string, readonly [number, number]>>;
 }
 
-/** The file of the land, as `topojson-client` takes it. */
+/** The land outlines, in the format that `topojson-client` expects. */
 type Atlas = Parameters<typeof feature>[0] & {
   readonly objects: { readonly land: Parameters<typeof feature>[1] };
 };
@@ -20,8 +20,8 @@ type Atlas = Parameters<typeof feature>[0] & {
 const [width, height] = [960, 460];
 
 /**
- * Longitude and latitude by what a region's name begins with or is. Covers the names of the local
- * platform and those of the large clouds.
+ * Longitude and latitude by region name prefix. Covers the regions of the local platform and the
+ * major clouds.
  */
 const coordinates: Readonly<Record<string, readonly [number, number]>> = {
   "us-east": [-77.5, 39],
