@@ -2,10 +2,10 @@ import type { Clock, Log } from "@meridian/serving";
 import type { Session, Tree } from "@meridian/tree";
 import type { OwnerCalls } from "./provisional/owner-calls.ts";
 
-/** What a guest keeper needs. */
+/** Options for `GuestKeeper`. */
 export interface GuestKeeperOptions {
   readonly tree: () => Tree;
-  /** Calls to a region. Undefined if there cannot be any. */
+  /** Returns a client for a region, or undefined if none is available. */
   readonly callsTo: (region: string) => OwnerCalls | undefined;
   /** Time since the client of a session was last heard. */
   readonly silenceMs: (session: number) => number;
@@ -13,26 +13,26 @@ export interface GuestKeeperOptions {
   readonly log: Log;
 }
 
-/** Sessions in one call. */
+/** Maximum sessions per request. */
 const sessionsMax = 500;
-/** Pause between two signs of life. The shortest timeout of a session is 2 s. */
+/** Keepalive interval. The minimum session timeout is 2 s. */
 const periodMs = 500;
 
 /** Sessions whose ephemeral nodes are in another region. */
 interface Abroad {
   readonly calls: OwnerCalls | undefined;
   readonly sessions: readonly Session[];
-  /** Those whose clients were heard lately. They only end by being closed. */
+  /** Recently active sessions. If one disappears, it was closed rather than expired. */
   readonly lively: readonly Session[];
 }
 
 /**
- * Keeps the ephemeral nodes of clients of other systems alive in zones that have moved away. Such a
- * client knows one cluster only, so its session stays there. While the session lives, its copy at
- * the new home gets signs of life; when the client closes it, the copy ends as well. It runs at the
- * leader of the old home.
+ * Keeps the ephemeral nodes of etcd and ZooKeeper clients alive in zones that have moved away. Such
+ * a client knows only one cluster, so its session stays there. The old home's leader sends
+ * keepalives for the session's copy at the new home, and closes the copy when the client closes the
+ * session.
  *
- * If the client dies, the session ends here after its timeout, and its nodes after another one.
+ * If the client dies, its session expires after one timeout, and its nodes after a second one.
  */
 export class GuestKeeper {
   readonly #options: GuestKeeperOptions;
@@ -44,7 +44,7 @@ export class GuestKeeper {
     this.#options = options;
   }
 
-  /** Keeps the sessions alive. Call it often: without zones that have moved it costs nothing. */
+  /** Sends the keepalives that are due. Call it often; it is cheap if no zone has moved. */
   look(): void {
     const { tree, clock, callsTo, silenceMs } = this.#options;
     const nowMs = clock.nowMs();

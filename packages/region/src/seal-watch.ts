@@ -2,7 +2,7 @@ import type { Clock, Log } from "@meridian/serving";
 import { type Tree, zonesPath } from "@meridian/tree";
 import type { OwnerCalls } from "./provisional/owner-calls.ts";
 
-/** What a seal watch needs. */
+/** Options for `SealWatch`. */
 export interface SealWatchOptions {
   readonly region: string;
   readonly tree: () => Tree;
@@ -12,21 +12,21 @@ export interface SealWatchOptions {
   readonly log: Log;
 }
 
-/** A move takes a second or so, and gives up after ten. One that lasts this long was left alone. */
+/** Age at which a move counts as abandoned. A move takes about 1 s and times out after 10 s. */
 const abandonedMs = 30_000;
-/** Pause between two attempts to take a move back. */
+/** Delay between attempts to roll back a move. */
 const retryMs = 5_000;
 
-/** A zone of the table, as far as this file reads it. */
+/** The fields of a zone table entry that this file uses. */
 interface ZoneEntry {
   readonly prefix: string;
   readonly moving?: { readonly id: string; readonly isNew?: boolean };
 }
 
 /**
- * Takes back moves whose client has gone away, so that their zones take writes again. It runs at
- * the leader of the old home. If the client has ended the move after all, the table no longer names
- * the attempt, and nothing happens.
+ * Rolls back zone moves that their client abandoned, so that the zones accept writes again. Runs on
+ * the old home's leader. If the client finishes the move first, the table no longer lists the
+ * attempt and the rollback does nothing.
  */
 export class SealWatch {
   readonly #options: SealWatchOptions;
@@ -39,7 +39,7 @@ export class SealWatch {
     this.#options = options;
   }
 
-  /** Looks at the moves away from this region. Call it from time to time. */
+  /** Checks for abandoned moves out of this region. Call it periodically. */
   look(): void {
     const { tree, clock, region } = this.#options;
     const nowMs = clock.nowMs();

@@ -2,40 +2,39 @@ import type { Clock, Log } from "@meridian/serving";
 import type { Session, Tree, Zone } from "@meridian/tree";
 import type { OwnerCalls } from "./provisional/owner-calls.ts";
 
-/** What a session mover needs. */
+/** Options for `SessionMover`. */
 export interface SessionMoverOptions {
   readonly tree: () => Tree;
-  /** Calls to a region. Undefined if there cannot be any. */
+  /** Returns a client for a region, or undefined if none is available. */
   readonly callsTo: (region: string) => OwnerCalls | undefined;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** Sessions in one call. */
+/** Maximum sessions per request. */
 const sessionsMax = 500;
-/** Pause between two signs of life. The shortest timeout of a session is 2 s. */
+/** Keepalive interval. The minimum session timeout is 2 s. */
 const periodMs = 500;
 /** Time after a move for clients to learn of it and to resume their sessions. */
 const graceMs = 3_000;
 
 /** Sessions that move to one region. */
-interface Departure {
+interface Migration {
   readonly calls: OwnerCalls | undefined;
   sessions: readonly Session[];
   untilMs: number;
 }
 
 /**
- * Makes sessions known at the new home of a zone that moves, and keeps them alive there until their
- * clients have heard of the move. Those resume them, or the sessions end there after their timeout.
- * It runs at the leader of the old home.
+ * Opens sessions at the new home of a moving zone, and keeps them alive until their clients learn
+ * of the move. Sessions that are not resumed expire there. Runs on the old home's leader.
  *
- * Suppose a lock moves from A to B. Its session is open at B before B takes writes. If the client
- * dies meanwhile, B ends the session like its own ones, and the lock becomes free.
+ * Suppose a lock moves from A to B. Its session is open at B before B accepts writes. If the client
+ * dies meanwhile, B expires the session like any other, which releases the lock.
  */
 export class SessionMover {
   readonly #options: SessionMoverOptions;
-  readonly #departures = new Map<string, Departure>();
+  readonly #migrations = new Map<string, Migration>();
   #zones: readonly Zone[] = [];
   #isBusy = false;
   #triedAtMs = -Infinity;
@@ -44,7 +43,7 @@ export class SessionMover {
     this.#options = options;
   }
 
-  /** Looks for sessions that move. Call it often: without moves it costs nothing. */
+  /** Opens and renews moving sessions. Call it often; it is cheap if no zone is moving. */
   look(): void {
     const { tree, clock } = this.#options;
     const zones = tree().zonesInForce;
@@ -56,22 +55,22 @@ export class SessionMover {
     if (this.#isBusy || nowMs - this.#triedAtMs < periodMs) return;
     this.#triedAtMs = nowMs;
     const moving = tree().movingSessions();
-    for (const [region, sessions] of moving) this.#depart(region, [...sessions], nowMs);
-    if (this.#departures.size === 0) return;
+    for (const [region, sessions] of moving) this.#migrate(region, [...sessions], nowMs);
+    if (this.#migrations.size === 0) return;
     this.#isBusy = true;
-    const kept = [...this.#departures].map(([region, departure]) => {
-      if (nowMs > departure.untilMs) this.#departures.delete(region);
-      return this.#keep(region, departure, moving.has(region));
+    const kept = [...this.#migrations].map(([region, migration]) => {
+      if (nowMs > migration.untilMs) this.#migrations.delete(region);
+      return this.#keep(region, migration, moving.has(region));
     });
     void Promise.all(kept).finally(() => (this.#isBusy = false));
   }
 
-  #depart(region: string, sessions: readonly Session[], nowMs: number): void {
-    const calls = this.#departures.get(region)?.calls ?? this.#options.callsTo(region);
-    this.#departures.set(region, { calls, sessions, untilMs: nowMs + graceMs });
+  #migrate(region: string, sessions: readonly Session[], nowMs: number): void {
+    const calls = this.#migrations.get(region)?.calls ?? this.#options.callsTo(region);
+    this.#migrations.set(region, { calls, sessions, untilMs: nowMs + graceMs });
   }
 
-  async #keep(region: string, { calls, sessions }: Departure, isMoving: boolean): Promise<void> {
+  async #keep(region: string, { calls, sessions }: Migration, isMoving: boolean): Promise<void> {
     try {
       for (let from = 0; from < sessions.length; from += sessionsMax) {
         await calls?.keep(sessions.slice(from, from + sessionsMax), isMoving);

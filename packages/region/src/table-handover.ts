@@ -11,7 +11,7 @@ import {
 import { Command } from "@meridian/wire";
 import type { OwnerCalls } from "./provisional/owner-calls.ts";
 
-/** What the handover of the tables needs. */
+/** Options for `TableHandover`. */
 export interface TableHandoverOptions {
   readonly region: string;
   readonly tree: () => Tree;
@@ -25,35 +25,33 @@ export interface TableHandoverOptions {
 
 /** Pause between two attempts. */
 const retryMs = 1_000;
-/** Pause after a refusal that only an operator can end. */
+/** Retry delay after a refusal that needs operator action. */
 const refusedMs = 60_000;
 
 const utf8 = new TextDecoder();
 
 /**
- * Hands the tables below /meridian to the global tier, in a region that was there before it and
- * keeps them. It runs at the region's leader. All other data stays where it is, with its sessions
- * and locks.
+ * Hands the tables under /meridian from a formerly standalone region to a new global tier. Runs on
+ * the region's leader. All other data stays in place, with its sessions and locks.
  *
- * 1. The global tier gets the tables. Its zone table now says that / is at home in this region.
- * 2. This region writes the same zone table to its own log. From there on it follows that of the
- *    global tier, as all others do.
+ * 1. The tables are copied to the global tier, with this region as the home of /.
+ * 2. The region commits the same zone table to its own log, and then follows the global tier's.
  *
- * Between the steps both tables give the data to the same owner. After an interruption the steps
+ * Between the steps, both tables assign the data to the same owner. After an interruption the steps
  * are repeated.
  */
 export class TableHandover {
   readonly #options: TableHandoverOptions;
   #isBusy = false;
   #pausedUntilMs = 0;
-  /** Why the last attempt failed, as the log has it. */
+  /** The last error logged, kept to suppress duplicates. */
   #reason = "";
 
   constructor(options: TableHandoverOptions) {
     this.#options = options;
   }
 
-  /** Begins or goes on, if this region keeps the tables. Call it from time to time. */
+  /** Starts or resumes the handover if this region owns the tables. Call it periodically. */
   look(): void {
     const { tree, region, clock, log } = this.#options;
     if (tree().ownership(zonesPath).cluster !== region) return;
@@ -77,7 +75,7 @@ export class TableHandover {
       });
   }
 
-  /** Takes both steps. Returns why that must not be. */
+  /** Runs both steps. Returns the reason if the handover is refused. */
   async #handOver(): Promise<string | undefined> {
     const { tree, region, owner, propose, clock, log } = this.#options;
     const { zones, version } = tree().zones();
@@ -86,7 +84,7 @@ export class TableHandover {
     const wanted = parseZones(text);
     if (typeof wanted === "string") return wanted;
     const node = await owner.read(zonesPath);
-    // The global tier is not founded yet.
+    // The global tier has not been bootstrapped yet.
     if (node?.stat === undefined) return undefined;
     const present = parseZones(utf8.decode(node.data));
     if (typeof present === "string") return present;
@@ -102,7 +100,7 @@ export class TableHandover {
     return undefined;
   }
 
-  /** Writes the tables at the global tier, unless that has data where this region has its own. */
+  /** Writes the tables to the global tier, unless it has data on paths that this region owns. */
   async #give(
     before: Uint8Array,
     version: number,
@@ -115,14 +113,14 @@ export class TableHandover {
     if (used !== undefined) return used;
     await this.#copyTables();
     await owner.write([{ set: { path: zonesPath, data: Buffer.from(text), version } }]);
-    // A client may have written there until a moment ago.
+    // Check again: a client may have written to the global tier just before the table changed.
     const usedSince = await this.#usedZone(wanted, wanted);
     if (usedSince === undefined) return undefined;
     await owner.write([{ set: { path: zonesPath, data: before, version: version + 1 } }]);
     return usedSince;
   }
 
-  /** Says in which zone the global tier has nodes on paths that it is not to own. */
+  /** Describes a zone in which the global tier has nodes that it would no longer own, if any. */
   async #usedZone(present: ZoneTable, wanted: ZoneTable): Promise<string | undefined> {
     const { owner, region } = this.#options;
     const roots = present.roots([region]);
@@ -139,7 +137,7 @@ export class TableHandover {
     return undefined;
   }
 
-  /** Copies the quotas, the access rules and what else is beside the zone table. */
+  /** Copies the quotas, the access rules and all other tables except the zone table. */
   async #copyTables(): Promise<void> {
     const { tree, owner } = this.#options;
     const open = [tablesPath];

@@ -1,17 +1,17 @@
 import type { TakenPosition } from "@meridian/transport";
 import type { Position } from "@meridian/tree";
 
-/** A region without a connection for this long cannot be reached. Restarts take less. */
+/** Time without a connection after which a region counts as unreachable. Restarts take less. */
 const awayMs = 3_000;
 
-/** The stream from another region, which says how far that has this one on disk. */
+/** A stream from another region, which reports how much of this region's log it has persisted. */
 export interface TellingStream {
   readonly connected: boolean;
-  /** Undefined while nothing is known. */
+  /** The persisted position, or undefined until it is reported. */
   readonly taken: Position | undefined;
 }
 
-/** On the leader of a region: how far each other region has it on disk, and which are away. */
+/** Tracks, on a region's leader, each other region's persisted position and reachability. */
 export class TakenPositions {
   readonly #reachedAtMs = new Map<string, number>();
   readonly #known = new Map<string, Position>();
@@ -24,8 +24,8 @@ export class TakenPositions {
       if (taken !== undefined) this.#known.set(cluster, taken);
       const isAway = nowMs - (this.#reachedAtMs.get(cluster) ?? nowMs) > awayMs;
       const { incarnation = 0, index = 0 } = this.#known.get(cluster) ?? {};
-      // A region that begins a mirror has nothing yet, but it can be reached. The first entry of a
-      // log founds its cluster, so that no write waits for it.
+      // Index 0 means unreachable, so report 1 for a reachable region whose mirror is still empty.
+      // Entry 1 bootstraps the cluster, so no write waits for it.
       positions.push({ cluster, incarnation, index: isAway ? 0 : Math.max(1, index) });
     }
     return positions;

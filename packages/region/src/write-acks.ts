@@ -11,21 +11,21 @@ import { otherHolders, type Tree } from "@meridian/tree";
 import type { Backend } from "./backend/backend.ts";
 import { backendPrefix, type OwnBackend } from "./backend/backends.ts";
 
-/** The member whose writes wait. */
+/** The member whose writes wait for acknowledgements. */
 export interface AckingMember {
   readonly place: Place;
   readonly incarnation: number;
   readonly tree: Tree;
 }
 
-/** What one zone, or the backends of the region, ask of a write. */
+/** The acknowledgements that a zone, or the region's backends, require for a write. */
 interface Demand {
   readonly prefix: string;
-  /** Regions that can have the write, or backends: see `Backends.look`. */
+  /** The regions or backends that can acknowledge the write. See `Backends.look`. */
   readonly holders: readonly string[];
-  /** How many of them must have it. */
+  /** Number of acknowledgements required. */
   readonly count: number;
-  /** An error follows at once while too few of them can be reached. */
+  /** Whether to fail at once if too few holders are reachable. */
   readonly fails: boolean;
 }
 
@@ -44,19 +44,19 @@ interface Waiting {
   cancelDeadline: () => void;
 }
 
-/** The answer leaves this long before the deadline, at most, so that the client still gets it. */
+/** Maximum margin before the deadline, so that the response still reaches the client. */
 const answerMsMax = 300;
 
 /**
- * Holds the answers to writes back until as many other regions have them on disk as their zones
- * ask for. Every member of a region does so for its own clients.
+ * Delays the response to a write until as many other regions have persisted it as its zones
+ * require. Every member of a region does this for its own clients.
  */
 export class WriteAcks {
   readonly #member: AckingMember;
   readonly #clock: Clock;
-  /** Backends that writes of their paths wait for. */
+  /** Backends that must acknowledge writes to their paths. */
   readonly #backends: readonly AwaitedBackend[];
-  /** By region: how far it has this cluster on disk. */
+  /** The position in this cluster's log that each region has persisted. */
   #taken: ReadonlyMap<string, TakenPosition> = new Map();
   #waiting: Waiting[] = [];
 
@@ -68,13 +68,13 @@ export class WriteAcks {
     });
   }
 
-  /** The write as it is submitted: its outcome comes once its zones are content. */
+  /** Wraps a write so that it completes only after the required acknowledgements. */
   await(write: OfferedWrite): OfferedWrite {
     if (!this.#member.tree.asksAcks && this.#backends.length === 0) return write;
     return { ...write, done: (outcome) => this.#onOutcome(write, outcome) };
   }
 
-  /** Takes news of how far the other regions are, and answers the writes that waited for it. */
+  /** Updates the other regions' positions and completes the writes that waited for them. */
   hear(taken: readonly TakenPosition[]): void {
     this.#taken = new Map(taken.map((position) => [position.cluster, position]));
     if (this.#waiting.length === 0) return;
@@ -83,7 +83,7 @@ export class WriteAcks {
     for (const one of waiting) if (!this.#settle(one)) this.#waiting.push(one);
   }
 
-  /** Ends all waiting: what the other regions have is not known here any more. */
+  /** Fails all pending writes, since no more acknowledgements will arrive. */
   stop(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
@@ -107,7 +107,7 @@ export class WriteAcks {
     this.#waiting.push(one);
   }
 
-  /** What the zones of a write ask for. Zones of other clusters are theirs to keep. */
+  /** The acknowledgements that a write requires. Other clusters enforce their own zones. */
   #demandsOf({ bytes }: OfferedWrite): readonly Demand[] {
     const { tree, place } = this.#member;
     const demands = new Map<string, Demand>();
@@ -132,7 +132,7 @@ export class WriteAcks {
     demands.set(holders.join(""), { prefix, holders, count: 1, fails: true });
   }
 
-  /** Answers a write if that can be done now. */
+  /** Completes or fails a write if its outcome is decided. Returns true if so. */
   #settle(one: Waiting): boolean {
     const { write, outcome, demands } = one;
     const zones = demands.filter((demand) => !isOfBackends(demand));
@@ -142,7 +142,7 @@ export class WriteAcks {
       write.done(acks.length === 0 ? outcome : { ...outcome, acks: Math.min(...acks) });
       return true;
     }
-    // Before the first news of a leader it is not known which regions can be reached.
+    // Reachability is unknown until the leader's first report.
     const isHopeless = ({ fails, count, holders }: Demand): boolean => {
       return fails && holders.filter((region) => this.#isReached(region)).length < count;
     };
@@ -172,7 +172,7 @@ export class WriteAcks {
 
   #count(demand: Demand, index: number): number {
     const { holders } = demand;
-    // Of backends, the first one that can be reached counts.
+    // Only the first reachable backend counts.
     const asked = isOfBackends(demand)
       ? holders.filter((holder) => this.#isReached(holder)).slice(0, 1)
       : holders;

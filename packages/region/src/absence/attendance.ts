@@ -11,18 +11,18 @@ import { MeridianError } from "@meridian/wire";
 import type { OwnerCalls } from "../provisional/owner-calls.ts";
 import type { Puller } from "../puller.ts";
 
-/** How long deletions are remembered for a region that is away. */
+/** Limits on the tombstones retained for an unreachable region. */
 export interface Retention {
-  /** After this long without news of a region, the others stop waiting for it. */
+  /** Time without contact after which a region is marked as away. */
   readonly awayMs: number;
-  /** With more deletions than this to remember, they stop after a minute of silence. */
+  /** Tombstone count above which a region is marked as away after at most a minute of silence. */
   readonly deletionsMax: number;
 }
 
-/** A day, and as many deletions as fit into about 100 MB. */
+/** The default retention: one day, and about 100 MB of tombstones. */
 export const defaultRetention: Retention = { awayMs: 86_400_000, deletionsMax: 200_000 };
 
-/** What `Attendance` needs. */
+/** Options for `Attendance`. */
 export interface AttendanceOptions {
   readonly region: string;
   readonly member: GroupMember;
@@ -33,18 +33,18 @@ export interface AttendanceOptions {
   readonly pullers: () => ReadonlyMap<string, Puller>;
 }
 
-/** How a region takes part in pulling: not at all, as usual, or as the copy to begin anew with. */
+/** How to pull from a cluster: not at all, incrementally, or as the source of a full resync. */
 export type Pulling = "no" | "follow" | "copy";
 
-/** Silence that counts while there are too many deletions. */
+/** Caps `awayMs` while there are too many tombstones. */
 const silenceMaxMs = 60_000;
-/** A view of the list that is older than this is no ground for forgetting anything. */
+/** Maximum staleness of the absence list at which it may justify dropping tombstones. */
 const listAgeMaxMs = 3_000;
 /**
- * Regions that do not answer are not waited for any longer than this. By then they have heard of
- * the return, or their view of the list is too old for them to forget anything.
+ * How long each step of a return waits for unresponsive regions. By then they have either seen the
+ * return, or their absence list is too stale for them to drop tombstones.
  */
-const patienceMs = 10_000;
+const stepTimeoutMs = 10_000;
 const retryMs = 1_000;
 
 /** The steps of a return: see `Attendance`. */
@@ -54,20 +54,19 @@ type Return =
   | { readonly step: "merging"; readonly sinceMs: number };
 
 /**
- * Gives up regions that were away for too long, and brings this one back when it was given up.
- * Without this, the others would have to remember every deletion for a region that may never
- * return. The list of absences is strict data, so all regions agree on who has to copy whom.
+ * Marks regions as away when they are unreachable for too long, and resyncs this region if it was
+ * marked. Otherwise tombstones would accumulate for a region that may never return. The absence
+ * list is strict data, so all regions agree on which one must resync.
  *
- * Suppose apac was given up, and returns:
+ * Suppose apac was marked as away and reconnects:
  *
- * 1. It notes that it is returning. From then on the others remember deletions for it again. It
- *    waits until they have read that.
- * 2. It copies the eventual zones from one region. What that region lacks was deleted, or never
- *    arrived there, and goes; the journal keeps what apac wrote.
- * 3. It merges what the other regions have.
- * 4. It notes that it is back. The others copy apac, and its changes count again.
+ * 1. It marks itself as returning, and waits until the others see that and retain tombstones.
+ * 2. It copies the eventual zones from one region. Nodes missing there were deleted or never
+ *    replicated, and apac drops them; the journal keeps its own writes.
+ * 3. It merges the state of the other regions.
+ * 4. It marks itself as back. The others copy apac and accept its changes again.
  *
- * Runs at the region's leader, for one term.
+ * Runs on the region's leader, for one term.
  */
 export class Attendance {
   readonly #options: AttendanceOptions;
@@ -92,7 +91,7 @@ export class Attendance {
     return this.#return.from === cluster ? "copy" : "no";
   }
 
-  /** Regions that need not see a deletion before it is forgotten. */
+  /** Regions that need not see a tombstone before it is dropped. */
   get absent(): readonly string[] {
     const { member } = this.#options;
     if (this.#listAgeMs > listAgeMaxMs) return [];
@@ -139,7 +138,7 @@ export class Attendance {
     const { member, pullers } = this.#options;
     this.#return ??= { step: "gathering", sinceMs: nowMs };
     const { step, sinceMs } = this.#return;
-    const isOver = nowMs - sinceMs > patienceMs;
+    const isOver = nowMs - sinceMs > stepTimeoutMs;
     const others = this.#present;
     if (this.#return.step === "copying") {
       const copied = pullers().get(this.#return.from);
@@ -160,8 +159,8 @@ export class Attendance {
   }
 
   /**
-   * Lets the others copy this region once more, when it has merged a region that it could not reach
-   * at its return: changes that came this way are not in its own history.
+   * Makes the other regions recopy this one after it merges a region that was unreachable during
+   * its return. Changes merged that way are not in this region's own history.
    */
   #complete(own: Absence): Absence | undefined {
     const present = this.#present;
@@ -172,7 +171,7 @@ export class Attendance {
     return this.#entry({ ...own, from: this.#options.member.tree.appliedIndex, missing });
   }
 
-  /** A region to give up, unless this one is cut off itself. */
+  /** Finds a region to mark as away, unless this region is itself partitioned. */
   #overdue(nowMs: number): Absence | undefined {
     const { member, retention, pullers } = this.#options;
     const { awayMs, deletionsMax } = retention;
@@ -183,7 +182,7 @@ export class Attendance {
     const region = this.#present.find((other) => {
       const silentMs = Math.min(member.ageMs(other), nowMs - this.#startedAtMs);
       if (silentMs <= boundMs || pullers().get(other)?.connected === true) return false;
-      // It was back less than that ago: this region alone does not reach it.
+      // If the region returned within `boundMs`, only this region is failing to reach it.
       const known = tree.absences.find((absence) => absence.region === other);
       return known === undefined || clock.wallMs() - known.sinceMs > boundMs;
     });
@@ -196,7 +195,7 @@ export class Attendance {
     return { ...absence, sinceMs: Math.floor(this.#options.member.clock.wallMs()) };
   }
 
-  /** Writes an entry, unless the list says by now that there is no ground for it. */
+  /** Writes an entry to the absence list, unless the current list makes it obsolete. */
   async #write(entry: Absence): Promise<void> {
     const { owner, region, log } = this.#options;
     const node = await owner.read(absencesPath);
@@ -226,7 +225,7 @@ export class Attendance {
     log.warn({ region: entry.region, since: entry.sinceMs }, events[entry.state]);
   }
 
-  /** The other regions, without those that were given up. */
+  /** The other regions, excluding those that are away or returning. */
   get #present(): readonly string[] {
     const { member, region } = this.#options;
     const { regions, absences } = member.tree;
@@ -257,7 +256,7 @@ export class Attendance {
   }
 }
 
-/** What the log says of a new entry. */
+/** The log message for each new state. */
 const events: Readonly<Record<Absence["state"], string>> = {
   away: "a region was away for too long: it has to copy another one when it returns",
   returning: "this region was away for too long: it copies another one",

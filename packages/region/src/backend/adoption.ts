@@ -9,16 +9,16 @@ import {
 import type { BackendNode } from "./backend.ts";
 import type { OwnNode } from "./own-nodes.ts";
 
-/** A node of the backend that this cluster takes over. */
+/** A backend node to import into this cluster. */
 export interface Adopted {
   readonly path: string;
-  /** Undefined: it is gone there. */
+  /** The node's data, or undefined if it was deleted in the backend. */
   readonly data: Uint8Array | undefined;
-  /** What this cluster had when it was compared. */
+  /** The local node at the time of the comparison. */
   readonly own: OwnNode | undefined;
 }
 
-/** The cluster that takes nodes over. */
+/** The cluster that imports backend nodes. */
 export interface AdoptingCluster {
   readonly clock: Clock;
   readonly random: () => number;
@@ -27,17 +27,17 @@ export interface AdoptingCluster {
 
 type Failure = Extract<Result, { kind: "failed" }>;
 
-/** Nodes and bytes of one command. */
+/** Maximum nodes per command. `bytesMax` limits their size. */
 const nodesMax = 100;
 const bytesMax = 256 * 1024;
 const deadlineMs = 10_000;
-/** The backend has decided who may write there. */
+/** Imports run as a superuser, because the backend has already authorized the writes. */
 const identities = ["super:backend"];
 
 /**
- * Writes what the backend has into the log of this cluster, but not over what clients have written
- * here since it was compared. Calls `refused` for each node that does not fit. @throws {Error} when
- * this node does not lead any more.
+ * Imports backend nodes into this cluster's log, without overwriting client writes made since the
+ * comparison. Calls `refused` for each node that the tree rejects.
+ * @throws {Error} if this node is no longer the leader.
  */
 export async function adopt(
   cluster: AdoptingCluster,
@@ -45,12 +45,12 @@ export async function adopt(
   refused: (path: string, reason: string) => void,
 ): Promise<void> {
   const portions = portionsOf(nodes);
-  // They keep their order in the log.
+  // The batches enter the log in submission order.
   const failures = await Promise.all(portions.map((portion) => write(cluster, portion)));
   for (const [place, failure] of failures.entries()) {
     const portion = portions[place] ?? [];
     if (failure === undefined) continue;
-    // One of them does not fit, or was written meanwhile.
+    // One node in the batch is invalid or was written concurrently. Retry them one by one.
     for (const node of portion) {
       const own = portion.length === 1 ? failure : await write(cluster, [node]);
       if (own !== undefined && !outdated.has(own.code)) refused(node.path, own.message);
@@ -58,7 +58,7 @@ export async function adopt(
   }
 }
 
-/** Refusals because clients have written here meanwhile: their writes go to the backend. */
+/** Errors caused by concurrent client writes, which are then sent to the backend. */
 const outdated: ReadonlySet<string> = new Set(["BAD_VERSION", "NO_NODE"]);
 
 function portionsOf(nodes: readonly Adopted[]): Adopted[][] {
@@ -79,7 +79,9 @@ function portionsOf(nodes: readonly Adopted[]): Adopted[][] {
   return portions;
 }
 
-/** Whether a node without a value goes: as a key-value write it would count as gone already. */
+/**
+ * Whether this deletes a node without a value, which a key-value write treats as already absent.
+ */
 function isBare(node: Adopted | undefined): boolean {
   return node?.data === undefined && node?.own !== undefined && node.own.data === undefined;
 }
@@ -96,7 +98,7 @@ function operationOf(nodes: readonly Adopted[]): Operation {
   });
   const changes = nodes.map(({ path, data, own }): ValueOperation => {
     if (data === undefined) return { kind: "clear", path };
-    // The owner of a value stays.
+    // An existing value keeps its owner.
     return { kind: "put", path, data, owner: own?.data === undefined ? 0 : undefined };
   });
   return { kind: "values", operations: [...expected, ...changes] };
@@ -106,10 +108,7 @@ function write(cluster: AdoptingCluster, nodes: readonly Adopted[]): Promise<Fai
   return propose(cluster, operationOf(nodes));
 }
 
-/**
- * Puts into the journal what others have written in the backend, and what is replaced there because
- * clients have written here as well.
- */
+/** Records in the conflict journal the backend values that concurrent local writes overwrite. */
 export async function recordLosses(
   cluster: AdoptingCluster & { readonly cluster: string; readonly tree: Tree },
   nodes: readonly BackendNode[],
@@ -129,7 +128,7 @@ async function propose(
   { clock, random, submit }: AdoptingCluster,
   operation: Operation,
 ): Promise<Failure | undefined> {
-  // Writes without a session are told apart by it while they wait.
+  // The sequence number distinguishes pending writes that have no session.
   const sequence = 1 + Math.floor(random() * 2 ** 52);
   const bytes = encodeCommand({
     session: 0,

@@ -13,12 +13,13 @@ import { Comparison, type Progress } from "./comparison.ts";
 import { concerns, isSame, ownNode, writeOf } from "./own-nodes.ts";
 import { seenMax, type SeenNode, SeenNodes } from "./seen-nodes.ts";
 
-/** What a link needs of the leader that it runs at. */
+/** Options for `BackendLink`. */
 export interface BackendLinkOptions {
   readonly backend: Backend;
   /**
-   * No write is acknowledged without it. Otherwise writes of both sides may be acknowledged while
-   * it is away: then that of this cluster counts, and the other goes into the journal.
+   * Whether every write must reach this backend before it is acknowledged. If not, both sides may
+   * acknowledge writes while disconnected; the local write then wins, and the backend's value goes
+   * to the conflict journal.
    */
   readonly isFinal: boolean;
   readonly cluster: string;
@@ -26,68 +27,68 @@ export interface BackendLinkOptions {
   readonly term: number;
   readonly tree: () => Tree;
   readonly submit: (write: OfferedWrite) => boolean;
-  /** What some members of the region cannot read yet. */
+  /** Features that some members of the region do not support yet. */
   readonly lacking: () => Lacking;
   readonly clock: Clock;
   readonly random: () => number;
   readonly log: Log;
-  /** The backend has more than before, or cannot be reached. */
+  /** Called when the backend makes progress or becomes unreachable. */
   readonly onNews: () => void;
 }
 
 /** State of a link, for status pages. */
 export interface BackendState {
   readonly state: "connecting" | "comparing" | "connected" | "away";
-  /** Why it is away. Empty otherwise. */
+  /** Why the backend is unavailable, or "" once it is connected. */
   readonly reason: string;
-  /** Nodes that are not written there yet. */
+  /** Number of nodes not yet written to the backend. */
   readonly waiting: number;
-  /** Nodes that one side cannot have, with the reason. At most some hundred are named. */
+  /** Paths that cannot be synced, with the reason. Limited to `keptMax` entries. */
   readonly kept: ReadonlyMap<string, string>;
 }
 
 const retryMs = 1_000;
-/** What the link writes into the log of the region. */
+/** The kinds of command that the link proposes to the region's log. */
 const commands: readonly Operation[] = [
   { kind: "values", operations: [] },
   { kind: "settle", settlements: [], losses: [] },
 ];
-/** Nodes that are read at a time because they changed there. */
+/** Batch size for reading changed nodes from the backend. */
 const readMax = 100;
 const keptMax = 500;
 /**
- * The note follows the log after so many entries at the latest. What was deleted here since a note
- * is known only as long as the history reaches back to it.
+ * Maximum entries by which the note may lag behind the log. Local deletes since the note can be
+ * found only while the history reaches back to it.
  */
 const unnotedMax = 1_000;
-/** Before a write is repeated that met one of others. */
+/** Delay before retrying a write that conflicted in the backend. */
 const raceMs = 10;
 
 /**
- * Keeps a part of the tree and another system the same, in both directions. It runs at the leader
- * of a region, for one term. Writes of this cluster go there in the order of its log; what others
- * write there goes into the log.
+ * Syncs a subtree with an external system in both directions. Runs on a region's leader, for one
+ * term. Local writes are sent to the backend in log order, and external writes to the backend are
+ * proposed to the log.
  *
- * One loop does both, step by step, so a node is never read there while it is being written.
+ * One loop handles both directions, so the link never reads a backend node while writing it.
  */
 export class BackendLink {
   readonly #options: BackendLinkOptions;
-  /** Paths that changed here and are not written there. */
+  /** Paths changed locally and not yet written to the backend. */
   #ours = new Set<string>();
-  /** Paths that changed there and have not been looked at. */
+  /** Paths changed in the backend and not yet read. */
   #theirs = new Set<string>();
   readonly #kept = new Map<string, string>();
   #state: BackendState["state"] = "connecting";
   #reason = "";
-  /** Everything up to its index is there. */
+  /** How far the backend has caught up with the log. */
   #progress: Progress = { index: 0, seen: SeenNodes.named() };
-  /** Something is on its way there. */
+  /** Whether a write to the backend is in flight. */
   #isWriting = false;
   #isCompared = false;
   #isStopped = false;
-  /** Ends the present wait for something to do. */
+  /** Wakes the loop from `#sleep`. */
   #wake: () => void = () => {};
-  /** Ends the present pause. */
+  /** Interrupts the current `#pause`. */
   #endPause: () => void = () => {};
 
   constructor(options: BackendLinkOptions) {
@@ -100,14 +101,14 @@ export class BackendLink {
     return { state, reason, kept, waiting: this.#ours.size };
   }
 
-  /** The backend has everything up to this index of the log; 0 while it cannot be reached. */
+  /** Log index that the backend has caught up to, or 0 while it is unreachable. */
   get writtenIndex(): number {
     if (this.#state === "away") return 0;
     const isCurrent = this.#isCompared && this.#ours.size === 0 && !this.#isWriting;
     return isCurrent ? this.#options.tree().appliedIndex : Math.max(1, this.#progress.index);
   }
 
-  /** The replica has applied an entry. */
+  /** Queues the changes of an applied entry for the backend. */
   onApplied({ transactions }: Applied): void {
     const { backend } = this.#options;
     if (this.#isNoteOld) this.#wake();
@@ -120,7 +121,7 @@ export class BackendLink {
     }
   }
 
-  /** Ends the link. What is on its way there may still arrive. */
+  /** Stops the link. A write in flight may still reach the backend. */
   stop(): void {
     this.#isStopped = true;
     this.#wake();
@@ -174,7 +175,7 @@ export class BackendLink {
     }
   }
 
-  /** Finds what changed on either side while nothing kept them the same. */
+  /** Reconciles the changes made on either side while the link was down. */
   async #compare(connection: BackendConnection): Promise<void> {
     const { backend, cluster, incarnation, term, tree, clock, log, isFinal } = this.#options;
     const { cluster: owner } = tree().ownership(backend.root);
@@ -205,8 +206,8 @@ export class BackendLink {
     const { ours, gone } = await comparison.rest();
     for (const path of ours) this.#ours.add(path);
     for (const path of gone) this.#theirs.add(path);
-    // Once the backend has everything that counts here, its own nodes count wherever both differ.
-    // So if this leader is lost from then on, the next one takes over the rest.
+    // Flush local changes first. After that the backend wins every remaining difference, so if this
+    // leader fails, the next one imports the rest.
     while ((await this.#write(connection)) !== "all") if (this.#isStopped) return;
     for (let left = this.#theirs.size; left > 0; left -= seenMax) {
       if (this.#isStopped) return;
@@ -220,7 +221,7 @@ export class BackendLink {
     this.#options.onNews();
   }
 
-  /** Takes over what others have written there. */
+  /** Imports a batch of external changes from the backend. */
   async #take(connection: BackendConnection): Promise<void> {
     const { backend, tree } = this.#options;
     const paths = [...this.#theirs].slice(0, seenMax);
@@ -233,19 +234,19 @@ export class BackendLink {
     for (const [place, path] of paths.entries()) {
       const node = nodes[place];
       const own = ownNode(tree(), backend, path);
-      // What was written here since goes there next.
+      // A newer local write wins, and is sent to the backend next.
       if (isSame(own, node) || this.#ours.has(path)) continue;
       adopted.push({ path, data: node?.data, own });
     }
     if (adopted.length === 0) return;
-    // The note names them first, so that a later leader does not take them for writes of clients.
+    // List them in the note first, so that a later leader does not mistake them for client writes.
     if ((await this.#write(connection, adopted)) !== "none") return await this.#adopt(adopted);
     for (const { path } of adopted) this.#theirs.add(path);
   }
 
   async #adopt(nodes: readonly Adopted[]): Promise<void> {
     const { clock, random, submit, tree, backend } = this.#options;
-    // Parents first, so that a node gets its own data before it holds others; leaves go first.
+    // Delete leaves first. Create parents first, so that each gets its data before its children.
     const gone = nodes.filter(({ data }) => data === undefined).sort(byPath);
     const present = nodes.filter(({ data }) => data !== undefined).sort(byPath);
     const ordered = [...gone.toReversed(), ...present];
@@ -257,8 +258,8 @@ export class BackendLink {
   }
 
   /**
-   * Writes the present state of what changed here, and how far that is, with the nodes that are to
-   * be taken over next. Returns how much of it is there now.
+   * Writes a batch of local changes to the backend, with a note that records the progress and the
+   * nodes about to be imported (`taken`). Returns how many of the pending changes were written.
    */
   async #write(
     connection: BackendConnection,
@@ -280,7 +281,7 @@ export class BackendLink {
         this.#keep(path, `has ${write.data.byteLength} bytes, ${most}`);
         continue;
       }
-      // It could not be taken over from there, so what is there stays.
+      // The node could not be imported, so leave the backend's version alone.
       if (write.kind === "folder" && this.#kept.has(path)) continue;
       writes.push(write);
       bytes += size;
@@ -304,7 +305,7 @@ export class BackendLink {
     return isWhole ? "all" : "some";
   }
 
-  /** There are changes that have not gone to the other side. */
+  /** Whether changes are pending in either direction. */
   get #isBusy(): boolean {
     return this.#ours.size > 0 || this.#theirs.size > 0;
   }
@@ -334,7 +335,7 @@ export class BackendLink {
     await new Promise<void>((resolve) => (this.#wake = resolve));
   }
 
-  /** Waits for so long, unless the link is stopped. */
+  /** Waits for `ms`, or until the link stops. */
   async #pause(ms: number): Promise<void> {
     if (this.#isStopped) return;
     await new Promise<void>((resolve) => {
@@ -347,7 +348,7 @@ export class BackendLink {
   }
 }
 
-/** A node as the backend has it after a write. */
+/** The state of a backend node after a write. */
 function seenOf(write: BackendWrite): SeenNode {
   const { kind, path } = write;
   if (kind === "delete") return { path, data: undefined };

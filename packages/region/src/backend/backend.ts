@@ -1,85 +1,86 @@
-/** A node as another system has it, under its path here. */
+/** A node in a backend, identified by its Meridian path. */
 export interface BackendNode {
   readonly path: string;
   readonly data: Uint8Array;
-  /** Place of its last change in the order of all changes there. */
+  /** Backend revision of the node's last change. */
   readonly revision: number;
 }
 
-/** What a path becomes there: a value, a node for those below it, or nothing. */
+/** A write to a backend: put a value, ensure that a folder exists, or delete a node. */
 export type BackendWrite =
   | { readonly kind: "put"; readonly path: string; readonly data: Uint8Array }
-  /** Created if it is missing. Data that it has there stays. */
+  /** Creates the node if it is missing, and keeps any existing data. */
   | { readonly kind: "folder"; readonly path: string }
   | { readonly kind: "delete"; readonly path: string };
 
-/** Up to where another system has the writes of a cluster. It is stored there. */
+/** A checkpoint, stored in the backend, of how far it has caught up with a cluster's log. */
 export interface BackendNote {
   readonly cluster: string;
   readonly incarnation: number;
-  /** Term of the leader that writes there. */
+  /** Term of the leader that writes to the backend. */
   readonly term: number;
-  /** Everything up to this index of the cluster's log is there. 0: it was never compared. */
+  /** Log index that the backend has caught up to, or 0 before the first comparison. */
   readonly index: number;
-  /** Revision there that belongs to `index`. Undefined: that of the note itself. */
+  /** Backend revision that corresponds to `index`. Defaults to the note's own revision. */
   readonly revision?: number;
   /** Fingerprints of `SeenNodes`. Absent: none, as in notes of earlier releases. */
   readonly seen?: readonly string[];
 }
 
-/** The note as it was found. */
+/** A note read from the backend, with its revision. */
 export interface StoredNote {
   readonly note: BackendNote;
   readonly revision: number;
 }
 
-/** What a connection tells of itself. */
+/** Callbacks for the events of a backend connection. */
 export interface BackendListener {
-  /** A path has changed there. Own writes may be told too. */
+  /** Called when a path changes in the backend, possibly by this connection's own write. */
   readonly onChanged: (path: string) => void;
-  /** The connection has ended. */
+  /** Called when the connection is lost. */
   readonly onLost: (error: Error) => void;
 }
 
-/** Another system, such as etcd or ZooKeeper, that has a part of a region's tree. */
+/** An external system, such as etcd or ZooKeeper, that stores part of a region's tree. */
 export interface Backend {
-  /** Its kind and address, without secrets. */
+  /** The backend's kind and address, without credentials. */
   readonly name: string;
-  /** Node below which everything is that it may have. */
+  /** Root of the subtree that the backend may store. */
   readonly root: string;
-  /** Most nodes, and bytes of data, of one write. */
+  /** Maximum nodes per write. `bytesMax` limits their size. */
   readonly nodesMax: number;
   readonly bytesMax: number;
-  /** Longest data of one node. */
+  /** Maximum data size of one node. */
   readonly dataBytesMax: number;
-  /** Nodes without a value exist there too. */
+  /** Whether the backend also stores nodes without a value. */
   readonly hasFolders: boolean;
-  /** Whether it has a path, if that exists. */
+  /** Whether a path is in the backend's scope. */
   holds(path: string): boolean;
-  /** @throws {Error} when no server can be reached, or it refuses. */
+  /**
+   * Opens a connection that reports changes to `listener`.
+   * @throws {Error} if no server is reachable or the server rejects the connection.
+   */
   connect(listener: BackendListener): Promise<BackendConnection>;
 }
 
-/**
- * A connection to another system. All calls reject once it has ended. Only one runs at a time.
- */
+/** A connection to a backend. Calls must not overlap, and reject once the connection has ended. */
 export interface BackendConnection {
-  /** Reads the note. From then on, `write` fails when anything else has written it. */
+  /** Reads the note. Afterwards, `write` fails if another process has changed it. */
   readNote(): Promise<StoredNote | undefined>;
-  /** All nodes, in portions, as of now or later. Changes from before the call on are told. */
+  /** Reads all nodes in batches, as of the call or later. The listener reports later changes. */
   readAll(): AsyncIterable<readonly BackendNode[]>;
-  /** Nodes by their paths, in the same order; undefined: there is none. */
+  /** Reads the nodes at `paths`, in order, with undefined for each missing node. */
   read(paths: readonly string[]): Promise<readonly (BackendNode | undefined)[]>;
   /**
-   * Writes all or nothing, with the note. False: others have changed these nodes meanwhile, and
-   * nothing was written.
-   * @throws {SupersededError} when another process has written the note.
+   * Atomically applies `writes` and stores the note. Returns false, with nothing written, if the
+   * nodes were changed concurrently.
+   * @throws {SupersededError} if another process has written the note.
    */
   write(writes: readonly BackendWrite[], note: BackendNote): Promise<boolean>;
   close(): void;
 }
 
-/** Another process writes for this cluster, or for another one. */
+/** Another leader, of this cluster or a different one, has taken over the backend. */
 export class SupersededError extends Error {
   override readonly name = "SupersededError";
 }

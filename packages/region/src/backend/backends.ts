@@ -4,25 +4,25 @@ import type { Encodable, IBackendStatus } from "@meridian/wire";
 import type { Backend } from "./backend.ts";
 import { BackendLink, type BackendLinkOptions } from "./backend-link.ts";
 
-/** A backend of a region, as it is configured. */
+/** The configuration of one of a region's backends. */
 export interface OwnBackend {
   readonly system: Backend;
-  /** Writes are acknowledged once it has them too. */
+  /** Whether writes wait for this backend before they are acknowledged. */
   readonly isAwaited: boolean;
 }
 
-/** Beginning of the names of backends among those that have writes. No region has such a name. */
+/** Prefix that distinguishes backends from regions in replication positions. */
 export const backendPrefix = "/backend/";
 
 /**
- * The backends of a region, at its leader. Where several have the same path, writes wait for the
- * first one that can be reached: when that is lost, the next one takes its place at once.
+ * Runs a region's backend links on its leader. If several backends store a path, writes wait for
+ * the first reachable one, and fail over to the next at once.
  */
 export class Backends {
   readonly #own: readonly OwnBackend[];
   readonly #links: readonly BackendLink[];
   readonly #options: Omit<BackendLinkOptions, "backend" | "isFinal">;
-  /** By root: the backend that writes waited for. */
+  /** Name of the last active backend for each root. */
   #acting: ReadonlyMap<string, string> = new Map();
 
   constructor(
@@ -40,7 +40,7 @@ export class Backends {
     });
   }
 
-  /** How far each backend is that writes wait for; index 0 while it cannot be reached. */
+  /** The position of each awaited backend, with index 0 if it is unreachable. */
   look(): readonly TakenPosition[] {
     const { incarnation } = this.#options;
     const taken = this.#links.map(({ writtenIndex: index }, place) => {
@@ -66,7 +66,7 @@ export class Backends {
     for (const link of this.#links) link.stop();
   }
 
-  /** Says when another backend takes the place of one that cannot be reached. */
+  /** Logs a failover from one backend to another. */
   #noteActing(taken: readonly TakenPosition[]): void {
     const acting = new Map<string, string>();
     for (const [place, { system }] of this.#own.entries()) {

@@ -4,7 +4,7 @@ import type { Backend, BackendNode, BackendNote, StoredNote } from "./backend.ts
 import { dataOf, isSame, isTooLong, type OwnNode, ownNode, ownPaths } from "./own-nodes.ts";
 import { SeenNodes } from "./seen-nodes.ts";
 
-/** What a comparison needs to know of this cluster. */
+/** The local state that a comparison reads. */
 export interface ComparedCluster {
   readonly tree: Tree;
   readonly clock: Clock;
@@ -14,39 +14,38 @@ export interface ComparedCluster {
   readonly isFinal: boolean;
 }
 
-/** What differs between both sides. */
+/** The differences between the tree and the backend. */
 export interface Difference {
-  /** Nodes that are to be written there. */
+  /** Paths to write to the backend. */
   readonly ours: readonly string[];
-  /** Nodes that are to be taken over from there. */
+  /** Paths to import from the backend. */
   readonly theirs: readonly string[];
-  /** Nodes there that others have written, and that are about to be replaced. */
+  /** External writes to the backend that are about to be overwritten. */
   readonly lost: readonly BackendNode[];
 }
 
-/** How far a backend has what is here. */
+/** How far a backend has caught up with the local log. */
 export interface Progress extends Pick<BackendNote, "index" | "revision"> {
   readonly seen: SeenNodes;
 }
 
-/** Paths that are looked at between two turns of the event loop. */
+/** Maximum paths scanned before yielding to the event loop. */
 const sliceMax = 1_000;
 
 /**
- * Compares everything that the backend has with the tree. Where both differ, the side counts that
- * has changed since they were last the same. If that is unknown, both may have: then the backend's
- * value counts, and nothing is deleted.
+ * Compares the backend's contents with the tree. Where they differ, the side that changed since the
+ * last sync wins. If that is unknown, the backend's value wins and nothing is deleted.
  */
 export class Comparison {
   readonly #backend: Backend;
   readonly #cluster: ComparedCluster;
-  /** Up to where the backend had everything. */
+  /** The checkpoint of the last sync, if it is usable. */
   readonly #known: BackendNote | undefined;
-  /** Revision of the backend at that time. */
+  /** Backend revision at the checkpoint. */
   readonly #revision: number;
-  /** Nodes that changed here since then, and that the backend had as well. */
+  /** Local changes since the checkpoint that the backend has also had. */
   readonly #seen: SeenNodes;
-  /** Paths that changed here since then; undefined: the history does not reach back so far. */
+  /** Paths changed locally since the checkpoint, or undefined if the history is unavailable. */
   readonly #since: ReadonlySet<string> | undefined;
   /** Paths that were compared. */
   readonly #compared = new Set<string>();
@@ -63,13 +62,13 @@ export class Comparison {
     this.#since = this.#known && changedSince(tree, backend, this.#known.index);
   }
 
-  /** What the note has to keep, until the backend has everything again. */
+  /** The progress that the note must retain until the backend has caught up. */
   get known(): Progress {
     const { index = 0 } = this.#known ?? {};
     return { index, revision: this.#revision, seen: this.#seen };
   }
 
-  /** Compares a portion of what the backend has. */
+  /** Compares a batch of backend nodes with the tree. */
   compare(nodes: readonly BackendNode[]): Difference {
     const ours: string[] = [];
     const theirs: string[] = [];
@@ -88,8 +87,8 @@ export class Comparison {
   }
 
   /**
-   * Paths that only the tree has, once the backend's were compared: those that are to be written
-   * there, and those that were deleted there.
+   * Splits the paths that exist only in the tree into those to write to the backend and those that
+   * were deleted from it. Call it after comparing all backend nodes.
    */
   async rest(): Promise<{ readonly ours: readonly string[]; readonly gone: readonly string[] }> {
     const { tree, clock } = this.#cluster;
@@ -111,23 +110,23 @@ export class Comparison {
     return { ours, gone };
   }
 
-  /** Whether the node here counts, where it differs from that of the backend. */
+  /** Whether the local node wins over a differing backend node. */
   #isOurs(path: string, own: OwnNode | undefined, theirs: BackendNode | undefined): boolean {
     const { changed, isFinal } = this.#cluster;
     if (changed.has(path)) return true;
     // The backend had this node too, so what it has now is newer.
     if (this.#seen.has({ path, data: own && dataOf(own) })) return false;
-    // The backend never got it, although the note says that it has everything.
+    // An oversized node never reached the backend, even if the checkpoint covers it.
     const isNews = theirs !== undefined && this.#isNews(theirs);
     if (isTooLong(this.#backend, own) && !isNews) return true;
     if (this.#known === undefined) return theirs === undefined;
-    // What was written there since then is acknowledged there; what was written here is not.
+    // The backend's write was acknowledged and the local write was not, so the backend wins.
     if (isFinal && isNews) return false;
     if (own === undefined || this.#since !== undefined) return this.#since?.has(path) === true;
     return own.mzxid > this.#known.index;
   }
 
-  /** Whether others have written a node there since both sides were the same. */
+  /** Whether an external client has written a backend node since the last sync. */
   #isNews(node: BackendNode): boolean {
     return node.revision > this.#revision && !this.#seen.has(node);
   }

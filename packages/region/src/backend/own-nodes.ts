@@ -1,10 +1,10 @@
 import { hasValueIn, type Change, type Tree } from "@meridian/tree";
 import type { Backend, BackendNode, BackendWrite } from "./backend.ts";
 
-/** A node of this cluster as another system would have it. */
+/** A local node, in the form that is compared with a backend. */
 export interface OwnNode {
   readonly path: string;
-  /** Undefined: it has no value and exists for the nodes below it. */
+  /** The node's value, or undefined if it only holds children. */
   readonly data: Uint8Array | undefined;
   /** Index of its last change. */
   readonly mzxid: number;
@@ -14,7 +14,7 @@ export interface OwnNode {
 /** Children that are read at a time. */
 const pageMax = 500;
 
-/** The present node of a path, if the backend should have one. */
+/** The local node at `path`, or undefined if the backend should have none. */
 export function ownNode(tree: Tree, backend: Backend, path: string): OwnNode | undefined {
   const value = tree.values.get(path);
   const stat = value?.stat ?? (backend.hasFolders ? tree.stat(path) : undefined);
@@ -27,27 +27,27 @@ export function dataOf({ data }: OwnNode): Uint8Array {
   return data ?? new Uint8Array(0);
 }
 
-/** Whether the backend cannot have a node, because of its data. */
+/** Whether a node's data exceeds the backend's size limit. */
 export function isTooLong({ dataBytesMax }: Backend, own: OwnNode | undefined): boolean {
   return own?.data !== undefined && own.data.byteLength > dataBytesMax;
 }
 
-/** Whether both have the same. */
+/** Whether both nodes have the same data, or both are missing. */
 export function isSame(own: OwnNode | undefined, theirs: BackendNode | undefined): boolean {
   if (own === undefined || theirs === undefined) return own === theirs;
   return Buffer.compare(dataOf(own), theirs.data) === 0;
 }
 
-/** What makes a path of the backend like the one here. */
+/** The write that makes the backend match the local node. */
 export function writeOf(path: string, own: OwnNode | undefined): BackendWrite {
   if (own === undefined) return { kind: "delete", path };
   const { data } = own;
   return data === undefined ? { kind: "folder", path } : { kind: "put", path, data };
 }
 
-/** Whether the backend should hear of a change. */
+/** Whether a change must be sent to the backend. */
 export function concerns(backend: Backend, change: Change): boolean {
-  // A node that loses its value tells so as a change.
+  // A node that loses its value is reported as "changed".
   const isSeen = backend.hasFolders || change.kind === "changed" || hasValueIn(change);
   return isSeen && backend.holds(change.path);
 }

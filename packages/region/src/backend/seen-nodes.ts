@@ -1,24 +1,24 @@
 import { createHash } from "node:crypto";
 
-/** A node with its data; undefined: it does not exist. */
+/** A node's path and data. The data is undefined if the node does not exist. */
 export interface SeenNode {
   readonly path: string;
   readonly data: Uint8Array | undefined;
 }
 
-/** Most nodes that a note names. It then has about 4 KiB. */
+/** Maximum fingerprints in a note, which makes it about 4 KiB. */
 export const seenMax = 300;
 
 /**
- * Nodes that changed here after the index of a note, although the backend has or had them just so:
- * they were taken over from there, or are written there already.
+ * Local changes after a note's index that the backend has already had, because they were imported
+ * from it or written to it.
  *
- * Suppose others create a key in the backend, this cluster takes it over, and others delete it
- * there. If the leader is lost now, the next one finds a new node here that the backend lacks.
- * Without its name in the note, it would take the node for a client's write and restore the key.
+ * Suppose an external client creates a key in the backend, this cluster imports it, and the client
+ * deletes it. If the leader fails now, the next one finds a new local node that the backend lacks.
+ * Without the fingerprint, it would mistake the node for a local write and restore the key.
  */
 export class SeenNodes {
-  /** Fingerprints by path. Those that were read from a note stand for themselves. */
+  /** Fingerprints by path. Those read from a note have no known path and are their own keys. */
   readonly #prints: ReadonlyMap<string, string>;
   readonly #all: ReadonlySet<string>;
 
@@ -27,12 +27,12 @@ export class SeenNodes {
     this.#all = new Set(prints.values());
   }
 
-  /** The nodes that a note names. */
+  /** Builds the set from a note's fingerprints. */
   static named(fingerprints: readonly string[] = []): SeenNodes {
     return new SeenNodes(new Map(fingerprints.map((print) => [print, print])));
   }
 
-  /** What a note stores. */
+  /** The fingerprints to store in a note. */
   get fingerprints(): readonly string[] {
     return [...this.#all];
   }
@@ -42,8 +42,8 @@ export class SeenNodes {
   }
 
   /**
-   * These nodes, those that are taken over next, and those that are written with the note. If that
-   * is too much, the last ones are left out.
+   * Returns a copy extended by the nodes about to be imported (`taken`) and those written with the
+   * note. Beyond `seenMax`, written nodes are dropped first.
    */
   with(taken: readonly SeenNode[], written: readonly SeenNode[]): SeenNodes {
     const prints = new Map(taken.map((node) => [node.path, fingerprint(node)]));

@@ -15,7 +15,7 @@ import {
 
 const deadlineMs = 5_000;
 
-/** Codes that say something about the operation, and not about the node that was asked. */
+/** Errors caused by the operation itself rather than by the node that served it. */
 const final = new Set<MeridianErrorCode>([
   "NO_NODE",
   "NODE_EXISTS",
@@ -31,26 +31,26 @@ const final = new Set<MeridianErrorCode>([
   "UNSUPPORTED",
 ]);
 
-/** Whether the owner has decided: asking again would give the same. */
+/** Whether an error is definitive, so that a retry would fail the same way. */
 export function isFinal(error: unknown): error is MeridianError {
   return error instanceof MeridianError && final.has(error.code);
 }
 
-/** Reads and writes at the global tier, by whichever of its nodes answers. */
+/** A client for the global tier or another owning cluster. Switches nodes after a failure. */
 export class OwnerCalls {
   readonly #channels: readonly OperationChannel[];
-  /** Node that answered last. */
+  /** Selects the current channel. Incremented after each retryable failure. */
   #place = 0;
 
   readonly #region: string;
 
-  /** `region` is that of the caller. */
+  /** `region` is the caller's region. */
   constructor(channels: readonly OperationChannel[], region: string) {
     this.#region = region;
     this.#channels = channels;
   }
 
-  /** A node as its owner has it now; undefined: there is none. */
+  /** Reads a node with strict consistency, or returns undefined if it does not exist. */
   async read(path: string): Promise<INode | undefined> {
     try {
       const answer = await this.#execute({ get: { path }, consistency: Consistency.STRICT });
@@ -61,23 +61,23 @@ export class OwnerCalls {
     }
   }
 
-  /** What the owner has of the zone of a path. */
+  /** Fetches the owner's digest of the zone that contains `path`. */
   async digest(path: string): Promise<IZoneDigest | undefined> {
     const answer = await this.#execute({ zoneDigest: { path }, consistency: Consistency.STRICT });
     return answer.response?.zoneDigest;
   }
 
-  /** Several writes, all or nothing. Rejects with UNKNOWN when they may have been done. */
+  /** Applies operations atomically. Rejects with UNKNOWN if they may have been applied. */
   async write(operations: readonly Encodable<IMultiOperation>[]): Promise<void> {
     await this.#execute({ multi: { operations } });
   }
 
-  /** Keeps sessions of another cluster alive. With `open`, opens those that are not there. */
+  /** Keeps this cluster's sessions alive at the owner. With `open`, creates missing ones. */
   async keep(sessions: readonly Session[], open: boolean): Promise<void> {
     await this.#execute({ keepSessions: { sessions: sessions.map(keptOf), open } });
   }
 
-  /** Ends sessions of another cluster. */
+  /** Closes this cluster's sessions at the owner. */
   async close(sessions: readonly Session[]): Promise<void> {
     await this.#execute({ keepSessions: { closed: sessions.map(keptOf) } });
   }

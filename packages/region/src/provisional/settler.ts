@@ -20,18 +20,18 @@ import {
 } from "@meridian/wire";
 import { isFinal, type OwnerCalls } from "./owner-calls.ts";
 
-/** What a settler needs. */
+/** Options for `Settler`. */
 export interface SettlerOptions {
   readonly region: string;
   readonly replica: Replica;
   readonly owner: OwnerCalls;
   readonly clock: Clock;
   readonly log: Log;
-  /** The global tier can be reached. */
+  /** Whether the global tier is reachable. */
   readonly isReachable: () => boolean;
 }
 
-/** The last write that the owner has taken from this region, as it is noted there. */
+/** The owner's record of the last write that it accepted from this region. */
 interface Marker {
   readonly index: number;
   readonly isMerged: boolean;
@@ -39,31 +39,31 @@ interface Marker {
   readonly version: number | undefined;
 }
 
-/** What is written in the place of a write that came too late. */
+/** The operation that replaces a conflicting provisional write. */
 interface Replacement {
   readonly operation: Encodable<IMultiOperation>;
-  /** What does not count any more then. */
+  /** The values that the merge discards. */
   readonly losses: readonly Loss[];
 }
 
-/** Writes that go to the owner at once, while none of them meets another's. */
+/** Maximum operations per batch. The batch size shrinks after a conflict. */
 const batchMax = 32;
 const batchBytesMax = 512 * 1024;
-/** Refusals of a write because others have written meanwhile. */
+/** Errors caused by concurrent writes. */
 const outdated = new Set<MeridianErrorCode>(["BAD_VERSION", "NODE_EXISTS", "NO_NODE", "NOT_EMPTY"]);
-/** Between two batches: whatever waits, the owner has time for others. */
+/** Pause between batches, so that a backlog does not starve the owner's other clients. */
 const pauseMs = 10;
 const retryMs = 500;
-/** How often a write is merged anew with what others write meanwhile. */
+/** Maximum attempts to merge a write under contention. */
 const attemptsMax = 8;
 
 /**
- * Brings the provisional writes of a region to the global tier once that can be reached, in their
- * order, and notes what became of each. Runs at the region's leader only.
+ * Replays a region's provisional writes to the global tier in order, once it is reachable, and
+ * records each outcome. Runs only on the region's leader.
  *
- * Each step at the owner also writes down the last write that it has taken, in the same
- * transaction. So a leader that does not know whether a step was done finds out, and no write is
- * done twice, even if either side crashes.
+ * Each transaction at the owner also updates a marker with the last accepted write. A leader reads
+ * the marker to resolve an unknown outcome, so no write is applied twice, even if either side
+ * crashes.
  */
 export class Settler {
   readonly #options: SettlerOptions;
@@ -79,7 +79,7 @@ export class Settler {
     this.#options = options;
   }
 
-  /** The replica applied something. */
+  /** Resumes work after the replica has applied entries. */
   onTurnEnd(): void {
     const { tree } = this.#options.replica;
     if (this.#waiting !== undefined && tree.appliedIndex >= this.#waiting.index) {
@@ -90,7 +90,7 @@ export class Settler {
     this.wake();
   }
 
-  /** Something may be to be done. */
+  /** Starts settling if writes are pending and the global tier is reachable. */
   wake(): void {
     if (this.#isBusy || !this.#hasWork) return;
     this.#isBusy = true;
@@ -124,7 +124,7 @@ export class Settler {
     }
   }
 
-  /** Commits in the region what became of writes, and of values, and waits for it. */
+  /** Commits outcomes and lost values to the region's log, and waits until they are applied. */
   async #note(settlements: readonly Settlement[], losses: readonly Loss[] = []): Promise<void> {
     const { replica, clock } = this.#options;
     const timeMs = Math.floor(clock.wallMs());
@@ -151,7 +151,7 @@ export class Settler {
       return writes.map(({ index }) => settled(index, "COMMITTED"));
     } catch (error) {
       if (!isFinal(error)) throw error;
-      // Any of them may be the one that cannot be done. Alone it shows.
+      // Any write in the batch may have failed. Retry the first one alone.
       const [first, ...others] = writes;
       this.#batch = 1;
       if (others.length > 0) return await this.#settleSome();
@@ -159,7 +159,7 @@ export class Settler {
     }
   }
 
-  /** The oldest writes that wait, as many as go together. */
+  /** The oldest pending writes that fit in one batch. */
   #nextWrites(): readonly ProvisionalWrite[] {
     const writes: ProvisionalWrite[] = [];
     let bytes = 0;
@@ -174,11 +174,11 @@ export class Settler {
     return writes;
   }
 
-  /** Settles a write that cannot be done as it was asked for. */
+  /** Settles a write that the owner rejected, by merging it if possible. */
   async #merge(write: ProvisionalWrite, refusal: MeridianError): Promise<Settlement> {
     const { index, path, others = [] } = write;
     const { code, description: reason } = refusal;
-    // All or nothing was asked for, and nothing of it is done.
+    // A multi is atomic, so it fails as a whole instead of being merged.
     if (others.length > 0)
       return settled(index, outdated.has(code) ? "SUPERSEDED" : "REJECTED", reason);
     for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
@@ -186,7 +186,7 @@ export class Settler {
       const node = await this.#options.owner.read(path);
       const late = this.#decide(write, node, reason);
       if ("state" in late) return late;
-      // Noted first: after a crash the replaced value would be unknown.
+      // Record the losses first: after a crash the replaced value would be unknown.
       if (late.losses.length > 0) await this.#note([], late.losses);
       try {
         await this.#write(marker, index, true, [late.operation]);
@@ -199,7 +199,7 @@ export class Settler {
     return settled(index, "REJECTED", "others write the node all the time");
   }
 
-  /** What to write in place of a write that came too late, or what has become of it. */
+  /** Resolves a conflicting write to a replacement operation or a final outcome. */
   #decide(
     write: ProvisionalWrite,
     node: INode | undefined,
@@ -250,7 +250,7 @@ export class Settler {
     return this.#marker;
   }
 
-  /** Writes at the owner, and there notes up to which write that was. */
+  /** Applies operations at the owner and advances the marker in the same transaction. */
   async #write(
     marker: Marker,
     index: number,
@@ -284,7 +284,7 @@ function settled(index: number, state: Settlement["state"], detail = ""): Settle
   return { index, state, detail, lostToMs: 0 };
 }
 
-/** A write as it was asked for: void if the node is no longer what it was made for. */
+/** The original operations of a write, conditional on the versions that it was based on. */
 function operationsOf(write: ProvisionalWrite): readonly Encodable<IMultiOperation>[] {
   return [write, ...(write.others ?? [])].map(operationOf);
 }
