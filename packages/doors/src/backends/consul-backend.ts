@@ -22,17 +22,17 @@ import {
 import { type BackendOptions, decodeNote, encodeNote } from "./note.ts";
 import { backendOf } from "./opening.ts";
 
-/** Consul takes 64 operations, one of which writes the note. */
+/** Consul allows 64 operations per transaction, one of which writes the note. */
 const nodesMax = 60;
-/** Consul takes requests of 512 KiB, with values as base64. */
+/** Consul limits requests to 512 KiB, with values in base64. */
 const bytesMax = 380_000;
-/** The agent answers after this time without a change. */
+/** Timeout of a blocking query. */
 const waitMs = 10_000;
-/** Keys that are read at a time. */
+/** Maximum concurrent key reads. */
 const openMax = 16;
 const pageMax = 500;
 
-/** Consul's keys as the backend of a region. `app/config` lies at `ROOT/app/config`. */
+/** Uses Consul's KV store as a region's backend. `app/config` maps to `ROOT/app/config`. */
 export function consulBackend(options: BackendOptions): Backend {
   const keys = new Keys(options.root, options.part);
   const holds = (path: string): boolean => keys.at(path) !== undefined;
@@ -47,10 +47,10 @@ export function consulBackend(options: BackendOptions): Backend {
   });
 }
 
-/** Which keys lie where. */
+/** Maps between Consul keys and Meridian paths. */
 class Keys {
   readonly part: string;
-  /** Where the note is. */
+  /** Key that stores the `BackendNote`. */
   readonly note: string;
   readonly #root: string;
   readonly #inside: string;
@@ -62,7 +62,7 @@ class Keys {
     this.#inside = root === "/" ? root : `${root}/`;
   }
 
-  /** The key of a path; undefined: the backend does not have it. */
+  /** The key for a path, or undefined if the path is outside the backend's scope. */
   at(path: string): string | undefined {
     if (!path.startsWith(this.#inside)) return undefined;
     const bytes = keyAt(this.#root, path);
@@ -76,7 +76,7 @@ class Keys {
   }
 }
 
-/** Keys are texts here. */
+/** Decodes a key, or returns undefined if it is not valid UTF-8. Consul keys are strings. */
 function textOf(key: Key): string | undefined {
   const bytes = bytesOf(key);
   const text = bytes.toString();
@@ -87,10 +87,10 @@ class ConsulLink implements BackendConnection {
   readonly #connection: ConsulConnection;
   readonly #keys: Keys;
   readonly #listener: BackendListener;
-  /** When each key was last changed. */
+  /** Last seen `ModifyIndex` of each key. */
   #known = new Map<string, number>();
   #noteIndex = 0;
-  /** Grows with each note: Consul does not count a write that changes nothing. */
+  /** Incremented with each note, because Consul ignores a write that changes nothing. */
   #notes = 0;
   #isClosed = false;
 
@@ -100,7 +100,7 @@ class ConsulLink implements BackendConnection {
     this.#listener = listener;
   }
 
-  /** From now on changes are told. */
+  /** Starts reporting changes to the listener. */
   async begin(): Promise<void> {
     const { pairs, index } = await this.#list(0);
     this.#known = new Map(pairs.map(({ Key, ModifyIndex }) => [Key, ModifyIndex]));
@@ -170,11 +170,11 @@ class ConsulLink implements BackendConnection {
     this.#connection[Symbol.dispose]();
   }
 
-  /** Asks again and again for everything, which is answered when something has changed. */
+  /** Long-polls the prefix and reports the keys that changed. */
   async #follow(from: number): Promise<void> {
     for (let last = from; !this.#isClosed;) {
       const { pairs, index } = await this.#list(last);
-      // It may go back when servers are restored, and is then of no use.
+      // The index can go backwards after a restore. Reset it if so.
       last = index < last ? 0 : index;
       const before = this.#known;
       const now = new Map(pairs.map(({ Key, ModifyIndex }) => [Key, ModifyIndex]));

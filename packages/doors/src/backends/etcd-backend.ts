@@ -23,18 +23,18 @@ import { rangeOf } from "../sources/etcd-source.ts";
 import { type BackendOptions, decodeNote, encodeNote } from "./note.ts";
 import { backendOf } from "./opening.ts";
 
-/** etcd takes 128 operations by default, one of which writes the note. */
+/** etcd allows 128 operations per transaction by default, one of which writes the note. */
 const nodesMax = 120;
-/** etcd takes requests of 1.5 MiB by default. */
+/** etcd limits requests to 1.5 MiB by default. */
 const bytesMax = 1 << 20;
 const pageMax = 500;
-/** Own writes whose events have not come yet. */
+/** Maximum revisions tracked for this link's writes while their watch events are pending. */
 const ownMax = 10_000;
-/** Writes are tried again when a key has got or lost its lease meanwhile. */
+/** Maximum attempts at a write whose keys gain or lose leases concurrently. */
 const attemptsMax = 5;
 const nothing = Buffer.alloc(0);
 
-/** Values of etcd's `Compare`: how a value relates to the one given, and which value it is. */
+/** Enum values of etcd's `Compare`: results, then targets. */
 const [equal, greater] = [0, 1];
 const [modRevision, leaseId] = [2, 4];
 
@@ -49,10 +49,10 @@ export function etcdBackend(options: BackendOptions): Backend {
   });
 }
 
-/** Which keys lie where. */
+/** Maps between etcd keys and Meridian paths. */
 class Keys {
   readonly part: string;
-  /** Where the note is. */
+  /** Key that stores the `BackendNote`. */
   readonly note: Buffer;
   readonly #root: string;
   readonly #inside: string;
@@ -68,14 +68,14 @@ class Keys {
     this.#note = keyOf(this.note);
   }
 
-  /** The key of a path; undefined: the backend does not have it. */
+  /** The key for a path, or undefined if the path is outside the backend's scope. */
   at(path: string): Key | undefined {
     if (!path.startsWith(this.#inside)) return undefined;
     const key = keyAt(this.#root, path);
     return key?.startsWith(this.#first) === true && key !== this.#note ? key : undefined;
   }
 
-  /** The path of a key; undefined: it is the note. */
+  /** The path for a key, or undefined for the note's key. */
   pathOf(bytes: Uint8Array): string | undefined {
     const key = keyOf(bytes);
     return key === this.#note ? undefined : pathOf(this.#root, key);
@@ -87,9 +87,9 @@ class EtcdLink implements BackendConnection {
   readonly #keys: Keys;
   readonly #listener: BackendListener;
   readonly #stream: ReturnType<EtcdConnection["watches"]>;
-  /** Revisions that this link made, of which the watch still tells. */
+  /** Revisions that this link wrote, whose watch events must be ignored. */
   readonly #own = new Set<number>();
-  /** Events that came during a write, which may have made them. */
+  /** Events buffered during a write, until it is known whether the write caused them. */
   #held: WatchResponse[] | undefined;
   #noteRevision = 0;
   #isClosed = false;
@@ -101,7 +101,7 @@ class EtcdLink implements BackendConnection {
     this.#stream = connection.watches();
   }
 
-  /** Resolves once changes are told. */
+  /** Opens a link, and resolves once its watch is established. */
   static async open(
     connection: EtcdConnection,
     keys: Keys,
@@ -177,10 +177,10 @@ class EtcdLink implements BackendConnection {
   }
 
   /**
-   * Writes nodes and the note, unless that has changed. A put takes the lease from a key, which
-   * would then outlive its owner, unless the request says otherwise: and it may say so only of keys
-   * with a lease.
-   * @returns the revision
+   * Writes the nodes and the note, provided that the note is unchanged. A plain put detaches a key
+   * from its lease, so the key would outlive its owner. `ignore_lease` prevents that, and is set
+   * only for keys that have a lease.
+   * @returns the revision of the transaction
    */
   async #transact(writes: readonly BackendWrite[], noted: RequestOperation): Promise<number> {
     const [key, range_end, mod_revision] = [this.#keys.note, nothing, this.#noteRevision];
@@ -230,7 +230,7 @@ class EtcdLink implements BackendConnection {
         const path = this.#keys.pathOf(kv.key);
         if (path !== undefined) this.#listener.onChanged(path);
       }
-      // Events come in their order.
+      // Events arrive in revision order, so earlier revisions can be forgotten.
       for (const own of this.#own) {
         if (own >= revision && this.#own.size < ownMax) break;
         this.#own.delete(own);

@@ -2,26 +2,29 @@ import type { BackendNote } from "@meridian/region";
 
 import type { SourcePlace } from "../sources/source-place.ts";
 
-/** Where a backend is, and what it has. */
+/** The address and scope of a backend. */
 export interface BackendOptions {
-  /** Its kind and address, without secrets. */
+  /** The backend's kind and address, without credentials. */
   readonly name: string;
-  /** Node here that its own root gets. */
+  /** Meridian path at which the backend's root is mounted. */
   readonly root: string;
-  /** First part of its keys, or a path there; "": everything. */
+  /** Key prefix or path to sync in the backend, or "" for everything. */
   readonly part: string;
-  /** A server to connect to. Asked for each connection. */
+  /** Returns a server to connect to. Called for each connection. */
   readonly place: () => Promise<SourcePlace>;
 }
 
 const format = 1;
 
-/** The note as it is stored: JSON, so that operators of the other system can read it. */
+/** Encodes a note as JSON, so that the backend's operators can read it. */
 export function encodeNote(note: BackendNote): Buffer {
   return Buffer.from(JSON.stringify({ format, ...note }));
 }
 
-/** Reads a stored note. @throws {Error} when it is none, or of a later release. */
+/**
+ * Decodes a stored note.
+ * @throws {Error} if it is malformed or from a later release.
+ */
 export function decodeNote(data: Uint8Array, place: string): BackendNote {
   const fault = `${place} there is not the note of a region: delete it if it is yours`;
   let read: Partial<BackendNote> & { readonly format?: unknown };

@@ -3,10 +3,10 @@ import type { Backend, BackendConnection, BackendListener } from "@meridian/regi
 import type { SourcePlace } from "../sources/source-place.ts";
 import type { BackendOptions } from "./note.ts";
 
-/** How a kind of system is connected to. */
+/** The steps for connecting to one kind of backend. */
 export interface Opening<Connection extends Disposable> {
   readonly connect: (place: SourcePlace) => Connection | Promise<Connection>;
-  /** Makes it a backend, which tells of changes from then on. */
+  /** Wraps the connection and starts reporting changes to `listener`. */
   readonly begin: (connection: Connection, listener: BackendListener) => Promise<BackendConnection>;
 }
 

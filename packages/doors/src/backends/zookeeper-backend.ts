@@ -25,12 +25,12 @@ import { type BackendOptions, decodeNote, encodeNote } from "./note.ts";
 import { backendOf } from "./opening.ts";
 import { type MultiPart, multiRequest, multiResponse } from "./zookeeper-multi.ts";
 
-/** Parts of a transaction; missing parents come on top. */
+/** Maximum operations per transaction, not counting the creation of missing parents. */
 const nodesMax = 100;
-/** ZooKeeper takes packets of 1 MiB by default. */
+/** ZooKeeper limits packets to 1 MiB by default. */
 const bytesMax = 900_000;
 const dataBytesMax = 1_040_000;
-/** Nodes that are read at a time. */
+/** Maximum concurrent node reads. */
 const openMax = 64;
 /** ZooKeeper's own nodes. */
 const system = "/zookeeper";
@@ -39,7 +39,7 @@ const notes = "/meridian-backend";
 /** ZooKeeper's `AddWatchMode` for a node and all below it. */
 const recursive = 1;
 
-/** A ZooKeeper ensemble as the backend of a region. `part` is the path there that `root` gets. */
+/** Uses a ZooKeeper ensemble as a region's backend. Its path `part` maps to `root`. */
 export function zookeeperBackend(options: BackendOptions): Backend {
   const paths = new Paths(options.root, options.part);
   const holds = (path: string): boolean => paths.there(path) !== undefined;
@@ -54,11 +54,11 @@ export function zookeeperBackend(options: BackendOptions): Backend {
   });
 }
 
-/** Which nodes lie where. */
+/** Maps between ZooKeeper paths and Meridian paths. */
 class Paths {
-  /** Path there that the root stands for. */
+  /** ZooKeeper path that maps to the backend's root. */
   readonly top: string;
-  /** Where the note is. */
+  /** ZooKeeper path that stores the `BackendNote`. */
   readonly note: string;
   readonly #here: RootedPaths;
   readonly #there: RootedPaths;
@@ -71,7 +71,7 @@ class Paths {
     this.#there = new RootedPaths(this.top);
   }
 
-  /** The path there; undefined: the backend does not have it. */
+  /** The ZooKeeper path for a Meridian path, or undefined if it is out of scope. */
   there(path: string): string | undefined {
     const { root } = this.#here;
     if (!path.startsWith(root === "/" ? "/" : `${root}/`) || path === root) return undefined;
@@ -79,7 +79,7 @@ class Paths {
     return isInternal(there) ? undefined : there;
   }
 
-  /** The path here. */
+  /** The Meridian path for a ZooKeeper path. */
   here(path: string): string {
     return this.#here.toNode(this.#there.toClient(path));
   }
@@ -93,7 +93,7 @@ class ZookeeperLink implements BackendConnection {
   readonly #connection: ZookeeperConnection;
   readonly #paths: Paths;
   readonly #listener: BackendListener;
-  /** Events that own writes cause, by path. */
+  /** Number of watch events expected from this link's writes, by path. */
   readonly #expected = new Map<string, number>();
   /** Version of the note; undefined: there is none. */
   #noteVersion: number | undefined;
@@ -106,7 +106,10 @@ class ZookeeperLink implements BackendConnection {
     connection.onEvent = (path) => this.#onEvent(path);
   }
 
-  /** Asks to be told of changes. @throws {Error} when the server is older than 3.6. */
+  /**
+   * Sets a recursive watch.
+   * @throws {Error} if the server is older than 3.6.
+   */
   async begin(): Promise<void> {
     const { top } = this.#paths;
     await this.#make(top);
@@ -180,7 +183,7 @@ class ZookeeperLink implements BackendConnection {
     this.#connection[Symbol.dispose]();
   }
 
-  /** Why a transaction failed. False: others were quicker. @throws {Error} for all else. */
+  /** Classifies a failed transaction. Returns false on a write conflict, and throws otherwise. */
   async #judge(outcomes: readonly { readonly error: number }[], parts: readonly MultiPart[]) {
     const stat = await this.#exists(this.#paths.note);
     if (stat?.version !== this.#noteVersion) {
@@ -195,7 +198,7 @@ class ZookeeperLink implements BackendConnection {
     throw new Error(`${path} ${why}`);
   }
 
-  /** The parts that bring nodes to a state, as they are now. */
+  /** Builds the multi operations that apply `writes` to the nodes' current state. */
   async #partsOf(writes: readonly BackendWrite[]): Promise<readonly MultiPart[]> {
     const wanted = writes.flatMap((write) => {
       const path = this.#paths.there(write.path);
@@ -209,7 +212,7 @@ class ZookeeperLink implements BackendConnection {
     for (const { path, write, stat } of order.toSorted((a, b) => (a.path < b.path ? 1 : -1))) {
       if (write.kind === "delete") {
         const left = (stat?.numChildren ?? 0) - (going.get(path) ?? 0);
-        // What others have below it stays, and so does it.
+        // Keep a node that still has children from other clients.
         if (stat === undefined || left > 0) continue;
         const parent = parentOf(path);
         going.set(parent, (going.get(parent) ?? 0) + 1);
@@ -226,7 +229,7 @@ class ZookeeperLink implements BackendConnection {
     return [...changes, ...created];
   }
 
-  /** Adds the missing nodes above those that are to be created. */
+  /** Adds creates for the missing ancestors of the nodes in `creations`. */
   async #addParents(creations: Map<string, MultiPart>): Promise<void> {
     const known = new Set<string>(["/", this.#paths.top]);
     for (const path of creations.keys()) {
@@ -304,7 +307,7 @@ class ZookeeperLink implements BackendConnection {
 
 /** Results of the parts before and after the one that failed. */
 const taken: ReadonlySet<number> = new Set([errorCode.ok, errorCode.runtimeInconsistency]);
-/** Refusals because others have written meanwhile. */
+/** Errors caused by concurrent writes. */
 const races: ReadonlySet<number> = new Set([
   errorCode.noNode,
   errorCode.nodeExists,

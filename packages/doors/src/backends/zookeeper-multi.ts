@@ -23,7 +23,7 @@ export type MultiPart =
     }
   | { readonly kind: "delete"; readonly path: string; readonly version: number };
 
-/** What became of one part. */
+/** The result of one operation in a multi. */
 export interface MultiOutcome {
   /** As in `errorCode`. */
   readonly error: number;
@@ -55,7 +55,7 @@ export const multiRequest: Shape<readonly MultiPart[]> = {
   },
 };
 
-/** The answer: an outcome for each part. */
+/** The response to a multi, with one result per operation. */
 export const multiResponse: Shape<readonly MultiOutcome[]> = {
   read(from) {
     const outcomes: MultiOutcome[] = [];

@@ -7,10 +7,10 @@ import type { SourcePlace } from "./source-place.ts";
 const answerMsMax = 10_000;
 const answerBytesMax = 256 << 20;
 
-/** An answer of a Consul agent. */
+/** A response from a Consul agent. */
 export interface ConsulAnswer {
   readonly status: number;
-  /** Index of the last change of what was asked for; 0 if the answer has none. */
+  /** Consul's index for the requested data, or 0 if the response has none. */
   readonly index: number;
   readonly body: Buffer;
 }
@@ -19,7 +19,7 @@ export interface ConsulAnswer {
 export interface ConsulRequest {
   readonly method?: "GET" | "PUT";
   readonly body?: string;
-  /** Beyond the usual time for an answer, because the agent waits for a change. */
+  /** Wait time of a blocking query, added to the response timeout. */
   readonly waitMs?: number;
 }
 
@@ -36,10 +36,13 @@ export class ConsulConnection implements Disposable {
     this.#agent = tls === undefined ? new HttpAgent(settings) : new HttpsAgent(settings);
   }
 
-  /** @throws {Error} when the agent does not answer, or with its words when it refuses. */
+  /**
+   * Sends a request to the agent.
+   * @throws {Error} if the agent is unreachable or returns an error other than 404 or 409.
+   */
   async ask(path: string, asked: ConsulRequest = {}): Promise<ConsulAnswer> {
     const answer = await this.#ask(path, asked);
-    // A transaction that does not fit the present state answers 409.
+    // Consul returns 409 for a transaction whose checks fail.
     if (answer.status < 400 || answer.status === 404 || answer.status === 409) return answer;
     const words = answer.body.toString().trim();
     throw new Error(words === "" ? `the Consul agent answers ${answer.status}` : words);

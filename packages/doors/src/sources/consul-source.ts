@@ -4,23 +4,23 @@ import type { CopiedNode, OnRead } from "./copied-node.ts";
 import type { SourceEvent } from "./source-change.ts";
 import type { SourcePlace } from "./source-place.ts";
 
-/** A source that says nothing is asked again after this time. */
+/** Timeout of a blocking query. */
 const quietMs = 500;
 
-/** A key as Consul tells it. */
+/** A key-value pair as Consul returns it. */
 export interface ConsulPair {
   readonly Key: string;
-  /** Base64; null: no bytes. */
+  /** The value in base64, or null if it is empty. */
   readonly Value: string | null;
-  /** Any number that its writer gave it. */
+  /** An opaque number set by the writer. */
   readonly Flags: number;
-  /** When it was last changed, in the order of all changes. */
+  /** Index of the key's last modification. */
   readonly ModifyIndex: number;
 }
 
-/** Where to read. */
+/** The Consul agent and key prefix to read. */
 export interface ConsulSource extends SourcePlace {
-  /** Keys that begin with it, with or without a slash before it; "" for all. */
+  /** Key prefix, or "" for all keys. A leading slash is ignored. */
   readonly prefix: string;
 }
 
@@ -32,8 +32,8 @@ export interface ConsulListing {
 }
 
 /**
- * Lists all keys with a prefix. With an `index` it waits for a change after that, for about
- * `waitMs`.
+ * Lists all keys with a prefix. With `index`, blocks for up to about `waitMs` until there is a
+ * later change.
  */
 export async function listConsul(
   connection: ConsulConnection,
@@ -53,12 +53,12 @@ export function escapedKey(key: string): string {
   return key.split("/").map(encodeURIComponent).join("/");
 }
 
-/** The bytes of a key. */
+/** Decodes the value of a pair. */
 export function valueOf({ Value }: Pick<ConsulPair, "Value">): Buffer {
   return Buffer.from(Value ?? "", "base64");
 }
 
-/** Where a key lies: `app/config` at `ROOT/app/config`. */
+/** Maps a Consul key to a path: `app/config` becomes `ROOT/app/config`. */
 export function consulPath(root: string, key: string): string {
   return pathOf(root, keyOf(Buffer.from(`/${key}`)));
 }
@@ -79,8 +79,8 @@ export async function readConsul(
 }
 
 /**
- * Tells all keys, and then each change. Ends without an error when `signal` aborts.
- * @throws {Error} when the agent cannot be reached or refuses.
+ * Yields a snapshot of all keys, then their changes. Returns when `signal` aborts.
+ * @throws {Error} if the agent is unreachable or rejects a request.
  */
 export async function* followConsul(
   source: ConsulSource,
@@ -108,7 +108,7 @@ export async function* followConsul(
     }
     yield { kind: "current" };
     known = now;
-    // The index may go back when servers are restored, and is then of no use.
+    // The index can go backwards after a restore. Reset it if so.
     last = index < last ? 0 : index;
   }
   return undefined;

@@ -1,14 +1,14 @@
 import type { IAccessEntry } from "@meridian/wire";
 
-/** A node of another system, as it is copied. */
+/** A node copied from another system. */
 export interface CopiedNode {
   readonly path: string;
   readonly data: Uint8Array;
-  /** It belongs to a session there, and its owner makes it anew here. */
+  /** Set if a session in the source owns the node. Its client must recreate it in Meridian. */
   readonly ephemeral?: true;
-  /** Absent: everybody may do everything. */
+  /** The node's ACL. Absent if it is unrestricted. */
   readonly access?: readonly IAccessEntry[];
 }
 
-/** Told now and then how many nodes have been read. */
+/** Progress callback, called with the number of nodes read so far. */
 export type OnRead = (count: number) => void;

@@ -24,7 +24,7 @@ import type { SourcePlace, SourceTls } from "./source-place.ts";
 
 const answerMsMax = 30_000;
 const answerBytesMax = 64 << 20;
-/** etcd ends connections that ask more often. */
+/** Keepalive interval. etcd closes connections that ping too often. */
 const keepaliveMs = 10_000;
 
 /** A connection to an etcd server. */
@@ -35,7 +35,7 @@ export class EtcdConnection implements Disposable {
 
   private constructor(host: string, port: number, tls: SourceTls | undefined) {
     const address = host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-    // TLS takes no address as a name, which the certificate may have all the same.
+    // SNI does not allow an IP address, although the certificate may list one.
     const isNamed = isIP(host) === 0;
     this.#client = new Client(address, credentialsFor(host, tls), {
       ...(tls !== undefined && !isNamed && { "grpc.ssl_target_name_override": "etcd" }),
@@ -46,8 +46,8 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Connects as `USER:PASSWORD`, where the server asks for users.
-   * @throws {Error} when the server cannot be reached or refuses.
+   * Connects, and logs in with `USER:PASSWORD` if the server has authentication enabled.
+   * @throws {Error} if the server is unreachable or rejects the credentials.
    */
   static async open({ host, port, auth, tls }: SourcePlace): Promise<EtcdConnection> {
     const connection = new EtcdConnection(host, port, tls);
@@ -78,7 +78,7 @@ export class EtcdConnection implements Disposable {
       const { token } = await this.#ask<object, { token: string }>("Auth/Authenticate", request);
       this.#metadata.set("token", token);
     } catch (error) {
-      // Without users everybody may read.
+      // With authentication disabled, no token is needed.
       if (!(error as Error).message.includes("authentication is not enabled")) throw error;
     }
   }
@@ -101,7 +101,7 @@ export class EtcdConnection implements Disposable {
     });
   }
 
-  /** Opens a stream of watches. Its errors are those of `refusalOf`'s argument. */
+  /** Opens a watch stream. It emits raw gRPC errors, which `refusalOf` converts. */
   watches(): ClientDuplexStream<WatchRequest, WatchResponse> {
     const { path, encode, decode } = this.#codec<WatchRequest, WatchResponse>("Watch/Watch");
     return this.#client.makeBidiStreamRequest(path, encode, decode, this.#metadata);
@@ -136,7 +136,7 @@ interface Codec<Asked, Answered> {
   readonly decode: (bytes: Buffer) => Answered;
 }
 
-/** Says in words why a call failed. */
+/** Converts a gRPC error to an error with a readable message. */
 export function refusalOf(error: unknown): Error {
   const { code, details } = (error ?? {}) as Partial<ServiceError>;
   const isAway = code === status.UNAVAILABLE || code === status.DEADLINE_EXCEEDED;

@@ -7,21 +7,21 @@ import { EtcdConnection, refusalOf } from "./etcd-connection.ts";
 import type { SourceEvent } from "./source-change.ts";
 import type { SourcePlace } from "./source-place.ts";
 
-/** Keys of one answer. */
+/** Maximum keys per range response. */
 const pageMax = 500;
-/** Time between two questions whether all has been told. */
+/** Interval between watch progress requests. */
 const progressMs = 250;
 
-/** Where to read. */
+/** The etcd server and key prefix to read. */
 export interface EtcdSource extends SourcePlace {
-  /** Keys that begin with it; "" for all. */
+  /** Key prefix, or "" for all keys. */
   readonly prefix: string;
 }
 
 /**
- * Reads keys of an etcd cluster as of one revision. They get the paths that a door at `root` gives
- * them. Keys with a lease belong to a session there.
- * @throws {Error} when the server cannot be reached or refuses.
+ * Reads the keys of an etcd cluster at one revision, and maps them to paths as a door at `root`
+ * does. Keys with a lease are marked as ephemeral.
+ * @throws {Error} if the server is unreachable or rejects a request.
  */
 export async function readEtcd(
   source: EtcdSource,
@@ -33,9 +33,9 @@ export async function readEtcd(
 }
 
 /**
- * Tells all keys as of one revision, and then each change after it. When the history after a
- * revision is compacted, all keys are told once more. Ends without an error when `signal` aborts.
- * @throws {Error} when the server cannot be reached or refuses.
+ * Yields a snapshot of all keys at one revision, then each later change. Yields a new snapshot if
+ * the watch's revision is compacted. Returns when `signal` aborts.
+ * @throws {Error} if the server is unreachable or rejects a request.
  */
 export async function* followEtcd(
   source: EtcdSource,
@@ -66,7 +66,7 @@ async function* watch(
   stream.write({ create_request: { ...rangeOf(prefix), start_revision: revision } });
   try {
     for await (const response of stream as AsyncIterable<WatchResponse>) {
-      // The history after the revision is gone.
+      // The revision has been compacted.
       if (numberOf(response.compact_revision) !== 0) return undefined;
       if (response.canceled === true)
         throw new Error(response.cancel_reason || "it ends the watch");
@@ -85,7 +85,7 @@ async function* watch(
   }
 }
 
-/** The last state of each key that changed. An answer without changes only tells progress. */
+/** The final state of each changed key. A response without events is a progress notification. */
 function eventOf({ events = [] }: WatchResponse, root: string): SourceEvent {
   if (events.length === 0) return { kind: "current" };
   const last = new Map(events.map(({ type, kv }) => [keyOf(kv.key), { type, kv }]));
@@ -119,7 +119,7 @@ async function readAll(
   }
 }
 
-/** Keys that begin with a prefix. A zero byte stands for the first key, and for the end of all. */
+/** The etcd range for a prefix. A zero byte at either end means unbounded. */
 export function rangeOf(prefix: string): { key: Buffer; range_end: Buffer } {
   const key = prefix === "" ? Buffer.alloc(1) : Buffer.from(prefix);
   return { key, range_end: bytesOf(keyAfter(keyOf(Buffer.from(prefix))) ?? "\0") };
@@ -130,7 +130,7 @@ function nodeOf({ key, value, lease }: KeyValue, root: string): CopiedNode {
   return bigintOf(lease) !== 0n ? { ...node, ephemeral: true } : node;
 }
 
-/** Beginning of the paths of all nodes whose keys begin with a prefix. */
+/** The path prefix that corresponds to a key prefix. */
 export function pathsOf(root: string, prefix: string): string {
   const base = root === "/" ? "" : root;
   if (prefix === "") return `${base}/`;

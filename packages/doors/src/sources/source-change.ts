@@ -1,14 +1,14 @@
 import type { CopiedNode } from "./copied-node.ts";
 
-/** A node of another system, as it is followed. */
+/** A node in the change stream of another system. */
 export interface SourceNode extends CopiedNode {
   /** ZooKeeper: the number that the next sequential child gets. */
   readonly nextSequence?: number;
 }
 
-/** What a followed system tells, in the order in which it happened there. */
+/** An event from a followed system, delivered in source order. */
 export type SourceEvent =
-  /** Everything there is. It replaces all that was told before. */
+  /** A full snapshot, which replaces all earlier events. */
   | { readonly kind: "whole"; readonly nodes: readonly SourceNode[] }
   /** The present state of nodes that changed, and the paths of nodes that are gone. */
   | {
@@ -16,5 +16,5 @@ export type SourceEvent =
       readonly nodes: readonly SourceNode[];
       readonly gone: readonly string[];
     }
-  /** The source has answered, and everything that it had by then has been told. */
+  /** The stream has caught up with the source as of its last response. */
   | { readonly kind: "current" };

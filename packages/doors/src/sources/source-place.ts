@@ -1,16 +1,16 @@
-/** Address of a server of another system, and as whom to read there. */
+/** The address and credentials for a server of another system. */
 export interface SourcePlace {
   readonly host: string;
   readonly port: number;
-  /** `USER:PASSWORD` of etcd, `scheme:proof` of ZooKeeper; undefined: as anyone. */
+  /** `USER:PASSWORD` for etcd, `scheme:proof` for ZooKeeper, a token for Consul, or none. */
   readonly auth?: string | undefined;
   /** Certificates as PEM; undefined: plain text. */
   readonly tls?: SourceTls | undefined;
 }
 
-/** Whom to trust, and who the caller is. */
+/** The trusted CAs and the client certificate. */
 export interface SourceTls {
-  /** Authorities of the server. Default: those that Node trusts. */
+  /** CA certificates for verifying the server. Defaults to Node's trust store. */
   readonly ca?: Buffer | undefined;
   readonly cert?: Buffer | undefined;
   readonly key?: Buffer | undefined;

@@ -16,14 +16,14 @@ import {
 } from "../zookeeper/protocol/record.ts";
 import type { SourcePlace } from "./source-place.ts";
 
-/** Longest answer. ZooKeeper's own bound is 1 MiB, and operators may have raised it. */
+/** Maximum response size. ZooKeeper's limit is 1 MiB, but operators may have raised it. */
 const answerBytesMax = 64 << 20;
 const [sessionMs, pingMs] = [30_000, 3_000];
-/** A server that lives answers each ping. */
+/** Read timeout. A live server responds to every ping. */
 const silenceMs = 10_000;
 const passwordBytes = 16;
 
-/** A refusal of a ZooKeeper server. */
+/** An error returned by a ZooKeeper server. */
 export class ZookeeperError extends Error {
   override readonly name = "ZookeeperError";
   /** As in `errorCode`. */
@@ -37,7 +37,7 @@ export class ZookeeperError extends Error {
 
 /** A session with a ZooKeeper server. */
 export class ZookeeperConnection implements Disposable {
-  /** Told the path of each event. It comes before answers that show the change. */
+  /** Called with the path of each watch event, before any response that reflects the change. */
   onEvent: (path: string) => void = () => undefined;
   /** Called once when the server or the network ends the connection. */
   onLost: (reason: Error) => void = () => undefined;
@@ -85,7 +85,10 @@ export class ZookeeperConnection implements Disposable {
     });
   }
 
-  /** @throws {ZookeeperError} with the code of a refusal. */
+  /**
+   * Sends a request and decodes its response.
+   * @throws {ZookeeperError} with the server's error code.
+   */
   async ask<Asked, Answered>(
     type: number,
     [request, value]: readonly [Shape<Asked>, Asked],
@@ -113,7 +116,7 @@ export class ZookeeperConnection implements Disposable {
     const password = new Uint8Array(passwordBytes);
     const hello = { protocolVersion: 0, lastZxidSeen: 0, timeoutMs: sessionMs, sessionId: 0 };
     connectRequest.write(to, { ...hello, password });
-    // A server without a quorum could show an old state.
+    // Refuse read-only servers, which have no quorum and may be stale.
     to.bool(false);
     this.#socket.write(to.packet());
   }

@@ -30,7 +30,7 @@ interface Found {
   readonly mzxid: number;
 }
 
-/** Reads a subtree of a ZooKeeper ensemble with the paths that it gets elsewhere. */
+/** Reads a subtree of a ZooKeeper ensemble and maps its paths to the destination. */
 export class ZookeeperReader {
   readonly #connection: ZookeeperConnection;
   readonly #root: string;
@@ -44,13 +44,13 @@ export class ZookeeperReader {
     this.#to = to;
   }
 
-  /** Reads all nodes. Those that come or go meanwhile may be missing. */
+  /** Reads all nodes. Nodes created or deleted during the scan may be missing. */
   async readAll(onRead: OnRead): Promise<readonly SourceNode[]> {
     this.#known.clear();
     return (await this.#walk(onRead)).nodes;
   }
 
-  /** Looks at all nodes, and reads those that have changed since. */
+  /** Scans all nodes and reads those that changed since the last scan. */
   readChanged(): Promise<Changed> {
     return this.#walk(() => undefined);
   }
@@ -71,7 +71,7 @@ export class ZookeeperReader {
     return { nodes, gone };
   }
 
-  /** Resolves when the server has caught up with its leader, and has told all events until then. */
+  /** Resolves once the server has caught up with its leader and delivered all earlier events. */
   async sync(): Promise<void> {
     await this.#connection.ask(opcode.sync, [pathOnly, { path: this.#root }], pathOnly);
   }
@@ -101,13 +101,13 @@ export class ZookeeperReader {
     return { nodes, gone: gone.map((path) => this.#placeOf(path)) };
   }
 
-  /** Path that a node of the source gets. */
+  /** Maps a source path to its destination path. */
   #placeOf(path: string): string {
     const below = this.#root === "/" ? (path === "/" ? "" : path) : path.slice(this.#root.length);
     return `${this.#to === "/" ? "" : this.#to}${below}` || "/";
   }
 
-  /** A node; undefined: it does not exist. The data of one that was not changed is left out. */
+  /** Reads a node, or returns undefined if it does not exist. Omits the data if unchanged. */
   async #nodeAt(path: string, knownMzxid?: number): Promise<Found | undefined> {
     const connection = this.#connection;
     const asked = { path, watch: false };
@@ -129,7 +129,7 @@ export class ZookeeperReader {
           data: data ?? node.data,
           ...(stat.ephemeralOwner === 0 ? {} : { ephemeral: true as const }),
           ...(isOpen(access) ? {} : { access }),
-          // A child that was made counts once, and once more when it is gone.
+          // `cversion` counts each existing child once and each deleted child twice.
           nextSequence: (stat.cversion + stat.numChildren) / 2,
         },
         names,

@@ -9,26 +9,26 @@ import { ZookeeperReader } from "./zookeeper-reader.ts";
 
 /** ZooKeeper's `AddWatchMode` for a node and all below it. */
 const recursive = 1;
-/** Time between two looks at a server that says nothing. */
+/** Poll interval while no watch events arrive. */
 const lookMs = 250;
 /**
- * Servers before 3.6 have no watches of subtrees: all nodes are looked at, with pauses of at least
- * this time and of four times as long as a look takes.
+ * Minimum pause between full scans of a server before 3.6, which has no recursive watches. The
+ * pause is also at least four times as long as the last scan.
  */
 const walkMsMin = 1_000;
-/** Lists and counters have no events of their own: everything is read anew after this time. */
+/** Interval between full reloads, since ACLs and sequence counters trigger no watch events. */
 const renewMs = 3_600_000;
 
-/** Where to read. */
+/** The ZooKeeper server and subtree to read. */
 export interface ZookeeperSource extends SourcePlace {
   /** Node whose subtree is read: a chroot. */
   readonly root: string;
 }
 
 /**
- * Reads a subtree of a ZooKeeper ensemble. `to` is the path that its root gets. Nodes that come or
- * go meanwhile may be missing. ZooKeeper tells no client of containers and times to live.
- * @throws {Error} when a node may not be read, or the connection is lost.
+ * Reads a subtree of a ZooKeeper ensemble and maps its root to `to`. Nodes created or deleted
+ * during the scan may be missing. ZooKeeper does not expose container or TTL modes to clients.
+ * @throws {Error} if read access to a node is denied or the connection is lost.
  */
 export async function readZookeeper(
   source: ZookeeperSource,
@@ -44,9 +44,8 @@ export async function readZookeeper(
 }
 
 /**
- * Tells a subtree of a ZooKeeper ensemble, and then each change of it. Ends without an error when
- * `signal` aborts.
- * @throws {Error} when a node may not be read, or the connection is lost.
+ * Yields a snapshot of a ZooKeeper subtree, then its changes. Returns when `signal` aborts.
+ * @throws {Error} if read access to a node is denied or the connection is lost.
  */
 export async function* followZookeeper(
   source: ZookeeperSource,
@@ -57,7 +56,7 @@ export async function* followZookeeper(
   const changed = new ChangedPaths();
   using first = await ZookeeperConnection.open(source);
   const isWatched = await watch(first, source.root, changed);
-  // An old server ends the connection on which it was asked for what it does not know.
+  // An old server closes the connection after an unknown opcode.
   using second = isWatched ? undefined : await ZookeeperConnection.open(source);
   const reader = new ZookeeperReader(second ?? first, source.root, to);
   let walkMs = walkMsMin;
@@ -77,7 +76,7 @@ export async function* followZookeeper(
   return undefined;
 }
 
-/** Watches a subtree. False: the server is older than 3.6 and cannot. */
+/** Sets a recursive watch. Returns false if the server is older than 3.6. */
 async function watch(
   connection: ZookeeperConnection,
   path: string,
@@ -93,7 +92,7 @@ async function watch(
   }
 }
 
-/** Paths that events have named, until they are taken. */
+/** The paths of watch events that have not been processed yet. */
 class ChangedPaths {
   readonly #paths = new Set<string>();
   #wake: () => void = () => undefined;
@@ -107,7 +106,7 @@ class ChangedPaths {
     this.#wake();
   }
 
-  /** Takes all paths. Waits for the first one, at most for so long. */
+  /** Drains the pending paths, waiting up to `withinMs` if there are none. */
   async next(withinMs: number, signal: AbortSignal): Promise<readonly string[]> {
     if (this.isEmpty && !signal.aborted) {
       await new Promise<void>((resolve) => {

@@ -5,22 +5,24 @@ import { refuse, type Store } from "../store/store.ts";
 /** What a role may do with the keys of a range: 0 read, 1 write, 2 both. */
 export interface Grant {
   readonly permType: number;
-  /** Both in base64; an empty end: the one key, that of a zero byte: to the end. */
+  /**
+   * Range start; it and `range_end` are base64. An empty end means one key, "\0" no upper bound.
+   */
   readonly key: string;
   readonly range_end: string;
 }
 
-/** A user of etcd's clients. */
+/** An etcd user. */
 export interface User {
   /** Salt and hash in base64; "": the user has no password. */
   readonly password: string;
   readonly roles: readonly string[];
 }
 
-/** All users and roles of a door's root; equal at all its nodes. */
+/** The users and roles under a door's root, replicated to all of its nodes. */
 export interface Accounts {
   readonly enabled: boolean;
-  /** Counts changes. */
+  /** Incremented on every change. */
   readonly revision: number;
   /** Signs the tokens of users, in base64. */
   readonly secret: string;
@@ -28,7 +30,7 @@ export interface Accounts {
   readonly roles: Readonly<Record<string, readonly Grant[]>>;
 }
 
-/** The node that holds them. No key lies there. */
+/** Name of the node that stores the accounts. No etcd key maps to it. */
 const accountsName = "%!accounts";
 const none: Accounts = { enabled: false, revision: 1, secret: "", users: {}, roles: {} };
 const triesMax = 100;
@@ -42,7 +44,7 @@ export class AccountBook {
     this.#store = store;
   }
 
-  /** As this node knows them. */
+  /** The accounts in this node's local state. */
   get present(): Accounts {
     const value = this.#store.tree.values.get(this.#path);
     if (value === undefined) return none;
@@ -54,7 +56,7 @@ export class AccountBook {
     return this.#known.accounts;
   }
 
-  /** Changes them; `edit` throws what it refuses. */
+  /** Updates the accounts by compare-and-set. `edit` throws to reject the change. */
   async change(edit: (accounts: Accounts) => Partial<Accounts>): Promise<Applied> {
     await this.#store.catchUp();
     for (let tries = 0; tries < triesMax; tries += 1) {

@@ -14,16 +14,16 @@ import type { AccountBook, Grant } from "./accounts.ts";
 import { userOfToken } from "./password.ts";
 import type { Keys, KeyUse, RuleGuard } from "./rule-guard.ts";
 
-/** Numbers of `permType`. */
+/** The `permType` that each kind of access requires. */
 const permitted = { read: 0, watch: 0, write: 1, erase: 1 } as const;
 const both = 2;
 /** The role that may do everything. */
 export const rootRole = "root";
 
 /**
- * Lets callers do what their roles allow, once authentication is enabled, and what the platform's
- * access rules permit, once there are any. There a user is known as `etcd:NAME`, and by the URI in
- * the certificate, if there is one.
+ * Authorizes requests against etcd roles, if authentication is enabled, and against the platform's
+ * access rules, if there are any. Those rules identify a user as `etcd:NAME` and by the URI in the
+ * client certificate, if any.
  */
 export class Guard {
   readonly #book: AccountBook;
@@ -36,15 +36,12 @@ export class Guard {
     this.#wallMs = wallMs;
   }
 
-  /** The present access rules of the platform. */
+  /** The platform's current access rules. */
   get rules(): AccessRules | undefined {
     return this.#rules.rules;
   }
 
-  /**
-   * Who a caller has proved to be, as `scheme:id`, whether it may do something or not. A user comes
-   * first.
-   */
+  /** The caller's authenticated identities as `scheme:id`, with the etcd user first. */
   identitiesOf(caller: Caller): readonly string[] {
     const { enabled } = this.#book.present;
     if (!enabled) return caller.identities;
@@ -113,7 +110,7 @@ export class Guard {
 
 type IsAllowed = (use: KeyUse, keys: Keys) => boolean;
 
-/** What everybody may call. */
+/** Methods that need no authentication. */
 const open = new Set(["Auth/Authenticate", "Auth/AuthStatus", "Maintenance/Status"]);
 
 const signedIn = (): boolean => true;
@@ -136,7 +133,7 @@ const mayTxn = ({ compare, success, failure }: TxnRequest, may: IsAllowed): bool
   return isReadable && [...success, ...failure].every((operation) => mayDo(operation, may));
 };
 
-/** What users without the role of the root may call, and with which keys. */
+/** Methods that non-root users may call, each with its key permission check. */
 const tests: Readonly<Record<string, (request: never, may: IsAllowed) => boolean>> = {
   "KV/Range": (request: RangeRequest, may) => may("read", request),
   "KV/Put": mayPut,
@@ -152,7 +149,7 @@ const tests: Readonly<Record<string, (request: never, may: IsAllowed) => boolean
   "Cluster/MemberList": signedIn,
 };
 
-/** What the recipes do with keys. Without access rules they are for the root user. */
+/** Key permission checks for locks and elections. Under etcd roles, these methods need root. */
 const recipeTests: typeof tests = {
   "v3lockpb.Lock/Lock": ({ name }: Named, may) => may("write", { key: name }),
   "v3lockpb.Lock/Unlock": ({ key }: Keys, may) => may("erase", { key }),
@@ -170,7 +167,7 @@ interface Led {
 }
 const noKey: Keys = { key: new Uint8Array(0) };
 
-/** An end that is left out means the one key, a zero byte everything from it on. */
+/** Converts an etcd range. An empty end means a single key, and "\0" means no upper bound. */
 function spanOf(from: string, end: string): { from: string; to: string | undefined } {
   if (end === "") return { from, to: `${from}\0` };
   return { from, to: end === "\0" ? undefined : end };

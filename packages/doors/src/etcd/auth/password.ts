@@ -18,13 +18,13 @@ export async function isPassword(password: string, hashed: string): Promise<bool
   return timingSafeEqual(hash, known.subarray(saltBytes));
 }
 
-/** A token that names a user until a time; any node that knows the secret can check it. */
+/** Signs a token for `user`, valid until `untilMs`. Any node with the secret can verify it. */
 export function makeToken(user: string, untilMs: number, secret: string): string {
   const claim = Buffer.from(JSON.stringify([user, untilMs])).toString("base64url");
   return `${claim}.${signatureOf(claim, secret)}`;
 }
 
-/** The user of a token; undefined when it is not genuine or too old. */
+/** The user of a token, or undefined if its signature is invalid or it has expired. */
 export function userOfToken(token: string, nowMs: number, secret: string): string | undefined {
   const [claim = "", signature = ""] = token.split(".");
   const [given, right] = [Buffer.from(signature), Buffer.from(signatureOf(claim, secret))];

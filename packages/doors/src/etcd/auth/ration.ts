@@ -8,21 +8,21 @@ import type {
 import { refusal } from "../protocol/status.ts";
 import type { Caller, StreamHandler, UnaryHandler } from "../server/call.ts";
 
-/** What limits by identity count of a request. */
+/** The cost of a request against per-identity limits. */
 interface Use {
   readonly operations: number;
   readonly bytes: number;
 }
 
 /**
- * Counts what etcd's clients use of the node, against the limits that its configuration sets for
- * each caller. A caller beyond them is answered as by an etcd that has too many requests.
+ * Enforces the node's per-caller limits on etcd clients. A caller over its limit gets etcd's "too
+ * many requests" error.
  */
 export class Ration {
   readonly #accounts: CallerAccounts | undefined;
   readonly #identitiesOf: (caller: Caller) => readonly string[];
 
-  /** `accounts`: those of the node's other callers too; undefined: there are no limits. */
+  /** `accounts` is shared with the node's other APIs, or undefined if there are no limits. */
   constructor(
     accounts: CallerAccounts | undefined,
     identitiesOf: (caller: Caller) => readonly string[],
@@ -36,7 +36,7 @@ export class Ration {
     return this.#accounts?.of(this.#identitiesOf(caller), caller.address);
   }
 
-  /** The same handler, for callers within their limits. */
+  /** Wraps a unary handler to enforce the caller's rate limits. */
   unary(handler: UnaryHandler): UnaryHandler {
     if (this.#accounts === undefined) return handler;
     return async (request, caller) => {
@@ -49,7 +49,7 @@ export class Ration {
     };
   }
 
-  /** The same handler, for callers without too many streams. */
+  /** Wraps a stream handler to enforce the caller's stream limit. */
   stream(handler: StreamHandler): StreamHandler {
     if (this.#accounts === undefined) return handler;
     return (call) => {
@@ -63,7 +63,7 @@ export class Ration {
   }
 }
 
-/** A transaction counts as its longer branch: only one is done. */
+/** The cost of a request. A transaction costs its larger branch, since only one runs. */
 function useOf(request: Partial<TxnRequest> & { readonly value?: Uint8Array }): Use {
   const { success, failure, value } = request;
   if (success === undefined || failure === undefined) {
@@ -86,7 +86,7 @@ function usedBy(branch: readonly RequestOperation[]): Use {
   return { operations, bytes };
 }
 
-/** Members of answers that hold data. */
+/** The response fields that carry values. */
 interface Answer {
   readonly kvs?: readonly KeyValue[];
   readonly prev_kv?: KeyValue | undefined;

@@ -1,31 +1,31 @@
 import { type AccessRules, isSuper, isWithin, systemPath, type Verb } from "@meridian/tree";
 import { type Key, keyOf } from "../keys/key-path.ts";
 
-/** Keys that a request is about. */
+/** The key or key range of a request. */
 export interface Keys {
   readonly key: Uint8Array;
   readonly range_end?: Uint8Array;
 }
 
-/** What a request does with keys. */
+/** The kind of access that a request needs. */
 export type KeyUse = "read" | "write" | "erase" | "watch";
 
 const verbsFor: Readonly<Record<KeyUse, readonly Verb[]>> = {
   read: ["read"],
-  // etcd does not tell a new key from a known one.
+  // An etcd put does not distinguish create from update.
   write: ["write", "create"],
   erase: ["delete"],
   watch: ["watch", "read"],
 };
 
-/** The keys of a door, as far as access rules are concerned. */
+/** The part of a door's store that access checks need. */
 export interface RuledStore {
   readonly root: string;
   readonly tree: { readonly rules: AccessRules | undefined };
   pathOf(key: Key): string;
 }
 
-/** Lets callers do what the platform's access rules permit, if there are any. */
+/** Enforces the platform's access rules, if there are any. */
 export class RuleGuard {
   readonly #store: RuledStore;
 
@@ -43,7 +43,7 @@ export class RuleGuard {
     return this.#permits(identities, verbsFor[use], this.#pathOf(keys));
   }
 
-  /** Whether a caller may do what concerns the store as a whole. */
+  /** Whether a caller may perform store-wide admin operations. */
   mayManage(identities: readonly string[]): boolean {
     return this.#permits(identities, ["admin"], this.#store.root);
   }
@@ -69,7 +69,7 @@ export class RuleGuard {
   }
 }
 
-/** What all keys from one to another begin with. */
+/** The common prefix of all keys in `[from, to)`. */
 function sharedBy(from: Key, to: Key): Key {
   const last = from.length - 1;
   const next = from.slice(0, last) + String.fromCharCode(from.charCodeAt(last) + 1);

@@ -16,7 +16,7 @@ export class ClusterService {
     return { header: this.#store.header(), members: this.#members.list() };
   }
 
-  /** Refuses changes, and says what does them. */
+  /** Rejects a membership change and points to `meridian member`. */
   refuse(): never {
     const advice = "use `meridian member`";
     const message = `meridian: etcd's clients cannot change the members of this cluster: ${advice}`;

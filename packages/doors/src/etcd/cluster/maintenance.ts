@@ -10,10 +10,10 @@ import { identifierOf } from "../store/identifier.ts";
 import type { Store } from "../store/store.ts";
 import type { Members } from "./members.ts";
 
-/** Version of etcd's API that clients are told: some choose by it what they call. */
+/** The etcd API version reported to clients. Some use it for feature detection. */
 export const apiVersion = "3.5.0";
 
-/** etcd's service `Maintenance`, as far as it means something here. */
+/** The parts of etcd's `Maintenance` service that apply to Meridian. */
 export class MaintenanceService {
   readonly #store: Store;
   readonly #members: Members;
@@ -42,12 +42,12 @@ export class MaintenanceService {
     };
   }
 
-  /** There is nothing to set or to clear: what etcd calls alarms are metrics and quotas here. */
+  /** Reports no alarms: Meridian uses metrics and quotas instead. */
   alarm(): object {
     return { header: this.#store.header(), alarms: [] };
   }
 
-  /** Storage is compacted by itself. */
+  /** Does nothing, because storage is compacted automatically. */
   defragment(): object {
     return { header: this.#store.header() };
   }
@@ -56,7 +56,7 @@ export class MaintenanceService {
     return { header: this.#store.header(), hash: this.#hashAt(this.#store.revision) };
   }
 
-  /** Equal on all members at the same revision. */
+  /** Hashes the keys at a revision. All members return the same hash. */
   async hashKeys({ revision: wanted }: { readonly revision?: Int64 }): Promise<object> {
     await this.#store.catchUp();
     const at = numberOf(wanted);
@@ -76,7 +76,7 @@ export class MaintenanceService {
     return { header: this.#store.header() };
   }
 
-  /** A copy for etcd's own tools would be a database file of etcd, which this node has not. */
+  /** Fails with UNIMPLEMENTED: etcd's tools expect an etcd database file, and there is none. */
   snapshot(call: StreamCall<object, object>): void {
     const message = "meridian: this node has no database of etcd that could be copied";
     call.end(new EtcdError(StatusCode.UNIMPLEMENTED, message));

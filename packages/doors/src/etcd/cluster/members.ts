@@ -2,10 +2,10 @@ import type { Store } from "../store/store.ts";
 import { identifierOf } from "../store/identifier.ts";
 import { bitsOf } from "../protocol/integers.ts";
 
-/** Below it each door says where its clients reach it. No key lies there. */
+/** Name of the node under which each door registers its client URL. No etcd key maps to it. */
 const registerName = "%!members";
 
-/** One node of the cluster, as etcd's clients know members. */
+/** A cluster member in etcd's format. */
 export interface MemberEntry {
   readonly ID: ReturnType<typeof bitsOf>;
   readonly name: string;
@@ -22,7 +22,7 @@ export class Members {
     this.#store = store;
   }
 
-  /** Tells the others where the door of this node is reached, as soon as they can be told. */
+  /** Publishes this door's client URL, retrying until the cluster processes the write. */
   async register(url: string, signal: AbortSignal): Promise<void> {
     const store = this.#store;
     for (let triedAt = 0; !signal.aborted; triedAt = store.revision) {
@@ -39,12 +39,12 @@ export class Members {
     const known = this.#store.tree.values.get(path);
     if (known !== undefined && Buffer.from(known.data).toString() === url) return true;
     const data = Buffer.from(url);
-    // A refusal is for good: the root belongs to another cluster.
+    // Do not retry a refusal: it means that the root belongs to another cluster.
     await this.#store.write([{ kind: "put", path, data, owner: 0 }]);
     return true;
   }
 
-  /** All of them, by name. */
+  /** Lists the registered members, sorted by name. */
   list(): readonly MemberEntry[] {
     const { tree, member } = this.#store;
     const { learners } = member.replica.configuration;

@@ -1,16 +1,16 @@
 /**
- * Keys are bytes, and are held as texts with a character for each byte: texts of that kind compare
- * as their bytes do. An ordinary key is an ordinary path: `/app/config` lies at `ROOT/app/config`.
- * Keys that do not begin with a slash lie below `ROOT/~`. A part of a key that cannot be the name
- * of a node, such as an empty one, is written with a `%` before it and its odd bytes as `%XX`.
- * Where that is too long for a name, a run of one odd byte is written once, with its length:
- * `%r00247.` stands for 247 zeros.
+ * An etcd key, held as a string with one character per byte so that it sorts in byte order.
+ *
+ * An ordinary key maps to an ordinary path: `/app/config` is stored at `ROOT/app/config`. Keys
+ * without a leading slash are stored under `ROOT/~`. A segment that is not a valid node name, such
+ * as an empty one, is prefixed with `%` and its special bytes are escaped as `%XX`. If the result
+ * is too long, repeated special bytes are run-length encoded: `%r00247.` stands for 247 zero bytes.
  */
 export type Key = string;
 
-/** Where the keys lie that do not begin with a slash. */
+/** Name of the directory for keys without a leading slash. */
 export const slashlessName = "~";
-/** First character of the names that stand for odd parts. */
+/** First character of an escaped node name. */
 export const oddMark = "%";
 
 const slash = "/";
@@ -43,7 +43,7 @@ export function pathOf(root: string, key: Key): string {
   return path;
 }
 
-/** Name of the node for one part of a key. `isTop`: it lies directly below the root. */
+/** Encodes a key segment as a node name. `isTop` is true directly under the root. */
 export function nameOfPart(part: string, isTop: boolean): string {
   if (ordinary.test(part)) {
     if (part === "." || part === ".." || (isTop && part === slashlessName)) return oddMark + part;
@@ -53,9 +53,9 @@ export function nameOfPart(part: string, isTop: boolean): string {
   return text ?? oddMark + escaped(part);
 }
 
-/** The part of a key that a name stands for; undefined when no key has it. */
+/** Decodes a node name to a key segment, or returns undefined if no segment maps to it. */
 export function partOfName(name: string, isTop: boolean): string | undefined {
-  // Nearly always: a name is never "." or "..".
+  // Fast path. A node name is never "." or "..".
   if (ordinary.test(name) && !(isTop && name === slashlessName)) return name;
   const part = name.startsWith(oddMark)
     ? name.slice(1).replaceAll(/%(?:([\dA-F]{2})|r([\dA-F]{2})(\d{1,3})\.)/g, byteRun)
@@ -63,7 +63,7 @@ export function partOfName(name: string, isTop: boolean): string | undefined {
   return nameOfPart(part, isTop) === name ? part : undefined;
 }
 
-/** The key of a node; undefined when there is none. The path lies below the root. */
+/** The key for a path under `root`, or undefined if no key maps to it. */
 export function keyAt(root: string, path: string): Key | undefined {
   const names = path.slice(root === slash ? 1 : root.length + 1).split(slash);
   const isSlashless = names[0] === slashlessName;
@@ -71,7 +71,7 @@ export function keyAt(root: string, path: string): Key | undefined {
   let key = isSlashless ? "" : slash;
   for (const [place, name] of names.entries()) {
     const part = partOfName(name, place === 0 && !isSlashless);
-    // A first part that is empty would make it a key with a slash, which lies elsewhere.
+    // An empty first segment implies a leading slash, and such keys are stored elsewhere.
     if (part === undefined || (isSlashless && place === 0 && part === "")) return undefined;
     key += place === 0 ? part : slash + part;
   }
@@ -82,7 +82,7 @@ function bytesOfText(text: string): string {
   return ascii.test(text) ? text : Buffer.from(text, "utf8").toString("latin1");
 }
 
-/** The text that bytes are, if it can be a name; undefined: it cannot. */
+/** Decodes a segment as UTF-8, or returns undefined if it needs escaping. */
 function textOf(part: string): string | undefined {
   try {
     const text = strictText.decode(bytesOf(part));

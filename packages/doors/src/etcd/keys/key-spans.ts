@@ -7,14 +7,14 @@ const afterOdd = "&";
 /** Spans of directories that hold the keys of a range. */
 export interface KeySpans {
   readonly spans: readonly Span[];
-  /** False: they hold other keys too. */
+  /** False if the spans may also cover keys outside the range. */
   readonly isExact: boolean;
 }
 
 /**
- * The nodes of a range of keys as spans of directories, which the tree can read or delete within
- * one command, whatever was written since. Of names that stand for odd parts the present ones are
- * told where the range includes only a part of a directory.
+ * Converts a key range to directory spans, which the tree can read or delete in one command
+ * regardless of intervening writes. Where the range covers only part of a directory, escaped names
+ * are listed individually, so only those that exist now are covered.
  */
 export function spansOf(source: KeySource, root: string, range: KeyRange): KeySpans {
   const { from, to } = range;
@@ -25,7 +25,7 @@ export function spansOf(source: KeySource, root: string, range: KeyRange): KeySp
   return { spans: cover.spans, isExact };
 }
 
-/** Where characters behind the surrogates begin, whose names are in another order than the keys. */
+/** Whether a key may have characters above the surrogates, where UTF-16 and UTF-8 order differ. */
 function hasHighBytes(key: Key): boolean {
   return /[\xee-\xff]/.test(key);
 }
@@ -34,7 +34,7 @@ function stemOf(key: Key): Key {
   return /^[\0-\x7e]*/.exec(key)?.[0] ?? "";
 }
 
-/** First key after all that begin with a stem; undefined: there is none. */
+/** The first key after all keys with the prefix `stem`, or undefined for an empty prefix. */
 export function keyAfter(stem: Key): Key | undefined {
   if (stem === "") return undefined;
   const last = stem.length - 1;
@@ -53,10 +53,10 @@ class Cover {
     this.#range = range;
   }
 
-  /** Adds what the range includes of the keys that begin with `prefix`, which lie below a path. */
+  /** Adds spans for the in-range keys that start with `prefix` and are stored under `path`. */
   add(path: string, prefix: Key): void {
     const parent = path === "" ? "/" : path;
-    // The root also holds what has no key, or one without a slash.
+    // The root also holds nodes that are not keys, and the keys without a leading slash.
     if (prefix !== "/" && this.#isWhole(prefix)) {
       this.spans.push({ parent, from: "", to: "", deep: true });
     } else {
@@ -66,7 +66,7 @@ class Cover {
     if (prefix === "" && this.#meets("/")) this.add(this.#root, "/");
   }
 
-  /** Names cut the directory into stretches of which all or nothing lies in the range. */
+  /** Splits a directory into intervals that are wholly inside or wholly outside the range. */
   #addNames(parent: string, prefix: Key): void {
     const cuts = new Map<string, "name" | "bound">([[afterOdd, "bound"]]);
     if (prefix === "/") cuts.set(slashlessName, "bound").set(`${slashlessName}\0`, "bound");
@@ -91,7 +91,7 @@ class Cover {
   #addStretch(parent: string, prefix: Key, from: string, to: string): void {
     const isOdd = from >= oddMark && from < afterOdd;
     const isOther = prefix === "/" && from === slashlessName;
-    // Names go on after a slash with what follows it.
+    // Names contain no slash, so use "0", the next character.
     const sample = from.endsWith("/") ? `${from.slice(0, -1)}0` : `${from}\0`;
     if (isOdd || isOther || (to !== "" && sample >= to)) return;
     const part = Buffer.from(sample, "utf8").toString("latin1");
@@ -109,7 +109,7 @@ class Cover {
     }
   }
 
-  /** A node and what is below it, each if the range includes it. */
+  /** Adds spans for a child and its descendants, as far as they are in the range. */
   #addChild(parent: string, prefix: Key, name: string): void {
     const part = partOfName(name, prefix === "/");
     if (part === undefined) return;
@@ -119,7 +119,7 @@ class Cover {
     if (this.#meets(below)) this.add(`${parent === "/" ? "" : parent}/${name}`, below);
   }
 
-  /** Parts in which the ends of the range lie, where these begin with a prefix. */
+  /** The segment after `prefix` in each range bound that starts with it. */
   #ends(prefix: Key): string[] {
     const ends = [this.#range.from, this.#range.to ?? ""];
     const within = ends.filter((end) => end.startsWith(prefix) && end !== prefix);
@@ -144,7 +144,7 @@ class Cover {
   }
 }
 
-/** The first name at or after bytes that need not be a text. */
+/** The first name at or after `part`, which need not be valid UTF-8. */
 function boundOf(part: string): string {
   const bytes = Buffer.from(part, "latin1");
   const text = bytes.toString("utf8");

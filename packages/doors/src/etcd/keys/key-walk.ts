@@ -1,17 +1,17 @@
 import type { Listed, Value, ValueReader } from "@meridian/tree";
 import { type Key, nameOfPart, oddMark, partOfName, slashlessName } from "./key-path.ts";
 
-/** Keys from one (inclusive) to another (exclusive) in the order of their bytes. */
+/** The keys in `[from, to)`, in byte order. */
 export interface KeyRange {
   readonly from: Key;
-  /** Undefined: to the end. */
+  /** Exclusive end, or undefined for no upper bound. */
   readonly to: Key | undefined;
 }
 
-/** What the walk needs of a tree. */
+/** The tree methods that a key walk uses. */
 export type KeySource = Pick<ValueReader, "list">;
 
-/** One part of a key, and the node that stands for it. */
+/** A key segment and its node. */
 interface Child {
   readonly part: string;
   readonly path: string;
@@ -19,14 +19,15 @@ interface Child {
   readonly hasChildren: boolean;
 }
 
-/** Children asked for at a time. */
+/** Children listed per page. */
 const pageSize = 64;
 const plainStart = /^[\x20-\x7e]*/;
 const afterOdd = "&";
 
 /**
- * Visits the keys of a range in the order of their bytes, until told to stop by `false`. Nodes are
- * kept by directory, where `a` and all below it come before `a-b`: as keys, `a-b` comes between.
+ * Visits the keys of a range in byte order until `visit` returns false. This differs from tree
+ * order: the tree puts `a` and all its descendants before `a-b`, but the key `a-b` sorts between
+ * `a` and `a/b`.
  */
 export function visitKeys(
   source: KeySource,
@@ -59,12 +60,12 @@ class KeyWalk {
     this.#walk(`${this.#root}/${slashlessName}`, "");
   }
 
-  /** Visits the keys that begin with `prefix`, which lie below a path. False: the range ended. */
+  /** Visits the keys with `prefix`, stored under `path`. Returns false to stop the walk. */
   #walk(path: string, prefix: Key): boolean {
     const { from } = this.#range;
     const rest = from.startsWith(prefix) ? from.slice(prefix.length) : "";
     const [first = ""] = rest.split("/", 1);
-    // Subtrees whose turn comes after some of the siblings; the next one is the last.
+    // A stack of subtrees whose keys sort after some of their later siblings.
     const waiting = this.#before(path, prefix, first);
     for (const child of this.#children(path, prefix, first)) {
       for (let top = waiting.at(-1); top && `${top.part}/` < child.part; top = waiting.at(-1)) {
@@ -92,11 +93,11 @@ class KeyWalk {
     return to !== undefined && key >= to;
   }
 
-  /** Children before the first part of the range with keys below them that come after it. */
+  /** Children that sort before `first` but whose descendants sort after it. */
   #before(path: string, prefix: Key, first: string): Child[] {
     const found: Child[] = [];
     for (let length = 0; length < first.length; length += 1) {
-      // Only what goes on with a character before the slash lies between a name and what is below.
+      // A key sorts between a name and its descendants only if its next byte is below "/".
       if (first.charCodeAt(length) >= 0x2f) continue;
       const part = first.slice(0, length);
       const child = this.#child(path, prefix, part);
@@ -112,12 +113,12 @@ class KeyWalk {
     return listed?.name === name ? { ...listed, part, path: `${path}/${name}` } : undefined;
   }
 
-  /** All keys that begin with a slash. */
+  /** A virtual child that holds all keys with a leading slash. */
   #slash(): Child {
     return { part: "", path: this.#root, value: undefined, hasChildren: true };
   }
 
-  /** Children from a part on, in the order of their parts. */
+  /** Children from the segment `first` onward, in byte order. */
   *#children(path: string, prefix: Key, first: string): Generator<Child, undefined> {
     const odd = this.#odd(path, prefix, first);
     let next = 0;
@@ -129,7 +130,7 @@ class KeyWalk {
     return undefined;
   }
 
-  /** Children whose names stand for parts that cannot be names. */
+  /** Children with escaped names. */
   #odd(path: string, prefix: Key, first: string): Child[] {
     const found: Child[] = prefix === "" && first === "" ? [this.#slash()] : [];
     for (const listed of this.#names(path, oddMark)) {
@@ -141,9 +142,9 @@ class KeyWalk {
     return found.toSorted(byPart);
   }
 
-  /** The others. */
+  /** Children with unescaped names. */
   *#plain(path: string, prefix: Key, first: string): Generator<Child, undefined> {
-    // Code units and bytes are in the same order, but for characters behind the surrogates.
+    // UTF-16 and UTF-8 order agree, except for characters above the surrogates.
     let group: { readonly start: string; readonly children: Child[] } | undefined;
     for (const listed of this.#names(path, plainStart.exec(first)?.[0] ?? "")) {
       const { name } = listed;

@@ -2,20 +2,20 @@ import type { Value } from "@meridian/tree";
 import { bigintOf, numberOf } from "../protocol/integers.ts";
 import type { Compare } from "../protocol/messages.ts";
 
-/** Numbers of etcd's results and targets. */
+/** Enum values of etcd's compare results and targets. */
 const [equal, greater, less, notEqual] = [0, 1, 2, 3];
 const [version, created, modified, data, lease] = [0, 1, 2, 3, 4];
 
 /**
- * Whether a value stands in the relation that a compare asks for; undefined: the key has none.
- * `leaseOf`: the lease of a value.
+ * Evaluates a compare against `value`, which is undefined if the key does not exist. `leaseOf`
+ * returns a value's lease ID.
  */
 export function holds(
   compare: Compare,
   value: Value | undefined,
   leaseOf: (value: Value) => bigint,
 ): boolean {
-  // Nothing can be said about the data of a key without a value; its numbers are all 0.
+  // For a missing key, a value compare always fails and the numeric targets are 0.
   if (value === undefined && compare.target === data) return false;
   const order = orderOf(compare, value, leaseOf);
   switch (compare.result) {
@@ -32,11 +32,11 @@ export function holds(
   }
 }
 
-/** Whether a compare asks which of two revisions is the later one. */
+/** Whether a compare depends on the order of revisions. */
 export function isOrdered({ result, target, ...compare }: Compare): boolean {
   if (target !== created && target !== modified) return false;
   const { create_revision: atCreation, mod_revision: atChange } = compare;
-  // Below 1, or above 0, tells whether there is a value.
+  // "< 1" and "> 0" only test whether the key exists.
   const bound = numberOf(target === created ? atCreation : atChange);
   return (result === greater && bound > 0) || (result === less && bound > 1);
 }

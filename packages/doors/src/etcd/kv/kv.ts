@@ -31,15 +31,15 @@ import { checkDelete, checkPut, checkTxn } from "./txn-check.ts";
 import { checkRevision, putOf } from "./request.ts";
 import { isSerializable, rangesOf, TxnDraft } from "./txn.ts";
 
-/** Keys that were deleted, and the answer's beginning. */
+/** The deleted keys and the response header. */
 interface Deleted {
   readonly deleted: readonly KeyValue[];
   readonly header: Header;
 }
 
-/** Keys with another home that are deleted at a time. */
+/** Batch size for deleting keys that another cluster owns. */
 const movedMax = 32;
-/** How often a transaction is tried anew when others wrote what it had read. */
+/** Maximum attempts at a transaction whose reads conflict with concurrent writes. */
 const triesMax = 200;
 
 /** etcd's service `KV`. */
@@ -78,7 +78,7 @@ export class KeyValueService {
 
   async txn(request: TxnRequest): Promise<TxnResponse> {
     checkTxn(request);
-    // What the node has may be a little old: then what the log says, or catching up, tells.
+    // Local state may be stale. Writes are validated when applied; reads must catch up first.
     let isCurrent = isSerializable(request);
     for (let tries = 0; tries < triesMax; tries += 1) {
       const draft = this.#draft(request, isCurrent);
@@ -106,7 +106,7 @@ export class KeyValueService {
     return { header: this.#store.header() };
   }
 
-  /** Undefined: it would be refused, unless the node is behind. */
+  /** Drafts a transaction. Returns undefined if it fails on state that may be stale. */
   #draft(request: TxnRequest, isCurrent: boolean): TxnDraft | undefined {
     try {
       return new TxnDraft(this.#store, request);
@@ -170,7 +170,7 @@ export class KeyValueService {
     return { deleted, header };
   }
 
-  /** Deletes in portions where there are very many keys. */
+  /** Deletes a range, in batches if it is large. */
   async #deleteRange(range: KeyRange): Promise<Deleted> {
     const deleted: KeyValue[] = [];
     for (;;) {

@@ -24,7 +24,7 @@ export interface Found {
 /** Reads entries of a range in the order of their keys, and counts them all. */
 export type ReadRange = (range: KeyRange, limit: number) => Omit<Found, "more">;
 
-/** The keys that a request is about; undefined: the one key. */
+/** The key range of a request, or undefined if it names a single key. */
 export function rangeOf(key: Uint8Array, rangeEnd: Uint8Array): KeyRange | undefined {
   if (rangeEnd.byteLength === 0) return undefined;
   const isOpen = rangeEnd.byteLength === 1 && rangeEnd[0] === 0;
@@ -36,7 +36,7 @@ export function onlyKey(key: Key): KeyRange {
   return { from: key, to: `${key}\0` };
 }
 
-/** The keys that a request is about, as a range. */
+/** The key range of a request, including a request for a single key. */
 export function rangeOfRequest({
   key,
   range_end: rangeEnd,
@@ -44,16 +44,19 @@ export function rangeOfRequest({
   return rangeOf(key, rangeEnd) ?? onlyKey(keyOf(key));
 }
 
-/** What lies in both of two ranges that meet. */
+/** The intersection of two overlapping ranges. */
 export function overlap(one: KeyRange, other: KeyRange): KeyRange {
   const ends = [one.to, other.to].filter((to) => to !== undefined).toSorted();
   return { from: one.from > other.from ? one.from : other.from, to: ends[0] };
 }
 
-/** Targets of etcd's sort orders that are revisions. */
+/** etcd's sort targets CREATE and MOD. */
 const revisionTargets = [2, 3];
 
-/** Refuses what needs the order of revisions, where keys have none. @throws {EtcdError} */
+/**
+ * Rejects sorting or filtering by revision on keys that have moved.
+ * @throws {EtcdError}
+ */
 export function checkOrder(store: Store, request: RangeRequest): void {
   if (store.moved.zones.isEmpty) return;
   const isOrdered = revisionTargets.includes(request.sort_target ?? 0);
@@ -62,14 +65,17 @@ export function checkOrder(store: Store, request: RangeRequest): void {
   }
 }
 
-/** Refuses what etcd refuses before it reads anything. @throws {EtcdError} */
+/**
+ * Validates a range request as etcd does.
+ * @throws {EtcdError}
+ */
 export function checkRange({ key, sort_order = 0, sort_target = 0 }: RangeRequest): void {
   if (key.byteLength === 0) throw refusal("emptyKey");
   const isKnown = sort_order >= 0 && sort_order <= 2 && sort_target >= 0 && sort_target <= 4;
   if (!isKnown) throw refusal("invalidSort");
 }
 
-/** Selects, sorts and cuts as a request says. */
+/** Reads a range and applies the request's filters, sort order and limit. */
 export function select(request: RangeRequest, read: ReadRange): Found {
   const { key, range_end: rangeEnd, sort_order: order = 0, sort_target: target = 0 } = request;
   const limit = numberOf(request.limit);
@@ -106,7 +112,7 @@ function comparison(target: number, isDescending: boolean): (a: Entry, b: Entry)
 
 const byKey = (a: Entry, b: Entry): number => (a.key < b.key ? -1 : Number(a.key > b.key));
 
-/** By number of the target. */
+/** Comparators, indexed by etcd's sort target. */
 const comparisons = [
   byKey,
   (a: Entry, b: Entry): number => a.value.stat.version - b.value.stat.version,
@@ -115,7 +121,7 @@ const comparisons = [
   (a: Entry, b: Entry): number => Buffer.compare(a.value.data, b.value.data),
 ];
 
-/** Reads the present state. */
+/** Returns a reader for the current state. */
 export function readNow(store: Store): ReadRange {
   const { tree, root } = store;
   const { values } = tree;

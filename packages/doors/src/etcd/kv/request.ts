@@ -8,13 +8,16 @@ import type { Store } from "../store/store.ts";
 
 type Put = Extract<ValueOperation, { kind: "put" }>;
 
-/** Refuses to read a revision that is gone or still to come. @throws {EtcdError} */
+/**
+ * Rejects a compacted or future revision.
+ * @throws {EtcdError}
+ */
 export function checkRevision(store: Store, revision: number, current: number): void {
   if (revision > current) throw refusal("futureRevision");
   if (revision > 0 && revision < store.firstRevision) throw refusal("compacted");
 }
 
-/** What a request to put writes. */
+/** Converts a put request to a tree operation. */
 export function putOf(store: Store, request: PutRequest): Put {
   const id = bigintOf(request.lease);
   return {

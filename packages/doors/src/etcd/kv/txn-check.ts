@@ -10,10 +10,13 @@ import { refusal } from "../protocol/status.ts";
 import { numberOf } from "../protocol/integers.ts";
 import { checkRange, onlyKey } from "./range.ts";
 
-/** Compares, or operations of a branch, of one transaction. */
+/** Maximum compares per transaction, and operations per branch. */
 const operationsMax = 128;
 
-/** Refuses what etcd refuses before it looks at any key. @throws {EtcdError} */
+/**
+ * Validates a put request as etcd does.
+ * @throws {EtcdError}
+ */
 export function checkPut(request: PutRequest): void {
   const { key, value, lease, ignore_value: keepsValue, ignore_lease: keepsLease } = request;
   if (key.byteLength === 0) throw refusal("emptyKey");
@@ -21,7 +24,10 @@ export function checkPut(request: PutRequest): void {
   if (keepsLease === true && numberOf(lease) !== 0) throw refusal("leaseProvided");
 }
 
-/** Checks an operation. @throws {EtcdError} if etcd would refuse it. */
+/**
+ * Validates a delete request as etcd does.
+ * @throws {EtcdError}
+ */
 export function checkDelete({ key }: DeleteRangeRequest): void {
   if (key.byteLength === 0) throw refusal("emptyKey");
 }
@@ -52,7 +58,10 @@ class Writes {
   readonly puts: Set<Key> = new Set();
   readonly deletes: KeyRange[] = [];
 
-  /** Takes keys that are put. @throws {EtcdError} when one of them is written already. */
+  /**
+   * Records keys that are put.
+   * @throws {EtcdError} if one is already put or deleted.
+   */
   put(keys: readonly Key[]): void {
     const isWritten = (key: Key): boolean => {
       return this.puts.has(key) || this.deletes.some((range) => holds(range, key));
@@ -67,12 +76,12 @@ function checkWrites(operations: readonly RequestOperation[]): Writes {
   for (const { request_delete_range: remove } of operations) {
     if (!remove) continue;
     const [from, to] = [keyOf(remove.key), keyOf(remove.range_end)];
-    // An end of "\0" means all keys, but not here: etcd takes it as it is.
+    // An end of "\0" normally means no upper bound, but etcd takes it literally in this check.
     writes.deletes.push(to === "" ? onlyKey(from) : { from, to });
   }
   for (const { request_txn: txn } of operations) {
     if (!txn) continue;
-    // Only one of both branches is carried out: they may write the same.
+    // Only one branch runs, so both may write the same key.
     const branches = [checkWrites(txn.success), checkWrites(txn.failure)];
     writes.put([...new Set(branches.flatMap(({ puts }) => [...puts]))]);
     writes.deletes.push(...branches.flatMap(({ deletes }) => deletes));

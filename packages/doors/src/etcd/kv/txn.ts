@@ -31,25 +31,25 @@ import {
 } from "./range.ts";
 import { checkRevision, putOf } from "./request.ts";
 
-/** Stands for the revision of the transaction, which is known when it is done. */
+/** Placeholder for the transaction's revision, which is unknown until it commits. */
 const pending = Number.MAX_SAFE_INTEGER;
 
-/** Makes an answer when the revision of the transaction is known. */
+/** Builds a response once the transaction's revision is known. */
 type Answer<T> = (revision: number) => T;
 
-/** The branch that a transaction takes, and those of the transactions in it. */
+/** The branch that a transaction takes, including the branches of nested transactions. */
 interface Branch {
   readonly succeeded: boolean;
   readonly operations: readonly {
     readonly operation: RequestOperation;
-    /** Result of a transaction within the transaction. */
+    /** The branch taken, if the operation is a nested transaction. */
     readonly branch: Branch | undefined;
   }[];
 }
 
 /**
- * A transaction carried out on the state that the node has, to be written if that state is still
- * the present one: `operations` begin with what was read.
+ * A transaction evaluated optimistically against local state. `operations` starts with checks of
+ * the read set, so the writes commit only if it is unchanged.
  */
 export class TxnDraft {
   readonly #store: Store;
@@ -57,7 +57,7 @@ export class TxnDraft {
   readonly #seen: number;
   readonly #expected: ValueOperation[] = [];
   readonly #writes: ValueOperation[] = [];
-  /** What it has written so far; undefined: deleted. */
+  /** The transaction's writes so far. Undefined marks a deleted key. */
   readonly #written = new Map<Key, Value | undefined>();
   readonly #answer: Answer<TxnResponse>;
 
@@ -66,14 +66,14 @@ export class TxnDraft {
     this.#seen = store.revision;
     const read = readNow(store);
     this.#read = (range, limit) => this.#overlay(range, limit, read);
-    // As in etcd the branches are chosen, and all of them checked, before anything is done.
+    // As in etcd, choose and validate all branches before running any operation.
     const branch = this.#choose(request);
     this.#checkPuts(branch);
     this.#checkRanges(branch);
     this.#answer = this.#txn(branch);
   }
 
-  /** It only reads. */
+  /** Whether the transaction is read-only. */
   get isRead(): boolean {
     return this.#writes.length === 0;
   }
@@ -82,7 +82,7 @@ export class TxnDraft {
     return [...this.#expected, ...this.#writes];
   }
 
-  /** The answer, for a revision. */
+  /** Builds the response for the given revision. */
   answer(revision: number): TxnResponse {
     return { ...this.#answer(revision), header: this.#store.header(revision) };
   }
@@ -127,7 +127,7 @@ export class TxnDraft {
     });
     return (revision) => {
       const responses = answers.map((answer) => answer(revision));
-      // etcd says nothing in the header of a transaction within another.
+      // etcd leaves the header of a nested transaction empty.
       return { header: { revision: 0 }, succeeded, responses };
     };
   }
@@ -163,7 +163,7 @@ export class TxnDraft {
     };
   }
 
-  /** Reads a revision before the transaction, or what it has made of the latest; 0. */
+  /** A reader at `revision`. With 0, it sees the latest state and the transaction's own writes. */
   #readerFor(revision: number): ReadRange {
     if (revision === 0) return this.#look.bind(this);
     if (revision < this.#seen) return readAt(this.#store, revision);
@@ -212,7 +212,7 @@ export class TxnDraft {
     };
   }
 
-  /** Reads, and expects that nothing of it has changed when the transaction is done. */
+  /** Reads a range and adds it to the read set. */
   #look(range: KeyRange, limit: number): ReturnType<ReadRange> {
     this.#expect(range);
     return this.#read(range, limit);
@@ -229,7 +229,7 @@ export class TxnDraft {
     }
   }
 
-  /** The state as the transaction itself has changed it so far. */
+  /** Reads a range with the transaction's own writes applied. */
   #overlay(range: KeyRange, limit: number, read: ReadRange): ReturnType<ReadRange> {
     if (this.#written.size === 0) return read(range, limit);
     const entries = read(range, Infinity).entries.filter(({ key }) => !this.#written.has(key));
@@ -256,7 +256,7 @@ export class TxnDraft {
   }
 }
 
-/** All keys that a transaction is about, whichever branch it takes. */
+/** All key ranges that a transaction may touch, in either branch. */
 export function rangesOf({ compare, success, failure }: TxnRequest): readonly KeyRange[] {
   const operations = [...success, ...failure].flatMap((operation): readonly KeyRange[] => {
     const { request_txn: txn, request_put: put } = operation;
@@ -268,7 +268,7 @@ export function rangesOf({ compare, success, failure }: TxnRequest): readonly Ke
   return [...compare.map(rangeOfRequest), ...operations];
 }
 
-/** Whether a transaction may be answered from what the node has. */
+/** Whether a transaction has only serializable reads, so local state may serve it. */
 export function isSerializable({ success, failure }: TxnRequest): boolean {
   return [...success, ...failure].every(({ request_range: range, request_txn: txn }) => {
     return txn ? isSerializable(txn) : range?.serializable === true;

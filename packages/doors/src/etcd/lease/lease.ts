@@ -13,21 +13,21 @@ import { refusal } from "../protocol/status.ts";
 import { type Lease, leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
 import type { Store } from "../store/store.ts";
 
-/** Answer to a request for a lease. */
+/** The response to `LeaseGrant`. */
 export interface LeaseGrantResponse {
   readonly header: Header;
   readonly ID: LongBits;
   readonly TTL: number;
 }
 
-/** etcd refuses more. */
+/** etcd's maximum lease TTL. */
 const ttlSecondsMax = 9_000_000_000;
-/** Longest time that a session can have. */
+/** Maximum session timeout. */
 const sessionSecondsMax = Math.floor((2 ** 32 - 1) / 1_000);
 const ttlSecondsMin = 2;
 /**
- * How long a renewal may wait for this node to learn of the lease. Clients go on at another node
- * when their stream breaks, and a lease of a few seconds leaves no time to wait for longer.
+ * How long a renewal may wait for this node to learn of the lease. Clients fail over when their
+ * stream breaks, and a TTL of a few seconds leaves no time for a longer wait.
  */
 const renewalMs = 1_000;
 
@@ -67,7 +67,7 @@ export class LeaseService {
     return { header: this.#store.header(index) };
   }
 
-  /** Each request gets the time that the lease has again; 0: there is no such lease. */
+  /** Renews a lease for each request and responds with its TTL, or 0 if it does not exist. */
   keepAlive(call: StreamCall<LeaseRequest, object>): void {
     let open = 0;
     let isEnded = false;
@@ -116,12 +116,12 @@ export class LeaseService {
   }
 
   /**
-   * Answers soon, or refuses. The refusal is not `noLeader`: clients that require a leader would
-   * give their leases up.
+   * Renews a lease or fails fast. The error is never `noLeader`, which would make clients that
+   * require a leader abandon their leases.
    */
   async #renew(id: bigint): Promise<object> {
     const { member } = this.#store;
-    // A node that its leader does not hear must not confirm that a lease lives.
+    // A node that cannot reach its leader must not confirm a renewal.
     if (!member.vouches) throw refusal("leaderFailed");
     const found = await this.#find(id, renewalMs).catch(() => {
       throw refusal("leaderFailed");
@@ -132,7 +132,7 @@ export class LeaseService {
     return { header: this.#store.header(), ID: bitsOf(id), TTL };
   }
 
-  /** The session of a lease. One that this node does not know may only be new. */
+  /** Finds a lease and its session. On a miss, catches up and retries: the lease may be new. */
   async #find(
     id: bigint,
     waitMs?: number,
@@ -148,7 +148,7 @@ export class LeaseService {
 
   #keysOf(session: Session): readonly Buffer[] {
     const keys = [...session.ephemerals].flatMap((path) => this.#store.keyAt(path) ?? []);
-    // The session does not tell of those whose home is another cluster.
+    // The session does not list keys that another cluster owns.
     for (const { range } of this.#store.moved.zones.meeting({ from: "", to: undefined })) {
       const { entries } = readNow(this.#store)(range, Infinity);
       const moved = entries.filter(({ value }) => value.stat.ephemeralOwner === session.id);

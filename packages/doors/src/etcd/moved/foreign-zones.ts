@@ -6,13 +6,13 @@ import { EtcdError, StatusCode } from "../protocol/status.ts";
 /** Keys of a door whose home is another cluster. */
 export interface ForeignKeys {
   readonly cluster: string;
-  /** Node that they lie at and below. */
+  /** Root of the subtree that holds the keys. */
   readonly path: string;
-  /** All of them lie in it, and perhaps a few others. */
+  /** A range that covers all of the keys, and possibly a few others. */
   readonly range: KeyRange;
 }
 
-/** Where the keys of a door lie, and what the node has of them. */
+/** A door's root path and the local tree. */
 export interface KeyPlace {
   readonly root: string;
   readonly tree: Tree;
@@ -30,12 +30,12 @@ export class ForeignZones {
     this.#place = place;
   }
 
-  /** No key has moved: the usual case, which shall cost nothing. */
+  /** Whether no key has moved. This is the common case and must stay cheap. */
   get isEmpty(): boolean {
     return this.#all().length === 0;
   }
 
-  /** The cluster that owns a path, if it is another one than the node's and is known. */
+  /** The cluster that owns a path, or undefined if it is this one or there is no single owner. */
   clusterOf(path: string): string | undefined {
     if (this.isEmpty) return undefined;
     const { tree } = this.#place;
@@ -51,8 +51,8 @@ export class ForeignZones {
   }
 
   /**
-   * Refuses to compare the revisions of keys by their order. Those of a key that has moved count in
-   * the log of one home or of the other, so a lock that goes by them could be held twice.
+   * Rejects ordering by revision if keys in the range have moved. Their revisions may come from
+   * either home's log, so a lock that relies on the order could have two holders.
    * @throws {EtcdError} if any key of the range has moved.
    */
   refuseOrder(range: KeyRange): void {

@@ -8,26 +8,26 @@ import { SessionLink } from "../../node/session-link.ts";
 /** Connects to a node of another cluster. */
 export type ConnectNode = (address: string) => Pick<Channel, "session" | "execute" | "close">;
 
-/** What another cluster answered. */
+/** A response from another cluster. */
 export interface HomeAnswer {
   readonly response: IResponse;
   /** Incarnation of that cluster. */
   readonly incarnation: number;
 }
 
-/** etcd's clients wait for five seconds in most cases, and shall hear what is wrong. */
+/** Shorter than the usual 5 s timeout of etcd clients, so that they receive the error. */
 const deadlineMs = 3_000;
-/** The guard of the door has decided who may do what. */
+/** Requests run as a superuser, because the door's guard has already authorized them. */
 const visitor = { identities: ["super:etcd"] };
 
-/** Calls to the clusters where keys of a door have moved, by any of their nodes that answers. */
+/** Sends requests to the clusters that own moved keys, failing over between their nodes. */
 export class HomeCalls {
   readonly #member: GroupMember;
   readonly #connect: ConnectNode;
   readonly #channels = new Map<string, ReturnType<ConnectNode>>();
-  /** The last write of each session: one stream of a session ends the one before. */
+  /** Last write of each session. Writes are serialized, as a new stream closes the previous one. */
   readonly #turns = new Map<number, Promise<unknown>>();
-  /** Calls that found no node, so that the next one begins with another. */
+  /** Number of failed attempts, used to rotate through the nodes. */
   #failures = 0;
 
   constructor(member: GroupMember, connect: ConnectNode) {
@@ -36,8 +36,8 @@ export class HomeCalls {
   }
 
   /**
-   * Does one request without a session. A write is done once at most.
-   * @throws {MeridianError} what the cluster refused, or what failed.
+   * Executes one request without a session. A write is applied at most once.
+   * @throws {MeridianError} if the cluster rejects the request or the call fails.
    */
   execute(cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
     const { region } = this.#member.place;
@@ -48,7 +48,7 @@ export class HomeCalls {
     });
   }
 
-  /** Does a write as a session of this cluster, which is opened there if it is not known. */
+  /** Executes a write under a local session, opening it in the remote cluster if needed. */
   async executeAs(
     session: Session,
     cluster: string,
@@ -144,7 +144,7 @@ export class HomeCalls {
   }
 }
 
-/** Whether a node said that it has not done anything, and another one may. */
+/** Whether the request definitely had no effect, so it can be retried on another node. */
 function isUndone(error: unknown): error is MeridianError {
   if (!(error instanceof MeridianError)) return false;
   const { code, description } = error;

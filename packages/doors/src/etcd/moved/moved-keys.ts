@@ -14,30 +14,30 @@ import { ForeignZones, type KeyPlace } from "./foreign-zones.ts";
 import type { HomeAnswer, HomeCalls } from "./home-calls.ts";
 import { planOf } from "./node-plan.ts";
 
-/** What the door knows of its own node. */
+/** The door's view of its local node. */
 export interface OwnCopy extends KeyPlace {
   readonly member: GroupMember;
   readonly conditions: Conditions;
 }
 
-/** Writes on their way to other clusters. */
+/** Maximum writes in flight to other clusters. */
 const openMax = 1_000;
-/** Longest time for the copy of this node to have what its home has. */
+/** How long to wait for the local mirror to catch up with the home cluster. */
 const copyMsMax = 5_000;
 
-/** The copy was too old: what it has caught up with decides anew. */
+/** Errors that indicate a stale mirror. The write is re-evaluated after catching up. */
 const races: ReadonlySet<MeridianErrorCode> = new Set([
   "BAD_VERSION",
   "NODE_EXISTS",
   "NO_NODE",
   "NOT_EMPTY",
 ]);
-/** The home did not say whether it has done a write. */
+/** Errors that leave the outcome of a write unknown. */
 const unclear: ReadonlySet<MeridianErrorCode> = new Set(["UNKNOWN", "DEADLINE"]);
 
 /**
- * Keys whose zone has moved to another region. The node reads them in its copy, and brings writes
- * to their home as transactions of nodes, which fail if the copy was too old.
+ * Serves keys whose zone has moved to another region. Reads use the local mirror. Writes are
+ * forwarded to the home cluster as multis, which fail if the mirror was stale.
  */
 export class MovedKeys {
   readonly zones: ForeignZones;
@@ -52,8 +52,8 @@ export class MovedKeys {
   }
 
   /**
-   * The cluster that takes a write instead of this one; undefined: this one does.
-   * @throws {EtcdError} if several have to.
+   * The cluster to forward a write to, or undefined if the write is local.
+   * @throws {EtcdError} if the keys belong to several clusters.
    */
   homeOf(operations: readonly ValueOperation[]): string | undefined {
     if (this.zones.isEmpty) return undefined;
@@ -66,7 +66,7 @@ export class MovedKeys {
     throw new EtcdError(StatusCode.FAILED_PRECONDITION, message);
   }
 
-  /** Writes values at their home. BAD_VERSION: others were faster, and the copy has that now. */
+  /** Forwards a write. A BAD_VERSION result means a conflict that the mirror now reflects. */
   async write(cluster: string, operations: readonly ValueOperation[]): Promise<Applied> {
     if (this.#open >= openMax) throw refusal("tooManyRequests");
     this.#open += 1;
@@ -77,14 +77,14 @@ export class MovedKeys {
     }
   }
 
-  /** Waits until the node has what other clusters had of some keys before the call. */
+  /** Waits until the local mirror has all earlier writes to the moved keys in `ranges`. */
   async catchUp(ranges: readonly KeyRange[]): Promise<void> {
     const homes = new Set(ranges.flatMap((range) => this.zones.meeting(range)));
     const clusters = new Set([...homes].map(({ cluster }) => cluster));
     await Promise.all([...clusters].map((cluster) => this.#catchUp(cluster)));
   }
 
-  /** Ends a session where it has keys. What cannot be told is kept for as long as it would be. */
+  /** Closes a session in the clusters that own moved keys. Where that fails, it expires later. */
   async end(session: Session): Promise<void> {
     const { id: sessionId, timeoutMs } = session;
     const closed = [{ sessionId, timeoutMs, secret: Buffer.from(secretAbroad(session)) }];
@@ -139,7 +139,7 @@ export class MovedKeys {
     await this.#copied(cluster, answer, answer.response.index);
   }
 
-  /** Waits until the copy has all that its home had at an index. */
+  /** Waits until the local mirror reaches `index` of the home cluster's log. */
   async #copied(cluster: string, { incarnation }: HomeAnswer, index: number): Promise<void> {
     const { member, conditions } = this.#own;
     const holds = (): boolean => {
@@ -152,7 +152,7 @@ export class MovedKeys {
     await conditions.until(holds, AbortSignal.timeout(copyMsMax));
   }
 
-  /** The entry of this node's log that brought a write back; undefined: it is not known. */
+  /** The local log entry that mirrored a forwarded write, or undefined if it is not found. */
   #entryOf(cluster: string, index: number, since: number): HistoryEntry | undefined {
     for (let at = since; ;) {
       const read = this.#own.tree.changesSince(at);

@@ -10,9 +10,9 @@ import {
 import { CreateMode, type Encodable, type IMultiOperation } from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 
-/** A transaction of nodes that does what a write of values asks for. */
+/** A multi that is equivalent to a key-value write. */
 export interface NodePlan {
-  /** Empty: there is nothing to do. */
+  /** The multi's operations. Empty if the write is a no-op. */
   readonly operations: readonly Encodable<IMultiOperation>[];
   /** Session that owns the nodes that are created; 0: none. */
   readonly owner: number;
@@ -21,17 +21,17 @@ export interface NodePlan {
 type Put = Extract<ValueOperation, { kind: "put" }>;
 type Part = Encodable<IMultiOperation>;
 
-/** Parts that one transaction of nodes may have. */
+/** Maximum operations in one multi. */
 const partsMax = 128;
-/** Name of nodes that are created and deleted again, with the number that they should get. */
+/** Name prefix of the temporary sequential nodes that detect concurrent creates. */
 const witness = "%!seen-";
 const nothing = new Uint8Array(0);
 
 /**
- * Plans a write of values that another cluster owns, from the copy that this node has. The plan
- * only succeeds if nothing of what it depends on has changed there since. Undefined: the copy has
- * changed since the write was made.
- * @throws {EtcdError} for what nodes cannot do.
+ * Plans a write to keys that another cluster owns, based on the local mirror. The plan commits only
+ * if the state that it depends on is unchanged at the owner. Returns undefined if the mirror has
+ * changed since the write was drafted.
+ * @throws {EtcdError} if the write cannot be expressed as a multi.
  */
 export function planOf(tree: Tree, operations: readonly ValueOperation[]): NodePlan | undefined {
   const planner = new Planner(tree, operations);
@@ -40,7 +40,7 @@ export function planOf(tree: Tree, operations: readonly ValueOperation[]): NodeP
 
 class Planner {
   readonly #tree: Tree;
-  /** Paths of values that are written: to create one shows that it was not there. */
+  /** Paths that are put. They need no absence check, since a create fails if the node exists. */
   readonly #put: ReadonlySet<string>;
   readonly #guarded = new Set<string>();
   readonly #made = new Set<string>();
@@ -53,7 +53,7 @@ class Planner {
     this.#put = new Set(operations.flatMap((each) => (each.kind === "put" ? [each.path] : [])));
   }
 
-  /** False: an expectation does not hold. */
+  /** Adds an operation to the plan. Returns false if its precondition fails. */
   add(operation: ValueOperation): boolean {
     switch (operation.kind) {
       case "expect":
@@ -87,18 +87,18 @@ class Planner {
   }
 
   /**
-   * Makes the plan fail if a node at this path, or above it, was created since. A version alone
-   * does not tell: a lock whose holder has lost it is made anew by the next one, with version 0.
+   * Makes the plan fail if the node at `path` or an ancestor has been created since. A version
+   * check is not enough: when a lock changes hands, the next holder recreates it with version 0.
    *
-   * Sequential nodes show how many children their parent has had. One that is created, and deleted
-   * by the name that it should get, fails the transaction if there was another one meanwhile.
+   * A sequence number counts the children that a parent has had. The plan creates a sequential node
+   * and deletes it by its expected name, which fails if another child was created meanwhile.
    */
   #guard(path: string): void {
     const { prefix } = this.#tree.ownership(path).zone;
-    // The node at the beginning of a zone stays as long as the zone does.
+    // The root node of a zone exists as long as the zone does.
     const top = depthOf(prefix);
     for (let at = path; depthOf(at) > top;) {
-      // What the zone table needs is never deleted.
+      // Nodes implied by the zone table are never deleted.
       if (this.#tree.stat(at)?.czxid === 0) return;
       at = parentOf(at);
       const stat = this.#tree.stat(at);
@@ -113,7 +113,7 @@ class Planner {
     }
   }
 
-  /** Number of the next sequential child: one that was made and is gone has counted twice. */
+  /** The next sequence number under `path`. `cversion` counts a deleted child twice. */
   #nextNumber(path: string, { cversion, numChildren }: Stat): number {
     // Nodes that the zone table has made do not count.
     const hasMade = this.#tree.zonesInForce.some(({ prefix }) => {
@@ -157,7 +157,7 @@ class Planner {
     this.#writes.push({ delete: { path, version: value.stat.version } });
   }
 
-  /** Missing nodes above a key go by themselves when they hold nothing any more. */
+  /** Creates missing ancestors as containers, which are deleted automatically once empty. */
   #makeAbove(path: string): void {
     const above = parentOf(path);
     if (this.#tree.stat(above) !== undefined || this.#made.has(above)) return;

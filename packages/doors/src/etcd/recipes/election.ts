@@ -79,7 +79,7 @@ export class ElectionService {
     return { header };
   }
 
-  /** Tells each leader, and each value that one proclaims. */
+  /** Streams each new leader and each proclaimed value. */
   observe(call: StreamCall<{ readonly name: Uint8Array }, object>): void {
     const closed = new AbortController();
     call.listen({

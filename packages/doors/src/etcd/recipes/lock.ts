@@ -6,7 +6,7 @@ import type { Caller } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { TurnQueue } from "./turn-queue.ts";
 
-/** What etcd gives locks and campaigns that bring no lease. */
+/** etcd's default TTL for locks and campaigns without a lease. */
 const ttlSeconds = 60;
 
 interface LockRequest {
@@ -14,7 +14,7 @@ interface LockRequest {
   readonly lease?: Int64;
 }
 
-/** etcd's service `Lock`: it waits for its clients, so that these need no recipe. */
+/** etcd's `Lock` service, which runs the lock recipe on the server. */
 export class LockService {
   readonly #store: Store;
   readonly #kv: KeyValueService;
@@ -32,7 +32,7 @@ export class LockService {
     const created = await queue.enter(lease, new Uint8Array(0));
     await queue.turn(lease, created, signal);
     const key = queue.keyFor(lease);
-    // The lease may have ended while its turn came.
+    // The lease may have expired during the wait.
     const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) });
     if (count === 0) throw refusal("leaseNotFound");
     return { header: this.#store.header(), key };

@@ -8,12 +8,12 @@ import { sessionOf } from "../store/lease-id.ts";
 import type { Store } from "../store/store.ts";
 
 const nothing = new Uint8Array(0);
-/** Numbers of a compare in etcd's protocol: equal, by the revision of the creation. */
+/** A compare with result EQUAL and target CREATE. */
 const createdAt = { result: 0, target: 1, range_end: nothing };
 
 /**
- * Keys below one name, in whose order of creation clients take turns, as those of etcd's own
- * `concurrency` package do: both wait for each other.
+ * A queue of keys under one prefix, ordered by create revision. It interoperates with the locks and
+ * elections of etcd's `concurrency` package.
  */
 export class TurnQueue {
   readonly #store: Store;
@@ -35,7 +35,7 @@ export class TurnQueue {
     return bytesOf(this.#name + bigintOf(lease).toString(16));
   }
 
-  /** Takes a place for a lease, or finds the one it has. Gives the revision of its creation. */
+  /** Enqueues a key for the lease, unless it has one. Returns the key's create revision. */
   async enter(lease: Int64 | undefined, value: Uint8Array): Promise<number> {
     const key = this.keyFor(lease);
     const put = { key, value, ...(lease !== undefined && { lease }) };
@@ -49,7 +49,7 @@ export class TurnQueue {
     return found?.create_revision ?? answer.header.revision;
   }
 
-  /** Writes the key of a place if it is still held. */
+  /** Updates a queue key if it still has the create revision `created`. */
   async write(
     key: Uint8Array,
     created: Int64 | undefined,
@@ -63,7 +63,7 @@ export class TurnQueue {
     });
   }
 
-  /** Gives a place up if it is still held. */
+  /** Deletes a queue key if it still has the create revision `created`. */
   async leave(key: Uint8Array, created: number): Promise<TxnResponse> {
     return this.#kv.txn({
       compare: [{ ...createdAt, key, target_union: "create_revision", create_revision: created }],
@@ -72,15 +72,15 @@ export class TurnQueue {
     });
   }
 
-  /** The place whose turn it is. */
+  /** The entry at the head of the queue. */
   first(): Entry | undefined {
     const { entries } = readNow(this.#store)(this.#range, Infinity);
     return entries.toSorted((a, b) => a.value.stat.czxid - b.value.stat.czxid)[0];
   }
 
   /**
-   * Waits until a place is the first one. Rejects when its lease has ended or the caller has gone:
-   * then the place is given up.
+   * Waits until no earlier key remains or the lease ends. If `signal` aborts, leaves the queue and
+   * rejects.
    */
   async turn(lease: Int64 | undefined, created: number, signal: AbortSignal): Promise<void> {
     const key = this.keyFor(lease);

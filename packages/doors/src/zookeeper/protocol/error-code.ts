@@ -43,8 +43,8 @@ const codes: Readonly<Partial<Record<MeridianErrorCode, number>>> = {
 };
 
 /**
- * ZooKeeper's code for a refusal of the node. Undefined for those that say nothing of the request
- * itself: a ZooKeeper server ends the connection then, and the client goes to another.
+ * Maps a Meridian error to ZooKeeper's code. Returns undefined for errors that are not about the
+ * request itself: ZooKeeper closes the connection in those cases, and the client fails over.
  */
 export function errorCodeOf(wireCode: number): number | undefined {
   return codes[errorCodeName(wireCode)];

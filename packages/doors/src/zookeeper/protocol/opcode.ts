@@ -1,4 +1,4 @@
-/** What a request asks for, by the numbers of ZooKeeper 3.8. */
+/** The request opcodes of ZooKeeper 3.8. */
 export const opcode = {
   create: 1,
   delete: 2,
@@ -29,11 +29,11 @@ export const opcode = {
   addWatch: 106,
   whoAmI: 107,
   closeSession: -11,
-  /** In the answer to a multi: this part failed, or was taken back. */
+  /** In a multi response, marks an operation that failed or was rolled back. */
   error: -1,
 } as const;
 
-/** What a server without a quorum refuses. */
+/** The opcodes that a read-only server rejects. */
 export const writes: ReadonlySet<number> = new Set([
   opcode.create,
   opcode.delete,
@@ -47,5 +47,5 @@ export const writes: ReadonlySet<number> = new Set([
   opcode.createTtl,
 ]);
 
-/** Request numbers that clients use for what has no request of its own. */
+/** Reserved xids for packets outside the normal request sequence. */
 export const xid = { event: -1, ping: -2, auth: -4, setWatches: -8 } as const;

@@ -11,14 +11,14 @@ import {
   vector,
 } from "../jute/shape.ts";
 
-// The order of the fields is that of the bytes: see zookeeper.jute in ZooKeeper 3.8.
+// Fields are listed in wire order: see zookeeper.jute in ZooKeeper 3.8.
 
 interface RequestHeader {
   readonly xid: number;
   readonly type: number;
 }
 
-/** Beginning of each request. */
+/** The header of every request. */
 export const requestHeader: Shape<RequestHeader> = record({ xid: int, type: int });
 
 interface ReplyHeader {
@@ -27,7 +27,7 @@ interface ReplyHeader {
   readonly error: number;
 }
 
-/** Beginning of each answer. The result follows where `error` is 0. */
+/** The header of every response. The result follows if `error` is 0. */
 export const replyHeader: Shape<ReplyHeader> = record({ xid: int, zxid: long, error: int });
 
 interface ConnectRequest {
@@ -47,7 +47,7 @@ export const connectRequest: Shape<ConnectRequest> = record({
   password: buffer,
 });
 
-/** The answer to a client that connects. */
+/** The server's response to a connect request. */
 export interface ConnectResponse {
   readonly protocolVersion: number;
   readonly timeoutMs: number;
@@ -127,7 +127,7 @@ export const pathVersion: Shape<PathVersion> = record({ path: neededText, versio
 
 interface CreateRequest {
   readonly path: string;
-  /** Undefined: the client named no data, and reads none later. */
+  /** Undefined if the client sent null data. Later reads return null too. */
   readonly data: Uint8Array | undefined;
   readonly acl: readonly Access[];
   readonly flags: number;
@@ -190,7 +190,7 @@ interface AuthRequest {
   readonly auth: Uint8Array;
 }
 
-/** A client's proof of who it is. */
+/** A client's authentication packet. */
 export const authRequest: Shape<AuthRequest> = record({ type: int, scheme: text, auth: buffer });
 
 interface SaslResponse {
@@ -223,7 +223,7 @@ interface SetWatchesRequest {
   readonly child: readonly string[];
 }
 
-/** What a client watched on the connection before, for one event each. */
+/** Arguments of `setWatches`: the one-shot watches of the client's previous connection. */
 export const setWatchesRequest: Shape<SetWatchesRequest> = record({
   relativeZxid: long,
   data: vector(text),
@@ -236,7 +236,7 @@ interface LastingWatches {
   readonly recursive: readonly string[];
 }
 
-/** Behind it in `setWatches2`: what the client watches until it says otherwise. */
+/** The additional arguments of `setWatches2`: the client's persistent watches. */
 export const lastingWatches: Shape<LastingWatches> = record({
   persistent: vector(text),
   recursive: vector(text),
@@ -295,13 +295,13 @@ interface Count {
 /** Result of `getAllChildrenNumber`. */
 export const count: Shape<Count> = record({ count: int });
 
-/** Who a client is, by one scheme. */
+/** A client's identity under one authentication scheme. */
 export interface Identity {
   readonly scheme: string;
   readonly id: string;
 }
 
-/** Who a client is, by one scheme. */
+/** The wire format of an `Identity`. */
 const identity: Shape<Identity> = record({ scheme: text, id: text });
 
 interface Identities {
@@ -315,7 +315,7 @@ interface ErrorOnly {
   readonly error: number;
 }
 
-/** Result of a part of a multi that failed or was taken back. */
+/** Result of a multi operation that failed or was rolled back. */
 export const errorOnly: Shape<ErrorOnly> = record({ error: int });
 
 interface PartHeader {
@@ -324,7 +324,7 @@ interface PartHeader {
   readonly error: number;
 }
 
-/** Before each part of a multi, in the request and in the answer; the last has `isLast`. */
+/** Precedes each operation of a multi request or response. `isLast` marks the terminator. */
 export const partHeader: Shape<PartHeader> = record({ type: int, isLast: bool, error: int });
 
 interface WatchEvent {
@@ -333,7 +333,7 @@ interface WatchEvent {
   readonly path: string;
 }
 
-/** An event, behind a reply header of its own. */
+/** A watch event, which follows its own reply header. */
 export const watchEvent: Shape<WatchEvent> = record({ type: int, state: int, path: neededText });
 
 /** No fields at all. */

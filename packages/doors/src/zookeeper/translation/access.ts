@@ -18,14 +18,14 @@ import { answered, codeOfNode, done, type Plan, statOf, type Translator } from "
 
 const consistency = Consistency.EVENTUAL;
 
-/** A client proves who it is. Where that fails the connection ends, as at ZooKeeper. */
+/** Authenticates the client. As in ZooKeeper, a failure closes the connection. */
 export function auth(from: JuteReader, { identities }: Translator): Plan {
   const { scheme, auth: proof } = authRequest.read(from);
   const isProved = identities.add(scheme, proof);
   return answered(isProved ? done(nothing, {}) : { error: errorCode.authFailed });
 }
 
-/** SASL, as a server answers without a login configuration: with no token. */
+/** Responds to SASL without a token, like a server that has no login configuration. */
 export function sasl(): Plan {
   return answered(done(saslResponse, { token: undefined }));
 }
@@ -63,7 +63,7 @@ export function whoAmI(_from: JuteReader, { identities }: Translator): Plan {
   return answered(done(identitiesOf, { identities: identities.names() }));
 }
 
-/** `getEphemerals`: those of the client's own session. */
+/** `getEphemerals`: lists the ephemeral nodes of the client's session. */
 export function getEphemerals(from: JuteReader, { paths }: Translator): Plan {
   const { path } = pathOnly.read(from);
   return {
@@ -77,7 +77,7 @@ export function getEphemerals(from: JuteReader, { paths }: Translator): Plan {
   };
 }
 
-/** `getAllChildrenNumber`: how many nodes are below one. */
+/** `getAllChildrenNumber`: counts a node's descendants. */
 export function getAllChildrenNumber(from: JuteReader, { paths }: Translator): Plan {
   const { path } = pathOnly.read(from);
   return {

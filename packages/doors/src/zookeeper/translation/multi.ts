@@ -24,10 +24,10 @@ import { allNames, readChildren, readData, replyData } from "./read.ts";
 import { readCreate, readCreateTtl, replyCreated } from "./write.ts";
 import { names } from "../protocol/record.ts";
 
-/** One part of a multi, with how its result reads. */
+/** One operation of a multi, and the encoder of its result. */
 interface Part {
   readonly type: number;
-  /** Or ZooKeeper's code for what is wrong with it. */
+  /** The operation, or ZooKeeper's error code if it is invalid. */
   readonly operation: Encodable<IMultiOperation> | number;
   readonly reply: (node: INode | undefined) => Reply;
 }
@@ -72,7 +72,7 @@ export function multiRead(from: JuteReader, translator: Translator): Plan {
           const answer = answers[place];
           if (type === opcode.getData) return { type, reply: replyData(answer) };
           const reply = allNames(translator, path, answer, (all) => done(names, all));
-          // Only the first answer about very many children is passed on: there is no room for more.
+          // A child list that spans several pages is too large for a multi response.
           return { type, reply: "error" in reply ? reply : { error: errorCode.marshallingError } };
         }),
       ),
@@ -94,7 +94,7 @@ function readPart(type: number, from: JuteReader, translator: Translator): Part 
           done(pathOnly, { path: paths.toClient(node?.path ?? "") });
         return { type, operation, reply };
       }
-      // Clients know one form of the answer to all creates that tell a Stat.
+      // Clients expect a `create2` result for every create that returns a Stat.
       return { type: opcode.create2, operation, reply: (node) => replyCreated(node, translator) };
     }
     case opcode.delete: {
@@ -131,7 +131,7 @@ function replyMulti(parts: readonly Part[], answer: IResponse | undefined): Repl
   return replyAll(parts.map(({ type, reply }, at) => ({ type, reply: reply(results[at]?.node) })));
 }
 
-/** Parts before the one that failed were taken back, those behind it were not tried. */
+/** The reply to a failed multi: earlier operations were rolled back, later ones never ran. */
 function failedAt(parts: readonly Part[], place: number, code: number): Reply {
   return replyAll(
     parts.map(({ type }, at) => {
@@ -144,7 +144,7 @@ function failedAt(parts: readonly Part[], place: number, code: number): Reply {
 interface PartReply {
   readonly type: number;
   readonly reply: Reply;
-  /** Nothing of the multi was done. */
+  /** Whether the whole multi was rolled back. */
   readonly isUndone?: boolean;
 }
 

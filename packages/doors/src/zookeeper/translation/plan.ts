@@ -13,45 +13,45 @@ import type { ClientIdentities } from "../client-identities.ts";
 import type { RootedPaths } from "../rooted-paths.ts";
 import type { ClientEvent, WatchBook } from "../watch-book.ts";
 
-/** What the client is answered, behind the header. */
+/** The response to a client's request, without the header. */
 export interface Reply {
-  /** ZooKeeper's error code. 0: done, and `write` adds the result. */
+  /** ZooKeeper's error code, or 0 on success, in which case `write` encodes the result. */
   readonly error: number;
   readonly write?: (to: JuteWriter) => void;
-  /** Told before the answer. */
+  /** Watch events to send before the response. */
   readonly events?: readonly ClientEvent[];
-  /** By this answer the client has a watch; these events of it are told right behind it. */
+  /** Events to send right after the response, for a watch that the response registers. */
   readonly later?: readonly ClientEvent[];
 }
 
-/** What the node is asked for one request of a client, and the answer that comes of it. */
+/** The Meridian requests that implement one ZooKeeper request, and how to build its reply. */
 export interface Plan {
-  /** Done in this order, at one moment unless writes are under way. */
+  /** Requests to run in order. They see the same state unless writes are in flight. */
   readonly requests: readonly Encodable<IRequest>[];
-  /** Later requests of the client wait for the answer: they must see what it brought. */
+  /** Whether the client's later requests must wait for this one, so that they see its effect. */
   readonly isFence?: boolean;
   /**
-   * `answers`: one for each request. May need more of the node before the client is answered.
-   * @throws {Unanswerable} if an answer says nothing of the request itself.
+   * Builds the reply, or a follow-up plan, from one response per request.
+   * @throws {Unanswerable} if a response has an error that is not about the request itself.
    */
   readonly reply: (answers: readonly IResponse[]) => Reply | Plan;
 }
 
-/** What a translation may use of its session. */
+/** The session state available to a translation. */
 export interface Translator {
   readonly paths: RootedPaths;
   readonly watches: WatchBook;
   readonly identities: ClientIdentities;
-  /** The position in the history of the node's cluster that a client calls a zxid. */
+  /** Converts a zxid to a position in the history of the node's cluster. */
   readonly positionOf: (zxid: number) => IPosition;
 }
 
-/** The node could not do its part: the client has to go on at another one. */
+/** The node cannot serve a request, so the client must fail over to another node. */
 export class Unanswerable extends Error {
   override readonly name = "Unanswerable";
 }
 
-/** A plan that asks the node for nothing. */
+/** A plan that replies without sending any request. */
 export function answered(reply: Reply): Plan {
   return { requests: [], reply: () => reply };
 }
@@ -61,7 +61,7 @@ export function done<T>(shape: Shape<T>, value: T): Reply {
   return { error: 0, write: (to) => shape.write(to, value) };
 }
 
-/** ZooKeeper's code of an answer; 0: the node did what was asked. */
+/** ZooKeeper's error code for a response, or 0 on success. */
 export function codeOf(answer: IResponse | undefined): number {
   if (answer === undefined) throw new Unanswerable("an answer is missing");
   if (answer.error === undefined) return 0;
@@ -71,8 +71,8 @@ export function codeOf(answer: IResponse | undefined): number {
 }
 
 /**
- * The same for requests about a node that must be there: one whose path cannot be valid is not, and
- * ZooKeeper looks no further.
+ * Like `codeOf`, for requests that need an existing node. As in ZooKeeper, an invalid path is
+ * reported as a missing node.
  */
 export function codeOfNode(answer: IResponse | undefined): number {
   const code = codeOf(answer);
@@ -80,7 +80,7 @@ export function codeOfNode(answer: IResponse | undefined): number {
   return isPath ? errorCode.noNode : code;
 }
 
-/** A Stat of the node as ZooKeeper's clients read it: the same fields in another order. */
+/** Returns the Stat of a response, or throws `Unanswerable` if it is missing. */
 export function statOf(from: IStat | undefined): IStat {
   if (from === undefined) throw new Unanswerable("an answer without a Stat");
   return from;

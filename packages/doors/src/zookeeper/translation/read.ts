@@ -66,7 +66,7 @@ export function getChildren(from: JuteReader, translator: Translator): Plan {
   });
 }
 
-/** `getChildren2`, with it. */
+/** `getChildren2`, which also returns the parent's Stat. */
 export function getChildren2(from: JuteReader, translator: Translator): Plan {
   const { path, watch } = pathWatch.read(from);
   return watched(translator, watch ? "child" : undefined, path, {
@@ -75,7 +75,7 @@ export function getChildren2(from: JuteReader, translator: Translator): Plan {
   });
 }
 
-/** `sync`: what was committed before is seen by the reads after it. */
+/** `sync`: later reads see every write committed before it. */
 export function sync(from: JuteReader, { paths }: Translator): Plan {
   const { path } = pathOnly.read(from);
   return {
@@ -93,7 +93,7 @@ export function readData({ paths }: Translator, path: string): Encodable<IReques
   return { consistency, get: { path: paths.toNode(path) } };
 }
 
-/** The request for the names of its children. */
+/** The request for the names of a node's children. */
 export function readChildren(
   { paths }: Translator,
   path: string,
@@ -102,7 +102,7 @@ export function readChildren(
   return { consistency, children: { path: paths.toNode(path), after } };
 }
 
-/** Data and Stat, as single reads and those of a multi have them. */
+/** Builds the reply to `getData`, alone or in a `multiRead`. */
 export function replyData(answer: IResponse | undefined): Reply {
   const error = codeOfNode(answer);
   if (error !== 0) return { error };
@@ -115,7 +115,7 @@ function isBare(node: INode | undefined): boolean {
   return node?.data.byteLength === 0 && node.stat?.version === 0;
 }
 
-/** A node that was created without data has none, which its access control list tells. */
+/** Distinguishes null data from empty data by a marker in the node's ACL. */
 function readBare(
   { paths }: Translator,
   path: string,
@@ -138,7 +138,7 @@ interface Children {
   readonly stat: IStat;
 }
 
-/** The node tells of many children in several answers, and ZooKeeper in one. */
+/** Fetches all pages of a child list, since ZooKeeper returns it in one response. */
 export function allNames(
   translator: Translator,
   path: string,
@@ -159,15 +159,15 @@ export function allNames(
   };
 }
 
-/** One read, and what becomes of the watch that the client set with it. */
+/** A read that may set a watch. */
 interface Watched {
   readonly request: Encodable<IRequest>;
   readonly reply: (answer: IResponse | undefined) => Reply | Plan;
-  /** The watch stays although the node does not exist. */
+  /** Whether to keep the watch if the node does not exist. */
   readonly keepsWatch?: boolean;
 }
 
-/** The watch begins before the read, in the same moment: nothing can come between them. */
+/** Registers the watch and then reads in the same step, so that no change is missed. */
 function watched(
   { paths, watches }: Translator,
   sort: WatchSort | undefined,
@@ -187,7 +187,7 @@ function watched(
   };
 }
 
-/** Tells events behind the answer that a reply or plan comes to. */
+/** Attaches events to send after the final response of a reply or plan. */
 function followed(made: Reply | Plan, later: readonly ClientEvent[]): Reply | Plan {
   if ("error" in made) return { ...made, later };
   return { ...made, reply: (answers) => followed(made.reply(answers), later) };

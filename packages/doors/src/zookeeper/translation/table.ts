@@ -16,10 +16,10 @@ import { exists, getChildren, getChildren2, getData, sync } from "./read.ts";
 import { addWatch, checkWatches, removeWatches, setWatches, setWatches2 } from "./watch.ts";
 import { create, create2, createTtl, remove, setData } from "./write.ts";
 
-/** Reads the arguments of a request and plans what the node has to do for it. */
+/** Decodes a request's arguments and plans its execution. */
 export type Translation = (from: JuteReader, translator: Translator) => Plan;
 
-/** Everything that a session may ask for, by the number of the request. */
+/** The translation of each supported request, by opcode. */
 export const translations: ReadonlyMap<number, Translation> = new Map<number, Translation>([
   [opcode.create, create],
   [opcode.delete, remove],
@@ -34,7 +34,7 @@ export const translations: ReadonlyMap<number, Translation> = new Map<number, Tr
   [opcode.getChildren2, getChildren2],
   [opcode.multi, multi],
   [opcode.create2, create2],
-  // As at a server without `reconfigEnabled`: `meridian member` changes the cluster.
+  // Respond like a server without `reconfigEnabled`. Use `meridian member` instead.
   [opcode.reconfig, () => answered({ error: errorCode.reconfigDisabled })],
   [opcode.checkWatches, checkWatches],
   [opcode.removeWatches, removeWatches],

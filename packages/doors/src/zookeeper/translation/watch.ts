@@ -14,7 +14,7 @@ import { answered, codeOf, done, type Plan, type Translator } from "./plan.ts";
 
 /** ZooKeeper's `AddWatchMode`. */
 const addModes: readonly WatchSort[] = ["persistent", "recursive"];
-/** ZooKeeper's `WatcherType`: what each stands for. Watches that persist count for both halves. */
+/** The watches that each `WatcherType` matches. Persistent ones match both data and child types. */
 const watcherTypes: Readonly<Record<number, readonly WatchSort[]>> = {
   1: ["child", "persistent", "recursive"],
   2: ["data", "persistent", "recursive"],
@@ -33,7 +33,7 @@ export function addWatch(from: JuteReader, { paths, watches }: Translator): Plan
     reply: ([answer]) => {
       const error = codeOf(answer);
       const later = watch.settle(error === 0);
-      // The one answer whose result repeats the code.
+      // This is the only response whose body repeats the error code.
       return error === 0 ? { ...done(errorOnly, { error }), later } : { error };
     },
   };
@@ -51,7 +51,7 @@ export function removeWatches(from: JuteReader, { paths, watches }: Translator):
   return planFound(paths.toNode(path), type, (sort, node) => watches.remove(sort, node));
 }
 
-/** What is done with each watch of a type. An answer of the node shows which there are by then. */
+/** Applies `find` to each watch of a type, after a read that orders it behind earlier requests. */
 function planFound(
   path: string,
   type: number,
@@ -73,7 +73,7 @@ export function setWatches(from: JuteReader, translator: Translator): Plan {
   return resume(translator, setWatchesRequest.read(from), { persistent: [], recursive: [] });
 }
 
-/** `setWatches2`, with the watches that persist. */
+/** `setWatches2`, which also restores persistent watches. */
 export function setWatches2(from: JuteReader, translator: Translator): Plan {
   const once = setWatchesRequest.read(from);
   return resume(translator, once, lastingWatches.read(from));
@@ -93,7 +93,7 @@ interface Lasting {
   readonly recursive: readonly string[];
 }
 
-/** A watch that is set again, and what the client has missed of its node. */
+/** A restored watch, and a test for the event that the client missed. */
 interface Resumed {
   readonly path: string;
   readonly sort: WatchSort;
@@ -101,8 +101,8 @@ interface Resumed {
 }
 
 /**
- * Each watch begins, and then the node is read: if it changed since the client last heard of it,
- * the client gets its event at once, as from ZooKeeper.
+ * Restores each watch and then reads its node. As in ZooKeeper, the watch fires at once if the node
+ * changed after the client's last zxid.
  */
 function resume({ paths, watches, positionOf }: Translator, once: Once, lasting: Lasting): Plan {
   const since = once.relativeZxid;

@@ -35,7 +35,7 @@ const modes: readonly CreateMode[] = [
   CreateMode.TTL_SEQUENTIAL,
 ];
 const firstTtlFlag = 5;
-/** ZooKeeper keeps the time in forty bits. */
+/** ZooKeeper stores a TTL in 40 bits. */
 const ttlMsMax = 2 ** 40 - 1;
 
 /** `create`, which answers with the path alone. */
@@ -50,7 +50,7 @@ export function create2(from: JuteReader, translator: Translator): Plan {
   return planCreate(readCreate(from, translator), (node) => replyCreated(node, translator));
 }
 
-/** `createTTL`, likewise. */
+/** `createTTL`, which returns the path and the Stat. */
 export function createTtl(from: JuteReader, translator: Translator): Plan {
   return planCreate(readCreateTtl(from, translator), (node) => replyCreated(node, translator));
 }
@@ -67,7 +67,7 @@ export function setData(from: JuteReader, { paths }: Translator): Plan {
   };
 }
 
-/** `delete`. The root of the door stays: it is not the client's. */
+/** `delete`. Clients cannot delete the door's root. */
 export function remove(from: JuteReader, { paths }: Translator): Plan {
   const { path, version } = pathVersion.read(from);
   if (path === "/") return answered({ error: errorCode.badArguments });
@@ -80,7 +80,7 @@ export function remove(from: JuteReader, { paths }: Translator): Plan {
   };
 }
 
-/** What a client wants to create, or ZooKeeper's code for what is wrong with it. */
+/** A decoded create request, or ZooKeeper's error code if it is invalid. */
 export type Wanted = Encodable<ICreate> | number;
 
 /** The arguments of `create`, `create2` and `createContainer`. */
@@ -94,7 +94,7 @@ export function readCreate(from: JuteReader, translator: Translator): Wanted {
 export function readCreateTtl(from: JuteReader, translator: Translator): Wanted {
   const { path, data, acl, flags, ttlMs } = createTtlRequest.read(from);
   const isTtl = flags >= firstTtlFlag;
-  // Other modes have no time, which is written as a negative one.
+  // Modes without a TTL must send a negative one.
   const isValid = isTtl ? ttlMs > 0 && ttlMs <= ttlMsMax : ttlMs < 0;
   if (!isValid) return errorCode.badArguments;
   return wantedOf({ path, data, acl, flags, ttlMs: isTtl ? ttlMs : 0 }, translator);
