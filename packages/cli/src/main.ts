@@ -10,8 +10,7 @@ import { changedArgument } from "./text/arguments.ts";
  * Runs `meridian` with the arguments after the program's name; sets the exit code of the process.
  */
 export async function main(args: readonly string[]): Promise<void> {
-  // Arguments after `--` belong to a command that is run, `-o json` among them does not concern
-  // this program.
+  // Arguments after `--` belong to a child command, so `-o json` among them is ignored.
   const own = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
   const output = asksForJson(own) ? "json" : "text";
   process.stdout.on("error", endWithOutput);
@@ -34,7 +33,10 @@ export async function main(args: readonly string[]): Promise<void> {
   }
 }
 
-/** @throws {CommandError} usage: what was typed is not what arrived, and must not be stored. */
+/**
+ * Rejects an argument that was corrupted by decoding, so that it is never stored.
+ * @throws {CommandError} usage, if an argument is not UTF-8.
+ */
 function refuseChangedArgument(args: readonly string[]): void {
   const place = changedArgument(args);
   if (place === undefined) return;
@@ -42,7 +44,7 @@ function refuseChangedArgument(args: readonly string[]): void {
   throw usageError(message);
 }
 
-/** A reader that went away (`meridian watch / | head -1`) is no failure of ours; a full disk is. */
+/** Exits on a stdout error. A closed pipe (`meridian watch / | head -1`) counts as success. */
 function endWithOutput(error: NodeJS.ErrnoException): void {
   if (error.code === "EPIPE") process.exit(exitCodes.ok);
   const { message } = failureOf(error);
@@ -54,7 +56,7 @@ function endWithOutput(error: NodeJS.ErrnoException): void {
   process.exit(exitCodes.failure);
 }
 
-/** Known before the arguments are parsed, because errors of parsing are told in the same format. */
+/** Detects JSON output before parsing, so that parse errors are reported in the same format. */
 function asksForJson(args: readonly string[]): boolean {
   return args.some(
     (arg, index) =>

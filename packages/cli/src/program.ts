@@ -36,9 +36,8 @@ import { terminalWidth } from "./output/fitting-table.ts";
 import { version } from "./version.ts";
 
 /**
- * All commands of `meridian`. What a command does is loaded when it runs: a command that only reads
- * does not wait for what a server needs. With JSON output, errors of parsing are left to the caller
- * to tell.
+ * Builds the `meridian` command tree. Implementations load lazily, so a simple read does not pay
+ * for loading the server. With JSON output, the caller must report parse errors.
  */
 export function createProgram(output: Output): Command {
   const program = new Command("meridian")

@@ -9,7 +9,7 @@ const yearMs = 365 * 86_400_000;
 
 const load = () => import("../backup/backup.ts");
 
-/** `backup …`: copies of a platform, and their return. */
+/** Adds `backup …`, which backs up and restores a platform. */
 export function addBackupCommands(program: Command): void {
   const backup = program
     .command("backup")
@@ -104,7 +104,7 @@ Examples:
     });
 }
 
-/** Options that say where backups are. */
+/** Adds the options for the backup location and encryption key. */
 function placed(command: Command): Command {
   return command
     .option("--to <location>", "directory or s3://BUCKET/FOLDER", "backups")

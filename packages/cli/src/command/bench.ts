@@ -6,7 +6,7 @@ import { outputOption, platformOptions, wholeNumber } from "./options.ts";
 const secondsMax = 86_400;
 const countMax = 1_000_000;
 
-/** `bench …`: load on a platform, and Meridian beside others on this machine. */
+/** Adds `bench …`, for load tests and local comparisons with other systems. */
 export function addBenchCommands(program: Command): void {
   const bench = program
     .command("bench")

@@ -7,7 +7,7 @@ type Options = PlatformChoice & { readonly output: Output };
 
 const load = () => import("../chaos/chaos.ts");
 
-/** `chaos …`: faults on a local platform. */
+/** Adds `chaos …`, which injects faults into a local platform. */
 export function addChaosCommands(program: Command): void {
   const chaos = program
     .command("chaos")

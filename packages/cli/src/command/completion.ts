@@ -3,7 +3,7 @@ import { Argument, type Command } from "commander";
 import { completionScript, shells } from "../completion/script.ts";
 import { print } from "../output/print.ts";
 
-/** `completion`, and what its scripts ask. */
+/** Adds `completion` and the command that its shell scripts call. */
 export function addCompletionCommands(program: Command): void {
   program
     .command("completion")

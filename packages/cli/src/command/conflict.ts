@@ -7,7 +7,7 @@ import { wholeNumber } from "./options.ts";
 const loadJournal = () => import("../data/journal.ts");
 const loadSiblings = () => import("../data/siblings.ts");
 
-/** What became of values that regions wrote at the same time. */
+/** Adds the commands that inspect and resolve concurrent writes from different regions. */
 export function addConflictCommands(program: Command): void {
   dataCommand(program, "siblings <path>", "all values that regions wrote at the same time", [
     "siblings /drafts/1",

@@ -2,7 +2,7 @@ import { Option, type Command } from "commander";
 
 import { duration, outputOption, platformOptions } from "./options.ts";
 
-/** A command that reads: how fresh, besides what all data commands take. */
+/** Adds a read command: a data command with consistency options. */
 export function readCommand(
   program: Command,
   name: string,
@@ -19,7 +19,7 @@ export function readCommand(
     .option("--max-staleness <time>", "refuse older data: 500ms, 5s", duration(0));
 }
 
-/** A command that writes. */
+/** Adds a data command that writes. */
 export function writeCommand(
   program: Command,
   name: string,
@@ -32,7 +32,7 @@ export function writeCommand(
   );
 }
 
-/** A command on the data of a platform, with examples in its help. */
+/** Adds a command with the common data options and with examples in its help. */
 export function dataCommand(
   program: Command,
   name: string,

@@ -15,7 +15,7 @@ const loadWrite = () => import("../data/write.ts");
 
 const maxMs = 2 ** 31 - 1;
 
-/** Reading and writing data. */
+/** Adds the commands that read and write data. */
 export function addDataCommands(program: Command): void {
   addReads(program);
   addWrites(program);

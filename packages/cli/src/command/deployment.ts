@@ -6,10 +6,10 @@ import type { UpgradeChoice } from "../deployment/upgrade.ts";
 import { collect, outputOption, platformOptions, wholeNumber, type Output } from "./options.ts";
 
 const load = () => import("../deployment/fleet-commands.ts");
-/** As in `rendering.ts`, which is loaded when it is needed. */
+/** Output formats, duplicated from `rendering.ts` so that it can load lazily. */
 const formats = ["config", "systemd", "compose", "kubernetes", "helm"];
 
-/** `fleet …`: one file for a whole platform. */
+/** Adds `fleet …`, which manages a whole platform from one file. */
 export function addDeploymentCommands(program: Command): void {
   const fleet = program
     .command("fleet")

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import type { DnsOptions } from "../dns/dns.ts";
 import { collect, platformOptions, wholeNumber } from "./options.ts";
 
-/** `dns`. */
+/** Adds the `dns` command. */
 export function addDnsCommand(program: Command): void {
   platformOptions(program.command("dns"))
     .description("serve a domain whose addresses are those of the nearest region that is up")

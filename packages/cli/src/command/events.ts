@@ -4,7 +4,7 @@ import type { ChangesOptions, WatchOptions } from "../data/options.ts";
 import { dataCommand } from "./data-command.ts";
 import { collect, wholeNumber } from "./options.ts";
 
-/** Commands that report what happens, as it happens. */
+/** Adds the streaming commands `watch` and `changes`. */
 export function addEventCommands(program: Command): void {
   addWatch(program);
   addChanges(program);
@@ -94,7 +94,7 @@ with FORKED (exit code 1).`,
   });
 }
 
-/** How events are told, and how many. */
+/** Adds the options that control event content and count. */
 function eventOptions(command: Command): Command {
   return command
     .option("--with-data", "events carry the new data")

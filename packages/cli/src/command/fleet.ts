@@ -22,7 +22,7 @@ const loadSessions = () => import("../fleet/sessions.ts");
 const loadStatus = () => import("../fleet/status.ts");
 const loadTopology = () => import("../fleet/topology.ts");
 
-/** What reads the fleet, and what changes its leadership. */
+/** Adds the commands that inspect the fleet and change its leadership. */
 export function addFleetCommands(program: Command): void {
   addDashboard(program);
   addObservingCommands(program);
@@ -84,7 +84,7 @@ Examples:
     .description("end a session, and with it its ephemeral nodes and what it holds")
     .addHelpText("after", "\nExamples:\n  $ meridian sessions end 4503599627370495")
     .action(async (session: number, own: Options & SessionsChoice) => {
-      // What stands before `end` was taken for an option of `sessions`, and counts as well.
+      // Options before `end` were parsed as options of `sessions`, and apply too.
       const before = sessions.opts<Options & SessionsChoice>();
       const output = before.output === "json" ? "json" : own.output;
       process.exitCode = await (await loadSessions()).end(session, { ...before, ...own }, output);
@@ -141,7 +141,7 @@ Examples:
     async (options: Options & { region: string; acceptLoss?: boolean }) => {
       const { region, acceptLoss = false, topology, endpoints, output } = options;
       const { forcePromote } = await import("../fleet/force-promote.ts");
-      // The caller may well be in a region that is lost: the one that is promoted is not.
+      // Connect through the promoted region, because the caller's own region may be down.
       const choice = { topology, endpoints, region };
       process.exitCode = await forcePromote(choice, { region, acceptLoss }, output);
     },

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { outputOption, platformOptions, type Output } from "./options.ts";
 
-/** `gameday …`: rehearsals of trouble, with a result for each promise. */
+/** Adds `gameday …`, which runs failure drills and checks each guarantee. */
 export function addGamedayCommands(program: Command): void {
   const gameday = program
     .command("gameday")

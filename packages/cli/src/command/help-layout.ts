@@ -3,8 +3,8 @@ const definition = /^( +(?:\S+ )*\S+ {2,})(\S.*)$/;
 const heading = /^\S.*:$/;
 
 /**
- * Wraps the text of a help page. Paragraphs and definitions are filled anew where a line is too
- * long. Examples stay on one line, so that they can be copied.
+ * Wraps a help page, reflowing paragraphs and definitions that have overlong lines. Examples stay
+ * on one line so that they can be copied.
  */
 export function fitHelp(text: string, width: number): string {
   const lines = text.split("\n");
@@ -24,7 +24,7 @@ function isVerbatim(line: string): boolean {
   return line === "" || line.startsWith(" ") || heading.test(line);
 }
 
-/** Takes the lines that belong to the text before them, which begins at a column. */
+/** Removes and returns the leading continuation lines that are indented to `column`. */
 function restOf(lines: string[], column: number): readonly string[] {
   const end = lines.findIndex((line) => !continues(line, column));
   return lines.splice(0, end === -1 ? lines.length : end).map((line) => line.trim());
@@ -36,7 +36,7 @@ function fit(parts: readonly string[], head: string, width: number): readonly st
   return parts.map((part, at) => (at === 0 ? head : " ".repeat(head.length)) + part);
 }
 
-/** Whether a line goes on with a paragraph or definition whose text begins at a column. */
+/** Whether a line continues a paragraph or definition whose text starts at `column`. */
 function continues(line: string, column: number): boolean {
   const indent = line.length - line.trimStart().length;
   return line.trim() !== "" && indent === column && !heading.test(line);

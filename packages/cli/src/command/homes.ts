@@ -7,7 +7,7 @@ import { wholeNumber } from "./options.ts";
 
 const load = () => import("../fleet/homes.ts");
 
-/** `homes …`: which region each user of a directory lives in. */
+/** Adds `homes …`, which manages the home region of each user in a directory. */
 export function addHomesCommands(program: Command): void {
   const homes = program
     .command("homes")

@@ -4,7 +4,7 @@ import type { ImportOptions } from "../import/import.ts";
 import { dataCommand } from "./data-command.ts";
 import { sourceOptions } from "./options.ts";
 
-/** `import`. */
+/** Adds the `import` command. */
 export function addImportCommand(program: Command): void {
   const description = "copy the data of a ZooKeeper ensemble, an etcd cluster or Consul";
   const command = dataCommand(program, "import <source> [path]", description, [

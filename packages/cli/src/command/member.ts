@@ -9,7 +9,7 @@ type Options = GroupChoice & { readonly output: Output };
 const load = () => import("../fleet/member.ts");
 const timeoutMaxMs = 3_600_000;
 
-/** Who belongs to a group of members, and changes of that while it serves. */
+/** Adds `member …`, which lists and changes a running cluster's membership. */
 export function addMemberCommands(program: Command): void {
   const member = program
     .command("member")

@@ -6,7 +6,7 @@ import type { FollowOptions } from "../migrate/follow.ts";
 import { dataCommand } from "./data-command.ts";
 import { duration, sourceOptions } from "./options.ts";
 
-/** `migrate …`: a move from another system while its clients go on. */
+/** Adds `migrate …`, for live migration from another system. */
 export function addMigrateCommands(program: Command): void {
   const migrate = program
     .command("migrate")

@@ -25,7 +25,7 @@ const kinds: readonly string[] = [
   "zones",
 ];
 
-/** What shows how a platform was and what happened to it. */
+/** Adds the observability commands `events`, `check` and `cost`. */
 export function addObservingCommands(program: Command): void {
   addEvents(program);
   addCheck(program);

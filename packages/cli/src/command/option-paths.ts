@@ -7,8 +7,8 @@ import { usageError } from "../failure/command-error.ts";
 const placeholder = /<(?:[a-z|]*\|)?(?:dir|file|location)>/;
 
 /**
- * Refuses paths in options that a shell has left as they are, such as `--data=~/meridian`, which
- * would make a directory called `~`. To be called before a command runs.
+ * Rejects path options that the shell did not expand, such as `--data=~/meridian`, which would
+ * create a directory named `~`. Call it before the command runs.
  * @throws {CommandError} usage.
  */
 export function checkOptionPaths(command: Command): void {

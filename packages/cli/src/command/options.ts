@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 
 import { limitText, millisecondsOf } from "../text/duration.ts";
 
-/** An option that is a whole number within bounds. */
+/** Returns a parser for an integer option from `min` to `max` inclusive. */
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
@@ -13,13 +13,10 @@ export function wholeNumber(min: number, max: number): (text: string) => number 
   };
 }
 
-/** Greatest number of milliseconds that a timer takes. */
+/** Longest delay that a Node timer supports. */
 const timerMsMax = 2 ** 31 - 1;
 
-/**
- * An option that is a time, in milliseconds or with a unit: `1500`, `1.5s`, `10m`. Gives
- * milliseconds.
- */
+/** Returns a parser that converts a duration option (`1500`, `1.5s`, `10m`) to milliseconds. */
 export function duration(minMs: number, maxMs: number = timerMsMax): (text: string) => number {
   return (text) => {
     const ms = millisecondsOf(text);
@@ -31,7 +28,7 @@ export function duration(minMs: number, maxMs: number = timerMsMax): (text: stri
   };
 }
 
-/** An option that may be given several times. */
+/** Accumulates the values of a repeatable option. */
 export function collect(value: string, previous: readonly string[] | undefined): readonly string[] {
   return [...(previous ?? []), value];
 }
@@ -51,7 +48,7 @@ export const callerRegionFlag: readonly [string, string] = [
   "region the caller is in (default: $MERIDIAN_REGION)",
 ];
 
-/** Options that say as whom to read another system, with the names of etcdctl. */
+/** Adds the credential options for a source system, named after etcdctl's. */
 export function sourceOptions(command: Command): Command {
   return command
     .option(
@@ -63,12 +60,12 @@ export function sourceOptions(command: Command): Command {
     .option("--key <file>", "key of the certificate");
 }
 
-/** Options that say which platform is meant, and where the caller is. */
+/** Adds the options that select the platform and the caller's region. */
 export function platformOptions(command: Command): Command {
   return placeOptions(command).option(...callerRegionFlag);
 }
 
-/** Options that say which platform is meant, and who the caller is. */
+/** Adds the options that select the platform and the caller's credentials. */
 export function placeOptions(command: Command): Command {
   return command
     .option(...topologyFlag)
@@ -77,7 +74,7 @@ export function placeOptions(command: Command): Command {
     .option("--token-file <file>", "token of the caller (default: $MERIDIAN_TOKEN_FILE)");
 }
 
-/** The option that chooses the output format. */
+/** Adds the `--output` option. */
 export function outputOption(command: Command): Command {
   return command.addOption(
     new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"),

@@ -1,9 +1,6 @@
 import type { Command } from "commander";
 
-/**
- * Names that mean the same. People know them from ZooKeeper, etcd, Consul and kubectl, or from
- * another group of commands.
- */
+/** Command synonyms, from ZooKeeper, etcd, Consul, kubectl and other `meridian` command groups. */
 const synonyms: readonly (readonly string[])[] = [
   ["ls", "list", "show", "get"],
   ["rm", "remove", "delete", "del", "revoke", "unset", "prune"],
@@ -14,7 +11,7 @@ const synonyms: readonly (readonly string[])[] = [
   ["verify", "check", "compare"],
 ];
 
-/** Commands of the program for what other tools call differently. */
+/** Maps other tools' command names to their `meridian` equivalents. */
 const elsewhere: Readonly<Record<string, readonly string[]>> = {
   acl: ["access"],
   addauth: ["access", "token"],
@@ -63,7 +60,7 @@ const elsewhere: Readonly<Record<string, readonly string[]>> = {
   version: ["--version"],
 };
 
-/** What the options of other tools are here. */
+/** Maps other tools' options to their `meridian` equivalents. */
 const options: Readonly<Record<string, string>> = {
   "--address": "--endpoints",
   "--cacert": "`meridian context add` with --authority, --certificate and --key",
@@ -88,8 +85,8 @@ const options: Readonly<Record<string, string>> = {
 };
 
 /**
- * Gives every group of commands both `ls` and `list`, and answers the words of other tools with the
- * command that has their meaning. Other unknown words get what is spelled alike.
+ * Aliases `ls` and `list` in every command group, and suggests equivalents for other tools'
+ * commands and options. Other unknown words get spelling suggestions.
  */
 export function takeOtherNames(program: Command): void {
   answerUnknownOptions(program);
@@ -115,7 +112,7 @@ function answerUnknown(
 ): void {
   group.on("command:*", ([word = ""]: readonly string[]) => {
     const names = meant(word) ?? [];
-    // Commander's own answer: the names that are spelled alike.
+    // Fall back to Commander's spelling suggestions.
     if (names.length === 0) (group as Command & { unknownCommand(): void }).unknownCommand();
     const choice = names.length === 1 ? names.join("") : `one of ${names.join(", ")}`;
     group.error(`error: unknown command '${word}'\n(Did you mean ${choice}?)`);

@@ -7,7 +7,7 @@ import { collect, duration, outputOption, platformOptions, topologyFlag } from "
 
 const yearMs = 365 * 86_400_000;
 
-/** `plan …`: what a platform would do, computed without one. */
+/** Adds `plan …`, which predicts latency, the effect of region loss, and growth. */
 export function addPlanCommands(program: Command): void {
   const plan = program
     .command("plan")

@@ -11,7 +11,7 @@ interface ServerOptions extends SingleNodeOptions, Partial<RestoreOptions> {
   readonly fleet?: string;
 }
 
-/** Time to say why a start failed. */
+/** Time allowed for reporting a startup failure before the process exits. */
 const lastWordsMs = 500;
 
 function votersOf(text: string): number {
@@ -19,7 +19,7 @@ function votersOf(text: string): number {
   throw new InvalidArgumentError("It is 1 or 3.");
 }
 
-/** `dev` and `server`. */
+/** Adds the `dev` and `server` commands. */
 export function addPlatformCommands(program: Command): void {
   program
     .command("dev")
@@ -64,7 +64,7 @@ Examples:
       try {
         await dev(options);
       } finally {
-        // What a failed start has left open must not keep the process.
+        // Handles left open by a failed start must not keep the process alive.
         setTimeout(() => process.exit(), lastWordsMs).unref();
       }
       process.exit();
@@ -72,7 +72,7 @@ Examples:
   addServer(program);
 }
 
-/** Parses the address of a server on the web. */
+/** Validates an HTTP or HTTPS URL. */
 function webAddress(text: string): string {
   if (/^https?:\/\/./.test(text) && URL.canParse(text)) return text;
   throw new InvalidArgumentError("Give an address such as http://127.0.0.1:4318.");

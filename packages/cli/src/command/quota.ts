@@ -7,7 +7,7 @@ import { bytesOf, sizeForm } from "../text/size.ts";
 
 const load = () => import("../data/quota.ts");
 
-/** `quota …`: bounds on subtrees. */
+/** Adds `quota …`, which manages subtree quotas. */
 export function addQuotaCommands(program: Command): void {
   const quota = program
     .command("quota")

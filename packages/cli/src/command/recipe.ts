@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import type { GuardOptions, LockOptions } from "../recipe/options.ts";
 import { duration, platformOptions } from "./options.ts";
 
-/** Running a command while something is held. */
+/** Adds the commands that run a program while holding a lock or leadership. */
 export function addRecipeCommands(program: Command): void {
   recipe(program, "lock", "run a command while holding a lock", [
     "lock /locks/billing -- ./bill-customers.sh",

@@ -5,7 +5,7 @@ import { duration, outputOption, platformOptions, type Output, wholeNumber } fro
 
 type Options = ScaleChoice & { readonly output: Output; readonly delay: number };
 
-/** `scale`. */
+/** Adds the `scale` command. */
 export function addScaleCommand(program: Command): void {
   const scale = platformOptions(program.command("scale"))
     .description("add observers to busy regions, and remove them when it is quiet")

@@ -5,7 +5,7 @@ import { dataCommand } from "./data-command.ts";
 
 const load = () => import("../data/shared-values.ts");
 
-/** What all regions may change at the same time: `counter`, `elements` and `fields`. */
+/** Adds `counter`, `elements` and `fields`, for values that regions may update concurrently. */
 export function addSharedValueCommands(program: Command): void {
   dataCommand(program, "counter <path>", "print a counter that all regions may add to", [
     "counter /shared/likes",

@@ -8,7 +8,7 @@ import { dataCommand } from "./data-command.ts";
 
 const load = () => import("../fleet/zone.ts");
 
-/** `zone …`: which promise holds for which paths, and how to change that. */
+/** Adds `zone …`, which shows and changes the consistency policy of path prefixes. */
 export function addZoneCommands(program: Command): void {
   const zone = program
     .command("zone")

@@ -1,13 +1,13 @@
-/** Where something listens or is reached. */
+/** A host and port to listen on or connect to. */
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
 
-/** Form of an address, for messages about a wrong one. */
+/** The expected address format, for error messages. */
 export const addressForm = "host:port, such as 127.0.0.1:7400";
 
-/** Port of a node, where an address has none. */
+/** Port suggested for an address that has none. */
 const usualPort = 7400;
 
 /**
@@ -24,8 +24,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * The address that was meant by a port alone, a URL, a host without a port or an IPv6 address
- * without brackets; undefined when that is not clear. `anywhere` stands for a missing host.
+ * Suggests a correction for a bare port, a URL, a host without a port or an unbracketed IPv6
+ * address. Returns undefined if there is no clear one. `anywhere` replaces a missing host.
  */
 export function meantAddress(text: string, anywhere = "0.0.0.0"): string | undefined {
   const bare = text
@@ -42,7 +42,7 @@ export function meantAddress(text: string, anywhere = "0.0.0.0"): string | undef
   return parseAddress(meant) === undefined || meant === text ? undefined : meant;
 }
 
-/** Message about a text that is no address: the form, what was found and what was meant. */
+/** Describes an invalid address: the expected format, the input and any suggested correction. */
 export function wrongAddress(text: string, anywhere?: string): string {
   const meant = meantAddress(text, anywhere);
   const tail = meant === undefined ? "" : ` (did you mean ${meant}?)`;

@@ -1,7 +1,7 @@
 import type { NodeConfig, ZoneConfig } from "./node-config.ts";
 import { tierOf } from "./role.ts";
 
-/** Every region's own data, and what all regions write. */
+/** Default zones of every platform: per-region data, and shared data that all regions write. */
 const everywhere: readonly ZoneConfig[] = [
   {
     prefix: "/regions/{region}",
@@ -14,8 +14,8 @@ const everywhere: readonly ZoneConfig[] = [
 ];
 
 /**
- * Zones of a platform with a global tier, unless its configuration says otherwise. The node of a
- * zone exists from the beginning: that of flags, so that the first flag needs no parent.
+ * Default zones of a platform with a global tier. A zone's root znode exists from bootstrap, so
+ * `/global/flags` is listed to let the first flag be created without creating its parent.
  */
 export const defaultZones: readonly ZoneConfig[] = [
   { prefix: "/", consistency: "strict", home: "", conflict: "lww", replicate: "all" },

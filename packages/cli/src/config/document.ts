@@ -34,10 +34,7 @@ export function readDocument<T>(file: string, text: string, schema: $ZodType<T>)
   throw new ConfigError(file, placed.sort(byPlace));
 }
 
-/**
- * The problems of a file that was made from another one, at the places where the other one has the
- * same values.
- */
+/** Maps problems in a generated file to the positions of the same values in its source, `text`. */
 export function problemsIn(text: string, problems: readonly Problem[]): readonly Problem[] {
   const { document, place } = parseYaml("", text);
   return problems.map((problem) => {
@@ -47,7 +44,7 @@ export function problemsIn(text: string, problems: readonly Problem[]): readonly
   });
 }
 
-/** What is wrong at which path; `key` is a key of the map at `path` that should not be there. */
+/** A validation error at `path`. If set, `key` is an unexpected key of the map there. */
 interface Finding {
   readonly path: readonly PropertyKey[];
   readonly key?: string;
@@ -79,8 +76,7 @@ function problemsOf(issue: $ZodIssue, root: unknown, schema: $ZodType): readonly
       return [{ path, message: `${head} ${what}${seen}${tail}` }];
     }
     case "custom": {
-      // A refinement that says what it expects shows what it met; a rule across keys speaks for
-      // itself.
+      // A refinement's message names the expected value. A cross-key rule's message is complete.
       const { rule, meant } = issue.params ?? {};
       if (rule === true) return [{ path, message: issue.message }];
       const guess = typeof meant === "string" ? ` (did you mean ${meant}?)` : "";
@@ -108,7 +104,7 @@ function problemsOf(issue: $ZodIssue, root: unknown, schema: $ZodType): readonly
 
 const listForm = "a list, such as [a, b]";
 
-/** What was expected in the place of a value of another type, in the words of such files. */
+/** Describes the expected type of a value in configuration file terms. */
 function expectedType(issue: $ZodIssueInvalidType, schema: $ZodType): string {
   if (!issue.message.startsWith("Invalid input")) return issue.message;
   const { expected, path } = issue;
@@ -119,7 +115,7 @@ function expectedType(issue: $ZodIssueInvalidType, schema: $ZodType): string {
   return keys.length === 0 ? "a map" : `a map with ${keys.join(", ")}`;
 }
 
-/** What to write in the place of a value of another type, where that is clear. */
+/** Suggests a fix for a value of the wrong type, if there is an obvious one. */
 function typeAdvice(expected: string, key: string, found: unknown): string | undefined {
   if (expected === "number" && typeof found === "string") return numberAdvice(key, found);
   if (expected === listForm && typeof found === "string") return "put it in [ ]";
@@ -128,8 +124,8 @@ function typeAdvice(expected: string, key: string, found: unknown): string | und
 }
 
 /**
- * Whole numbers that are written as `120.000`, which YAML takes for 120 and many people for
- * 120,000. Where fractions are expected, they are what they seem.
+ * Finds integers written as `120.000`, which YAML reads as 120 but many locales as 120,000. Fields
+ * that accept fractions are not reported.
  */
 function shrunkNumbers(document: Document, schema: $ZodType): readonly Finding[] {
   const found: Finding[] = [];
@@ -146,7 +142,7 @@ function shrunkNumbers(document: Document, schema: $ZodType): readonly Finding[]
   return found;
 }
 
-/** Keys and places in lists that lead to a value of a document. */
+/** The map keys and list indexes that lead to a value in a document. */
 function pathTo(
   key: number | string | null,
   ancestors: readonly (Document | Node | Pair)[],
@@ -186,7 +182,7 @@ function definitionAt(schema: $ZodType, path: readonly PropertyKey[]): Definitio
 /** The parts of a zod schema's definition that lead to what it holds. */
 interface Definition {
   readonly type?: string;
-  /** Tells whole numbers from others. */
+  /** Distinguishes integers from other numbers. */
   readonly format?: string;
   readonly shape?: Readonly<Record<string, $ZodType>>;
   readonly element?: $ZodType;
@@ -208,7 +204,7 @@ function valueAt(root: unknown, path: readonly PropertyKey[]): unknown {
   return value;
 }
 
-/** Where the value stands, or the nearest one around it that exists. */
+/** Source offset of the value at `path`, or of its nearest existing ancestor. */
 function offsetOf(
   document: Document,
   path: readonly PropertyKey[],
@@ -234,7 +230,7 @@ function dotted(path: readonly PropertyKey[]): string {
   }, "");
 }
 
-/** The value in few letters. */
+/** Formats a value for an error message, truncated to 60 characters. */
 function show(value: unknown): string {
   if (value === undefined || value === null) return "nothing";
   const text = JSON.stringify(value);

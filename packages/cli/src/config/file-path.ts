@@ -1,7 +1,6 @@
 /**
- * What a shell or a word processor would have to change in the path of a file or directory, with
- * what to write; undefined for a path that can be taken as it stands. Such a path would make a
- * directory of that very name.
+ * Returns advice if a path has unexpanded shell syntax or word processor artifacts, or undefined if
+ * it is usable as is. Such a path would create a directory with that literal name.
  */
 export function faultOfPath(path: string): string | undefined {
   const [home] = /^~[^/]*(?=\/|$)/.exec(path) ?? [];

@@ -4,9 +4,9 @@ import { dirname, resolve } from "node:path";
 import { usageError } from "../failure/command-error.ts";
 
 /**
- * Makes a directory that the caller named, with its parents, if it does not exist. Node's own
- * `recursive` never returns where a file system takes no new directories, as /proc does.
- * @throws {CommandError} usage, with what stands in the way.
+ * Creates a directory and any missing parents. Avoids Node's `recursive` option, which hangs on
+ * file systems that do not allow new directories, such as /proc.
+ * @throws {CommandError} usage, with the reason for the failure.
  */
 export function makeDirectory(path: string, mode?: number): void {
   const whole = resolve(path);
@@ -34,7 +34,7 @@ function isMissing(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false }) === undefined;
   } catch (error) {
-    // A file stands where a directory should: the next place up tells it.
+    // An ancestor is a file. The caller reports it after walking up to it.
     if ((error as NodeJS.ErrnoException).code === "ENOTDIR") return true;
     throw error;
   }

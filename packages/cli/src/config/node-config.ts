@@ -23,19 +23,16 @@ import { tokensBelow } from "./token-schema.ts";
 
 export type { DoorConfig, DoorsConfig, LogLevel, Member, ZoneConfig } from "./settings.ts";
 
-/** All that `meridian server` must know to run one node. Paths are absolute. */
+/** The configuration that `meridian server` needs to run one node. Paths are absolute. */
 export interface NodeConfig {
   readonly node: string;
   readonly region: string;
   readonly role: Role;
   readonly group: string | undefined;
   readonly listen: string;
-  /**
-   * What others are told to connect to. Unless stated: the node's address among the members, or
-   * `listen`.
-   */
+  /** Advertised address. Defaults to the node's address in the member list, then to `listen`. */
   readonly advertise: string;
-  /** Directory; undefined for an edge, which keeps nothing. */
+  /** Data directory; undefined for an edge, which persists nothing. */
   readonly data: string | undefined;
   /** Members of the node's own Raft group, itself included; empty for an edge. */
   readonly cluster: readonly Member[];
@@ -48,7 +45,7 @@ export interface NodeConfig {
   readonly regions: Readonly<Record<string, readonly Member[]>>;
   /** Edges that clients may be pointed to. */
   readonly edges: readonly Member[];
-  /** Zone table to found a cluster with; undefined: the built-in one. */
+  /** Zone table to bootstrap the cluster with. Defaults to the built-in one. */
   readonly zones: readonly ZoneConfig[] | undefined;
   /**
    * How a leader makes sure that a strict read is not stale: by asking a quorum, the default, or by
@@ -61,17 +58,17 @@ export interface NodeConfig {
    */
   readonly dataLoss?: "stop" | "rejoin" | undefined;
   readonly doors: DoorsConfig;
-  /** Other systems that have parts of the region's tree, the preferred ones first. */
+  /** External systems that store parts of the region's tree, in order of preference. */
   readonly backend?: readonly BackendConfig[] | undefined;
   /** Certificates of the node. "off" confirms that it speaks plain text on purpose. */
   readonly tls?: NodeTls | "off" | undefined;
-  /** File with the keys that encrypt the data on disk; undefined: it is plain. */
+  /** Key file for encryption at rest. If undefined, data is stored unencrypted. */
   readonly encryption?: { readonly keys: string } | undefined;
-  /** Which tokens the node takes from callers; undefined: none. */
+  /** Token authentication settings. If undefined, the node accepts no tokens. */
   readonly tokens?: TokenSettings | undefined;
-  /** Where `/metrics`, `/livez` and `/readyz` are served over HTTP; undefined: nowhere. */
+  /** HTTP listener for `/metrics`, `/livez` and `/readyz`; disabled if undefined. */
   readonly metrics?: MetricsConfig | undefined;
-  /** Where traces are sent, and how many operations are recorded; undefined: none. */
+  /** Trace destination and sampling rate; tracing is disabled if undefined. */
   readonly traces?: TraceSettings | undefined;
   readonly timeouts: Timeouts;
   readonly limits: Limits;
@@ -108,7 +105,7 @@ export function parseNodeConfig(file: string, text: string): NodeConfig {
   };
 }
 
-/** A backend with its files as seen from a directory. */
+/** Resolves a backend's file paths against a directory. */
 function backendBelow(directory: string, backend: BackendConfig): BackendConfig {
   const at = (path: string | undefined): string | undefined => path && resolve(directory, path);
   const { auth, tls } = backend;
@@ -120,7 +117,7 @@ function backendBelow(directory: string, backend: BackendConfig): BackendConfig 
   return { ...backend, auth: at(auth), tls: files };
 }
 
-/** Files of certificates, as seen from a directory. */
+/** Resolves TLS file paths against a directory. */
 function below(directory: string, files: NodeTls): NodeTls {
   const at = (path: string): string => resolve(directory, path);
   const { authority, certificate, key } = files;

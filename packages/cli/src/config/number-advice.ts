@@ -2,8 +2,8 @@ import { bytesOf } from "../text/size.ts";
 import { millisecondsOf } from "../text/duration.ts";
 
 /**
- * How to write a number that stands in a file as text, such as `"1000"`, `1,000` or `5s`. The end
- * of its key tells the unit: `electionMs`, `reserveBytes`. Undefined when no number was meant.
+ * Suggests how to write a number given as a string, such as `"1000"`, `1,000` or `5s`. The key's
+ * suffix gives the unit: `electionMs`, `reserveBytes`. Returns undefined for non-numeric text.
  */
 export function numberAdvice(key: string, text: string): string | undefined {
   const compact = text.trim();

@@ -2,7 +2,7 @@ import { z } from "zod";
 
 import { faultOfPath } from "./file-path.ts";
 
-/** Path of a file or directory in a configuration. `form` tells what else is expected. */
+/** Schema for a file or directory path. `form` describes the expected value in type errors. */
 export function pathSchema(form?: string): z.ZodType<string> {
   return z
     .string(form)

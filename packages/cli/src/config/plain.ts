@@ -1,11 +1,10 @@
 import { doubledKey } from "../text/json.ts";
 
 /**
- * The value of a text that is a JSON object behind lines of comments, and so YAML as well;
- * undefined when it is anything else. What a program has written is read in a tenth of the time
- * that a reader of YAML takes, which every command and every server would wait for. A key that
- * stands twice in one map, which JSON lets pass, makes it something else: the reader of YAML
- * refuses it at its line.
+ * Parses the YAML subset used by generated files: comment lines followed by a JSON object. Returns
+ * undefined for anything else. This is ten times faster than the YAML parser, which matters at
+ * every startup. Duplicate keys also return undefined, so that the YAML parser rejects them with a
+ * line number.
  */
 export function plainValue(text: string): unknown {
   const body = text.replace(/^(?:#[^\n]*\n)*/, "");
@@ -18,7 +17,7 @@ export function plainValue(text: string): unknown {
   }
 }
 
-/** Text that `plainValue` reads, with indents for people. `comment` goes on top. */
+/** Formats a value as indented JSON for `plainValue`, with `comment` as a header. */
 export function plainText(value: object, comment: string): string {
   const head = comment
     .split("\n")

@@ -1,6 +1,6 @@
 /**
- * One thing wrong with a file, at the place where it stands. Lines and columns count from 1; line 0
- * is a file without any, which cannot be read.
+ * An error in a file, with its position. Lines and columns start at 1; line 0 means that the file
+ * could not be read.
  */
 export interface Problem {
   readonly line: number;
@@ -10,7 +10,7 @@ export interface Problem {
   readonly message: string;
 }
 
-/** A file that cannot be used as it stands. All its problems are told at once. */
+/** An invalid or unreadable configuration file. Reports all of its problems at once. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
   readonly file: string;

@@ -1,4 +1,4 @@
-/** What a node is. */
+/** A node's role in the platform. */
 export type Role = "global-voter" | "witness" | "regional-voter" | "regional-observer" | "edge";
 
 /** The tier that a node serves. */

@@ -22,9 +22,7 @@ import { zoneFaults } from "./zone-rules.ts";
 import { roles, tierOf, type Role } from "./role.ts";
 import { tokensSchema } from "./token-schema.ts";
 
-/**
- * A node's configuration as it stands in the file: optional keys still open, paths still relative.
- */
+/** A node's configuration as written in the file, before optional keys and paths are resolved. */
 export interface NodeDocument {
   readonly node: string;
   readonly region: string;
@@ -105,7 +103,7 @@ const zone = z.strictObject({
   acksShort: z.enum(["fail", "wait"]).optional(),
   edge: z
     .enum(["mirror", "on-demand", "none"])
-    // Nodes of earlier releases read a table only without the key.
+    // Omit the default: nodes of earlier releases cannot read a table that has this key.
     .transform((copies) => (copies === "mirror" ? undefined : copies))
     .optional(),
 });
@@ -168,7 +166,7 @@ const backend = z.strictObject({
   acks: z.literal("async").optional(),
 });
 
-/** One or several. Of a union, faults would not say where they are. */
+/** One backend or a list. Not a zod union, whose errors would lose their paths. */
 const backends = z.unknown().transform((value, context): BackendConfig[] => {
   const one = Array.isArray(value) ? undefined : backend.safeParse(value);
   const { data, error } = one ?? z.array(backend).min(1).max(8).safeParse(value);
@@ -263,7 +261,7 @@ function brokenRules(config: NodeDocument): readonly BrokenRule[] {
   ];
 }
 
-/** A cluster that is founded refuses what is wrong here, and would never serve. */
+/** Checks the zone rules up front: a cluster would reject them at bootstrap and never serve. */
 function* rulesOfZones(config: NodeDocument): Iterable<BrokenRule> {
   const { region, zones } = config;
   if (region === globalCluster) {

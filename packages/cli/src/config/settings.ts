@@ -4,14 +4,14 @@ import type { CallerLimitsTable } from "@meridian/serving";
 
 import type { Role } from "./role.ts";
 
-/** A node as its neighbours know it. */
+/** A node's entry in a member list. */
 export interface Member {
   readonly node: string;
   readonly region: string;
   readonly role: Role;
   /** Voter group of a global voter or witness. */
   readonly group?: string | undefined;
-  /** host:port for callers without a better one. */
+  /** Default host:port, for callers whose region is not in `addressFrom`. */
   readonly address: string;
   /** host:port for callers of certain regions, by region. */
   readonly addressFrom: Readonly<Record<string, string>>;
@@ -30,29 +30,29 @@ export interface ZoneConfig {
   readonly replicate: "all" | "none" | readonly string[];
   /** Regions that may hold the data. Absent: all. */
   readonly residency?: readonly string[] | undefined;
-  /** What becomes of callers in other regions. Default `routed`. */
+  /** How requests from other regions are handled. Default `routed`. */
   readonly outside?: "routed" | "refused" | undefined;
-  /** Other regions that have a write on disk before it is acknowledged. */
+  /** How many other regions must persist a write before it is acknowledged. */
   readonly acks?: "async" | "all" | number | undefined;
   readonly acksShort?: "fail" | "wait" | undefined;
-  /** What edges copy. Absent: everything. */
+  /** How edges replicate the zone. By default they mirror all of it. */
   readonly edge?: "on-demand" | "none" | undefined;
 }
 
 /** The HTTP port of a node. */
 export interface MetricsConfig {
   readonly listen: string;
-  /** Refuse callers without a certificate. Absent: plain text for everybody. */
+  /** Requires client certificates. If absent, the port serves plain text to any caller. */
   readonly certificates?: "required" | undefined;
 }
 
 /** Certificates of a node. */
 export interface NodeTls extends TlsFiles {
-  /** Serve callers in plain text too, while a platform changes to certificates. */
+  /** Also accepts plain-text connections, for use while a platform migrates to TLS. */
   readonly plain?: "accept" | undefined;
 }
 
-/** Overrides of the defaults that the tiers bring; all in milliseconds. */
+/** Overrides of the tier's default timeouts, in milliseconds. */
 export interface Timeouts {
   readonly tickMs?: number | undefined;
   readonly heartbeatMs?: number | undefined;
@@ -60,26 +60,26 @@ export interface Timeouts {
   /** Bounds of the session timeout that clients may ask for. */
   readonly sessionMinMs?: number | undefined;
   readonly sessionMaxMs?: number | undefined;
-  /** Without a leader for this long, clients are sent elsewhere. */
+  /** After this long without a leader, the node redirects its clients. */
   readonly leaderlessMs?: number | undefined;
-  /** Regional nodes: a region that is silent for this long is given up. Default: a day. */
+  /** How long a regional node waits before giving up on a silent region. Default: one day. */
   readonly awayMs?: number | undefined;
 }
 
-/** Overrides of the bounds that the tiers bring. */
+/** Overrides of the tier's default limits. */
 export interface Limits {
-  /** Client streams of this node. */
+  /** Maximum number of client streams on this node. */
   readonly streamsMax?: number | undefined;
-  /** Writes that wait for the leader at this node, and their bytes. */
+  /** Maximum writes waiting for the leader at this node. `writeBytesMax` limits their size. */
   readonly writesMax?: number | undefined;
   readonly writeBytesMax?: number | undefined;
   /** Entries between two snapshots. */
   readonly snapshotEntries?: number | undefined;
-  /** Entries kept behind a snapshot for members that are a little behind. */
+  /** Entries retained after a snapshot, so that slow followers can catch up from the log. */
   readonly keptEntries?: number | undefined;
-  /** Regional nodes: with more deletions to remember, regions are given up after a minute. */
+  /** Above this many tombstones, a regional node gives up on silent regions after a minute. */
   readonly deletionsMax?: number | undefined;
-  /** Disk space held back for a full disk; 0: none. Default 48 MiB. */
+  /** Disk space reserved for when the disk fills up; 0 disables it. Default 48 MiB. */
   readonly reserveBytes?: number | undefined;
   /**
    * Disk space for the history that watches and streams resume from, beyond what memory has room
@@ -87,25 +87,25 @@ export interface Limits {
    */
   readonly historyBytes?: number | undefined;
   /**
-   * Edges: memory for the copy of the tree, which then has the parts that are read most. Default:
-   * it has everything.
+   * Memory limit for an edge's mirror, which then keeps only the most-read parts of the tree. By
+   * default the edge mirrors everything.
    */
   readonly mirrorBytes?: number | undefined;
-  /** What each caller may use, by identity; `default` for all others. */
+  /** Per-caller limits by identity. The `default` entry applies to all other callers. */
   readonly callers?: CallerLimitsTable | undefined;
 }
 
-/** Where programs made for another system connect, and which part of the tree they see. */
+/** A listener for another system's clients, and the subtree that they see. */
 export interface DoorConfig {
   /** host:port; port 0 takes any free one. */
   readonly listen: string;
-  /** Path that those programs take for the root. Default: `/regions/REGION`. */
+  /** Path that those clients see as the root. Default: `/regions/REGION`. */
   readonly root?: string | undefined;
 }
 
-/** Where clients of etcd connect. Their keys lie below `/regions/REGION/etcd` by default. */
+/** The listener for etcd clients. Their keys are under `/regions/REGION/etcd` by default. */
 interface EtcdDoorConfig extends DoorConfig {
-  /** host:port that clients are told to connect to, as etcd's do by themselves; else `listen`. */
+  /** host:port advertised to etcd clients for endpoint discovery. Default: `listen`. */
   readonly advertise?: string | undefined;
 }
 
@@ -115,13 +115,13 @@ export interface DoorsConfig {
   readonly etcd?: EtcdDoorConfig | undefined;
 }
 
-/** Another system that has a part of the region's tree. */
+/** An external system that stores part of the region's tree. */
 export interface BackendConfig {
   /** `etcd://HOST:PORT,…/PREFIX` or `zookeeper://HOST:PORT,…/PATH`. */
   readonly address: string;
-  /** Where its data lies here. Default: where the doors of the region would show it. */
+  /** Path of the backend's data in the tree. Default: where the region's doors would expose it. */
   readonly root?: string | undefined;
-  /** File with `USER:PASSWORD` for etcd, `scheme:proof` for ZooKeeper; undefined: as anyone. */
+  /** Credentials file: `USER:PASSWORD` (etcd) or `scheme:proof` (ZooKeeper). Default: anonymous. */
   readonly auth?: string | undefined;
   /** Files for an encrypted connection; undefined: plain text. */
   readonly tls?:
@@ -131,9 +131,9 @@ export interface BackendConfig {
         readonly key?: string | undefined;
       }
     | undefined;
-  /** `async`: writes are acknowledged before it has them. */
+  /** With `async`, writes are acknowledged before they reach the backend. */
   readonly acks?: "async" | undefined;
 }
 
-/** Severity from which on something is logged. */
+/** Minimum severity to log. */
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "silent";

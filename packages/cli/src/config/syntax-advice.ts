@@ -1,6 +1,6 @@
 import type { Problem } from "./problem.ts";
 
-/** What people and their programs write into YAML files, and what belongs there. */
+/** Common YAML mistakes, each with advice on how to fix it. */
 const habits: readonly (readonly [form: RegExp, message: string])[] = [
   [/(?<=^\s*)```/, "the fence (```) of a code block is no part of the file: delete the line"],
   [/(?<=^\s*)\/\//, "a comment begins with #, not with //"],
@@ -24,8 +24,8 @@ const habits: readonly (readonly [form: RegExp, message: string])[] = [
 ];
 
 /**
- * What is wrong near a line that the reader of YAML stumbled over, if it is one of the habits of
- * people. `line` counts from 1. The cause can stand a line before or behind it.
+ * Looks for a common mistake near a YAML parse error. `line` starts at 1. The adjacent lines are
+ * checked too, because the cause may be there.
  */
 export function syntaxAdvice(
   lines: readonly string[],

@@ -4,8 +4,8 @@ import { decodeText, EncodingError } from "../text/encoding.ts";
 import { ConfigError } from "./problem.ts";
 
 /**
- * Text of a file that an operator named. `advice` ends the message when it cannot be read.
- * @throws {ConfigError} when it cannot be read, or is not text in an encoding that is certain.
+ * Reads a text file named by an operator. `advice` is appended to the message of a read error.
+ * @throws {ConfigError} if the file is unreadable or its encoding cannot be determined.
  */
 export function readText(file: string, advice = ""): string {
   try {

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { filePath } from "./path-schema.ts";
 
 const isUrl = (text: string): boolean => /^https?:/.test(text);
-/** An attacker who can change the keys on their way could sign tokens. */
+/** Rejects plain HTTP except on loopback: replacing the keys in transit allows forged tokens. */
 const isSafe = (text: string): boolean =>
   !text.startsWith("http:") || /^http:\/\/(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])[:/]/.test(text);
 

@@ -20,17 +20,17 @@ export interface TopologyNode {
   readonly process?: string;
   /** File that holds the id of that process; on a local platform. */
   readonly pidFile?: string;
-  /** host:port for callers without a better one. */
+  /** Default host:port, for callers whose region is not in `addressFrom`. */
   readonly address: string;
   /** host:port for callers of certain regions, by region. */
   readonly addressFrom: Readonly<Record<string, string>>;
 }
 
-/** Where everything is: what `meridian dev` writes, and what clients find their way with. */
+/** A platform's nodes and addresses. `meridian dev` writes it, and clients use it for discovery. */
 export interface Topology {
   /** gRPC address of the local platform's control; undefined elsewhere. */
   readonly control?: string;
-  /** Certificates that commands show there; of a secure local platform. */
+  /** Certificates that commands present to a secure local platform. */
   readonly tls?: TlsFiles;
   readonly nodes: readonly TopologyNode[];
 }
@@ -76,7 +76,7 @@ export function parseTopology(file: string, text: string): Topology {
   };
 }
 
-/** Knows the lines of what is wrong. */
+/** Parses a topology with the YAML parser, which can report the line of an error. */
 function readYaml(file: string, text: string): Partial<Topology> {
   const { document, value: read, place } = parseYaml(file, text);
   const fail = (offset: number, path: string, message: string): never => {

@@ -4,7 +4,7 @@ import { ConfigError, type Problem } from "./problem.ts";
 import { syntaxAdvice } from "./syntax-advice.ts";
 import { yaml } from "./yaml.ts";
 
-/** A YAML text that was read, with the places of its values. */
+/** A parsed YAML document with source positions. */
 export interface YamlSource {
   readonly document: Document;
   readonly value: unknown;
@@ -13,9 +13,8 @@ export interface YamlSource {
 }
 
 /**
- * Reads the YAML text of a file. Merge keys (`<<`) are understood.
- * @throws {ConfigError} with the cause in words for people, where the text is no YAML, is empty, or
- * refers to something that is not in it.
+ * Parses a file's YAML text, with support for merge keys (`<<`).
+ * @throws {ConfigError} if the text is invalid, is empty or refers to an undefined anchor.
  */
 export function parseYaml(file: string, text: string): YamlSource {
   const { LineCounter, parseDocument } = yaml();
@@ -40,8 +39,8 @@ export function parseYaml(file: string, text: string): YamlSource {
 }
 
 /**
- * One mistake makes the reader of YAML stumble several times: where the cause of one is known, the
- * others are not told.
+ * Converts parser errors to problems. One mistake often causes several errors, so if the cause of
+ * one is recognized, the others are suppressed.
  */
 function syntaxProblems(
   text: string,
@@ -66,7 +65,7 @@ function inWords({ code, message }: YAMLError): string {
   return message;
 }
 
-/** References such as `*name` to anchors that are not before them. */
+/** Finds aliases such as `*name` that have no preceding anchor. */
 function looseReferences(
   document: Document,
 ): readonly { readonly name: string; readonly offset: number }[] {

@@ -12,9 +12,9 @@ interface PlacedZones {
   readonly zones?: readonly ZoneConfig[] | undefined;
 }
 
-/** A setting of a zone that the nodes of a configuration cannot keep. */
+/** A zone setting that the configured nodes cannot satisfy. */
 interface ZoneFault {
-  /** Place of the zone in the list. */
+  /** Index of the zone in the list. */
   readonly zone: number;
   readonly key: "home" | "residency" | "replicate" | "acks";
   readonly message: string;
@@ -23,9 +23,9 @@ interface ZoneFault {
 /** Regions of a configuration. */
 interface Places {
   readonly known: ReadonlySet<string>;
-  /** Those with a log of the strict zones. */
+  /** Regions that store the log of the strict zones. */
   readonly global: ReadonlySet<string>;
-  /** Those with a cluster of their own. */
+  /** Regions that have a regional cluster. */
   readonly regional: ReadonlySet<string>;
 }
 
@@ -52,7 +52,7 @@ export function* zoneFaults(config: PlacedZones): Iterable<ZoneFault> {
 function* faultsOf(zone: ZoneConfig, regions: Places): Iterable<Omit<ZoneFault, "zone">> {
   const { consistency, home, residency, replicate, acks } = zone;
   const { known, global, regional } = regions;
-  const strangerIn = (names: readonly string[]): string | undefined => {
+  const unknownRegionIn = (names: readonly string[]): string | undefined => {
     const unknown = names.find((name) => name !== template && name !== "" && !known.has(name));
     if (unknown === undefined) return undefined;
     return `no node of this configuration is in ${unknown}; there are ${[...known].join(", ")}`;
@@ -63,7 +63,7 @@ function* faultsOf(zone: ZoneConfig, regions: Places): Iterable<Omit<ZoneFault, 
     ["residency", residency ?? []],
     ["replicate", copies],
   ] as const) {
-    const message = strangerIn(names);
+    const message = unknownRegionIn(names);
     if (message !== undefined) yield { key, message };
   }
   if (residency !== undefined && consistency === "strict") {

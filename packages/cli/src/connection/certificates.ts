@@ -9,14 +9,14 @@ import { decodeText } from "../text/encoding.ts";
 
 /** Certificates of this command: one process runs one command. Undefined for plain text. */
 let chosen: ClientTls | undefined;
-/** Gives the token of this command. Undefined for none. */
+/** Returns this command's bearer token. Undefined if no token is configured. */
 let bearer: (() => string) | undefined;
 
-/** Files of a caller; without a certificate of its own it needs a token. */
+/** A caller's TLS files. A caller without a client certificate needs a token. */
 export type CallerFiles = Pick<TlsFiles, "authority"> & Partial<TlsFiles>;
 
 /**
- * Chooses the certificates that every connection of this command shows.
+ * Sets the certificates that this command presents on every connection.
  * @throws {CommandError} usage, when a file cannot be read.
  */
 export function chooseCertificates(files: CallerFiles | undefined): void {
@@ -31,7 +31,7 @@ export function chooseCertificates(files: CallerFiles | undefined): void {
   checkPair(files, chosen);
 }
 
-/** With the key of another certificate, connections would fail without a reason. */
+/** Checks that the key matches the certificate. A mismatch makes connections fail obscurely. */
 function checkPair(files: CallerFiles | undefined, tls: ClientTls | undefined): void {
   if (tls?.certificate === undefined || tls.key === undefined) return;
   const { certificate = "", key = "" } = files ?? {};
@@ -46,8 +46,8 @@ function checkPair(files: CallerFiles | undefined, tls: ClientTls | undefined): 
 }
 
 /**
- * Chooses the file with the token that every connection of this command sends. It is read again for
- * each call, as such tokens are renewed.
+ * Sets the token file for this command's connections. The file is reread for each request, because
+ * tokens are rotated.
  * @throws {CommandError} usage, when it cannot be read or holds no token.
  */
 export function chooseToken(file: string | undefined): void {
@@ -66,7 +66,7 @@ export function chooseToken(file: string | undefined): void {
   bearer = read;
 }
 
-/** What this command connects with: certificates, a token, or neither. */
+/** Returns this command's certificates and token, either of which may be absent. */
 export function commandCredentials(): {
   readonly tls: ClientTls | undefined;
   readonly bearerToken: (() => string) | undefined;
@@ -79,7 +79,9 @@ export function commandCertificates(): ClientTls | undefined {
   return chosen;
 }
 
-/** Loads what opens channels, with the certificates of this command. */
+/**
+ * Loads the transport and returns a function that opens channels with this command's credentials.
+ */
 export async function channelOpener(): Promise<
   (address: string, options?: ChannelOptions) => Channel
 > {
@@ -88,8 +90,8 @@ export async function channelOpener(): Promise<
 }
 
 /**
- * The text of a file with certificates or a key, from its first line on.
- * @throws {CommandError} usage, when it cannot be read or has none.
+ * Reads a PEM file, starting at its first `-----BEGIN` marker.
+ * @throws {CommandError} usage, if the file is unreadable or has no PEM data.
  */
 export function readPem(file: string): Buffer {
   try {

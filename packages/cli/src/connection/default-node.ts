@@ -8,12 +8,12 @@ import { localTopology } from "./whereabouts.ts";
 /** Where `meridian server` listens by default. */
 export const defaultAddress = "127.0.0.1:7400";
 
-/** A connection on the same machine takes less than a millisecond. */
+/** Probe timeout. A loopback connection normally takes less than a millisecond. */
 const probeMsMax = 300;
 
 /**
- * For commands that name no platform, where there is no local one either: takes the node at the
- * default address when something listens there. To be called before a command runs.
+ * Falls back to the default address if the command names no platform, no local platform exists and
+ * that address accepts connections. Call it before the command runs.
  */
 export async function takeDefaultNode(command: Command): Promise<void> {
   const takesEndpoints = command.options.some(({ long }) => long === "--endpoints");

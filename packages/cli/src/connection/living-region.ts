@@ -4,12 +4,12 @@ import { exitCodes } from "../failure/exit-code.ts";
 import { anyListens } from "./probe.ts";
 import { entryPoints, type Whereabouts } from "./whereabouts.ts";
 
-/** Time for a node of a region to accept a connection. */
+/** Timeout for connecting to a region's node. */
 const probeMsMax = 500;
 
 /**
- * A place to ask from when the caller names none: the first region with a node that can be reached.
- * A region that the caller names stays as it is, dead or alive.
+ * Defaults the caller's region to the first one with a reachable node. An explicitly named region
+ * is kept even if it is down.
  * @throws {CommandError} unavailable, when nothing listens at any address of the topology.
  */
 export async function livingPlace(found: Whereabouts): Promise<Whereabouts> {

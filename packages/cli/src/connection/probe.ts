@@ -10,8 +10,8 @@ export type Open = (to: {
 }) => Pick<Socket, "once" | "destroy">;
 
 /**
- * How an attempt to connect to `host:port` ends: `open`, `silent` when nothing comes in time, or
- * the code of the error. Never rejects.
+ * Tries to connect to `host:port`. Resolves with `open`, `silent` on timeout, or the error code.
+ * Never rejects.
  */
 export function probe(address: string, deadlineMs: number, open: Open = connect): Promise<string> {
   const { host, port } = parseAddress(address) ?? { host: "", port: 0 };
@@ -27,12 +27,12 @@ export function probe(address: string, deadlineMs: number, open: Open = connect)
   });
 }
 
-/** Whether something accepts connections at `host:port`. Says nothing of what it is. */
+/** Whether `host:port` accepts TCP connections. Does not check that it is a Meridian node. */
 export async function listens(address: string, deadlineMs: number): Promise<boolean> {
   return (await probe(address, deadlineMs)) === "open";
 }
 
-/** Whether something listens at one of the addresses at least. */
+/** Whether at least one of the addresses accepts connections. */
 export async function anyListens(
   addresses: readonly string[],
   deadlineMs: number,

@@ -1,7 +1,7 @@
 import { parseAddress } from "../config/address.ts";
 import { type Open, probe } from "./probe.ts";
 
-/** What the system says of a place where no node can be: a mistyped port or name. */
+/** Messages for connection errors that suggest a mistyped port or host name. */
 const reasons: Readonly<Record<string, (host: string, port: number) => string>> = {
   ECONNREFUSED: (host, port) => `nothing listens at ${host}:${port}`,
   ENOTFOUND: (host) => `the name ${host} is not known`,
@@ -10,8 +10,8 @@ const reasons: Readonly<Record<string, (host: string, port: number) => string>> 
 const probeMsMax = 500;
 
 /**
- * Why no connection to any of the addresses is possible now, as the first of them tells it.
- * Undefined when one accepts a connection or may still do: a far or busy node is only slow.
+ * Returns the first address's failure reason if every address definitely fails. Returns undefined
+ * if one accepts a connection or still might, since a distant or busy node is only slow.
  */
 export async function refusedBy(
   addresses: readonly string[],

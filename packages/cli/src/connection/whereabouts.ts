@@ -17,23 +17,23 @@ import { commandCertificates } from "./certificates.ts";
 /** Options of every command that talks to a platform. */
 export interface PlatformChoice {
   readonly topology?: string | undefined;
-  /** host:port, several with commas between them. */
+  /** Comma-separated list of host:port. */
   readonly endpoints?: string | undefined;
   readonly region?: string | undefined;
 }
 
-/** Where the caller is and where the platform is. */
+/** The caller's region and the platform's endpoints. */
 export interface Whereabouts {
   readonly region: string;
   /** The region that the caller named; undefined: `region` is a guess. */
   readonly asked: string | undefined;
-  /** host:port of nodes to begin with, best first. */
+  /** host:port of the seed nodes, in order of preference. */
   readonly endpoints: readonly string[];
   /** Undefined when only endpoints were given. */
   readonly topology: Topology | undefined;
 }
 
-/** Topology file of a local platform with its default directory, seen from where it was started. */
+/** Default topology file of a local platform, relative to its working directory. */
 export const localTopology = ".meridian/topology.yaml";
 
 /** The static tokens of a secure local platform in the working directory. */
@@ -56,8 +56,8 @@ export function findPlatform(
 }
 
 /**
- * Nodes to begin with, for a caller in a region: its regional cluster and edge, then everything
- * else. Without a region, every node at the address for all.
+ * Lists seed addresses for a caller in a region: its regional cluster and edge, then the rest.
+ * Without a region, uses each node's default address.
  */
 export function entryPoints(topology: Topology, region: string | undefined): readonly string[] {
   const order = ({ region: at, tier }: TopologyNode): number =>
@@ -83,8 +83,8 @@ function atEndpoints(list: string, region: string | undefined): Whereabouts {
 }
 
 /**
- * The addresses of a list with commas, in which URLs may stand.
- * @throws {CommandError} usage, when one is wrong or there is none.
+ * Parses a comma-separated list of addresses or URLs.
+ * @throws {CommandError} usage, if an entry is invalid or the list is empty.
  */
 export function endpointsOf(list: string): readonly string[] {
   const endpoints = list
@@ -99,8 +99,8 @@ export function endpointsOf(list: string): readonly string[] {
 }
 
 /**
- * The address in a URL such as http://127.0.0.1:7400/, which people copy; others stay.
- * @throws {CommandError} usage for https without certificates: it would go in plain text.
+ * Extracts host:port from a URL such as http://127.0.0.1:7400/. Other text passes through.
+ * @throws {CommandError} usage, for https without certificates, which would use plain text.
  */
 function hostAndPort(text: string): string {
   if (/^https:/i.test(text) && commandCertificates() === undefined) {
@@ -125,7 +125,9 @@ function inTopology(file: string, asked: string | undefined): Whereabouts {
   return { region, asked, endpoints: entryPoints(topology, region), topology };
 }
 
-/** Which tier to begin with: a regional cluster knows everything and is near. */
+/**
+ * Seed preference by tier. A regional cluster is first: it is close and knows the whole platform.
+ */
 const tierOrder: Readonly<Record<TierName, number>> = { regional: 0, edge: 1, global: 2 };
 
 function nonEmpty(text: string | undefined): string | undefined {

@@ -8,7 +8,7 @@ import { dataText, encodeData, statJson } from "./format.ts";
 import type { ChangesOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";
 
-/** Where to begin, under the name that Kafka's users look for. */
+/** Alias of `--from start` that is familiar to Kafka users. */
 const beginning = "beginning";
 
 /**
@@ -31,7 +31,7 @@ export async function changes(options: ChangesOptions): Promise<ExitCode> {
     for await (const event of events) {
       if (event.kind === "bookmark" && options.bookmarks !== true) continue;
       await (output === "json" ? printJson(jsonOf(event, options)) : print(textOf(event, options)));
-      // What there is at the beginning is one event to people who export it.
+      // With `--once`, the initial snapshot counts as one event so that it can be exported.
       const isWhole = event.kind === "snapshot-end" && options.once === true;
       if ((event.kind === "transaction" || isWhole) && limit.tell()) break;
     }
@@ -70,7 +70,7 @@ function changeJson({ kind, path, data, stat }: NodeChange, { withData }: Change
   };
 }
 
-/** A line a change; the token stands behind the last of a transaction, for only there it holds. */
+/** Formats one line per change. A transaction's token is valid only after its last change. */
 function textOf(event: ChangesEvent, options: ChangesOptions): string {
   const mark = options.withToken === true ? ` token ${event.token}` : "";
   switch (event.kind) {

@@ -3,10 +3,7 @@ import { exitCodes } from "../failure/exit-code.ts";
 import { interruption } from "./interruption.ts";
 import type { EventOptions } from "./options.ts";
 
-/**
- * For how long `watch` and `changes` go on: until they are interrupted, have told as many events as
- * were asked for, or `--timeout` is over.
- */
+/** Stops `watch` and `changes` on interruption, after the requested event count or on timeout. */
 export class EventLimit {
   /** Aborted when no more events are wanted. */
   readonly signal: AbortSignal;
@@ -25,15 +22,15 @@ export class EventLimit {
       this.#late === undefined ? stop.signal : AbortSignal.any([stop.signal, this.#late]);
   }
 
-  /** One more was told. Gives whether that was the last. */
+  /** Counts a printed event and returns whether the limit is reached. */
   tell(): boolean {
     this.#told += 1;
     return this.#told >= this.#count;
   }
 
   /**
-   * There are no more events.
-   * @throws {CommandError} DEADLINE when fewer came in time than were asked for.
+   * Checks the event count after the stream ends.
+   * @throws {CommandError} DEADLINE if the timeout expired before the requested count was reached.
    */
   end(): void {
     if (this.#late?.aborted !== true || this.#count === Infinity || this.#told >= this.#count)

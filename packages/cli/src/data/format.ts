@@ -2,7 +2,7 @@ import type { Stat } from "@meridian/client";
 
 import { escapeJson } from "../text/visible.ts";
 
-/** Data as it stands in JSON: text, or base64 with a note that it is. */
+/** Data in JSON output: text, or base64 if `encoding` is set. */
 export interface EncodedData {
   readonly data: string;
   readonly encoding?: "base64";
@@ -17,10 +17,7 @@ export function encodeData(bytes: Uint8Array): EncodedData {
   }
 }
 
-/**
- * Data in a line for people: text in quotation marks, other bytes as `base64:` and their base64
- * without any. Nothing of it can act on a terminal.
- */
+/** Formats data on one line, safe for a terminal: quoted text, or `base64:…` for binary data. */
 export function dataText(bytes: Uint8Array): string {
   const { data, encoding } = encodeData(bytes);
   return encoding === undefined ? escapeJson(JSON.stringify(data)) : `${encoding}:${data}`;
@@ -28,19 +25,19 @@ export function dataText(bytes: Uint8Array): string {
 
 const briefMax = 60;
 
-/** Data in a cell of a table: its beginning, and without escapes where it has quotes itself. */
+/** Formats truncated data for a table cell. Text that contains quotes is not quoted again. */
 export function briefText(bytes: Uint8Array): string {
   const { data, encoding } = encodeData(bytes.subarray(0, 4 * briefMax));
   const text = encoding === undefined && data.includes('"') ? data : dataText(bytes);
   return text.length > briefMax ? `${text.slice(0, briefMax)}…` : text;
 }
 
-/** Metadata for JSON output; what only eventual zones have is left out elsewhere. */
+/** Metadata for JSON output. `origin` and `vector` appear only for eventual zones. */
 export function statJson({ origin, vector, ...stat }: Stat): object {
   return origin === "" ? stat : { ...stat, origin, vector: vectorJson(vector) };
 }
 
-/** Metadata for people: one `name value` a line. */
+/** Formats metadata as one `name value` pair per line. */
 export function statText({ origin, vector, ctimeMs, mtimeMs, ...stat }: Stat): string {
   const rows: [string, string | number][] = [
     ...Object.entries(stat).map(([name, value]): [string, number] => [name, value as number]),
@@ -51,7 +48,7 @@ export function statText({ origin, vector, ctimeMs, mtimeMs, ...stat }: Stat): s
   return rows.map(([name, value]) => `${name.padEnd(15)} ${value}\n`).join("");
 }
 
-/** A time for people, in UTC. */
+/** Formats a timestamp as ISO 8601 in UTC. */
 export function isoTime(ms: number): string {
   return new Date(ms).toISOString();
 }

@@ -7,21 +7,18 @@ import { decodeText, EncodingError } from "../text/encoding.ts";
 import { note } from "../output/print.ts";
 import { parseJson } from "../text/json.ts";
 
-/** Where the platform keeps its own tables. */
+/** Path prefix of the system tables. */
 const tables = "/meridian/";
-/** Those that people write, which are JSON. */
+/** The system tables that operators edit, which hold JSON. */
 const written: readonly string[] = ["/meridian/access", "/meridian/zones"];
-/** The word that stands for stdin where data is expected. */
+/** The data argument that means stdin. */
 const stdinMark = "-";
-/**
- * Largest node that any server takes by default is 1 MiB; more is refused there, not silently cut
- * here.
- */
+/** Limit on stdin. Far above the default 1 MiB znode limit, which the server itself enforces. */
 const inputBytesMax = 64 * 1024 * 1024;
 
 /**
- * Data from an argument, or all of stdin for `-`: its bytes as they are, but for the tables that
- * the platform reads itself, which are text however they were saved.
+ * Returns the data in an argument, or all of stdin for `-`. Bytes pass through unchanged, except
+ * that system tables are decoded to text.
  */
 export async function dataOf(argument: string, path = ""): Promise<string | Uint8Array> {
   if (argument !== stdinMark) {
@@ -38,7 +35,7 @@ export async function dataOf(argument: string, path = ""): Promise<string | Uint
   return text;
 }
 
-/** Nodes refuse other texts without the place, and of a doubled key they keep the last. */
+/** Validates a table's JSON locally. Servers report no error position and allow duplicate keys. */
 function checkTable(name: string, text: string): void {
   try {
     parseJson(text);
@@ -48,8 +45,8 @@ function checkTable(name: string, text: string): void {
 }
 
 /**
- * Text of a file, or of stdin for `-` and undefined.
- * @throws {CommandError} usage when it cannot be read, or is no UTF-8 or UTF-16.
+ * Reads a text file, or stdin if `file` is `-` or undefined.
+ * @throws {CommandError} usage, if the input is unreadable or is not UTF-8 or UTF-16.
  */
 export async function readInput(file: string | undefined): Promise<string> {
   if (file === undefined || file === stdinMark) return textOf("stdin", await readStdin());

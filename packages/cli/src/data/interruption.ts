@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/**
- * Resolves with the first signal to stop; from now on they do not end the process by themselves.
- */
+/** Resolves with the first SIGINT, SIGTERM or SIGHUP, which then does not kill the process. */
 export function interruption(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
@@ -11,7 +9,7 @@ export function interruption(): Promise<NodeJS.Signals> {
   });
 }
 
-/** Waits for a time. Resolves with false as soon as the signal ends the wait before. */
+/** Sleeps for `forMs`. Resolves with true, or with false as soon as `signal` aborts. */
 export function passes(forMs: number, signal: AbortSignal): Promise<boolean> {
   return sleep(forMs, true, { signal }).catch(() => false);
 }

@@ -29,7 +29,7 @@ export async function list(
   return exitCodes.ok;
 }
 
-/** `meridian journal show`: the whole story of one value. */
+/** `meridian journal show`: prints the details of one journal entry. */
 export async function show(id: string, options: DataOptions): Promise<ExitCode> {
   const entry = await withMeridian(options, (meridian) => meridian.journal.get(id));
   if (options.output === "json") await printJson(jsonOf(entry));
@@ -57,7 +57,7 @@ function storyOf(entry: LostValue): string {
   ].join("");
 }
 
-/** Why readers do not see a value, as a clause. */
+/** Explains why a value lost its conflict, as a clause. */
 export function causeOf({ reason, region, lostTo }: LostValue): string {
   switch (reason) {
     case "later write":

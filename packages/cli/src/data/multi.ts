@@ -14,8 +14,8 @@ import { untilInterrupted, withMeridian } from "./session.ts";
 import { noteProvisional } from "./write.ts";
 
 /**
- * `meridian multi`: operations from the arguments, or without any from a file or stdin, as lines or
- * as JSON. If one is refused, none is done, and the outcome of each is reported.
+ * `meridian multi`: runs operations atomically. They come from the arguments, a file or stdin, as
+ * lines or JSON. If one fails, none is applied and the outcome of each is reported.
  */
 export async function multi(
   lines: readonly string[],
@@ -51,7 +51,7 @@ export async function multi(
   return exitCodes.ok;
 }
 
-/** Operations out of a text: JSON, or one on a line with comments after #. */
+/** Parses operations from JSON, or one per line, skipping lines that start with #. */
 export function operationsOf(text: string): readonly MultiOperation[] {
   if (isJson(text)) return parseOperationsJson(text);
   return text
@@ -61,7 +61,7 @@ export function operationsOf(text: string): readonly MultiOperation[] {
     .map((line) => parseOperation(line));
 }
 
-/** An argument is one operation, whatever lines its data has; or JSON. */
+/** Parses an argument as JSON, or as one operation even if its data spans several lines. */
 function argumentOf(text: string): readonly MultiOperation[] {
   return isJson(text) ? parseOperationsJson(text) : [parseOperation(text.trim())];
 }
@@ -71,8 +71,8 @@ function isJson(text: string): boolean {
 }
 
 /**
- * What became of each operation of a multi that was refused: people are told on stderr which ones
- * failed, programs get one entry for each.
+ * Builds the error for a rejected multi. Text output lists the failed operations on stderr; JSON
+ * output has an entry for every operation.
  */
 function refusal(
   error: unknown,
@@ -93,7 +93,7 @@ function refusal(
     }
   }
   const { exitCode, code, message: text, retryable } = failureOf(error);
-  // People count from 1, as above; the parts of the JSON begin at 0.
+  // Text output numbers operations from 1, JSON output from 0.
   const message =
     output === "json"
       ? text

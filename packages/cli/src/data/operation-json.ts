@@ -5,7 +5,7 @@ import { usageError } from "../failure/command-error.ts";
 import { decodeBase64 } from "../text/base64.ts";
 import { parseJson } from "../text/json.ts";
 
-/** What each kind takes besides `kind` and `path`, and what it has to have. */
+/** The allowed and required keys of each operation kind, besides `kind` and `path`. */
 const shapes: Readonly<
   Record<MultiOperation["kind"], { readonly keys: readonly string[]; readonly needs: string[] }>
 > = {
@@ -29,8 +29,8 @@ const modes: readonly CreateModeName[] = [
 const versionMax = 2 ** 31 - 1;
 
 /**
- * Reads the operations of a multi out of a JSON array, or out of objects that stand one on a line.
- * @throws {CommandError} usage, with the place of what does not fit.
+ * Parses a multi's operations from a JSON array or from JSON lines.
+ * @throws {CommandError} usage, with the position of the invalid input.
  */
 export function parseOperationsJson(text: string): readonly MultiOperation[] {
   const values = text.trimStart().startsWith("[") ? arrayOf(text) : linesOf(text);
@@ -146,7 +146,7 @@ class Fields {
     throw this.#wrong(key, isNeeded && value === undefined ? `a ${key}: ${expected}` : expected);
   }
 
-  /** As JSON output has it: text, or base64 when `encoding` says so. */
+  /** Decodes `data` in the format of JSON output: text, or base64 if `encoding` is set. */
   data(): string | Uint8Array {
     const text = this.text("data") ?? "";
     if (!this.has("encoding")) return text;

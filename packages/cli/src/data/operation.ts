@@ -8,11 +8,11 @@ import { durationForm, millisecondsOf } from "../text/duration.ts";
 
 type Flag = "version" | "sequential" | "parents" | "ephemeral" | "container" | "ttl";
 
-/** Kinds of nodes that do not go together. */
+/** Error message for mutually exclusive create flags. */
 export const createRule =
   "--ephemeral, --container and --ttl exclude each other, --container also --sequential";
 
-/** What each kind of operation takes. */
+/** The argument counts, flags and usage line of each operation kind. */
 const forms: Readonly<
   Record<
     MultiOperation["kind"],
@@ -30,8 +30,7 @@ const forms: Readonly<
 };
 
 /**
- * Reads one part of a multi, in words as a shell would part them; `forms` has the kinds. Data
- * always stands in the line.
+ * Parses one operation of a multi with shell-style quoting; see `forms`. Data is always inline.
  * @throws {CommandError} usage.
  */
 export function parseOperation(line: string): MultiOperation {
@@ -66,10 +65,7 @@ function kindOf(line: string, word: string): MultiOperation["kind"] {
   throw usageError(`no operation is named "${word}"; ${tail}; found: ${line}`);
 }
 
-/**
- * Words of a line: blanks part them, single and double quotes keep them together, a backslash takes
- * the next letter.
- */
+/** Splits a line into words like a shell, honouring quotes and backslash escapes. */
 export function wordsOf(line: string): readonly string[] {
   const words: string[] = [];
   const pattern = /\s*((?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+)\s*/gy;
@@ -98,7 +94,7 @@ interface Values {
   readonly ttl?: string;
 }
 
-/** What kind of node is created. */
+/** Derives the create mode and options from an operation's flags. */
 function traitsOf(line: string, values: Values): CreateTraits {
   const { sequential, parents, ephemeral, container, ttl } = values;
   const kinds = [ephemeral, container, ttl].filter((kind) => kind !== undefined);
@@ -114,7 +110,7 @@ function flagsOf(
   line: string,
   words: readonly string[],
 ): { readonly values: Values; readonly positionals: readonly string[] } {
-  // `check /a -1`: a negative version is no flag.
+  // Keep a negative version, as in `check /a -1`, from being parsed as a flag.
   const args = words.map((word) => (/^-\d+$/.test(word) ? `\0${word}` : word));
   try {
     const { values, positionals } = parseArgs({

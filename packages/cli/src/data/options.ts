@@ -5,9 +5,9 @@ import type { PlatformChoice } from "../connection/whereabouts.ts";
 
 /** Options of every data command. */
 export interface DataOptions extends PlatformChoice {
-  /** Causal token to begin with. */
+  /** Initial causal token. */
   readonly token?: string | undefined;
-  /** Milliseconds until the command gives up; undefined: what the client thinks fit. */
+  /** Timeout in milliseconds. If undefined, the client's defaults apply. */
   readonly timeout?: number | undefined;
   readonly output: Output;
 }
@@ -15,21 +15,21 @@ export interface DataOptions extends PlatformChoice {
 /** Options of commands that read. */
 export interface ReadOptions extends DataOptions {
   readonly consistency?: ReadConsistency | undefined;
-  /** Milliseconds. */
+  /** Maximum staleness in milliseconds. */
   readonly maxStaleness?: number | undefined;
 }
 
 /** Options of commands that write. */
 export interface WriteOptions extends DataOptions {
-  /** Only if the node has this version. */
+  /** Expected version: the write fails if the node has a different one. */
   readonly version?: number | undefined;
 }
 
 /** Options of `delete`. */
 export interface DeleteOptions extends WriteOptions {
-  /** With everything below the node. */
+  /** Also deletes all descendants. */
   readonly recursive?: true;
-  /** A node that does not exist is no failure. */
+  /** Succeeds even if the node does not exist. */
   readonly force?: true;
 }
 
@@ -39,28 +39,28 @@ export interface CreateOptions extends DataOptions {
   readonly ephemeral?: true;
   readonly sequential?: true;
   readonly container?: true;
-  /** Milliseconds. */
+  /** Time to live in milliseconds. */
   readonly ttl?: number | undefined;
 }
 
 /** Options of `ls`. */
 export interface ListOptions extends ReadOptions {
-  /** Everything below the node. */
+  /** Lists all descendants. */
   readonly recursive?: true;
-  /** The same, for hands that know it from `rm -r`. */
+  /** Alias of `recursive`, as in `rm -r`. */
   readonly r?: true;
   readonly stats?: true;
   readonly withData?: true;
-  /** At most this many. */
+  /** Maximum number of children to list. */
   readonly limit?: number | undefined;
-  /** Names after this one. */
+  /** Lists only names that sort after this one. */
   readonly after?: string | undefined;
 }
 
-/** How events are told. */
+/** Output options shared by `watch` and `changes`. */
 export interface EventOptions {
   readonly withData?: true;
-  /** In text output; JSON has it always. */
+  /** Includes each event's token in text output. JSON output always includes it. */
   readonly withToken?: true;
   /** Ends after this many events. */
   readonly count?: number | undefined;
@@ -73,7 +73,7 @@ export interface WatchOptions extends DataOptions, EventOptions {
   readonly depth?: "self" | "subtree";
   readonly recursive?: true;
   readonly kind?: WatchKindName | undefined;
-  /** Token of an event: goes on after it. */
+  /** Resumes after the event with this token. */
   readonly from?: string | undefined;
 }
 
@@ -84,7 +84,7 @@ export interface ChangesOptions extends DataOptions, EventOptions {
   readonly prefix?: readonly string[] | undefined;
   readonly cluster?: string | undefined;
   readonly ownOnly?: true;
-  /** False: ends where only a snapshot could go on. */
+  /** If false, the stream ends instead of falling back to a snapshot. */
   readonly snapshots: boolean;
   readonly bookmarks?: true;
 }

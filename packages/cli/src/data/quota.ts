@@ -12,7 +12,7 @@ import { withMeridian } from "./session.ts";
 
 const head = ["PATH", "NODES", "OF", "BYTES", "OF", "OWNER"];
 
-/** `meridian quota ls`: each quota and what is used of it. Partial (8) when a cluster is silent. */
+/** `meridian quota ls`: lists quotas and usage. Exits with 8 if a cluster is unreachable. */
 export async function list(path: string | undefined, options: DataOptions): Promise<ExitCode> {
   const { region } = findPlatform(options);
   const [{ quotaUsages }, openChannel] = await Promise.all([
@@ -32,7 +32,7 @@ export async function list(path: string | undefined, options: DataOptions): Prom
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
-/** `meridian quota set`: bounds a subtree, in the place of what bounded it before. */
+/** `meridian quota set`: sets a subtree's quota, replacing any previous one. */
 export async function put(
   path: string,
   bounds: { readonly nodes?: number | undefined; readonly bytes?: number | undefined },

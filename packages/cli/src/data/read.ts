@@ -11,8 +11,8 @@ import { reading, withAnswer } from "./session.ts";
 import { subtreeOf } from "./subtree.ts";
 
 /**
- * `meridian get`: the data as it is. A terminal gets a line break behind it, and nothing that would
- * act on it: control characters are escaped, bytes that are no text shown as base64.
+ * `meridian get`: prints a node's raw data. On a terminal it adds a newline, escapes control
+ * characters and shows binary data as base64.
  */
 export async function get(path: string, options: ReadOptions): Promise<ExitCode> {
   await withAnswer(options, async (meridian) => {
@@ -54,7 +54,9 @@ export async function stat(path: string, options: ReadOptions): Promise<ExitCode
   return exitCodes.ok;
 }
 
-/** `meridian ls`: names of the children or of all below, with stats a table; also by pages. */
+/**
+ * `meridian ls`: lists children, optionally paginated, or all descendants. Stats make it a table.
+ */
 export async function ls(path: string, options: ListOptions): Promise<ExitCode> {
   const { stats: withStats = false, withData = false, limit, after: startAfter, output } = options;
   const recursive = (options.recursive ?? options.r) === true;
@@ -120,7 +122,7 @@ function freshness({ consistency, maxStaleness }: ReadOptions): {
 function longRow(own: Stat | undefined): readonly unknown[] {
   if (own === undefined) return [];
   const kind = own.ephemeralOwner === 0 ? "" : "ephemeral";
-  // Nodes that the platform began with have no time.
+  // Nodes created at bootstrap have no timestamp.
   const changed = own.mtimeMs === 0 ? "" : isoTime(own.mtimeMs);
   return [own.version, own.dataLength, own.numChildren, kind, changed];
 }

@@ -11,17 +11,17 @@ import { lookAtFleet } from "../fleet/fleet.ts";
 import { note } from "../output/print.ts";
 import type { DataOptions } from "./options.ts";
 
-/** After this long a person wants to know what is waited for. */
-const patienceMs = 2_000;
+/** Delay before the command reports what it is waiting for. */
+const noticeDelayMs = 2_000;
 /**
- * A node that was started just before the command listens by then, on a busy machine too: after
- * this long an address that refuses is taken for mistyped.
+ * After this long, an address that refuses connections is assumed to be mistyped. A node started
+ * just before the command is listening by then, even on a busy machine.
  */
 const refusedMsMax = 5_000;
 
 /**
- * Connects for the time of one piece of work, and closes whatever it opened. `sessionTimeoutMs`:
- * how soon others may take over what a session held when this process or its region is gone.
+ * Connects, runs `work` and closes the client. `sessionTimeoutMs` sets how soon other clients may
+ * take over what the session holds if this process or its region fails.
  */
 export async function withMeridian<T>(
   options: DataOptions & { readonly sessionTimeoutMs?: number },
@@ -29,10 +29,10 @@ export async function withMeridian<T>(
 ): Promise<T> {
   const { region, endpoints } = await livingPlace(findPlatform(options));
   const { connect } = await import("@meridian/client");
-  const impatient = setTimeout(() => void tellWaiting(endpoints), patienceMs);
+  const noticeTimer = setTimeout(() => void tellWaiting(endpoints), noticeDelayMs);
   const hopeless = new AbortController();
   const check = setTimeout(() => void giveUpIfRefused(endpoints, hopeless), refusedMsMax);
-  // A time that the caller gives is for waiting, such as for a platform that starts.
+  // An explicit timeout means the caller wants to wait, for example for a platform to start.
   if (options.timeout !== undefined) clearTimeout(check);
   await using meridian = await connect({
     endpoints,
@@ -45,26 +45,23 @@ export async function withMeridian<T>(
     signal: hopeless.signal,
     ...commandCredentials(),
   }).finally(() => {
-    clearTimeout(impatient);
+    clearTimeout(noticeTimer);
     clearTimeout(check);
   });
   return await work(meridian);
 }
 
-/**
- * Connects for work that takes no time when all is well. When it does, the command says what it
- * waits for.
- */
+/** Like `withMeridian`, for work that is normally fast. Prints a notice if the response is slow. */
 export function withAnswer<T>(
   options: DataOptions,
   work: (meridian: Meridian) => Promise<T>,
 ): Promise<T> {
   return withMeridian(options, async (meridian) => {
-    const impatient = setTimeout(() => void tellUnanswered(options), patienceMs);
+    const noticeTimer = setTimeout(() => void tellUnanswered(options), noticeDelayMs);
     try {
       return await work(meridian);
     } finally {
-      clearTimeout(impatient);
+      clearTimeout(noticeTimer);
     }
   });
 }
@@ -89,7 +86,7 @@ async function giveUpIfRefused(
   hopeless.abort(new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", message));
 }
 
-/** The command waits for a node that starts, and says so after a while. */
+/** Reports that the command is still trying to connect, with the reason if known. */
 async function tellWaiting(endpoints: readonly string[]): Promise<void> {
   const reason = await refusedBy(endpoints);
   if (reason !== undefined) return note(`${reason} yet; still trying`);
@@ -99,8 +96,8 @@ async function tellWaiting(endpoints: readonly string[]): Promise<void> {
 }
 
 /**
- * Waits until the command is interrupted: what is ephemeral lives for so long. Rejects when the
- * session that owns it ends before.
+ * Keeps an ephemeral node alive until the command is interrupted. Rejects if the owning session
+ * expires first.
  */
 export async function untilInterrupted(
   meridian: Meridian,
@@ -119,9 +116,9 @@ export async function untilInterrupted(
 }
 
 /**
- * Runs a read. If a zone cannot give the consistency asked for (as a strict read where no cluster
- * owns the data), the error is a refused consistency, not a missing feature. If the owner of strict
- * data cannot be reached, the error says how to read the copy of the region.
+ * Awaits a read and refines its errors. A consistency level that the zone cannot provide (such as a
+ * strict read of data that no cluster owns) becomes a consistency error, not a missing feature. If
+ * the owner of strict data is unreachable, the error suggests a regional read.
  */
 export async function reading<T>(consistency: string | undefined, read: Promise<T>): Promise<T> {
   try {

@@ -8,7 +8,7 @@ import { line } from "../text/visible.ts";
 import type { DataOptions } from "./options.ts";
 import { withAnswer } from "./session.ts";
 
-/** `meridian counter`: the value, after something was added to it. */
+/** `meridian counter`: applies `--add`, if given, and prints the value. */
 export async function counter(
   path: string,
   { add, ...options }: DataOptions & { readonly add?: number },
@@ -22,7 +22,7 @@ export async function counter(
   return exitCodes.ok;
 }
 
-/** `meridian elements`: one line an element, after some were added or removed. */
+/** `meridian elements`: applies any additions and removals, then prints one element per line. */
 export async function elements(
   path: string,
   {
@@ -43,7 +43,7 @@ export async function elements(
   return exitCodes.ok;
 }
 
-/** `meridian fields`: one line a field, after some were set or removed. */
+/** `meridian fields`: applies any updates and removals, then prints one field per line. */
 export async function fields(
   path: string,
   {
@@ -71,7 +71,7 @@ function fieldOf(text: string): readonly [name: string, value: JsonValue] {
   throw usageError(`a field is given as name=value, found ${JSON.stringify(text)}`);
 }
 
-/** What the command line means: JSON where it is that, else text. */
+/** Parses an argument as JSON, falling back to a plain string. */
 function valueOf(text: string): JsonValue {
   try {
     return parseJson(text) as JsonValue;

@@ -8,7 +8,7 @@ import { dataOf } from "./input.ts";
 import type { DataOptions } from "./options.ts";
 import { withAnswer } from "./session.ts";
 
-/** `meridian siblings`: one line a value, that which readers see first. */
+/** `meridian siblings`: prints one value per line, starting with the one that readers see. */
 export async function siblings(path: string, options: DataOptions): Promise<ExitCode> {
   const values = await withAnswer(options, (meridian) => meridian.siblings(path).get());
   if (options.output === "json") await printJson({ path, siblings: values.map(jsonOf) });

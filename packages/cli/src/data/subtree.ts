@@ -3,19 +3,19 @@ import type { ChildList, ChildrenOptions, Meridian } from "@meridian/client";
 import { failureOf } from "../failure/report.ts";
 import { note } from "../output/print.ts";
 
-/** So many nodes are asked for their children at the same time. */
+/** Maximum number of concurrent `children` requests. */
 const concurrency = 16;
 
-/** Everything below a node, by its names from there, such as `a/b`. */
+/** A node's descendants, named by relative paths such as `a/b`. */
 export interface Subtree {
   readonly list: ChildList;
-  /** Whether some of it could not be listed, which was told on stderr. */
+  /** Whether part of the subtree could not be listed. The errors are reported on stderr. */
   readonly isPartial: boolean;
 }
 
 /**
- * Lists everything below a node. Each node is read on its own, so that changes meanwhile may be
- * seen in part. What the caller may not list, or what no region can give, is left out.
+ * Lists a node's descendants. Nodes are read separately, so the result is not a consistent
+ * snapshot. Subtrees that are forbidden or unavailable are omitted.
  * @throws {MeridianError} when the node itself cannot be listed.
  */
 export async function subtreeOf(
@@ -59,7 +59,7 @@ export async function subtreeOf(
   return { list: { ...top, children, names }, isPartial };
 }
 
-/** Puts nodes directly before what is below them. */
+/** Returns a key that sorts each node directly before its descendants. */
 function sortKey(name: string): string {
   return name.replaceAll("/", "\0");
 }

@@ -10,8 +10,8 @@ import type { WatchOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";
 
 /**
- * `meridian watch`: one line an event until interrupted. With a token it begins after what the
- * token has seen: an event's own token resumes after that event.
+ * `meridian watch`: prints one line per event until interrupted. Given a token, it starts after
+ * that position, so an event's token resumes after that event.
  */
 export async function watch(path: string, options: WatchOptions): Promise<ExitCode> {
   const { consistency, token, from = token, withData = false, output } = options;
@@ -29,7 +29,7 @@ export async function watch(path: string, options: WatchOptions): Promise<ExitCo
         }
         return;
       } catch (error) {
-        // The reader of the lines is slow. Nothing is lost: the watch continues where it was.
+        // The consumer of stdout is slow. Resume from the last token, so no event is lost.
         if (!hasCode(error, "OVERLOADED") || events.token === "") throw error;
         place = events.token;
       }

@@ -36,7 +36,10 @@ export async function set(
   return exitCodes.ok;
 }
 
-/** The new version: a number for scripts, which a person could take for an exit code. */
+/**
+ * Formats the new version: bare for scripts, labelled on a terminal so that it is not mistaken for
+ * an exit code.
+ */
 export function versionText(
   { path, stat }: Pick<Written, "path" | "stat">,
   isTerminal: boolean = process.stdout.isTTY,
@@ -100,7 +103,7 @@ async function setOrCreate(
   data: string | Uint8Array,
 ): Promise<Written> {
   for (;;) {
-    // Both go out at once and are applied in this order: one of them fits, in one round trip.
+    // The requests are pipelined and applied in order, so either case takes one round trip.
     const [changed, created] = await Promise.allSettled([
       meridian.set(path, data),
       meridian.create(path, data, { parents: true }),
@@ -125,14 +128,14 @@ async function printWritten(
   } else await printJson({ path, stat: statJson(stat), receipt, token: meridian.token });
 }
 
-/** Says that a write is not final, and how to learn what becomes of it. */
+/** If a write is provisional, prints a notice with the command that shows its outcome. */
 export function noteProvisional({ id, servedBy: { region } }: Receipt): void {
   if (id === undefined) return;
   note(`${region} is cut off from the global tier, and keeps this write until it is back`);
   note(`meridian receipts ${id} --region ${region}   tells what became of it`);
 }
 
-/** Says how to delete a node that a zone keeps. Rethrows everything else. */
+/** Rethrows a delete error, adding advice if the node belongs to the zone table. */
 function adviseOnZone(error: unknown): never {
   const { exitCode, code, message } = failureOf(error);
   const [refusal, path] = /"(.+)" belongs to the zone table.*$/.exec(message) ?? [];
@@ -141,7 +144,7 @@ function adviseOnZone(error: unknown): never {
   throw new CommandError(exitCode, code, `${refusal}; ${advice}`, { cause: error });
 }
 
-/** A write, and what to do when it is refused with a code: by default, when it lacks a node. */
+/** Awaits a write and appends `hint` to the error if it fails with the code `refusal`. */
 async function orHint<T>(
   write: Promise<T>,
   hint: string,
@@ -152,7 +155,7 @@ async function orHint<T>(
   } catch (error) {
     if (!hasCode(error, refusal)) throw error;
     const { exitCode, code, message } = failureOf(error);
-    // Servers of all releases have to word a refusal alike: it is part of what they agree on.
+    // Fix the grammar here: the message is replicated state, so all server releases must match.
     const text = message.replace(/\b1 children$/, "1 child");
     throw new CommandError(exitCode, code, `${text}; ${hint}`, { cause: error });
   }

@@ -1,15 +1,13 @@
 import { exitCodes, type ExitCode } from "./exit-code.ts";
 
-/** Why a command could not do its work, when no refusal of the platform says so already. */
+/** A command failure that is not already described by a platform error. */
 export class CommandError extends Error {
   override readonly name = "CommandError";
   readonly exitCode: ExitCode;
-  /**
-   * As in JSON output: a code of the platform where one fits, otherwise one of the command's own.
-   */
+  /** Error code for JSON output: a platform code if one fits, otherwise a CLI-specific one. */
   readonly code: string;
   readonly retryable: boolean;
-  /** What JSON output says besides. */
+  /** Additional fields for JSON output. */
   readonly details: Readonly<Record<string, unknown>>;
   constructor(
     exitCode: ExitCode,
@@ -28,7 +26,7 @@ export class CommandError extends Error {
   }
 }
 
-/** The command line asks for something that does not exist or does not fit together. */
+/** Creates the error for invalid or conflicting command-line arguments. */
 export function usageError(message: string): CommandError {
   return new CommandError(exitCodes.usage, "BAD_ARGUMENTS", message);
 }

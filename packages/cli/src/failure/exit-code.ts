@@ -1,6 +1,6 @@
 import type { MeridianErrorCode } from "@meridian/wire";
 
-/** What a process of `meridian` ends with. Scripts rely on the numbers. */
+/** Exit code of a `meridian` process. Scripts rely on these numbers. */
 export type ExitCode = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
 /** The exit codes by meaning. */
@@ -27,9 +27,9 @@ export const exitCodes: {
 };
 
 /**
- * Exit code for a refusal of the platform. A strict operation in a region that is cut off from the
- * global tier is a consistency that cannot be had (7), not a service that is down (3): the region
- * serves weaker reads meanwhile.
+ * Maps a platform error to an exit code. A strict operation in a region cut off from the global
+ * tier exits with 7 (consistency), not 3 (unavailable), because the region still serves weaker
+ * reads.
  */
 export function exitCodeOf(code: MeridianErrorCode): ExitCode {
   switch (code) {

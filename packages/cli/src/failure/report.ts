@@ -14,7 +14,7 @@ export interface Failure {
   readonly code: string;
   readonly message: string;
   readonly retryable: boolean;
-  /** What JSON says besides. */
+  /** Additional fields for JSON output. */
   readonly details?: Readonly<Record<string, unknown>>;
 }
 
@@ -30,7 +30,7 @@ export function failureOf(error: unknown): Failure {
   }
   if (isMeridianError(error)) {
     const { code, description, retryable } = error;
-    // Advice for programs means nothing at a terminal.
+    // Strip advice about the client API, which does not apply on the command line.
     const message = description.replace(/; call \w+\(\) .*$/, "");
     return { exitCode: exitCodeOf(code), code, message, retryable };
   }
@@ -39,7 +39,7 @@ export function failureOf(error: unknown): Failure {
   return { exitCode: exitCodes.failure, code: "INTERNAL", message, retryable: false };
 }
 
-/** Tells a failure: as JSON on stdout when the output is JSON, else as a line on stderr. */
+/** Reports a failure as JSON on stdout, or as a line on stderr for text output. */
 export function reportFailure(failure: Failure, output: "text" | "json"): void {
   const { code, retryable, details } = failure;
   const message = code === "INTERNAL" ? failure.message : withoutCalls(failure.message);
@@ -52,22 +52,22 @@ export function reportFailure(failure: Failure, output: "text" | "json"): void {
   process.stderr.write(`meridian: ${visibleLines(message)}${tail}\n`);
 }
 
-/** Node's text of a refused system call: `ENOENT: no such file or directory, open 'a.yaml'`. */
+/** Matches Node's system call errors: `ENOENT: no such file or directory, open 'a.yaml'`. */
 const systemCall = /\bE[A-Z0-9]+: ([^,\n]+), [a-z]+(?: '([^'\n]*)')?(?: -> '[^'\n]*')?/g;
 
-/** Leaves of refused system calls the reason, and the path unless the text names it before. */
+/** Shortens system call errors to the reason, plus the path if not already mentioned. */
 function withoutCalls(message: string): string {
   return message.replaceAll(systemCall, (_, reason: string, path: string | undefined, at: number) =>
     path === undefined || message.slice(0, at).includes(path) ? reason : `${path}: ${reason}`,
   );
 }
 
-/** What the operating system refused: a file that is not there, a port that may not be opened. */
+/** Whether an error comes from a system call, such as opening a missing file. */
 function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && "syscall" in error && "code" in error;
 }
 
-/** Refusals that end with another path: the caller named the wrong one. */
+/** Error codes that mean the caller gave a bad path. */
 const pathFaults = new Set(["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM", "ENAMETOOLONG"]);
 
 function systemFailure({ code = "", message, path }: NodeJS.ErrnoException): Failure {
@@ -78,7 +78,8 @@ function systemFailure({ code = "", message, path }: NodeJS.ErrnoException): Fai
 }
 
 /**
- * By name, not by class: loading the class would load the protocol into commands that never use it.
+ * Detects a `MeridianError` by name. Importing the class would load the protocol into commands that
+ * never use it.
  */
 function isMeridianError(error: unknown): error is MeridianError {
   return error instanceof Error && error.name === "MeridianError" && "code" in error;

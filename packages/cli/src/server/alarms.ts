@@ -2,12 +2,12 @@ import type { EventJournal } from "@meridian/metrics";
 
 import type { Log } from "./log.ts";
 
-/** The same warning is an event once in this time. */
+/** Minimum interval between events for the same warning. */
 const quietMs = 60_000;
-/** Warnings that are events of their own, or answers to an operator. */
+/** Warnings that raise no alarm: they have their own events, or respond to an operator. */
 const told: ReadonlySet<string> = new Set(["partition state", "change of members"]);
 
-/** A log whose warnings and errors are noted as alarms too; their fields stay in the log. */
+/** Wraps a log to also record warnings and errors as alarms. Their fields stay in the log. */
 export function alarmingLog(log: Log, journal: EventJournal): Log {
   const toldAtMs = new Map<string, number>();
   const note = (level: "warning" | "bad", fields: object, message: string): void => {
@@ -17,7 +17,7 @@ export function alarmingLog(log: Log, journal: EventJournal): Log {
     toldAtMs.set(message, nowMs);
     const { error } = fields as { readonly error?: unknown };
     const cause = typeof error === "string" ? error : "";
-    // Many nodes may have the same trouble: that is one event.
+    // The shared key merges the same alarm from many nodes into one event.
     journal.add({ key: `alarm/${message}`, kind: "alarm", level, text: message, cause });
   };
   return {

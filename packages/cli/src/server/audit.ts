@@ -20,7 +20,7 @@ export function openAudit({ node, data }: NodeConfig, log: Log): AuditTrail {
   });
 }
 
-/** Logs and records callers that a node turns away before they can ask for anything. */
+/** Returns a handler that logs and audits rejected connections. */
 export function turnedAway(trail: AuditTrail, config: NodeConfig, log: Log): OnRefusal {
   const tell = callerLog(log, () => systemClock.nowMs(), "refused a caller");
   const position = { cluster: clusterOf(config), index: 0 };
@@ -31,7 +31,7 @@ export function turnedAway(trail: AuditTrail, config: NodeConfig, log: Log): OnR
   };
 }
 
-/** Records callers who wanted to see what is shown to operators only. */
+/** Returns a handler that audits denied requests for operator-only information. */
 export function refusedInspection(
   trail: AuditTrail,
   config: NodeConfig,
@@ -46,12 +46,12 @@ function clusterOf({ role, region }: NodeConfig): string {
   return tierOf(role) === "global" ? "global" : region;
 }
 
-/** The services of a node, which also tell of its audit records and record what operators do. */
+/** Extends a node's services to serve its audit records and to audit operator actions. */
 export function withAudit(services: Services, trail: AuditTrail, config: NodeConfig): Services {
   const { admin } = services;
   if (admin === undefined) return services;
   const cluster = clusterOf(config);
-  /** Records a call of an operator once it has succeeded. */
+  /** Wraps an operator call so that it is audited once it succeeds. */
   const recorded = <Request, Answer>(
     action: string,
     call: (request: Request, caller: Caller) => Eventually<Answer>,

@@ -1,8 +1,8 @@
 import type { Log } from "./log.ts";
 
-/** For this long, a caller that is refused again for the same reason is only counted. */
+/** Repeated rejections of a caller for one reason are counted, not logged, in this window. */
 const quietMs = 60_000;
-/** Reasons remembered. Beyond it a flood of different ones is logged no more until some pass. */
+/** Maximum tracked address and reason pairs. New ones are not logged until old ones expire. */
 const rememberedMax = 200;
 
 /** A caller to be logged, and why. */
@@ -12,8 +12,8 @@ interface LoggedCaller {
 }
 
 /**
- * Logs callers, such as those that a node turns away: each reason once a minute for each address,
- * so that a caller that keeps trying does not fill the disk. `nowMs` is the time for that.
+ * Returns a rate-limited logger for callers, such as rejected ones. It logs each address and reason
+ * once a minute by the clock `nowMs`, so a retrying caller cannot fill the disk.
  */
 export function callerLog(
   log: Log,

@@ -13,8 +13,8 @@ import { callerLog } from "./caller-log.ts";
 import { baseName } from "./successor-name.ts";
 
 /**
- * The certificates that a node's configuration names. Undefined without `tls`: the node then speaks
- * plain text, which is said at each start unless it listens on this machine only.
+ * Loads and watches a node's certificates, or returns undefined if it serves plain text. Logs a
+ * warning if the node is open to other machines (see `isOpen`).
  * @throws {CommandError} usage, for files that cannot be used.
  */
 export async function certificatesOf(
@@ -52,7 +52,7 @@ export async function certificatesOf(
   }
 }
 
-/** Says that a certificate belongs to another owner than this node: peers would refuse it. */
+/** Returns a warning if the certificate was issued to another identity: peers would reject it. */
 function misfit({ node, region }: NodeConfig, { current }: WatchedCertificates): string[] {
   const identity = identityOfNames(new X509Certificate(current.certificate).subjectAltName);
   if (identity === undefined) return [];
@@ -62,7 +62,7 @@ function misfit({ node, region }: NodeConfig, { current }: WatchedCertificates):
   return [`${whose}, and this is the node ${node} in ${region}: others refuse it`];
 }
 
-/** Logs callers in plain text, each address at most once a minute. */
+/** Logs plain-text connections, at most once a minute per address. */
 function plainCallers(log: Log): (from: string) => void {
   const told = callerLog(log, () => systemClock.nowMs(), "a caller speaks plain text");
   return (from) => told({ from });

@@ -13,8 +13,8 @@ export async function restoreConfigured(config: NodeConfig, source: RestoreSourc
 }
 
 /**
- * Starts a node with its log; `logFile`: where that is appended, instead of stderr. Its failures,
- * also later ones, say what an operator can do about them.
+ * Starts a node that logs to `logFile`, or to stderr by default. Startup and runtime failures
+ * include advice for the operator.
  */
 export async function startConfigured(config: NodeConfig, logFile?: string): Promise<RunningNode> {
   const { node, role, dataLoss } = config;

@@ -7,8 +7,8 @@ import { usageError } from "../failure/command-error.ts";
 import { decodeText } from "../text/encoding.ts";
 
 /**
- * What encrypts the data of a node; undefined if nothing does.
- * @throws {CommandError} usage, when the file of the keys cannot be used.
+ * Loads the cipher for a node's data, or returns undefined if encryption is off.
+ * @throws {CommandError} usage, if the key file cannot be used.
  */
 export async function cipherOf({ node, encryption }: NodeConfig): Promise<Cipher | undefined> {
   if (encryption === undefined) return undefined;

@@ -1,10 +1,10 @@
 import { mkdir, open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 
-/** Text that is written at once, in letters. */
+/** Number of buffered characters that triggers a write. */
 const batchMax = 256 * 1024;
 
-/** Writes lines into a file, a batch in memory at a time; whole and durable, or not at all. */
+/** Writes lines to a file atomically and durably, buffering one batch at a time. */
 export async function writeLines(path: string, lines: Iterable<string>): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   const file = await open(`${path}.part`, "w");
@@ -25,7 +25,7 @@ export async function writeLines(path: string, lines: Iterable<string>): Promise
   await syncDirectory(dirname(path));
 }
 
-/** A name that is not synced may vanish in a power failure. */
+/** Syncs a directory so that its new entries survive a power failure. */
 async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, "r");
   try {

@@ -6,17 +6,16 @@ import type { Channel } from "@meridian/transport";
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Log } from "./log.ts";
 
-/** The ways of a node to others. */
+/** The local member and the connections through which a door reaches other clusters. */
 export interface DoorWays {
   readonly member: GroupMember;
-  /** The connection to an address, shared by all who use it. */
+  /** Returns the shared connection to an address. */
   readonly channelTo: (address: string) => Channel;
 }
 
 /**
- * Finds members of other clusters for a door: of the one that owns its root, where that is not the
- * node's own, and of any that owns a part below. Each call gives the next member, so that clients
- * that come back get past one that is lost.
+ * Routes a door to other clusters: the owner of its root, if remote, and the owners of subtrees.
+ * Calls rotate through the members, so a reconnecting client gets past a failed one.
  */
 export function waysOf(
   root: string,
@@ -36,7 +35,7 @@ export function waysOf(
   const owner = (): Channel | undefined => {
     const { tree, place } = member;
     const { cluster } = tree.ownership(root);
-    // Nothing is known of zones yet, or every region owns the root.
+    // Serve locally if zones are not known yet, or if this cluster or every region owns the root.
     if (tree.cluster === "" || cluster === undefined || cluster === place.cluster) return undefined;
     const channel = memberOf(cluster);
     if (channel !== undefined && !isTold) void tellCost(channel, { root, cluster }, log);
@@ -46,7 +45,7 @@ export function waysOf(
   return { owner, memberOf };
 }
 
-/** Says once what a root elsewhere costs. */
+/** Warns that another cluster owns a door's root, and logs the round-trip time to it. */
 async function tellCost(channel: Channel, fields: object, log: Log): Promise<void> {
   const message = "the root of a door belongs to another cluster: each operation travels there";
   try {

@@ -5,18 +5,18 @@ import type { NodeConfig } from "../config/node-config.ts";
 import { tierOf } from "../config/role.ts";
 import type { Member } from "../config/settings.ts";
 
-/** A cluster begins anew although others have copies of what it held: its data was lost. */
+/** A cluster lost its data: it is starting empty, but other clusters mirror its old history. */
 export class LostClusterError extends Error {
   override readonly name = "LostClusterError";
 }
 
-/** What the question to other clusters needs. */
+/** Options for `EarlierHistory`. */
 export interface EarlierHistoryOptions {
   readonly config: NodeConfig;
-  /** A connection to `host:port`, which belongs to the caller. */
+  /** Returns a connection to `host:port`. The provider of this function owns the connection. */
   readonly connect: (address: string) => Pick<Channel, "status">;
   readonly onLost: (error: LostClusterError) => void;
-  /** Index that this member has applied: others may follow the new cluster already. */
+  /** This member's applied index. Other clusters may already be following the new cluster. */
   readonly appliedIndex: () => number;
 }
 
@@ -24,10 +24,10 @@ const deadlineMs = 1_000;
 
 /**
  * Asks other clusters whether they have followed this one before. A cluster whose members have all
- * lost their data looks like a new one from within. Were it founded again, its indexes would begin
- * at 1, and others, who follow it from index 5,000 on, would miss the next 5,000 entries.
+ * lost their data looks new from within. If it bootstrapped again, its indexes would restart at 1,
+ * and a cluster following it from index 5,000 would miss the next 5,000 entries.
  *
- * Clusters that do not answer do not hold the first start of a platform up.
+ * Unreachable clusters do not block a platform's first start.
  */
 export class EarlierHistory {
   readonly #options: EarlierHistoryOptions;
@@ -37,7 +37,7 @@ export class EarlierHistory {
     this.#options = options;
   }
 
-  /** Whether the cluster may be founded; false: ask again soon. */
+  /** Whether the cluster may bootstrap. The first access starts the check; poll while false. */
   get isNone(): boolean {
     if (this.#state === "unasked") {
       this.#state = "asking";

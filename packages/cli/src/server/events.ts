@@ -11,12 +11,12 @@ import type { NodeConfig } from "../config/node-config.ts";
 import { tierOf } from "../config/role.ts";
 import type { Log } from "./log.ts";
 
-/** How often a node's state is compared with what it was. */
+/** Interval at which a node's state is polled for changes. */
 const periodMs = 1_000;
 /** Kinds of events that callers may add. */
 const notable: readonly string[] = ["violation", "note"];
 
-/** Opens the events of a node; they are kept in its data directory. */
+/** Opens a node's event journal, which is stored in its data directory. */
 export function openJournal({ node, region, role, data }: NodeConfig, log: Log): EventJournal {
   return new EventJournal({
     node,
@@ -27,7 +27,7 @@ export function openJournal({ node, region, role, data }: NodeConfig, log: Log):
   });
 }
 
-/** What notes the events of a node. */
+/** Handle to a node's running event recorder. */
 export interface EventWatch {
   /** Undefined for an edge, which belongs to no group. */
   readonly elections: ElectionWatch | undefined;
@@ -35,8 +35,8 @@ export interface EventWatch {
 }
 
 /**
- * Notes what happens to a node while it serves. An edge has only alarms, which its log tells.
- * `onLook`: what else looks at the member every second.
+ * Records a node's state changes as events. An edge has only the alarms raised by its log. `onLook`
+ * is called on each poll of the member, once a second.
  */
 export function watchEvents(
   journal: EventJournal,
@@ -61,7 +61,7 @@ export function watchEvents(
   });
   const look = (): void => {
     elections.look(member.replica.soft);
-    const members = standings(member.replica.configuration);
+    const members = memberRoles(member.replica.configuration);
     states.look({ status: briefStatus(member), members, zones: member.tree.zones() });
     onLook(member);
   };
@@ -69,8 +69,8 @@ export function watchEvents(
 }
 
 /**
- * What events are made from, of a member's status. The whole of it has a digest of the tree, which
- * takes longer than a look in every second may.
+ * The part of a member's status that events derive from. The full status includes a tree digest,
+ * which is too expensive to compute every second.
  */
 function briefStatus(member: GroupMember): Parameters<StateWatch["look"]>[0]["status"] {
   const { place, replica, tree } = member;
@@ -84,7 +84,7 @@ function briefStatus(member: GroupMember): Parameters<StateWatch["look"]>[0]["st
   return { node, region, cluster, state, partitionState, members, mirrors };
 }
 
-/** The services of a node, which also tell of its events and note what operators do. */
+/** Extends a node's services to serve its events and to record operator actions as events. */
 export function withEvents(
   services: Services,
   journal: EventJournal,
@@ -157,8 +157,8 @@ function handlersOf(journal: EventJournal): EventHandlers {
   };
 }
 
-/** What each member of a group is. */
-function standings(configuration: Configuration): ReadonlyMap<string, string> {
+/** Maps each member of a group to its role: voter, witness or learner. */
+function memberRoles(configuration: Configuration): ReadonlyMap<string, string> {
   const { learners, witnesses } = configuration;
   const voters = votersOf(configuration).map((node): [string, string] => {
     return [node, witnesses.includes(node) ? "witness" : "voter"];

@@ -8,25 +8,25 @@ import type { Log } from "./log.ts";
 
 type Member = Pick<Channel, "execute" | "status" | "topology">;
 
-/** What the search for a zone table needs. */
+/** Options for `FoundingZones`. */
 export interface FoundingOptions {
   readonly config: NodeConfig;
-  /** A connection to `host:port`, which belongs to the caller. */
+  /** Returns a connection to `host:port`. The provider of this function owns the connection. */
   readonly connect: (address: string) => Member;
   readonly log: Log;
 }
 
 const deadlineMs = 2_000;
-/** Rounds between two log lines that say what the node waits for. */
+/** Polling rounds between log lines that report what the node is waiting for. */
 const toldRounds = 20;
 
 /**
- * Finds the zone table that a cluster is founded with. Without a global tier one region owns `/`,
- * and all have to agree which: a region that joins others takes their table. Where none of them is
- * founded yet, the first by name begins.
+ * Finds the zone table that a cluster bootstraps with. Without a global tier, all regions must
+ * agree on which one owns `/`, so a joining region adopts the existing table. If no region has
+ * bootstrapped yet, the first by name does.
  *
- * Suppose a is alone, and b and c join it. Both ask a, take its table, and a owns `/`. If a does
- * not answer they wait: were b to begin by itself, two regions would own `/` for ever.
+ * Suppose a runs alone, and b and c join it. Both adopt a's table, so a owns `/`. If a does not
+ * respond, they wait: if b bootstrapped by itself, two regions would own `/` permanently.
  */
 export class FoundingZones {
   readonly #options: FoundingOptions;
@@ -42,7 +42,9 @@ export class FoundingZones {
     else if (this.#others().length === 0) this.#found = textOf(zonesOwnedBy(config.region));
   }
 
-  /** The table as JSON; undefined: not known yet, ask again soon. */
+  /**
+   * The table as JSON. While it is undefined, each access starts a lookup unless one is running.
+   */
   get table(): Buffer | undefined {
     if (this.#found === undefined && !this.#asking) {
       this.#asking = true;

@@ -8,7 +8,7 @@ import { FreeSpace } from "@meridian/storage";
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Log } from "./log.ts";
 
-/** Notes how a node grows, in its data directory. */
+/** Records a node's growth history in its data directory. */
 export class GrowthWatch {
   readonly history: GrowthHistory;
   readonly #free: FreeSpace;
@@ -23,18 +23,18 @@ export class GrowthWatch {
     });
   }
 
-  /** Undefined for an edge: it has no directory, and only copies. */
+  /** Opens a node's growth history. Returns undefined for an edge, which has no data directory. */
   static open({ data }: NodeConfig, log: Log): GrowthWatch | undefined {
     return data === undefined ? undefined : new GrowthWatch(data, log);
   }
 
-  /** Free space where the data lies; undefined if the system does not tell it. */
+  /** Free space on the data volume, or undefined if the system does not report it. */
   get diskFreeBytes(): number | undefined {
     const bytes = this.#free.bytes(-1);
     return bytes < 0 ? undefined : bytes;
   }
 
-  /** Takes a sample when one is due; cheap enough for every second. */
+  /** Takes a sample if one is due. Cheap enough to call every second. */
   look({ tree }: GroupMember, meter: OperationMeter): void {
     this.history.look(() => {
       const { user, system } = process.cpuUsage();

@@ -3,7 +3,7 @@ import { pino } from "pino";
 import type { LogLevel } from "../config/node-config.ts";
 import { line as inLine } from "../text/visible.ts";
 
-/** Where a node says what happens to it. Fields first, then a sentence without variable parts. */
+/** A node's structured logger. Each method takes fields, then a constant message. */
 export interface Log {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;
@@ -12,8 +12,8 @@ export interface Log {
 }
 
 /**
- * A log on stderr: JSON lines, or lines for people on a terminal. `fields` go into every line.
- * `file`: JSON lines are appended there instead.
+ * Opens a log on stderr: JSON lines, or human-readable lines on a terminal. Every line includes
+ * `fields`. If `file` is given, JSON lines are appended to it instead.
  */
 export function openLog(
   level: LogLevel,

@@ -2,17 +2,17 @@ import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
 import type { LoopDelay } from "@meridian/serving";
 
 /**
- * How often the process looks whether it is late. Each look wakes it: at fifty a second they were a
- * third of all that a platform at rest is woken for. A stall that is shorter may fall between two
- * looks; one that matters to leases and elections does not.
+ * Sampling interval for event loop delay. Each sample wakes the process: at 50 Hz, sampling caused
+ * a third of an idle platform's wakeups. Shorter stalls may be missed, but not those long enough to
+ * affect leases and elections.
  */
 const resolutionMs = 100;
-/** Length of a period. The figures cover the present one and the one before. */
+/** Length of a measurement window. Results cover the current and previous windows. */
 const periodMs = 60_000;
 
 /**
- * Watches how late the event loop of this process is, from the first call on, and tells how it was
- * within the last one or two minutes. One for all nodes of a process: they share the loop.
+ * Returns the event loop delay over the last one to two minutes. Monitoring starts on the first
+ * call and is shared by all nodes in the process.
  */
 export function loopDelay(): LoopDelay {
   watching ??= new LoopWatch();
@@ -50,7 +50,7 @@ class LoopWatch {
   }
 }
 
-/** What the histogram counts are whole intervals, in nanoseconds. */
+/** Converts a histogram value, a whole sampling interval in nanoseconds, to the delay. */
 function lateUs(intervalNs: number): number {
   return Math.max(0, Math.round(intervalNs / 1_000 - resolutionMs * 1_000));
 }

@@ -20,13 +20,13 @@ import { cipherOf } from "./data-keys.ts";
 import { writeLines } from "./divergence-file.ts";
 import type { Log } from "./log.ts";
 
-/** A cluster begins in this one. */
+/** Incarnation of a newly bootstrapped cluster. */
 const firstIncarnation = 1;
 
 /** A node's place in its cluster, as its configuration says. */
 export interface MemberPlace {
   readonly cluster: string;
-  /** Regions that have a node of their own in the tree from the beginning. */
+  /** Regions whose znode exists in the initial tree. */
   readonly regions: readonly string[];
   readonly configuration: Configuration;
 }
@@ -43,7 +43,10 @@ export async function storedIncarnation(
   return identity?.incarnation ?? first;
 }
 
-/** Opens what a node keeps in its directory. @throws {StorageError} see `openMemberData`. */
+/**
+ * Opens a member's persistent state in its data directory.
+ * @throws {StorageError} see `openMemberData`.
+ */
 export async function openData(
   config: NodeConfig,
   identity: Identity,
@@ -86,7 +89,7 @@ export function moveData(
   return moveToIncarnation(storage, change, disk, log);
 }
 
-/** The storage of a node in its directory. */
+/** Builds the storage options for a node's data directory. */
 export async function storageOptions(
   config: NodeConfig,
   identity: Identity,

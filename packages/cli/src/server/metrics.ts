@@ -20,7 +20,7 @@ import type { NodeConfig } from "../config/node-config.ts";
 import { isOpen } from "./certificates.ts";
 import type { GrowthWatch } from "./growth.ts";
 
-/** What the metrics of a node are made from. */
+/** The sources of a node's metrics. */
 export interface MeasuredNode {
   readonly services: Services;
   readonly meter: OperationMeter;
@@ -28,11 +28,11 @@ export interface MeasuredNode {
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
   readonly journal: Pick<EventJournal, "counts">;
-  /** Knows the free space of the disk; undefined for a node without a directory. */
+  /** Reports free disk space; undefined for a node without a data directory. */
   readonly growth: Pick<GrowthWatch, "diskFreeBytes"> | undefined;
 }
 
-/** Serves the metrics and the health of a node where its configuration says so. */
+/** Serves a node's metrics and health endpoints, if configured. */
 export async function openMetrics(
   config: NodeConfig,
   node: MeasuredNode,
@@ -58,7 +58,7 @@ export async function openMetrics(
   );
 }
 
-/** Accepts callers with a certificate only. */
+/** Returns an acceptor that requires a client certificate. */
 function acceptorOf({ tls, onRefusal }: MeasuredNode) {
   return (onSocket: (socket: Socket) => void) =>
     createSocketServer({ tls, onSocket, onRefusal, takesHttp2: false });

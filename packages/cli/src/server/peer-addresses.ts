@@ -4,17 +4,17 @@ import type { Member } from "../config/settings.ts";
 
 type Lookup = (node: string) => string | undefined;
 
-/** Where the other members of a cluster are looked for. */
+/** Resolves the addresses of a cluster's other members. */
 export class PeerAddresses {
   readonly #configured: ReadonlyMap<string, string>;
   readonly #noted: Lookup;
   readonly #reported: Lookup;
-  /** Members that were not found at the last address tried, and how often. */
+  /** Number of connection failures per member. */
   readonly #failures = new Map<string, number>();
 
   /**
-   * `noted` gives addresses of members that were added since the settings were written, `reported`
-   * what members themselves said last.
+   * `noted` looks up members added after the configuration was written. `reported` looks up the
+   * address that a member last advertised.
    */
   constructor(
     { cluster, region }: { readonly cluster: readonly Member[]; readonly region: string },
@@ -27,8 +27,8 @@ export class PeerAddresses {
   }
 
   /**
-   * The address to try next. A member that moved is not where the settings say, but one behind a
-   * gateway may not be reachable where it says itself: so both are tried in turn.
+   * Returns the address to try next, alternating between the configured and advertised ones. The
+   * first is stale if the member moved; the second may be unreachable behind a gateway.
    */
   of(node: string): string | undefined {
     const known = this.#configured.get(node) ?? this.#noted(node);
@@ -36,7 +36,7 @@ export class PeerAddresses {
     return (this.#failures.get(node) ?? 0) % 2 === 0 ? known : reported;
   }
 
-  /** A member was lost, or not found. */
+  /** Records that a connection to a member was lost or could not be established. */
   onDown(node: string): void {
     this.#failures.set(node, (this.#failures.get(node) ?? 0) + 1);
   }

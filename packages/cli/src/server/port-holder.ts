@@ -7,21 +7,21 @@ export interface PortHolder {
   readonly command: string;
 }
 
-/** Letters of a command line that are shown. */
+/** Maximum number of command line characters to show. */
 const commandMax = 80;
 
 /** State LISTEN in /proc/net/tcp. */
 const listening = "0A";
 
 /**
- * Who listens on a TCP port of this machine, as far as /proc tells: undefined on other systems, and
- * for processes of other users.
+ * Finds the process listening on a local TCP port. Returns undefined on systems without /proc and
+ * for other users' processes.
  */
 export function portHolder(port: number): PortHolder | undefined {
   return portHolders([port]).get(port);
 }
 
-/** The holders of many ports, in one look at all processes. */
+/** Finds the holders of several ports in a single scan of /proc. */
 export function portHolders(ports: readonly number[]): ReadonlyMap<number, PortHolder> {
   const holders = new Map<number, PortHolder>();
   const portsByLink = listeningSockets(new Set(ports));
@@ -37,7 +37,7 @@ export function portHolders(ports: readonly number[]): ReadonlyMap<number, PortH
   return holders;
 }
 
-/** The holder in words, with a leading space, or nothing. */
+/** Describes the holder with a leading space, or returns "" if it is unknown. */
 export function describeHolder(holder: PortHolder | undefined): string {
   return holder === undefined ? "" : ` by process ${holder.pid} (${holder.command})`;
 }
@@ -60,7 +60,7 @@ function commandOf(pid: number): string {
   return command.length > commandMax ? `${command.slice(0, commandMax - 3)}...` : command;
 }
 
-// Processes come and go, and others' are not readable: what cannot be read is not there.
+// Lists a directory, ignoring errors: its process may have exited or belong to another user.
 
 function list(directory: string): readonly string[] {
   try {

@@ -19,21 +19,21 @@ import { usageError } from "../failure/command-error.ts";
 import type { Log } from "./log.ts";
 import { type MemberPlace, storageOptions } from "./member-data.ts";
 
-/** What a node without data begins with. */
+/** The backup and point in time from which an empty node is restored. */
 export interface RestoreSource {
   readonly store: BackupStore;
   readonly manifest: Manifest;
   readonly moment: Moment;
-  /** The incarnation that begins. Default: the next one after all that the store knows. */
+  /** The new incarnation. Default: one more than the highest in the store. */
   readonly incarnation: number | undefined;
 }
 
 /**
- * Indexes that are left out. The lost cluster may have gone on after the backup ended, and none of
- * its indexes may be used again.
+ * Number of indexes skipped on restore. The lost cluster may have advanced after the backup ended,
+ * and its indexes must never be reused.
  */
 const indexGap = 2 ** 30;
-/** Entries of a node that waits for its cluster to be founded are smaller together. */
+/** Upper bound on the log size of a node that is still waiting for its cluster to bootstrap. */
 const waitingBytesMax = 1024 * 1024;
 
 /**
@@ -102,10 +102,10 @@ async function hasData(config: NodeConfig, data: string, log: Log): Promise<bool
 /** What a backup holds, as an edge would see it. */
 interface Copy {
   readonly tree: Tree;
-  /** Highest index in it, of any cluster. */
+  /** Highest index in the backup, across all clusters. */
   readonly indexMax: number;
   readonly atMs: number;
-  /** Differs if anything else does. */
+  /** Derived from a digest of the backup, so different contents give different terms. */
   readonly term: number;
 }
 

@@ -18,13 +18,13 @@ const changeMs = 30_000;
 const retryMs = 1_000;
 /** A member that is still active after this time is another process under the same name. */
 const silenceMs = 15_000;
-/** Time for other members to say which incarnation their cluster is in. */
+/** Timeout for asking other members for their cluster's incarnation. */
 const askMs = 2_000;
 
 /**
- * Like `startNode`, but a member that has lost its data comes back by itself. It must not return
- * under its old name, because it has forgotten its votes. So it joins as a new member, `NAME.2`,
- * and takes the vote of the lost one as soon as it has caught up. The name stays with the data.
+ * Like `startNode`, but a member that has lost its data rejoins automatically. It must not reuse
+ * its old name, because it has forgotten its votes. It joins as a new member, `NAME.2`, and
+ * replaces the lost one once it has caught up. The new name is stored with the data.
  */
 export async function startReturning(
   config: NodeConfig,
@@ -86,7 +86,7 @@ class ReturningMember {
     });
   }
 
-  /** The data of this member is new, and the others know an earlier one of its name. */
+  /** Rejoins under a new name, because peers remember this name with different data. */
   async #comeBack(lost: NodeConfig, reason: Error): Promise<void> {
     await this.#node?.close();
     const membership = await this.#membershipWithout(reason);
@@ -104,9 +104,9 @@ class ReturningMember {
   }
 
   /**
-   * The members, once none of them is active under the name of this node. The leader takes a member
-   * for active until it has been silent for a while, also the one that just ended.
-   * @throws the reason if another process goes on under this name: it has its data.
+   * Waits until no member is active under this node's name, then returns the membership. The leader
+   * considers even a stopped member active until it has been silent for a while.
+   * @throws `reason` if another process keeps running under this name, since it has the data.
    */
   async #membershipWithout(reason: Error): Promise<IMembership | undefined> {
     const sinceMs = performance.now();
@@ -128,7 +128,7 @@ class ReturningMember {
     await retireLevelStorage(await storageOptions(lost, stored, this.#log));
   }
 
-  /** Has the cluster add a learner under the first free name. */
+  /** Asks the cluster to add a learner under the first free name. */
   async #join({ members }: IMembership): Promise<string | undefined> {
     const { advertise: address, region, role, group = "" } = this.#config;
     for (let name = nextName(this.#config.node, members); ; name = nextName(name, [])) {
@@ -142,7 +142,7 @@ class ReturningMember {
     }
   }
 
-  /** The new member gets the vote of the lost one. What is so already is not done again. */
+  /** Replaces the lost member with the new one, which takes over its vote. Idempotent. */
   async #takeOver(name: string): Promise<void> {
     const { node, role, group = "" } = this.#config;
     const membership = await this.#patiently((operator) => operator.membership());
@@ -158,7 +158,7 @@ class ReturningMember {
     this.#log.warn({ name, removed: remove }, "took the place of the lost member");
   }
 
-  /** Asks until the cluster agrees. Undefined if the node was closed before. */
+  /** Retries a request on transient errors. Returns undefined if the node closes first. */
   async #patiently<T>(ask: (operator: GroupOperator) => Promise<T>): Promise<T | undefined> {
     const tls = await certificatesOf(this.#config, this.#log);
     try {
@@ -215,7 +215,7 @@ class ReturningMember {
   }
 }
 
-/** Refusals that pass once the others are there, have a leader, or have settled another change. */
+/** Whether an error is transient, such as unreachable peers, no leader or a pending change. */
 function isPassing(error: unknown): boolean {
   if (!(error instanceof MeridianError)) return false;
   const { code, hint } = error;

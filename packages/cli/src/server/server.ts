@@ -13,18 +13,12 @@ import { restoreConfigured, startConfigured } from "./configured-node.ts";
 import { ServiceNotices } from "./service-notices.ts";
 import { singleNode, type SingleNodeOptions } from "./single-node.ts";
 
-/**
- * What a server process that was started by a local platform tells it over the channel between
- * them.
- */
+/** An IPC message from a server process to the local platform that spawned it. */
 export type ServerReport =
   | { readonly kind: "started" }
   | { readonly kind: "failed"; readonly code: string; readonly message: string };
 
-/**
- * Time that nodes get to close before the process goes anyway. Storage is crash-safe: only
- * politeness is lost.
- */
+/** Grace period for closing nodes. Storage is crash-safe, so exiting after it loses no data. */
 const closeMsMax = 1_500;
 
 /** Runs the nodes of some configuration files: see `runNodes`. */
@@ -75,7 +69,7 @@ export function runSingleNode(
 }
 
 interface RunOptions {
-  /** Where nodes without data get theirs. */
+  /** The backup from which nodes without data are restored. */
   readonly restore?: RestoreOptions | undefined;
   readonly onStarted?: () => void;
 }
@@ -126,7 +120,7 @@ async function runNodes(
   }
 }
 
-/** A start that was refused leaves no directory behind, unless there is data in it. */
+/** Removes a directory if it is empty, to clean up after a failed start. */
 function removeEmpty(directory: string): void {
   try {
     rmdirSync(directory);
@@ -135,7 +129,7 @@ function removeEmpty(directory: string): void {
   }
 }
 
-/** Says why the process ends. */
+/** Reports a fatal error and returns its exit code. */
 function told(error: unknown): ExitCode {
   const failure = failureOf(error);
   tell({ kind: "failed", code: failure.code, message: failure.message });

@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 
 /**
- * Tells systemd how the service is doing, if systemd started it with `Type=notify`. The notices are
- * datagrams, which Node cannot send, so `systemd-notify` does: it is wherever systemd is.
+ * Reports service state to systemd under `Type=notify`. Node cannot send Unix datagrams, so this
+ * runs `systemd-notify`, which ships with systemd.
  */
 export class ServiceNotices {
   readonly #environment: NodeJS.ProcessEnv;
@@ -13,18 +13,18 @@ export class ServiceNotices {
   }
 
   /**
-   * The service accepts connections. From now on systemd also gets a sign of life as often as it
-   * asks for: without one, the event loop hangs and systemd starts the service anew.
+   * Reports that the service accepts connections, and starts watchdog pings if enabled. If the
+   * event loop hangs, the pings stop and systemd restarts the service.
    */
   ready(): void {
     this.#send("READY=1");
     const watchdogMs = Number(this.#environment["WATCHDOG_USEC"] ?? 0) / 1000;
     if (watchdogMs <= 0) return;
-    // Half the time leaves room for a busy machine.
+    // Pinging at half the timeout leaves a margin for a busy machine.
     this.#watchdog = setInterval(() => this.#send("WATCHDOG=1"), watchdogMs / 2).unref();
   }
 
-  /** The service has begun to stop. */
+  /** Reports that the service is shutting down. */
   stopping(): void {
     clearInterval(this.#watchdog);
     this.#send("STOPPING=1");

@@ -6,7 +6,7 @@ import { ConfigError } from "../config/problem.ts";
 import { defaultAddress } from "../connection/default-node.ts";
 import { usageError } from "../failure/command-error.ts";
 
-/** What a node without a configuration file may be told on the command line. */
+/** Command-line options for a node without a configuration file. */
 export interface SingleNodeOptions {
   readonly data?: string | undefined;
   /** host:port */
@@ -16,14 +16,14 @@ export interface SingleNodeOptions {
   readonly region?: string | undefined;
 }
 
-/** Directory of its data, below the one that it is started in. */
+/** Default data directory, relative to the working directory. */
 const defaultData = "meridian-data";
 
 const everywhere: readonly string[] = ["0.0.0.0", "::"];
 
 /**
- * The configuration of a platform of one node: a region of its own with one voter.
- * @throws {CommandError} usage, for a name or an address that is none.
+ * Builds the configuration of a single-node platform: one region with one voter.
+ * @throws {CommandError} usage, for an invalid name or address.
  */
 export function singleNode(options: SingleNodeOptions): NodeConfig {
   const { data = defaultData, listen = defaultAddress, node = "local-1" } = options;

@@ -4,10 +4,7 @@ import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { describeHolder, portHolder } from "./port-holder.ts";
 
-/**
- * Says why a node did not start, or had to end, and what to do about it; errors of unknown kind
- * pass through.
- */
+/** Adds an explanation and advice to a node's fatal error. Unknown errors pass through. */
 export function startFailure(config: NodeConfig, cause: unknown): unknown {
   if (!(cause instanceof Error)) return cause;
   if (isPortTaken(cause)) return portTaken(config, cause);
@@ -51,7 +48,7 @@ function cannotListen(config: NodeConfig, cause: Error): CommandError {
   return new CommandError(exitCodes.usage, "BAD_ARGUMENTS", message, { cause });
 }
 
-/** What is wrong with an address, by the code of the operating system. */
+/** Explanations of listen failures, by system error code. */
 const listenFaults: Readonly<Record<string, string>> = {
   EACCES: "ports below 1024 need a permission of their own",
   EADDRNOTAVAIL: "this machine has no such address",
@@ -63,7 +60,7 @@ function isPortTaken(error: Error): boolean {
   return (error as Error & { code?: unknown }).code === "EADDRINUSE";
 }
 
-/** Whether the operating system refused an address of metrics or a door. */
+/** Whether an error comes from the `listen` system call, for metrics or a door. */
 function isListening(error: Error): boolean {
   return (error as Error & { syscall?: unknown }).syscall === "listen";
 }

@@ -6,7 +6,7 @@ import { exitCodes } from "../failure/exit-code.ts";
 import type { Log } from "./log.ts";
 
 /**
- * What checks the tokens of a node's callers. Undefined: the node takes none.
+ * Opens the verifier for callers' tokens, or returns undefined if tokens are not configured.
  * @throws {CommandError} usage, for files that cannot be used.
  */
 export async function tokensOf(config: NodeConfig, log: Log): Promise<TokenBook | undefined> {

@@ -13,7 +13,7 @@ import type { GrowthWatch } from "./growth.ts";
 export class PeerTraffic {
   readonly #bytes = new Map<string, number>();
 
-  /** Adds what was sent to a peer. */
+  /** Counts bytes sent to a peer. */
   add(peer: string, bytes: number): void {
     this.#bytes.set(peer, (this.#bytes.get(peer) ?? 0) + bytes);
   }
@@ -24,7 +24,7 @@ export class PeerTraffic {
   }
 }
 
-/** What the usage of a node is made from. */
+/** The sources of a node's usage report. */
 export interface CountedNode {
   readonly meter: OperationMeter;
   readonly traffic: PeerTraffic;
@@ -33,7 +33,7 @@ export interface CountedNode {
   readonly growth: GrowthWatch | undefined;
 }
 
-/** The services of a node, which also tell of its usage. */
+/** Extends a node's services to report its usage. */
 export function withUsage(services: Services, config: NodeConfig, counted: CountedNode): Services {
   const { admin } = services;
   if (admin === undefined) return services;
@@ -49,7 +49,7 @@ export function withUsage(services: Services, config: NodeConfig, counted: Count
 }
 
 function grownOf({ growth }: CountedNode): Pick<Usage, "growth" | "memoryMaxBytes"> {
-  // In a container, its limit counts; without one, Node reports 0 or more than there is.
+  // Use the container's limit. Without one, Node reports 0 or more than physical memory.
   const limit = process.constrainedMemory();
   const memoryMaxBytes = limit > 0 ? Math.min(limit, totalmem()) : totalmem();
   return { growth: growth?.history.samples, memoryMaxBytes };
@@ -57,7 +57,7 @@ function grownOf({ growth }: CountedNode): Pick<Usage, "growth" | "memoryMaxByte
 
 type Usage = Encodable<IUsageResponse>;
 
-/** What members of the same cluster in other regions were sent. */
+/** Bytes sent to members of the same cluster in other regions, by link. */
 function sentLinks(
   { region }: NodeConfig,
   { traffic, member }: CountedNode,
@@ -70,7 +70,7 @@ function sentLinks(
   return [...sums].map(([to, bytes]) => ({ from: region, to, bytes }));
 }
 
-/** Changes of other clusters; those of the global tier come from its nearest member. */
+/** Bytes received from other clusters. Global tier traffic is attributed to its nearest member. */
 function receivedLinks(
   { region: to, global }: NodeConfig,
   mirrors: NonNullable<Awaited<ReturnType<NonNullable<Services["admin"]>["status"]>>["mirrors"]>,

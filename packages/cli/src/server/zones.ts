@@ -2,23 +2,23 @@ import type { Meridian, ZoneChange, ZonePlan, ZoneSettings } from "@meridian/cli
 import type { Caller, Channel, Services, ZoneHandlers } from "@meridian/transport";
 import { type Encodable, type IZone, type IZonePlan, MeridianError } from "@meridian/wire";
 
-/** What the zone methods of a node need. */
+/** Dependencies of a node's zone methods. */
 export interface ZoneWays {
   readonly region: string;
-  /** The connection to an address, shared by all who use it. */
+  /** Returns the shared connection to an address. */
   readonly channelTo: (address: string) => Channel;
 }
 
 /**
- * The services of a node, which also list and change zones. They do it as a client of the platform
- * that has no more rights than the caller.
+ * Extends a node's services to list and change zones. The methods use a platform client that has
+ * only the caller's permissions.
  */
 export function withZones(services: Services, ways: ZoneWays): Services {
   const { admin } = services;
   if (admin === undefined) return services;
-  /** Does a piece of work with a client that acts for the caller. */
+  /** Runs `work` with a client that acts on behalf of the caller. */
   async function actingFor<T>(caller: Caller, work: (client: Meridian) => Promise<T>): Promise<T> {
-    // Most nodes are never asked, and need no memory for a client.
+    // Load the client lazily to save memory: most nodes never get a zone request.
     const { connect } = await import("@meridian/client");
     const { region, channelTo } = ways;
     const { signal, deadlineMs, identities = [] } = caller;
@@ -61,7 +61,7 @@ export function withZones(services: Services, ways: ZoneWays): Services {
   return { ...services, admin: { ...admin, zones } };
 }
 
-/** A channel of the node whose sessions have the rights of a caller. It stays open. */
+/** Wraps a shared channel so that its sessions have a caller's permissions. Never closes it. */
 function visitorChannel(
   channel: Channel,
   identities: readonly string[],
@@ -87,7 +87,7 @@ function visitorChannel(
   };
 }
 
-/** What a request says of a zone. Empty fields say nothing. */
+/** Extracts the zone change from a request. Empty fields are treated as unset. */
 function changeOf(zone: (Partial<IZone> & Pick<IZone, "prefix">) | undefined): {
   readonly prefix: string;
   readonly change: ZoneChange;
@@ -105,11 +105,11 @@ function changeOf(zone: (Partial<IZone> & Pick<IZone, "prefix">) | undefined): {
     replicate: wordOf(replicate, "all", "none"),
   };
   const said = Object.entries(given).filter(([, value]) => String(value) !== "");
-  // The cluster that keeps the table checks the words.
+  // The cluster that owns the zone table validates the values.
   return { prefix, change: Object.fromEntries(said) as ZoneChange };
 }
 
-/** A list of regions, or the word that stands for one. */
+/** Unwraps a list that holds only one of the keywords `words`. Other lists pass through. */
 function wordOf(list: readonly string[], ...words: readonly string[]): readonly string[] | string {
   const [first = ""] = list;
   return list.length === 1 && words.includes(first) ? first : list;

@@ -12,7 +12,7 @@ const load = () => import("../../access/access-commands.ts");
 const verbs = ["read", "list", "write", "create", "delete", "watch", "lock", "admin"] as const;
 type Verb = (typeof verbs)[number];
 
-/** `access …`: who may do what. */
+/** Adds `access …`, which manages access control rules. */
 export function addAccessCommands(program: Command): void {
   const access = program
     .command("access")
@@ -79,7 +79,7 @@ Examples:
   });
 }
 
-/** `audit`: who did what. */
+/** Adds `audit`, which shows the audit records. */
 export function addAuditCommand(program: Command): void {
   dataCommand(program, "audit", "who did what and was refused what, by the records of all nodes", [
     "audit",

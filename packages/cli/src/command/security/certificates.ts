@@ -5,10 +5,10 @@ import type { ContextOptions } from "../../context/context-commands.ts";
 import { usageError } from "../../failure/command-error.ts";
 import { collect, outputOption, type Output, wholeNumber } from "../options.ts";
 
-/** Ten years, as no certificate should outlive the person who made it. */
+/** Maximum certificate lifetime: ten years. */
 const daysMax = 3_650;
 
-/** `certs …` and `context …`. */
+/** Adds the `certs …` and `context …` commands. */
 export function addSecurityCommands(program: Command): void {
   addCerts(program);
   addContexts(program);

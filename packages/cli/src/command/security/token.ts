@@ -8,7 +8,7 @@ import { collect, outputOption, wholeNumber } from "../options.ts";
 
 const daysMax = 3_650;
 
-/** `token …`. */
+/** Adds `token …`, which manages static tokens. */
 export function addTokenCommands(program: Command): void {
   const load = () => import("../../tokens/tokens.ts");
   const token = program
