@@ -16,11 +16,11 @@ import { table } from "../output/table.ts";
 import { backupsIn, findBackup, momentOf, openLocation } from "./source.ts";
 import { counted } from "../text/counted.ts";
 
-/** Where backups are. */
+/** Options that select a backup store. */
 export interface StoreChoice {
   /** A directory, or `s3://BUCKET/FOLDER`. */
   readonly to: string;
-  /** File with the key that encrypts them. */
+  /** File with the backup encryption key. */
   readonly key?: string;
   readonly output: Output;
 }
@@ -28,25 +28,25 @@ export interface StoreChoice {
 /** Options of `backup create`. */
 export interface CreateChoice extends DataOptions {
   readonly to: string;
-  /** File with the key that encrypts them. */
+  /** File with the backup encryption key. */
   readonly key?: string;
   readonly path: string;
   readonly follow?: true;
-  /** With `follow`: time until a new snapshot begins. */
+  /** With `follow`, the interval between snapshots in milliseconds. */
   readonly renew?: number;
 }
 
 /** Options of `backup restore`. */
 export interface RestoreChoice extends DataOptions {
   readonly to: string;
-  /** File with the key that encrypts them. */
+  /** File with the backup encryption key. */
   readonly key?: string;
   readonly at?: string;
   readonly path?: string;
   readonly partial?: true;
 }
 
-/** Time until a continuous backup begins anew. */
+/** Default interval between the snapshots of a continuous backup. */
 const renewMsDefault = 86_400_000;
 
 /** `meridian backup create`: a snapshot, and with `--follow` every change after it. */
@@ -97,7 +97,8 @@ export async function create(choice: CreateChoice): Promise<ExitCode> {
 }
 
 /**
- * A mistyped path would make an empty backup. One that follows the changes may begin before them.
+ * Checks that the path exists, since a typo would produce an empty backup. With `--follow` it only
+ * warns, because the node may be created later.
  * @throws {CommandError} NO_NODE.
  */
 async function checkThere(
@@ -110,7 +111,7 @@ async function checkThere(
   note(`${message} yet`);
 }
 
-/** Zones in a backup's path whose data the region of the caller may not have. */
+/** Lists the zones under a backup's path whose residency excludes the caller's region. */
 function withheldFrom(
   region: string,
   zones: readonly ZoneSettings[],
@@ -149,7 +150,7 @@ export async function list({ to, key, output }: StoreChoice): Promise<ExitCode> 
   return exitCodes.ok;
 }
 
-/** `meridian backup verify`: reads everything back. Ends with 8 when something is wrong. */
+/** `meridian backup verify`: reads a backup back. Exits with 8 if it is damaged or incomplete. */
 export async function verify(id: string | undefined, choice: StoreChoice): Promise<ExitCode> {
   const { verifyBackup } = await import("@meridian/backup");
   const store = await openLocation(choice.to, choice.key);

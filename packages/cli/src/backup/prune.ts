@@ -10,7 +10,7 @@ import { backupsIn, openLocation } from "./source.ts";
 /** Options of `backup prune`. */
 export interface PruneChoice extends StoreChoice {
   readonly keep?: number;
-  /** Milliseconds. */
+  /** Minimum age of the backups to delete, in milliseconds. */
   readonly olderThan?: number;
   readonly dryRun?: true;
   readonly yes?: true;

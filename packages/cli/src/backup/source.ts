@@ -7,7 +7,7 @@ import type { RestoreSource } from "../server/restored-data.ts";
 import { decodeText } from "../text/encoding.ts";
 import { timeOf } from "../text/time.ts";
 
-/** The backup that a server begins with. */
+/** Options that select the backup a server restores at startup. */
 export interface RestoreOptions {
   /** A directory, or `s3://BUCKET/FOLDER`. */
   readonly restore: string;
@@ -17,7 +17,7 @@ export interface RestoreOptions {
   readonly key?: string | undefined;
 }
 
-/** The newest backup of a place, for nodes that begin with it. */
+/** Selects the backup to restore at startup: the best match for `at`, by default the newest. */
 export async function restoreSource(options: RestoreOptions): Promise<RestoreSource> {
   const store = await openLocation(options.restore, options.key);
   const moment = momentOf(options.at);
@@ -31,8 +31,8 @@ export async function restoreSource(options: RestoreOptions): Promise<RestoreSou
 }
 
 /**
- * Opens a place for backups. Files are encrypted if there is a key.
- * @throws {CommandError} usage, if it cannot be one.
+ * Opens a backup store, encrypted if a key file is given.
+ * @throws {CommandError} usage, if the location or the key is invalid.
  */
 export async function openLocation(location: string, keyFile?: string): Promise<BackupStore> {
   const { openStore, parseKey, sealedStore } = await import("@meridian/backup");
@@ -45,7 +45,7 @@ export async function openLocation(location: string, keyFile?: string): Promise<
 }
 
 /**
- * The backups of a place, oldest first; with `isAll` also those whose deletion was interrupted.
+ * Lists a store's backups, oldest first. `isAll` includes partially deleted ones.
  * @throws {CommandError} usage, if they need another key.
  */
 export async function backupsIn(
@@ -62,7 +62,7 @@ export async function backupsIn(
 }
 
 /**
- * The backup of a name; without one, the best for a moment.
+ * Finds a backup by id or, without an id, the best match for `moment`.
  * @throws {CommandError} usage, if there is none.
  */
 export async function findBackup(
@@ -85,7 +85,7 @@ export async function findBackup(
   throw usageError(`--at is before ${first.id}, which begins at ${begin}`);
 }
 
-/** A time as people write it, or the position of a transaction. */
+/** Parses a restore point: a timestamp or a transaction position. Defaults to the latest. */
 export function momentOf(text: string | undefined): Moment {
   if (text === undefined) return Infinity;
   const position = text.trim();

@@ -1,8 +1,8 @@
 /**
- * Environment of every server. Buffers from this size on go back to the system once V8 has
- * collected them. By default glibc raises the limit to the size of the largest one and keeps them:
- * a server stays 200 MB larger after 200 values of a megabyte, and an idle one by a quarter, since
- * it has compiled the program.
+ * Allocator settings for every server: buffers of 128 KiB or more are returned to the system once
+ * V8 collects them. By default glibc raises this threshold to the largest buffer's size and keeps
+ * the memory. A server would then stay 200 MB larger after 200 values of 1 MB, and an idle one a
+ * quarter larger from compiling the program.
  */
 export const allocatorEnvironment: Readonly<Record<string, string>> = {
   MALLOC_MMAP_THRESHOLD_: "131072",

@@ -17,7 +17,7 @@ import { counted } from "../text/counted.ts";
 import { ConfigError } from "../config/problem.ts";
 import { listOf } from "../text/list.ts";
 
-/** `meridian fleet init`: a fleet file to begin with. */
+/** `meridian fleet init`: writes a starter fleet file. */
 export function init(
   file: string,
   { platform, region = ["eu-west"] }: { readonly platform: string; readonly region?: string[] },
@@ -36,7 +36,9 @@ export function init(
   return exitCodes.ok;
 }
 
-/** `meridian fleet check`: mistakes end with 2; losses that end the fleet are listed. */
+/**
+ * `meridian fleet check`: lists failures the fleet cannot survive. Exits with 2 if it is invalid.
+ */
 export async function check(file: string, output: Output): Promise<ExitCode> {
   const fleet = readFleet(file);
   const found = weaknesses(fleet);
@@ -69,7 +71,7 @@ export function render(
   return exitCodes.ok;
 }
 
-/** A node of which the file and the platform say different things. */
+/** A node on which the fleet file and the running platform disagree. */
 interface Difference {
   readonly node: string;
   readonly difference: "missing" | "unknown" | "address" | "role";
@@ -77,7 +79,9 @@ interface Difference {
   readonly running?: string;
 }
 
-/** `meridian fleet diff`: what runs, beside the file. Ends with 1 when they differ. */
+/**
+ * `meridian fleet diff`: compares the running platform to the file. Exits with 1 if they differ.
+ */
 export async function diff(
   file: string,
   choice: PlatformChoice & { readonly output: Output },

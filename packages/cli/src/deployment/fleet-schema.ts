@@ -26,19 +26,19 @@ export interface FleetDocument {
   readonly platform: string;
   /** host:port of a node; may hold `{node}`, `{set}` and `{region}`. */
   readonly address: string;
-  /** Directory of a node's data; may hold the same. */
+  /** A node's data directory; takes the same placeholders as `address`. */
   readonly data: string;
   /** Directory of the certificates on each machine, or "off" for plain text. */
   readonly certificates: string;
-  /** "accept": nodes with certificates take callers in plain text too. */
+  /** With "accept", nodes that use TLS also accept plain-text connections. */
   readonly plain?: "accept" | undefined;
-  /** File with the keys that encrypt data on each machine; may hold the same as `data`. */
+  /** Encryption key file on each machine; takes the same placeholders as `address`. */
   readonly encryption?: { readonly keys: string } | undefined;
-  /** host:port where nodes serve their metrics; undefined: nowhere. */
+  /** host:port where nodes serve metrics; disabled if undefined. */
   readonly metrics?: string | undefined;
-  /** Which tokens all nodes take from callers; paths are those on the machines of the nodes. */
+  /** Token authentication settings for all nodes. Paths refer to the nodes' machines. */
   readonly tokens?: TokenSettings | undefined;
-  /** Bounds for all nodes. */
+  /** Limits for all nodes. */
   readonly limits?: Limits | undefined;
   readonly global?:
     | {
@@ -50,11 +50,11 @@ export interface FleetDocument {
     | undefined;
   readonly regions: Readonly<Record<string, RegionPlan>>;
   readonly zones?: readonly ZoneConfig[] | undefined;
-  /** What differs for single nodes, by name. */
+  /** Per-node overrides, by node name. */
   readonly nodes: Readonly<Record<string, NodePlan>>;
 }
 
-/** What differs for a single node. */
+/** Overrides for a single node. */
 interface NodePlan {
   readonly address?: string | undefined;
   readonly metrics?: string | undefined;

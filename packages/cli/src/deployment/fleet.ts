@@ -20,11 +20,11 @@ export interface FleetNode {
   readonly role: Role;
   readonly group?: string | undefined;
   readonly address: string;
-  /** host:port of its metrics; undefined: nowhere. */
+  /** host:port where the node serves metrics; disabled if undefined. */
   readonly metrics?: string | undefined;
 }
 
-/** A fleet file with the nodes that follow from it. */
+/** A fleet file and the nodes derived from it. */
 export interface Fleet {
   readonly file: string;
   readonly text: string;
@@ -142,7 +142,7 @@ function nodesOf(document: FleetDocument): readonly FleetNode[] {
   return [...voters, ...witnesses, ...regional];
 }
 
-/** What a node keeps on its disk, and how. */
+/** Returns a node's storage settings: data directory, data loss policy and encryption. */
 function diskOf({ data, encryption }: FleetDocument, node: FleetNode): object {
   const keys = encryption && { encryption: { keys: fill(encryption.keys, node) } };
   return { data: fill(data, node), dataLoss: "rejoin", ...keys };

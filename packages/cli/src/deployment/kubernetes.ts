@@ -8,7 +8,7 @@ const configName = "meridian-fleet";
 const secretName = "meridian-certificates";
 const image = "meridian:latest";
 const storage = "20Gi";
-/** An hour, one every ten seconds: a node that begins with a backup answers only afterwards. */
+/** Startup probes for one hour, ten seconds apart. A node is unresponsive while it restores. */
 const startProbes = 360;
 
 /**

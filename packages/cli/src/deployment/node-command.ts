@@ -3,7 +3,7 @@ import { text } from "node:stream/consumers";
 
 import { parseAddress } from "../config/address.ts";
 
-/** The node that an operator's command is about. */
+/** The node that an operator's shell command targets. */
 export interface CommandTarget {
   readonly node: string;
   readonly region: string;
@@ -21,12 +21,12 @@ export function fillCommand(command: string, { node, region, address }: CommandT
   });
 }
 
-/** How to run a shell command. */
+/** Options for `runCommand`. */
 export interface RunOptions {
-  /** What it prints on stdout is part of the result, and does not go to stderr. */
+  /** Captures the command's stdout in the result instead of forwarding it to stderr. */
   readonly reads?: boolean;
   readonly signal?: AbortSignal;
-  /** Default: that of this process. */
+  /** The command's environment. Defaults to this process's. */
   readonly env?: NodeJS.ProcessEnv;
 }
 

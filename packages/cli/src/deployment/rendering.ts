@@ -4,10 +4,10 @@ import { nodeDocument, type Fleet } from "./fleet.ts";
 import { manifests, setsOf } from "./kubernetes.ts";
 import { systemdUnit } from "./systemd.ts";
 
-/** What can be made from a fleet file. */
+/** The formats that a fleet file can be rendered to. */
 export const renderings = ["config", "systemd", "compose", "kubernetes", "helm"] as const;
 
-/** One of them. */
+/** A format that a fleet file can be rendered to. */
 export type Rendering = (typeof renderings)[number];
 
 /** A file to be written, below the directory of the deployment. */

@@ -4,24 +4,24 @@ import { tierOf } from "../config/role.ts";
 import { baseName } from "../server/successor-name.ts";
 import type { FleetNode } from "./fleet.ts";
 
-/** What an upgrade does to a platform. */
+/** The platform operations that a rolling upgrade needs. */
 export interface UpgradeActions {
   look(): Promise<FleetStatus>;
-  /** Has a leader hand over to another member of its cluster. */
+  /** Transfers leadership to another member of the leader's cluster. */
   transfer(leader: NodeView, to: string): Promise<void>;
   /** Replaces a node by one of the new version. Resolves once the node has been told to start. */
   replace(node: FleetNode): Promise<void>;
-  /** Resolves after a pause between two looks. Rejects when there is no more time to wait. */
+  /** Waits one poll interval. Rejects once the deadline has passed. */
   pause(waitingFor: string): Promise<void>;
   nowMs(): number;
-  /** Tells that a node is done. */
+  /** Called when a node has been upgraded. */
   onDone(node: FleetNode): void;
 }
 
-/** Entries that a healthy member may be behind. */
+/** Maximum lag of a healthy member, in entries. */
 const lagMax = 1_000;
 
-/** The reason why an upgrade does not go on. */
+/** Thrown when a rolling upgrade cannot continue. */
 export class UpgradeStopped extends Error {
   override readonly name = "UpgradeStopped";
 }
@@ -47,8 +47,8 @@ export function upgradeOrder(
 }
 
 /**
- * Replaces nodes one at a time. Each must be back and level before the next one follows, so that a
- * cluster never lacks more than one member.
+ * Replaces nodes one at a time. Each must restart and catch up before the next is replaced, so a
+ * cluster is never missing more than one member.
  * @throws {UpgradeStopped} if another member of the next node's cluster is not healthy.
  */
 export async function upgradeFleet(
@@ -88,7 +88,7 @@ function clusterOf({ role, region }: FleetNode): string {
   return tierOf(role) === "global" ? "global" : region;
 }
 
-/** Why a cluster could not do without a node now; undefined: it can. */
+/** Returns why it is unsafe to take a node down now, or undefined if it is safe. */
 function troubleBeside(node: FleetNode, { nodes, clusters }: FleetStatus): string | undefined {
   if (!nodes.some((view) => baseName(view.node) === node.name)) {
     return "the platform does not know it (meridian fleet diff)";
@@ -102,7 +102,7 @@ function troubleBeside(node: FleetNode, { nodes, clusters }: FleetStatus): strin
   return sick === undefined ? undefined : `${sick.node} does not answer or is behind`;
 }
 
-/** Whether a member answers, and has nearly everything that its leader has. */
+/** Whether a member is reachable and within `lagMax` entries of its leader's commit index. */
 function isLevel(node: string, { members, leader, progress, commitIndex }: ClusterStatus): boolean {
   const member = members.find((one) => one.node === node);
   if (member?.isReachable !== true) return false;
@@ -121,17 +121,17 @@ async function moveLeadership(
   const leader = nodes.find((view) => baseName(view.node) === node.name);
   if (cluster === undefined || leader === undefined || tierOf(node.role) === "edge") return;
   if (cluster.leader !== leader.node) return;
-  // A successor that is done already does not have to hand over again.
+  // Prefer a successor that is already upgraded, which saves another transfer.
   const rankOf = ({ node: name, region }: ClusterStatus["members"][number]): number =>
     (region === node.region ? 2 : 0) + (left.has(baseName(name)) ? 0 : 1);
   const [successor] = cluster.members
     .filter(({ node: name, role }) => baseName(name) !== node.name && role.endsWith("-voter"))
     .toSorted((a, b) => rankOf(b) - rankOf(a));
-  // The only voter has none to hand over to.
+  // A sole voter has no successor.
   if (successor !== undefined) await actions.transfer(leader, successor.node);
 }
 
-/** Waits until a node has started anew, serves, and has what its cluster has. */
+/** Waits until a node has restarted, is serving and has caught up. */
 async function untilBack(
   node: FleetNode,
   startedMs: number,

@@ -2,7 +2,7 @@ import { parseAddress } from "../config/address.ts";
 import type { Fleet, FleetNode } from "./fleet.ts";
 import { wildcardAdvice } from "../output/wildcard.ts";
 
-/** What a fleet does not survive although it might be expected to, each in a sentence. */
+/** Describes a fleet's fault tolerance weaknesses, one sentence each. */
 export function weaknesses({ document, nodes }: Fleet): readonly string[] {
   const found: string[] = [];
   for (const [region, { voters }] of Object.entries(document.regions)) {
@@ -29,7 +29,7 @@ export function weaknesses({ document, nodes }: Fleet): readonly string[] {
   return found;
 }
 
-/** Nodes that cannot run beside each other, because both want the same port of a machine. */
+/** Finds nodes that are configured with the same host and port. */
 function collisions(nodes: readonly FleetNode[]): readonly string[] {
   const found: string[] = [];
   const owners = new Map<string, string>();

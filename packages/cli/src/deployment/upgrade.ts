@@ -20,7 +20,7 @@ import { counted } from "../text/counted.ts";
 
 /** Options of `fleet upgrade`. */
 export interface UpgradeChoice extends PlatformChoice {
-  /** Replaces a node; `{node}`, `{host}`, `{address}` and `{region}` are filled in. */
+  /** Shell command that replaces a node. Expands `{node}`, `{host}`, `{address}` and `{region}`. */
   readonly command: string;
   readonly dryRun?: true;
   /** Seconds for each node to come back. */
@@ -28,7 +28,7 @@ export interface UpgradeChoice extends PlatformChoice {
   readonly output: Output;
 }
 
-/** An upgrade that was begun, as a file beside the fleet file keeps it. */
+/** Progress of an unfinished upgrade, stored next to the fleet file. */
 interface Progress {
   readonly begun: string;
   readonly done: readonly string[];
@@ -37,7 +37,7 @@ interface Progress {
 const pollMs = 500;
 const transferMs = 30_000;
 
-/** `meridian fleet upgrade`: replaces all nodes, one at a time, and goes on where it stopped. */
+/** `meridian fleet upgrade`: replaces all nodes one at a time, resuming any unfinished upgrade. */
 export async function upgrade(file: string, choice: UpgradeChoice): Promise<ExitCode> {
   const { nodes } = readFleet(file);
   const record = `${file}.upgrade`;
@@ -87,7 +87,7 @@ function progressIn(record: string): Progress {
   return JSON.parse(readFileSync(record, "utf8")) as Progress;
 }
 
-/** The platform that the fleet file describes, unless the caller names another way to it. */
+/** Uses the fleet file's addresses, unless the caller gave a topology file or endpoints. */
 function platformOf(
   nodes: readonly FleetNode[],
   { topology, endpoints, region }: UpgradeChoice,

@@ -5,7 +5,7 @@ import { CommandError } from "../failure/command-error.ts";
 import { askFirst, askTopology } from "../fleet/fleet.ts";
 import type { Platform } from "./platform.ts";
 
-/** The service LocalPlatform over a platform. */
+/** Implements the LocalPlatform service for a platform. */
 export function controlOf(platform: Platform): PlatformHandlers {
   const after = async (work: () => Promise<void> | void): Promise<IInspectResponse> => {
     try {
@@ -28,10 +28,7 @@ export function controlOf(platform: Platform): PlatformHandlers {
   };
 }
 
-/**
- * What a client asks first, answered by a node of the platform: the base port, which people know
- * from the command line, works as an endpoint.
- */
+/** Forwards a client's discovery requests to a node, so that the base port works as an endpoint. */
 export function frontOf(topology: string): AdminHandlers {
   const first = async <T>(answer: Promise<T>): Promise<T> => {
     try {

@@ -38,10 +38,7 @@ export interface DevOptions {
 /** The program that the processes of the platform run. */
 const program = fileURLToPath(new URL("../../bin/meridian.js", import.meta.url));
 
-/**
- * `meridian dev`: runs a local platform until it is stopped. Resolves when nothing of it is
- * left.
- */
+/** `meridian dev`: runs a local platform until it is stopped. Resolves after it has shut down. */
 export async function dev(options: DevOptions): Promise<void> {
   const { data, basePort, profile, nodes } = options;
   if (nodes !== undefined && profile !== "small") {
@@ -51,7 +48,7 @@ export async function dev(options: DevOptions): Promise<void> {
     smallVoters: profile === "small" ? votersIn(data, nodes) : undefined,
     witnesses: witnessesIn(data),
   });
-  // One region has no distances.
+  // A single region needs no WAN emulation.
   const wanMode = profile === "small" ? "none" : options.wan;
   const times = roundTripTimesOf(wanMode, picture.regions);
   const scenario = options.scenario === undefined ? undefined : scenarioOf(options.scenario);
@@ -120,7 +117,7 @@ async function certificatesFor(path: string, picture: Picture): Promise<Platform
 }
 
 /**
- * Voters of a small platform: as many as its directory has data of, else as many as asked for.
+ * Voter count of a small platform: the number with existing data, or else the requested number.
  * @throws {CommandError} usage, when the two differ.
  */
 function votersIn(path: string, asked: number | undefined): number | undefined {

@@ -5,7 +5,7 @@ import { makeDirectory } from "../config/new-directory.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 
-/** The directory of a local platform: where each file of it is. All paths are absolute. */
+/** The file layout of a local platform's directory. All paths are absolute. */
 export class PlatformDirectory {
   readonly path: string;
   #claimed = false;
@@ -50,7 +50,7 @@ export class PlatformDirectory {
   }
 
   /**
-   * Claims the directory for this process until `release`; a claim whose process is gone is void.
+   * Locks the directory until `release`. A stale lock from a dead process is replaced.
    * @throws {CommandError} IN_USE when another platform runs on it.
    */
   claim(): void {
@@ -76,12 +76,12 @@ export class PlatformDirectory {
     throw new CommandError(exitCodes.failure, "IN_USE", `${this.path} was just claimed by another`);
   }
 
-  /** Whether this object holds the claim. */
+  /** Whether this object holds the lock. */
   get claimed(): boolean {
     return this.#claimed;
   }
 
-  /** Gives the claim back, if there is one. */
+  /** Releases the lock, if held. */
   release(): void {
     if (this.#claimed) rmSync(this.#lock, { force: true });
     this.#claimed = false;
@@ -104,23 +104,22 @@ export class PlatformDirectory {
       return undefined;
     }
     if (claimed.pid === undefined || !isAlive(claimed.pid)) return undefined;
-    // The same number can belong to a later process: then it was started at another time.
+    // Compare start times to detect a reused PID.
     return identityOf(claimed.pid).startTicks === claimed.startTicks ? claimed.pid : undefined;
   }
 }
 
-/** A process, told apart from later ones of the same number where the system allows. */
+/** Identifies a process even across PID reuse, where the system allows. */
 interface ProcessIdentity {
   readonly pid: number;
-  /** Start time in clock ticks since boot; 0 where /proc does not tell. */
+  /** Start time in clock ticks since boot, or 0 if /proc is unavailable. */
   readonly startTicks: number;
 }
 
 function identityOf(pid: number): ProcessIdentity {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // The name in parentheses may hold blanks: fields are counted from behind it. proc(5), field
-    // 22.
+    // The name in parentheses may contain spaces, so count fields after it. proc(5), field 22.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     return { pid, startTicks: Number(fields[19]) };
   } catch {

@@ -7,11 +7,11 @@ import type { Profile } from "./picture.ts";
 /** host:port of every node, by tier and region. */
 export type Endpoints = Readonly<Record<TierName, Readonly<Record<string, readonly string[]>>>>;
 
-/** What the emulated network is. */
+/** Describes the emulated WAN. */
 export interface WanDescription {
-  /** As given: real, none or a file. */
+  /** The value of `--wan`: real, none or a file. */
   readonly mode: string;
-  /** True: latency between regions is made by this program, not by distance. */
+  /** Whether latency between regions is injected by this program. */
   readonly emulated: boolean;
   /** Where the delays come from. */
   readonly source: string;
@@ -23,7 +23,7 @@ export interface DoorAddresses {
   readonly etcd: string;
 }
 
-/** What happens to a local platform, as `--headless` prints it. */
+/** An event of a local platform, as printed by `--headless`. */
 export type DevEvent =
   | {
       readonly event: "starting";
@@ -37,7 +37,7 @@ export type DevEvent =
   | {
       readonly event: "port-taken";
       readonly port: number;
-      /** Last of the ports in a row that this holder has. */
+      /** Last of the consecutive ports that this process holds. */
       readonly lastPort: number;
       readonly holder: PortHolder | undefined;
     }
@@ -56,16 +56,16 @@ export type DevEvent =
       readonly doors: Readonly<Record<string, DoorAddresses>>;
       readonly wan: WanDescription;
       readonly elapsedMs: number;
-      /** Certificate that clients may show, on a platform with certificates. */
+      /** Client certificate files, if the platform uses TLS. */
       readonly tls?: TlsFiles | undefined;
     }
   | {
       readonly event: "waiting";
-      /** Nodes that answer, of so many. */
+      /** Number of nodes that respond, out of `nodes`. */
       readonly answering: number;
       readonly nodes: number;
       readonly count: number;
-      /** The first few things that are waited for. */
+      /** The first few reasons why the platform is not ready. */
       readonly for: readonly string[];
     }
   | { readonly event: "process-started"; readonly process: string; readonly pid: number }
@@ -75,7 +75,7 @@ export type DevEvent =
       readonly nodes: readonly string[];
       readonly code: number | null;
       readonly signal: string | null;
-      /** Killed on request: it stays down until asked for. */
+      /** Whether the process was killed on request. If so, it is not restarted automatically. */
       readonly requested: boolean;
       readonly restartInMs: number | undefined;
       readonly message: string | undefined;

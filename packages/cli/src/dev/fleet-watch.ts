@@ -4,27 +4,24 @@ import { commandCertificates } from "../connection/certificates.ts";
 import { HealthProbe } from "./health.ts";
 import type { PlacedNode } from "./layout.ts";
 
-/** What is asked of a connection to a node. */
+/** The part of a node connection that status polling needs. */
 export interface StatusSource {
   status(options: { readonly deadlineMs: number }): Promise<IStatusResponse>;
   close(): void;
 }
 
-/** A node and its last answers; `status` is undefined when it does not answer. */
+/** A node's latest poll result. `status` is undefined if the node did not respond. */
 export interface NodeState {
   readonly node: PlacedNode;
   readonly status: IStatusResponse | undefined;
-  /** Its health service says that it serves. */
+  /** Whether the node's health service reports SERVING. */
   readonly serving: boolean;
 }
 
-/**
- * Longest wait for an answer. A node that takes longer does not serve well enough to be called
- * ready.
- */
+/** Deadline for each request. A node that takes longer is not considered ready. */
 const deadlineMs = 1_000;
 
-/** Asks every node of the platform how it is, over gRPC as any operator would. */
+/** Polls the status and health of every node through its public gRPC API. */
 export class FleetWatch {
   readonly #sources: readonly {
     readonly node: PlacedNode;
@@ -40,10 +37,7 @@ export class FleetWatch {
     }));
   }
 
-  /**
-   * One round: the state of every node. Never rejects. `known`: what an earlier round found; nodes
-   * that were well then are not asked again.
-   */
+  /** Polls every node once, skipping those already healthy in `known`. Never rejects. */
   look(known: readonly NodeState[] = []): Promise<readonly NodeState[]> {
     const well = new Map(known.filter(isWell).map((state) => [state.node.name, state]));
     return Promise.all(
@@ -59,7 +53,7 @@ export class FleetWatch {
     );
   }
 
-  /** The status of every node, without its health service. Never rejects. */
+  /** Fetches every node's status, without a health check. Never rejects. */
   statuses(): Promise<readonly NodeState[]> {
     return Promise.all(
       this.#sources.map(async ({ node, source }) => {
@@ -77,7 +71,7 @@ export class FleetWatch {
   }
 }
 
-/** What a platform still waits for, each with the node it concerns. */
+/** The reasons why a platform is not ready, each prefixed with a node name. */
 export interface Waiting {
   /** Nodes that do not serve. */
   readonly serving: readonly string[];
@@ -85,7 +79,7 @@ export interface Waiting {
   readonly settling: readonly string[];
 }
 
-/** What there is to wait for; nothing when the platform is ready. */
+/** Lists the reasons why the platform is not ready. Both lists are empty once it is. */
 export function waitingFor(states: readonly NodeState[]): Waiting {
   const tell = (why: (state: NodeState) => string | undefined): readonly string[] =>
     states.flatMap((state) => {
@@ -95,7 +89,7 @@ export function waitingFor(states: readonly NodeState[]): Waiting {
   return { serving: tell(whyNotServing), settling: tell(whyNotSettled) };
 }
 
-/** Whether nothing of a node has to be waited for. */
+/** Whether a node is serving and has a fresh view of other regions. */
 function isWell(state: NodeState): boolean {
   return whyNotServing(state) === undefined && whyNotSettled(state) === undefined;
 }

@@ -6,16 +6,13 @@ const { HTTP2_HEADER_METHOD, HTTP2_HEADER_PATH, HTTP2_HEADER_CONTENT_TYPE } = co
 
 /** An empty HealthCheckRequest (the whole server) as one uncompressed gRPC message. */
 const emptyMessage = Buffer.alloc(5);
-/**
- * A HealthCheckResponse that says SERVING: field 1, value 1, behind the five bytes of the frame.
- */
+/** An encoded SERVING HealthCheckResponse: the five-byte frame header, then field 1, value 1. */
 const serving = Buffer.from([0, 0, 0, 0, 2, 0x08, 0x01]);
 const answerBytesMax = 1024;
 
 /**
- * Asks one node's standard health service (grpc.health.v1) whether it serves, as a load balancer
- * would. Two messages of fixed form need no gRPC library: plain HTTP/2 costs a supervisor of three
- * dozen nodes next to nothing.
+ * Checks one node's standard health service (grpc.health.v1), as a load balancer would. Both
+ * messages are fixed, so this uses plain HTTP/2, which is cheap even for three dozen nodes.
  */
 export class HealthProbe {
   readonly #address: string;
@@ -27,7 +24,7 @@ export class HealthProbe {
     this.#tls = tls;
   }
 
-  /** Whether it serves; false as well when it does not answer in time. Never rejects. */
+  /** Resolves with whether the node is serving, or false on timeout. Never rejects. */
   check(deadlineMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const stream = this.#connected().request({
@@ -56,8 +53,7 @@ export class HealthProbe {
   #connected(): ClientHttp2Session {
     if (this.#session === undefined || this.#session.closed || this.#session.destroyed) {
       this.#session = connectTo(this.#address, this.#tls);
-      // A node that is not up yet: the request on this session fails, and the next check connects
-      // again.
+      // If the node is not up yet, this session's request fails and the next check reconnects.
       this.#session.on("error", () => {});
     }
     return this.#session;

@@ -6,8 +6,8 @@ import type { Profile } from "./picture.ts";
 type MakeHost = (files: HostFiles, observer: ProcessObserver) => NodeHost;
 
 /**
- * What runs the nodes of a profile: processes of their own, or this one. `program`: path of
- * bin/meridian.js.
+ * Returns a profile's host factory, which runs nodes in child processes or in this process.
+ * `program` is the path of bin/meridian.js.
  */
 export async function hostsOf(profile: Profile, program: string): Promise<MakeHost> {
   if (profile !== "small") {

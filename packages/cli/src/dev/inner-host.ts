@@ -4,13 +4,13 @@ import type { RunningNode } from "../node.ts";
 import type { NodeHost, ProcessObserver } from "./node-process.ts";
 import type { PlannedProcess } from "./picture.ts";
 
-/** How nodes are run in this process. */
+/** Options for `InnerHost`. */
 export interface InnerHostOptions {
   readonly plan: PlannedProcess;
-  /** A file for each node that holds the process id while it runs. */
+  /** One PID file per node, present while the node runs. */
   readonly pidFiles: readonly string[];
   readonly log: string;
-  /** Starts the nodes. Rejects with a reason for their operator. */
+  /** Starts the nodes. Rejects with an error message meant for the operator. */
   readonly start: () => Promise<RunningNode>;
 }
 
@@ -33,7 +33,7 @@ export class InnerHost implements NodeHost {
     return this.#running === undefined ? 0 : process.pid;
   }
 
-  /** Rejects when the nodes do not start: nothing else would say why. */
+  /** Starts the nodes. Rejects on failure, which would otherwise go unreported. */
   async start(): Promise<void> {
     if (this.#running !== undefined) return void (await this.#running);
     const running = this.#options.start();

@@ -46,14 +46,14 @@ export function topologyOf(
   };
 }
 
-/** What nodes have only if it is asked for. */
+/** Optional node features. */
 export interface NodeExtras {
   readonly certificates?: PlatformCertificates | undefined;
   /** Address of an OTLP receiver that gets the traces of all operations. */
   readonly traces?: string | undefined;
 }
 
-/** Writes the topology file and the configuration of every node, over those of an earlier start. */
+/** Writes the topology file and every node's configuration, overwriting earlier ones. */
 export function writeLayout(
   nodes: readonly PlacedNode[],
   control: string,
@@ -71,15 +71,12 @@ export function writeLayout(
   writeFileSync(directory.topology, formatTopology(topology, comment));
 }
 
-/**
- * All nodes share one disk: what each would hold back for a full one, it would lack 33 times, and
- * as often take what each keeps of history.
- */
+/** All nodes share one disk, so the default reserve and history would be taken 33 times over. */
 const limits = { reserveBytes: 0, historyBytes: 16 * 1024 * 1024 };
 
 /**
- * Makes configuration files, in the part of YAML that is JSON: it is read ten times as fast. They
- * share most of their text, which is made once: all of it is what a start waits for.
+ * Generates configuration files in the JSON subset of YAML, which parses ten times faster. The text
+ * that they share is cached, because this work delays startup.
  */
 export class ConfigWriter {
   readonly #nodes: readonly PlacedNode[];
@@ -102,7 +99,7 @@ export class ConfigWriter {
     this.#directory = directory;
   }
 
-  /** The configuration of one node, as it stands in its file. */
+  /** Returns the text of a node's configuration file. */
   textOf({ name, region, role, group, tier, address, metrics, doors }: PlacedNode): string {
     const own = {
       node: name,
@@ -169,7 +166,7 @@ function doorsOf({ zookeeper, etcd }: DoorAddresses): DoorsConfig {
   return { zookeeper: { listen: zookeeper }, etcd: { listen: etcd } };
 }
 
-/** The keys of an object as JSON, without the braces around them. */
+/** Serializes an object as JSON without the enclosing braces. */
 function inner(value: object): string {
   return JSON.stringify(value, undefined, 2).slice(2, -2);
 }

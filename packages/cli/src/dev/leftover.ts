@@ -3,14 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { PlatformDirectory } from "./directory.ts";
 
-/** Time that processes of a killed platform get to notice its end by themselves. */
+/** Grace period for the orphaned processes of a killed platform to exit by themselves. */
 const graceMs = 2_500;
 const pollMs = 50;
 
 /**
- * Waits for the processes of an earlier platform on this directory, whose supervisor was killed:
- * they end with it, but not in the same instant, and would still hold ports and data. Those that
- * linger are killed.
+ * Waits for the orphaned processes of an earlier platform in this directory to exit, and kills any
+ * that linger. They briefly outlive a killed supervisor and still hold ports and data.
  */
 export async function clearLeftovers(
   directory: PlatformDirectory,
@@ -40,6 +39,6 @@ function killIfThere(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It went by itself.
+    // The process has already exited.
   }
 }

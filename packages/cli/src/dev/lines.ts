@@ -2,7 +2,7 @@ import { describeHolder } from "../server/port-holder.ts";
 import { visibleLines } from "../text/visible.ts";
 import type { DevEvent } from "./event.ts";
 
-/** An event as a line for people; undefined where there is nothing to say. */
+/** Formats an event as a human-readable line, or returns undefined if it is not shown. */
 export function lineOf(event: DevEvent): string | undefined {
   const text = textOf(event);
   return text === undefined ? undefined : visibleLines(text);
@@ -22,14 +22,14 @@ function textOf(event: DevEvent): string | undefined {
     }
     case "waiting": {
       const { answering, nodes, count, for: reasons } = event;
-      // At the beginning that is nearly all of them, and nothing is wrong.
+      // Early in startup nearly every node is pending, so print only a count.
       const what = count > reasons.length ? `${count} are not ready yet` : reasons.join(", ");
       return `${answering} of ${nodes} nodes answer; ${what}`;
     }
     case "ready":
       return `Ready after ${(event.elapsedMs / 1000).toFixed(1)} s`;
     case "process-started":
-    case "failed": // told on stderr with the exit code
+    case "failed": // reported on stderr with the exit code
       return undefined;
     case "process-exited":
       return exitLine(event);

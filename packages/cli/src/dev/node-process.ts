@@ -5,7 +5,7 @@ import { allocatorEnvironment } from "../deployment/allocator.ts";
 import type { ServerReport } from "../server/server.ts";
 import type { PlannedProcess, Profile } from "./picture.ts";
 
-/** How a process of a platform is started. */
+/** Options for `NodeProcess`. */
 export interface ProcessOptions {
   readonly plan: PlannedProcess;
   readonly profile: Exclude<Profile, "small">;
@@ -13,28 +13,28 @@ export interface ProcessOptions {
   readonly program: string;
   /** Configuration files of its nodes. */
   readonly configs: readonly string[];
-  /** A file for each node that holds the process id while there is one. */
+  /** One PID file per node, present while the process runs. */
   readonly pidFiles: readonly string[];
-  /** Where its output goes, appended. */
+  /** File that the process's output is appended to. */
   readonly log: string;
 }
 
-/** What runs some nodes of a platform. */
+/** Runs a group of a platform's nodes, in a child process or in this one. */
 export interface NodeHost {
   readonly plan: PlannedProcess;
-  /** File with its output. */
+  /** Path of the log file. */
   readonly log: string;
   /** Process id; 0 when the nodes do not run. */
   readonly pid: number;
   /** Starts the nodes unless they run. Resolves when all have started, or have failed to. */
   start(): Promise<void>;
-  /** Ends them without notice; they stay down. */
+  /** Kills the nodes. They are not restarted automatically. */
   kill(): Promise<void>;
-  /** Asks them to stop; kills them when they have not after `graceMs`. */
+  /** Stops the nodes gracefully, and kills them if that takes longer than `graceMs`. */
   stop(graceMs: number): Promise<void>;
 }
 
-/** Notifications of a host to its owner. */
+/** Callbacks for a host's lifecycle events. */
 export interface ProcessObserver {
   onSpawn(host: NodeHost, pid: number): void;
   onExit(host: NodeHost, exit: ProcessExit): void;
@@ -44,20 +44,20 @@ export interface ProcessObserver {
 export interface ProcessExit {
   readonly code: number | null;
   readonly signal: string | null;
-  /** It was asked to, or killed on purpose. */
+  /** Whether the process was stopped or killed on purpose. */
   readonly requested: boolean;
-  /** When it is started again; undefined: not by itself. */
+  /** Delay before the automatic restart, or undefined if there is none. */
   readonly restartInMs: number | undefined;
-  /** What it said about its failure to start. */
+  /** The startup error that the process reported, if any. */
   readonly message: string | undefined;
 }
 
-/** First and longest pause before a crashed process is started again. */
+/** Initial backoff before restarting a crashed process. It grows up to `restartMsMax`. */
 const restartMsMin = 500;
 const restartMsMax = 10_000;
-/** A process that ran this long has recovered: the next crash counts as a first one. */
+/** Uptime after which the restart backoff resets. */
 const healthyMs = 30_000;
-/** Log files are rolled over once (to `.1`) above this size, at the start of a process. */
+/** A log file above this size is rotated to `.1` when its process starts. */
 const logBytesMax = 16 * 1024 * 1024;
 
 /**
@@ -70,16 +70,16 @@ const heapFlags: Readonly<Record<Exclude<Profile, "small">, readonly string[]>> 
 };
 
 /**
- * Bounds of what V8 inlines. All processes of a new platform optimize the same functions at once,
- * which takes a third of the processor time of its first writes. With less inlining it takes a
- * third less, and the code is no slower.
+ * Limits on V8 inlining. All processes of a new platform optimize the same functions at once, which
+ * takes a third of the CPU time of the first writes. Less inlining cuts that cost by a third
+ * without slowing the code.
  */
 const inliningFlags: readonly string[] = [
   "--max-inlined-bytecode-size=100",
   "--max-inlined-bytecode-size-cumulative=200",
 ];
 
-/** One process of the platform: keeps it running unless it was stopped on purpose. */
+/** Supervises one child process, restarting it unless it was stopped on purpose. */
 export class NodeProcess implements NodeHost {
   readonly plan: PlannedProcess;
   readonly log: string;
@@ -88,7 +88,7 @@ export class NodeProcess implements NodeHost {
   #child: ChildProcess | undefined;
   #exited: Promise<void> = Promise.resolve();
   #started: Promise<void> = Promise.resolve();
-  /** True while it is meant to run. */
+  /** Whether the process should be running. */
   #wanted = false;
   #restartMs = restartMsMin;
   #restartTimer: NodeJS.Timeout | undefined;
@@ -105,19 +105,19 @@ export class NodeProcess implements NodeHost {
     return this.#child?.pid ?? 0;
   }
 
-  /** Starts it unless it runs. Resolves when all its nodes have started, or have failed to. */
+  /** Starts the process if needed. Resolves when all its nodes have started or failed. */
   start(): Promise<void> {
     this.#wanted = true;
     if (this.#child === undefined) this.#spawn();
     return this.#started;
   }
 
-  /** kill -9, and stays down. Resolves when it is gone. */
+  /** Sends SIGKILL and disables automatic restart. Resolves when the process has exited. */
   kill(): Promise<void> {
     return this.#end("SIGKILL");
   }
 
-  /** Asks it to stop; kills it when it has not after `graceMs`. Resolves when it is gone. */
+  /** Sends SIGTERM, then SIGKILL after `graceMs`. Resolves when the process has exited. */
   async stop(graceMs: number): Promise<void> {
     const gone = this.#end("SIGTERM");
     const timer = setTimeout(() => this.#child?.kill("SIGKILL"), graceMs);

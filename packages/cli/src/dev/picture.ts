@@ -12,15 +12,15 @@ export interface PlannedNode {
 }
 
 /**
- * What a platform is made of. `compact` and `full` are the whole picture of seven regions, with a
- * process for each site or point of presence, or for each node. `small` is one region in the
- * process of `meridian dev` itself.
+ * The size and process layout of a local platform. `compact` runs seven regions with one process
+ * per site or point of presence, and `full` with one per node. `small` runs one region inside the
+ * `meridian dev` process.
  */
 export type Profile = "compact" | "full" | "small";
 
 /** The nodes of a platform, and the processes that host them. */
 export interface Picture {
-  /** In the order in which they are shown. */
+  /** Region names in display order. */
   readonly regions: readonly string[];
   readonly nodes: readonly PlannedNode[];
   readonly processes: readonly PlannedProcess[];
@@ -33,7 +33,7 @@ export interface PlannedProcess {
   readonly nodes: readonly PlannedNode[];
 }
 
-/** Every region of the picture, in the order in which it is shown. */
+/** All regions of the seven-region platform, in display order. */
 export const regions: readonly string[] = [
   "us-east",
   "eu-central",
@@ -53,14 +53,14 @@ const smallRegion = "local";
 const votersPerFullGroup = 5;
 const votersPerRegion = 3;
 
-/** What may differ between platforms of one profile. */
+/** Options that vary between platforms of the same profile. */
 export interface PictureChoices {
   /** Voters of the region of a small platform. */
   readonly smallVoters?: number | undefined;
   readonly witnesses?: Witnesses | undefined;
 }
 
-/** The picture of a profile. */
+/** Plans the regions, nodes and processes of a profile. */
 export function pictureOf(
   profile: Profile,
   { smallVoters = votersPerRegion, witnesses }: PictureChoices = {},
@@ -96,7 +96,7 @@ export function plannedNodes(witnesses: Witnesses = nearWitnesses): readonly Pla
   ];
 }
 
-/** Which nodes run in which process. A point of presence is a site of its own: it fails alone. */
+/** Assigns nodes to processes. An edge gets its own, so that it can fail independently. */
 export function plannedProcesses(
   nodes: readonly PlannedNode[],
   profile: Profile,

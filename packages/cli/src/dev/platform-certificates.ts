@@ -6,7 +6,7 @@ import { CertificateDirectory } from "../certs/certificate-directory.ts";
 export interface PlatformCertificates {
   /** Certificate of a node, or of the platform's own service. */
   filesOf(node: string): TlsFiles;
-  /** Certificate that the commands of this machine show. */
+  /** Certificate that local commands present. */
   readonly operator: TlsFiles;
 }
 
@@ -16,11 +16,11 @@ interface Named {
   readonly region: string;
 }
 
-/** Who runs the platform, and the platform's own service. */
+/** Name in the operator's certificate. */
 const operatorName = "operator";
-/** Name of the service that makes faults. */
+/** Name of the fault injection service. */
 export const controlName = "control";
-/** Everything listens on this machine. */
+/** Hosts named in the certificates. A local platform listens only on loopback. */
 const hosts = ["localhost", "127.0.0.1", "::1"];
 const validity = { days: 365, authorityDays: 3650 };
 

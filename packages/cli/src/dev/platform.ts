@@ -19,16 +19,16 @@ import type { PlatformCertificates } from "./platform-certificates.ts";
 import type { Picture, PlannedProcess, Profile } from "./picture.ts";
 import { holdersOf, PortBlock } from "./ports.ts";
 
-/** What a platform is started with. */
+/** Options for `Platform`. */
 export interface PlatformOptions {
   readonly data: string;
   readonly profile: Profile;
   readonly picture: Picture;
   readonly basePort: number;
-  /** As given: real, none or a file. */
+  /** The value of `--wan`: real, none or a file. */
   readonly wanMode: string;
   readonly times: RoundTripTimes;
-  /** Makes what runs the nodes of a process, from the files of their directory. */
+  /** Creates the host that runs a planned process's nodes. */
   readonly host: (files: HostFiles, observer: ProcessObserver) => NodeHost;
   /** Certificates of all nodes; undefined for plain text. */
   readonly certificates?: PlatformCertificates | undefined;
@@ -41,40 +41,34 @@ export interface PlatformOptions {
   /** Serves the control service of the platform. */
   serveControl(listen: string, platform: Platform): Promise<{ close(): Promise<void> }>;
   readonly onEvent: (event: DevEvent) => void;
-  /** Told at every look at a platform that starts: how many nodes answer. */
+  /** Called after each startup poll with the number of responding nodes. */
   readonly onProgress?: (answering: number, nodes: number) => void;
 }
 
-/** A process to be, and its files. */
+/** A planned process and its files. */
 export interface HostFiles {
   readonly plan: PlannedProcess;
   /** Configuration files of its nodes. */
   readonly configs: readonly string[];
-  /** A file for each node that holds the process id while there is one. */
+  /** One PID file per node, present while the process runs. */
   readonly pidFiles: readonly string[];
-  /** Where its output goes, appended. */
+  /** File that the process's output is appended to. */
   readonly log: string;
 }
 
 const host = "127.0.0.1";
 /** The ports of the metrics start this far above the base port, clear of the emulated network. */
 const metricsPortOffset = 350;
-/** Distance to the ports of the doors for clients of ZooKeeper and etcd. */
+/** The ports of the ZooKeeper and etcd doors start this far above the base port. */
 const doorPortOffset = 450;
 /** Listeners of the emulated network start this far above the base port, clear of the nodes. */
 const wanPortOffset = 100;
 const readinessPollMs = 200;
-/** How often a start says what it waits for. */
+/** Interval between `waiting` events during startup. */
 const waitingToldMs = 5_000;
-/**
- * All nodes serve, but not all mirrors are fresh: the platform is called ready after this long all
- * the same.
- */
+/** Longest wait for fresh mirrors once all nodes serve. The platform is then ready regardless. */
 const settlingMsMax = 15_000;
-/**
- * Together with the end of the process itself this stays under the two seconds that Ctrl-C may
- * take.
- */
+/** Grace period for stopping nodes, chosen so that Ctrl-C completes within two seconds. */
 const stopGraceMs = 900;
 
 /**
@@ -149,12 +143,12 @@ export class Platform implements ProcessObserver {
     return this.#stopped;
   }
 
-  /** The state of every node, asked for now. */
+  /** Polls the current state of every node. */
   look(): Promise<readonly NodeState[]> {
     return this.#watch?.statuses() ?? Promise.resolve([]);
   }
 
-  /** Processes and lines as they are. */
+  /** Returns the current state of the processes and WAN links. */
   inspect(): IInspectResponse {
     return {
       processes: this.#processes.map(({ plan, pid }) => ({
@@ -168,8 +162,8 @@ export class Platform implements ProcessObserver {
   }
 
   /**
-   * Kills the processes of a region, or the one that hosts a node. They stay down. With a region go
-   * the connections of its clients to other regions: the clients there are as lost as its servers.
+   * Kills a region's processes, or the process that hosts a node, without restarting them. Killing
+   * a region also drops its clients' connections to other regions, as a real outage would.
    */
   async kill(target: string): Promise<void> {
     if (this.#options.picture.regions.includes(target)) this.#network.darken(target);
@@ -177,14 +171,14 @@ export class Platform implements ProcessObserver {
     this.#tellFault("kill", target);
   }
 
-  /** Starts those that are down again; resolves when their nodes have started. */
+  /** Restarts the target's stopped processes. Resolves when their nodes have started. */
   async restart(target: string): Promise<void> {
     this.#network.lighten(target);
     await Promise.all(this.#processesOf(target).map((process) => process.start()));
     this.#tellFault("restart", target);
   }
 
-  /** Cuts a region off from all others, or from one; one way: nothing it sends arrives. */
+  /** Partitions a region from `from`, or from all others. `oneWay` blocks only outbound traffic. */
   partition(region: string, from: string | undefined, oneWay: boolean): void {
     this.#checkPair(region, from);
     this.#network.partition(region, from, oneWay);
@@ -192,7 +186,7 @@ export class Platform implements ProcessObserver {
     this.#tellFault("partition", `${region} ${oneWay ? "to" : "and"} ${rest}`);
   }
 
-  /** Ends cuts and extra delays, of one region or of all. */
+  /** Removes the partitions and extra delays of one region, or of all. */
   heal(region: string | undefined): void {
     if (region !== undefined) this.#checkPair(region, undefined);
     this.#network.heal(region);
@@ -219,9 +213,7 @@ export class Platform implements ProcessObserver {
     this.#options.onEvent({ event: "process-exited", process: plan.name, nodes, ...exit, log });
   }
 
-  /**
-   * Gives every node its ports, opens the emulated network and the control, and writes the files.
-   */
+  /** Assigns ports, starts the emulated network and the control service, and writes the files. */
   async #place(): Promise<void> {
     const { basePort, times, picture, certificates, onEvent } = this.#options;
     const ports = new PortBlock(host, basePort);
@@ -264,7 +256,7 @@ export class Platform implements ProcessObserver {
     this.#watch = new FleetWatch(nodes, (address) => this.#options.openChannel(address));
   }
 
-  /** Opens a listener for the callers of each other region; their addresses by region. */
+  /** Opens a listener for callers from each other region, and returns the addresses by region. */
   async #listenFor(
     { region, address }: Omit<PlacedNode, "addressFrom">,
     ports: PortBlock,
@@ -284,7 +276,7 @@ export class Platform implements ProcessObserver {
     let toldAtMs = performance.now();
     let states: readonly NodeState[] = [];
     while (!this.#stopping) {
-      // Three dozen nodes that start on one machine have better to do than to answer all the time.
+      // Skip nodes that are already healthy, to reduce load while three dozen nodes start.
       states = (await this.#watch?.look(states)) ?? [];
       if (this.#stopping) break;
       const { serving, settling } = waitingFor(states);

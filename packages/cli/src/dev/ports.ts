@@ -2,19 +2,17 @@ import { createServer } from "node:net";
 
 import { portHolders, type PortHolder } from "../server/port-holder.ts";
 
-/** Ports in a row that were wanted and are in use by one process. */
+/** A range of consecutive ports that another process already holds. */
 export interface TakenPorts {
   readonly from: number;
-  /** The last of them. */
+  /** Last port of the range, inclusive. */
   readonly to: number;
   readonly holder: PortHolder | undefined;
 }
 
 const portMax = 65_535;
 
-/**
- * Hands out free ports of a host in ascending order, and remembers those that it had to leave out.
- */
+/** Allocates a host's free ports in ascending order, and records those skipped as in use. */
 export class PortBlock {
   readonly #host: string;
   readonly #taken: number[] = [];
@@ -25,12 +23,12 @@ export class PortBlock {
     this.#next = base;
   }
 
-  /** Ports left out so far. */
+  /** Ports skipped so far because they were in use. */
   get taken(): readonly number[] {
     return this.#taken;
   }
 
-  /** First port that was not looked at yet. */
+  /** The next port to try. */
   get next(): number {
     return this.#next;
   }
@@ -55,7 +53,7 @@ function isFree(host: string, port: number): Promise<boolean> {
   });
 }
 
-/** Who holds ports, in ascending order; neighbours of one holder are told together. */
+/** Finds the holders of sorted ports, merging one holder's consecutive ports into a range. */
 export function holdersOf(ports: readonly number[]): readonly TakenPorts[] {
   const holders = portHolders(ports);
   const taken: TakenPorts[] = [];

@@ -5,20 +5,20 @@ import type { Platform } from "./platform.ts";
 import { statusView } from "./status-view.ts";
 import { welcome } from "./welcome.ts";
 
-/** Shows what happens to a platform. */
+/** Displays a platform's events. */
 export interface Presenter {
   show(event: DevEvent): void;
   /** Begins the live view, where there is one. */
   follow(platform: Platform): void;
-  /** So many nodes of a platform that starts answer already. */
+  /** Reports how many nodes respond so far during startup. */
   progress(answering: number, nodes: number): void;
   close(): void;
 }
 
-/** Three dozen nodes answer at each refresh: it is what a platform at rest mostly does. */
+/** Refresh interval of the live view. Answering these polls is most of an idle platform's work. */
 const refreshMs = 2_000;
 
-/** One JSON line an event on stdout, and nothing else there. */
+/** Prints one JSON line per event on stdout, and nothing else. */
 export function jsonPresenter(): Presenter {
   return {
     show: (event) => void process.stdout.write(`${JSON.stringify(event)}\n`),
@@ -41,15 +41,13 @@ export function linePresenter(): Presenter {
   };
 }
 
-/**
- * For a terminal: the lines scroll, the status of the platform below them is drawn again in place.
- */
+/** A terminal presenter: event lines scroll above a status view that is redrawn in place. */
 export class ScreenPresenter implements Presenter {
   #view: readonly string[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   show(event: DevEvent): void {
-    // What is waited for is one line, which `progress` draws.
+    // `progress` already shows this as a single line.
     if (event.event === "waiting") return;
     const isReady = event.event === "ready";
     const text = isReady ? `\u001B[2J\u001B[H${welcome(event, true)}` : lineOf(event);
@@ -99,10 +97,7 @@ export class ScreenPresenter implements Presenter {
   }
 }
 
-/**
- * A line that wrapped would be counted wrongly when it is erased: colours are kept, the overhang is
- * cut.
- */
+/** Truncates a line, keeping its colour codes. A wrapped line would break erasing the view. */
 function fit(line: string, columns: number): string {
   const [first = "", ...coloured] = line.split("\u001B");
   let room = columns - first.length;

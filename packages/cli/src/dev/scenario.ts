@@ -4,10 +4,7 @@ import { nearest } from "../config/nearest.ts";
 import { usageError } from "../failure/command-error.ts";
 import type { Platform } from "./platform.ts";
 
-/**
- * Faults that a platform makes by itself once it is ready, for demonstrations: steps with pauses
- * before them.
- */
+/** A timed sequence of faults that a platform injects once it is ready, for demonstrations. */
 export interface Scenario {
   readonly steps: readonly {
     readonly afterMs: number;
@@ -42,7 +39,10 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   },
 };
 
-/** The scenario of a name. @throws {CommandError} usage, naming those that exist. */
+/**
+ * Looks up a scenario by name.
+ * @throws {CommandError} usage, naming those that exist.
+ */
 export function scenarioOf(name: string): Scenario {
   const scenario = Object.hasOwn(scenarios, name) ? scenarios[name] : undefined;
   if (scenario !== undefined) return scenario;

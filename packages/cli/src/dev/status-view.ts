@@ -4,7 +4,7 @@ import colors from "picocolors";
 import type { NodeState } from "./fleet-watch.ts";
 import { ports } from "./welcome.ts";
 
-/** The live view: what is wrong, then a line for each region. It has room for 80 letters a line. */
+/** Renders the live view for 80 columns: problems first, then one line per region. */
 export function statusView(
   states: readonly NodeState[],
   { processes, links }: IInspectResponse,
@@ -38,7 +38,7 @@ function lineOf(cells: readonly string[]): string {
     .trimEnd();
 }
 
-/** A region: its own cluster, or the members of the global tier where it has none. */
+/** Renders a region's row from its regional cluster, or else from its global tier members. */
 function rowOf(all: readonly NodeState[]): string {
   const regional = all.filter(({ node }) => node.tier === "regional");
   const cluster = regional.length > 0 ? regional : all;

@@ -10,8 +10,8 @@ import type { DevEvent } from "./event.ts";
 type Ready = Extract<DevEvent, { event: "ready" }>;
 
 /**
- * What a platform that is ready tells on a terminal. With the live view below it (`hasView`), which
- * has the ports, all fits a screen of 80 by 24.
+ * Renders the banner shown once a platform is ready. With `hasView`, the live view below lists the
+ * ports, and both fit an 80 by 24 screen.
  */
 export function welcome(ready: Ready, hasView: boolean): string {
   const { control, dashboard, topology, wan } = ready;
@@ -55,7 +55,7 @@ function endpointRows({ endpoints, doors }: Ready): readonly string[] {
   ];
 }
 
-/** Ports in ascending order, neighbours as a range: `7401-7405`. */
+/** Formats the ports of addresses, merging consecutive ones into ranges: `7401-7405`. */
 export function ports(addresses: readonly string[]): string {
   const ranges: { from: number; to: number }[] = [];
   for (const address of addresses) {
@@ -67,7 +67,7 @@ export function ports(addresses: readonly string[]): string {
   return ranges.map(({ from, to }) => (from === to ? `${from}` : `${from}-${to}`)).join(" ");
 }
 
-/** Whether commands in this directory find the platform without being told. */
+/** Whether the topology file is at the default path, where commands find it automatically. */
 function isDefault(topology: string): boolean {
   return resolve(".meridian/topology.yaml") === topology;
 }
@@ -92,13 +92,13 @@ function suggestions({ topology, endpoints, doors, tls }: Ready): readonly strin
       .slice(0, 1)
       .flatMap(({ etcd, zookeeper }) => [
         `  ${cyan(`etcdctl --endpoints ${etcd}${shown(tls)} put /hello world`)}`,
-        // ZooKeeper's own command wants certificates in stores of Java.
+        // With TLS, zkCli.sh would need Java keystores.
         ...(tls === undefined ? [`  ${cyan(`zkCli.sh -server ${zookeeper} ls /`)}`] : []),
       ]),
   ];
 }
 
-/** The options by which etcdctl shows a certificate. */
+/** Returns etcdctl's TLS flags, or "" without TLS. */
 function shown(tls: Ready["tls"]): string {
   if (tls === undefined) return "";
   const [authority, certificate, key] = [tls.authority, tls.certificate, tls.key].map((path) =>

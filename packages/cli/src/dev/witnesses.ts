@@ -16,14 +16,14 @@ export const nearWitnesses: Witnesses = [
   ["us-central-witness-3", "us-central"],
 ];
 
-/** Three regions, as on platforms that were begun before `nearWitnesses`. */
+/** Witnesses in three regions, as on platforms created before `nearWitnesses`. */
 export const spreadWitnesses: Witnesses = [
   ["us-central-witness", "us-central"],
   ["us-west-witness", "us-west"],
   ["eu-west-witness", "eu-west"],
 ];
 
-/** A platform keeps its witnesses where they were when its directory was made. */
+/** Returns the witness placement that a platform's directory was created with. */
 export function witnessesIn(path: string): Witnesses {
   const directory = new PlatformDirectory(path);
   const isSpread = spreadWitnesses.every(([name]) => existsSync(directory.config(name)));

@@ -10,7 +10,7 @@ import { lookAtFleet, withChannel } from "./fleet.ts";
 const head = ["SYSTEM", "ADDRESS", "ROOT", "NODE", "REGION", "CLIENTS"];
 const clientHead = ["CLIENT", "AT", "PROGRAM", "SESSION", "SINCE", "REQUESTS", "WATCHES"];
 
-/** Time for the answer of one node. */
+/** Deadline for each node's response. */
 const answerMsMax = 3_000;
 
 /** A door with the node that has it. */
@@ -26,8 +26,8 @@ interface FoundDoors {
 }
 
 /**
- * `meridian doors`: where clients of ZooKeeper and etcd connect, and which do. Partial (8) when
- * some nodes do not answer.
+ * `meridian doors`: lists the ZooKeeper and etcd listeners and their clients. Exits with 8
+ * (partial) if some nodes do not respond.
  */
 export async function doors(choice: PlatformChoice, output: Output): Promise<ExitCode> {
   const { open, unreachable } = await findDoors(choice);

@@ -13,20 +13,20 @@ import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 
-/** Time for one node's answer; with what comes before and after it makes three seconds. */
+/** Deadline for each node's response, chosen so that the whole command takes three seconds. */
 const answerMsMax = 2_000;
-/** Time for the search of one that answers at all. */
+/** Overall deadline for finding any node that responds. */
 const searchMsMax = 10_000;
-/** After so long without an answer, or with a refusal, the next node is asked as well. */
+/** Delay before the request is hedged to the next node. */
 const hedgeMs = 50;
 
 /**
- * Asks every node of the platform for its status. When none answers in time, the machine may just
- * be busy: all are asked once more, with what is left of the time for a search.
+ * Fetches every node's status. If none responds in time, the machine may only be busy, so this
+ * retries once with the rest of `searchMsMax`.
  * @throws {CommandError} unavailable when none answers.
  */
 export async function lookAtFleet(choice: PlatformChoice): Promise<FleetStatus> {
-  // Where the caller names no region, no node is asked by way of one: it might be down.
+  // Route through a region only if the caller named it: a guessed region might be down.
   const { asked: region } = findPlatform(choice);
   const [{ fleetStatus }, openChannel] = await Promise.all([
     import("@meridian/admin"),
@@ -42,19 +42,19 @@ export async function lookAtFleet(choice: PlatformChoice): Promise<FleetStatus> 
   throw unreachable(reason);
 }
 
-/** The nodes as the topology file names them; without one, as the first node that answers does. */
+/** Returns the nodes in the topology file, or else those reported by the first node to respond. */
 export async function knownNodes(choice: PlatformChoice): Promise<TopologySnapshot> {
   const { topology } = findPlatform(choice);
   return topology === undefined ? await askTopology(choice) : snapshotOf(topology);
 }
 
-/** The nodes and zones as the first node that answers knows them. */
+/** Fetches the nodes and zones from the first node to respond. */
 export function askTopology(choice: PlatformChoice): Promise<ITopologyResponse> {
   return askFirst(choice, (channel, deadlineMs) => channel.topology({ deadlineMs }));
 }
 
 /**
- * What the first node that answers says, of those at which a platform is looked for.
+ * Sends a hedged request to the platform's endpoints and returns the first successful response.
  * @throws {CommandError} unavailable when none answers.
  */
 export async function askFirst<T>(
@@ -65,7 +65,7 @@ export async function askFirst<T>(
   const isAnywhere = asked === undefined && topology !== undefined;
   const places = isAnywhere ? entryPoints(topology, undefined) : endpoints;
   const over = new AbortController();
-  setMaxListeners(0, over.signal); // Every place that waits for its turn adds a listener.
+  setMaxListeners(0, over.signal); // Every pending hedged request adds a listener.
   const answers = places.map(async (place, order) => {
     await sleep(order * hedgeMs, undefined, { signal: over.signal });
     const deadlineMs = searchMsMax - order * hedgeMs;
@@ -81,7 +81,7 @@ export async function askFirst<T>(
   }
 }
 
-/** Opens a connection to one node for the time of one piece of work. */
+/** Opens a channel to one node, runs `work` and closes the channel. */
 export async function withChannel<T>(
   address: string,
   work: (channel: Channel) => Promise<T>,
@@ -95,7 +95,7 @@ export async function withChannel<T>(
   }
 }
 
-/** A topology file in the words of the protocol. */
+/** Converts a topology file to its protocol representation. */
 function snapshotOf({ nodes }: Topology): TopologySnapshot {
   return {
     nodes: nodes.map(({ name, tier, group = "", ...node }) => ({

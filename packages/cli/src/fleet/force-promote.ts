@@ -7,15 +7,15 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { lookAtFleet, withChannel } from "./fleet.ts";
 
-/** What is promoted, and what its operator takes into account. */
+/** The region to promote, and whether the operator accepts data loss. */
 export interface Promotion {
   readonly region: string;
   readonly acceptLoss: boolean;
 }
 
-/** Time for the voters of the region to agree. */
+/** Deadline for the region's voters to accept the promotion. */
 const deadlineMs = 15_000;
-/** Time for them to elect a leader. */
+/** Timeout for the promoted voters to elect a leader. */
 const electionMsMax = 30_000;
 const pollMs = 250;
 

@@ -12,29 +12,29 @@ import { exitCodes } from "../failure/exit-code.ts";
 import { note } from "../output/print.ts";
 import { knownNodes } from "./fleet.ts";
 
-/** Which group of members is meant, and how long its change may take. */
+/** Options that select a Raft group and set the timeout for changing it. */
 export interface GroupChoice extends PlatformChoice {
   /** "global" or a region; default: the region that the caller names. */
   readonly cluster?: string | undefined;
   readonly timeout?: number | undefined;
 }
 
-/** A group found, with what changes it. */
+/** A Raft group and the operator client that changes it. */
 export interface Group {
   readonly cluster: string;
   readonly operator: GroupOperator;
 }
 
-/** Time for a change unless the caller says otherwise. */
+/** Default timeout for a change. */
 const timeoutMs = 60_000;
-/** After this long, and then every so often, a message says what the command waits for. */
-const patienceMs = 1_000;
-/** How often and after which pause it is asked who leads after a change. */
+/** Interval between progress checks while a change is pending. */
+const progressIntervalMs = 1_000;
+/** Maximum number of polls for the leader after a change, `afterwardsMs` apart. */
 const afterwardsMax = 10;
 const afterwardsMs = 300;
 
 /**
- * Finds the group that a command is about. `waitsFor`: refusals that are waited out.
+ * Finds the group that a command targets. `waitsFor` selects the errors to retry.
  * @throws {CommandError} usage when no group is named or there is none of that name.
  */
 export async function findGroup(
@@ -66,11 +66,11 @@ export async function findGroup(
   return { cluster, operator };
 }
 
-/** Waits for a change, and tells on stderr what it waits for when that takes long. */
+/** Awaits a change, and reports progress on stderr if it is slow. */
 export async function patiently<T>({ operator }: Group, change: Promise<T>): Promise<T> {
   const over = new AbortController();
   const done = change.finally(() => over.abort());
-  // The caller takes the failure; the tale below must not fail for it too.
+  // A failure of the change goes to the caller, and must not also fail the progress reporter.
   const told = tell(operator, over.signal);
   try {
     return await done;
@@ -79,7 +79,9 @@ export async function patiently<T>({ operator }: Group, change: Promise<T>): Pro
   }
 }
 
-/** The members after a change, as told by one who leads: the one before may just have left. */
+/**
+ * Polls for the membership as the leader reports it: the change may have removed the old leader.
+ */
 export async function membershipAfter(
   { operator }: Group,
   told: IMembership,
@@ -97,7 +99,7 @@ function isToldByLeader({ members, leader, toldBy }: IMembership): boolean {
 }
 
 async function tell(operator: GroupOperator, signal: AbortSignal): Promise<void> {
-  while (await passes(patienceMs, signal)) {
+  while (await passes(progressIntervalMs, signal)) {
     const line = await operator.membership().then(waitedFor, (error: unknown) => String(error));
     if (!signal.aborted) note(`waiting: ${line}`);
   }

@@ -8,19 +8,19 @@ import { type Column, fittingTable, terminalWidth } from "../output/fitting-tabl
 import { print, printJson } from "../output/print.ts";
 import { line } from "../text/visible.ts";
 
-/** Which users to list. */
+/** Options of `homes ls`. */
 export interface ListFlags {
   readonly home?: string;
   readonly limit?: number;
   readonly startAfter?: string;
 }
 
-/** Where a new user lives. */
+/** Options of `homes create`. */
 export interface CreateFlags {
   readonly home?: string;
 }
 
-/** Where a user moves. */
+/** Options of `homes move`. */
 export interface MoveFlags {
   readonly to: string;
 }
@@ -87,7 +87,7 @@ export async function move(
   return exitCodes.ok;
 }
 
-/** Finds the directory of a user by the user's path. */
+/** Splits a user's path into directory and id, connects, and runs `work` with both. */
 async function withUser<T>(
   path: string,
   options: DataOptions,

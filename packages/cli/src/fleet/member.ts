@@ -8,15 +8,15 @@ import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { findGroup, type GroupChoice, membershipAfter, patiently } from "./group.ts";
 
-/** A member to be. */
+/** Options of `member add`. */
 export interface NewMember {
   readonly address: string;
-  /** Voter group that it is meant for. */
+  /** Voter group that the member will join when promoted. */
   readonly group?: string | undefined;
   readonly witness?: true | undefined;
 }
 
-/** What goes with a promotion. */
+/** Options of `member promote`. */
 export interface Promotion {
   /** Voter group; default: the one that each was added for. */
   readonly group?: string | undefined;
@@ -62,7 +62,7 @@ export async function add(
   return await change(choice, { add: [member] }, { output, text });
 }
 
-/** `meridian member promote`: learners get a vote. */
+/** `meridian member promote`: promotes learners to voters. */
 export async function promote(
   choice: GroupChoice,
   nodes: readonly string[],
@@ -95,7 +95,7 @@ export async function remove(
   return await change(choice, { remove: nodes }, { output, text });
 }
 
-/** `meridian global hold`: leadership stays in a voter group, by default in the one that leads. */
+/** `meridian global hold`: pins leadership to a voter group, by default the current leader's. */
 export async function hold(
   choice: GroupChoice,
   wanted: { readonly group?: string | undefined; readonly region?: string | undefined },
@@ -110,8 +110,8 @@ export async function hold(
 }
 
 /**
- * `meridian global release`: leadership goes where it will again. If there is no leader because the
- * group that holds leadership is gone, voters of the others are asked to stand for election first.
+ * `meridian global release`: unpins leadership. If there is no leader because the pinned group is
+ * down, it first asks voters of the other groups to campaign.
  */
 export async function release(choice: GroupChoice, output: Output): Promise<ExitCode> {
   const found = await findGroup(choice);
@@ -144,11 +144,11 @@ interface ShownResult {
   readonly changed?: boolean;
   readonly index?: number;
   readonly text?: string;
-  /** Who was made to lead for it; only releases tell, "" when that was not needed. */
+  /** The node elected to carry out a release, or "" if none was needed. Set only by releases. */
   readonly elected?: string;
 }
 
-/** What came of a change, and who is what. */
+/** Prints the outcome of a change and the resulting membership. */
 async function show(membership: IMembership, output: Output, result: ShownResult): Promise<void> {
   const { cluster, leader, term, heldBy, changing, members } = membership;
   const { changed, index, text = "", elected } = result;

@@ -11,7 +11,7 @@ import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { lookAtFleet, withChannel } from "./fleet.ts";
 
-/** Which sessions are meant. */
+/** Options that select the clusters whose sessions are listed. */
 export interface SessionsChoice extends PlatformChoice {
   /** "global" or a region; default: the region that the caller names, else all clusters. */
   readonly cluster?: string | undefined;
@@ -31,14 +31,14 @@ const columns: readonly Column<SessionView>[] = [
 ];
 const nodeHead = ["CLUSTER", "NODE (* leads)", "SESSIONS", "WATCHES", "CONNECTIONS"];
 
-/** Time for one page of one node. */
+/** Deadline for fetching one page from one node. */
 const answerMsMax = 3_000;
-/** Time for the end of a session: a write through the log. */
+/** Deadline for ending a session, which is a replicated write. */
 const endMsMax = 15_000;
 
 /**
- * `meridian sessions`: every session with its client, then what each node serves. Watches that are
- * kept without a session are counted at the nodes only. Partial (8) when some do not answer.
+ * `meridian sessions`: lists sessions and their clients, then per-node counts. Watches without a
+ * session appear only in the counts. Exits with 8 (partial) if some nodes do not respond.
  */
 export async function sessions(choice: SessionsChoice, output: Output): Promise<ExitCode> {
   const { list, nodes } = await look(choice);
@@ -67,7 +67,9 @@ export async function sessions(choice: SessionsChoice, output: Output): Promise<
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
-/** `meridian sessions end`: ends a session, and with it its ephemeral nodes, locks and places. */
+/**
+ * `meridian sessions end`: ends a session, releasing its ephemeral nodes, locks and candidacies.
+ */
 export async function end(
   session: number,
   choice: SessionsChoice,

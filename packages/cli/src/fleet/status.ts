@@ -9,15 +9,15 @@ import { table } from "../output/table.ts";
 import { lookAtFleet } from "./fleet.ts";
 import { counted } from "../text/counted.ts";
 
-/** What `status` is asked for. */
+/** Options of `status`. */
 export interface StatusChoice extends PlatformChoice {
   /** Lists every node, however many there are. */
   readonly nodes?: boolean | undefined;
 }
 
-/** So many nodes are listed without being asked for: with the clusters they fit on a screen. */
+/** Most nodes listed without `--nodes`, so that the output fits on a screen. */
 const listedMax = 8;
-/** Problems that are told in words; the others are counted. */
+/** Maximum number of problems described. The rest are only counted. */
 const problemsMax = 8;
 
 const clusterColumns: readonly Column<ClusterStatus>[] = [
@@ -44,8 +44,8 @@ const nodeColumns: readonly Column<NodeView>[] = [
 ];
 
 /**
- * `meridian status`: what is wrong, on stderr, then every cluster, and the nodes where they are few
- * or asked for. Partial (8) when some do not answer.
+ * `meridian status`: prints problems on stderr, then the clusters, then the nodes if there are few
+ * or `--nodes` is set. Exits with 8 (partial) if some nodes do not respond.
  */
 export async function status(choice: StatusChoice, output: Output): Promise<ExitCode> {
   const fleet = await lookAtFleet(choice);
@@ -128,7 +128,7 @@ function mirrorsOf(
   return `${ageText(oldestMs)}${down === 0 ? "" : `, ${down} down`}`;
 }
 
-/** Ages above a day come from nodes that have never heard of the origin: a number would mislead. */
+/** Formats a mirror's age. Over a day is "unknown": the node has never heard from the origin. */
 function ageText(ms: number): string {
   return ms > 86_400_000 ? "unknown" : `${ms} ms`;
 }

@@ -27,7 +27,7 @@ export async function zones(choice: PlatformChoice, output: Output): Promise<Exi
   const { zones: entries, zonesVersion } = await askTopology(choice);
   if (output === "json") await printJson({ zones: entries, version: zonesVersion });
   else {
-    // Only where some zone is kept from edges, or copied in part.
+    // Show the edge column only if some zone is not fully mirrored to edges.
     const isSpared = entries.some(({ edge }) => edge !== "");
     const rows = entries.map(({ prefix, consistency, home, conflict, replicate, edge }) => {
       const cells = [prefix, consistency, home, conflict, replicate.join(",")];

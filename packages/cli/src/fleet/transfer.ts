@@ -5,13 +5,13 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { lookAtFleet, withChannel } from "./fleet.ts";
 
-/** What leadership goes to: a node, or the most up-to-date voter of a region. */
+/** The target of a leadership transfer: a node, or a region's most up-to-date voter. */
 export interface TransferTarget {
   readonly region?: string | undefined;
   readonly node?: string | undefined;
 }
 
-/** Longest planned pause with a margin; the leader gives up earlier by itself. */
+/** Transfer deadline: the longest planned pause plus a margin. The leader times out earlier. */
 const deadlineMs = 30_000;
 
 /** `meridian global transfer`: a planned change of the global leader. */

@@ -8,7 +8,7 @@ import { note, print, printJson } from "../output/print.ts";
 import { counted } from "../text/counted.ts";
 import { line } from "../text/visible.ts";
 
-/** Where a home moves, and what its operator takes into account. */
+/** Options of `zone move`. */
 export interface MoveFlags {
   readonly to?: string;
   readonly lost?: boolean;
@@ -23,7 +23,7 @@ const steps: Readonly<Record<MoveStep, string>> = {
   "taken back": "the old home takes writes again",
 };
 
-/** `meridian zone move`. Steps are told on stderr as they are done. */
+/** `meridian zone move`: moves a zone's home, reporting each completed step on stderr. */
 export async function move(
   prefix: string,
   flags: MoveFlags,
@@ -47,7 +47,7 @@ export async function move(
   return exitCodes.ok;
 }
 
-/** Tells what is lost, and gives the home up if the caller agrees. */
+/** Reports the data that would be lost, and abandons the old home if `--yes` is set. */
 async function giveUp(
   { zones }: Meridian,
   prefix: string,

@@ -41,7 +41,7 @@ const columns: readonly Column<ZoneSettings>[] = [
   { head: "REPLICATE", cell: ({ replicate = "all" }) => String(replicate), expendable: 3 },
   { head: "RESIDENCY", cell: ({ residency = "all" }) => String(residency), expendable: 2 },
 ];
-/** Only where some zone is kept from edges, or in part. */
+/** The edge column, shown only if some zone is not fully mirrored to edges. */
 const edgeColumn: Column<ZoneSettings> = { head: "EDGE", cell: ({ edge = "mirror" }) => edge };
 
 /** `meridian zone ls`. */
@@ -137,7 +137,7 @@ function tableOf(zones: readonly ZoneSettings[]): string {
   return fittingTable(shown, zones, terminalWidth());
 }
 
-/** What becomes of conflicts, where there are any. */
+/** Formats a zone's conflict policy, or returns "" if the zone cannot have conflicts. */
 function conflictOf({ consistency, degraded, conflict = "lww", priority }: ZoneSettings): string {
   if (consistency !== "eventual" && degraded !== "provisional") return "";
   return priority === undefined ? conflict : `${conflict}: ${priority.join(",")}`;

@@ -1,16 +1,16 @@
 import { type AccessEntry, draftRequest, type Meridian } from "@meridian/client";
 
-/** Lists on their way at a time. */
+/** Maximum number of ACL writes in flight. */
 const openMax = 256;
 
-/** Gives nodes of one cluster the access control lists that they have in the source. */
+/** Applies the source's access control lists to the nodes of one cluster. */
 export async function setAccessLists(
   meridian: Pick<Meridian, "session">,
   cluster: string,
   lists: ReadonlyMap<string, readonly AccessEntry[]>,
 ): Promise<void> {
   const session = meridian.session(cluster);
-  // What lies below a node goes first.
+  // Children are updated before their parents.
   const waiting = [...lists.keys()].toSorted();
   const set = (path: string): Promise<void> => {
     return new Promise((resolve, reject) => {

@@ -1,17 +1,17 @@
 import { nextNumber, numbersAtOnceMax, usingNumbers } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
 
-/** Multis on their way at a time. */
+/** Maximum number of multis in flight. */
 const openMax = 16;
-/** Others may create nodes there meanwhile. */
+/** Retry limit for races with other clients that create children. */
 const triesMax = 10;
 
-/** What is needed to raise the numbers of a node's children. */
+/** The client methods needed to advance a node's sequence counter. */
 type Numbering = Pick<Meridian, "exists" | "multi">;
 
 /**
- * Makes the next sequential child of a node get at least this number, so that no name and no
- * fencing token is given out twice. Uses at most `budget` numbers up; gives how many it has used.
+ * Advances a node's sequence counter to at least `next`, so that no name or fencing token is issued
+ * twice. Consumes at most `budget` numbers and returns how many it consumed.
  */
 export async function passNumbers(
   meridian: Numbering,

@@ -6,7 +6,7 @@ import { isInternal, readRecord } from "./move-record.ts";
 import { digestOf, parentOf, TargetCopy } from "./target-copy.ts";
 import { startOf } from "../import/source.ts";
 
-/** A path that the target has differently. */
+/** A path where the target differs from the source. */
 export interface Difference {
   readonly path: string;
   readonly what: "differs" | "missing" | "only here";
@@ -14,13 +14,13 @@ export interface Difference {
 
 /** Outcome of a comparison. */
 export interface Compared {
-  /** Nodes of the source, without those of sessions. */
+  /** Number of non-ephemeral nodes in the source. */
   readonly nodes: number;
   readonly differences: readonly Difference[];
 }
 
-/** The target may be behind by so long. */
-const patienceMs = 10_000;
+/** How long the target may lag before a mismatch counts as a difference. */
+const lagMsMax = 10_000;
 
 /**
  * Compares a source with its target while both are written to. A node is the same when the target
@@ -35,7 +35,7 @@ export async function compare(
   await using target = await TargetCopy.watch(meridian, move.to);
   const start = await startOf(move.source, move.to);
   const source = new Map<string, string>();
-  /** Nodes that were not the same, with all values that the source has had; undefined: none. */
+  /** Mismatched nodes, with every value seen at the source. An undefined value means absent. */
   const suspects = new Map<string, Set<string | undefined>>();
   const isSame = (path: string): boolean => {
     const digest = target.nodes.get(path)?.digest;
@@ -60,7 +60,7 @@ export async function compare(
       for (const path of target.nodes.keys()) {
         if (!source.has(path) && isCounted(path)) suspects.set(path, new Set([undefined]));
       }
-      untilMs = Date.now() + patienceMs;
+      untilMs = Date.now() + lagMsMax;
     } else if (event.kind === "changes") {
       takeAll(source, event);
       for (const path of [...event.gone, ...event.nodes.map((node) => node.path)]) {

@@ -18,18 +18,18 @@ import { StatusLine } from "./status-line.ts";
 
 /** Options of `meridian migrate cutover`. */
 export interface CutoverOptions extends DataOptions, SourceOptions {
-  /** Also replaces what others changed in the target. */
+  /** Overwrites changes that other clients made in the target. */
   readonly overwrite?: true;
-  /** The programs that write to the source have stopped. */
+  /** Confirms that all writers to the source have stopped. */
   readonly yes?: true;
-  /** The source must not have changed for so long. */
+  /** How long the source must stay unchanged, in milliseconds. */
   readonly quiet: number;
 }
 
-/** Numbers of sequential nodes that are used up between two looks at the source. */
+/** Maximum sequence numbers consumed between checks of the source. */
 const numbersAtOnce = 50_000;
 
-/** `meridian migrate cutover`: the last changes, a comparison, and where clients connect now. */
+/** `meridian migrate cutover`: copies the last changes, verifies, and prints the new endpoints. */
 export async function cutover(
   address: string,
   path: string | undefined,
@@ -64,7 +64,7 @@ export async function cutover(
   return exitCodes.ok;
 }
 
-/** One way from a source that is written to, to a target that has everything. */
+/** Drives one cutover: copies the source, waits for its writers to stop, then compares. */
 class Cutover {
   readonly #meridian: Meridian;
   readonly #move: Move;
@@ -117,7 +117,7 @@ class Cutover {
       if (event.kind === "changes" && written > 0) this.#noteWrite(event);
       return false;
     }
-    // Those of the last seconds are few: the others are used up before the programs stop.
+    // Advance the sequence counters before the writers stop, leaving little for the downtime.
     if (!(await mirror.raiseNumbers(numbersAtOnce))) return false;
     if (this.#stage === "copying") {
       this.#stage = "waiting";
@@ -133,7 +133,7 @@ class Cutover {
     return false;
   }
 
-  /** Reads everything once more. Gives the number of nodes that had to be written. */
+  /** Rereads the whole source and returns the number of nodes that had to be written. */
   async #compare(mirror: Mirror): Promise<number> {
     const stop = new AbortController();
     for await (const event of sourceEvents(this.#move, stop.signal)) {

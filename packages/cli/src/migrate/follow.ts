@@ -12,13 +12,13 @@ import { StatusLine } from "./status-line.ts";
 
 /** Options of `meridian migrate follow`. */
 export interface FollowOptions extends DataOptions, SourceOptions {
-  /** Also replaces what others changed in the target. */
+  /** Overwrites changes that other clients made in the target. */
   readonly overwrite?: true;
 }
 
-/** From then on the copy counts as behind. */
+/** Lag at which the copy is reported as behind. */
 const lateMs = 2_000;
-/** Between two lines of progress in JSON. */
+/** Interval between progress lines in JSON output. */
 const tellMs = 10_000;
 
 /** `meridian migrate follow`: copies a source, and then each of its changes until interrupted. */

@@ -2,12 +2,12 @@ import { setImmediate as turn } from "node:timers/promises";
 
 import type { SourceEvent, SourceNode } from "@meridian/doors";
 
-/** Paths that are put together at most. */
+/** Number of paths at which a batch is full. */
 const pathsMax = 2_000;
 
 /**
- * Puts changes together that have come while the reader was busy: it writes them at once, and so
- * keeps up with many writers. The last state of each node counts.
+ * Coalesces changes that arrived while the consumer was busy, so that it can write them in one
+ * batch and keep up with many writers. The last state of each node wins.
  */
 export async function* mergedChanges(
   events: AsyncIterable<SourceEvent>,
@@ -19,7 +19,7 @@ export async function* mergedChanges(
       const { done, value: event } = await coming;
       if (done === true) return undefined;
       coming = source.next();
-      // The reader may end first.
+      // Avoid an unhandled rejection if the consumer stops first.
       coming.catch(() => undefined);
       if (event.kind !== "changes") {
         yield event;

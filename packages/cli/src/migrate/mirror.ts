@@ -14,26 +14,26 @@ import {
 } from "./move-record.ts";
 import { digestOf, parentOf, TargetCopy, type TargetNode } from "./target-copy.ts";
 
-/** What a mirror needs besides the platform. */
+/** Options for `Mirror`. */
 export interface MirrorOptions {
   readonly to: string;
   readonly kind: "etcd" | "zookeeper";
-  /** Beginning of the paths that belong to the source. */
+  /** Prefix of the target paths that belong to the source. */
   readonly start: string;
-  /** Also replaces what others changed in the target. */
+  /** Overwrites changes that other clients made in the target. */
   readonly overwrite: boolean;
   readonly nowMs: () => number;
-  /** Told of a node that others changed, or that does not fit. */
+  /** Called for a node that is skipped because another client changed it or it cannot be copied. */
   readonly onKept: (path: string, reason: string) => void;
 }
 
-/** The target has changed under the move: it has to be compared anew. */
+/** The target changed concurrently with the migration, and must be compared again. */
 export class TargetMovedError extends Error {
   override readonly name = "TargetMovedError";
 }
 
 const partsMax = 120;
-/** Nodes below one that loses its value; all are written at once. */
+/** Maximum descendants of a node whose value is removed. They are rewritten in one multi. */
 const vacatedMax = 40;
 const bytesMax = 900_000;
 const dataBytesMax = 1 << 20;
@@ -46,7 +46,7 @@ interface Value {
   readonly digest: string;
 }
 
-/** A write of the target, and what the copy of it notes afterwards. */
+/** A write to the target, with the state to record in `TargetCopy` afterwards. */
 interface Step {
   readonly operations: readonly MultiOperation[];
   readonly path: string;
@@ -55,26 +55,26 @@ interface Step {
 }
 
 /**
- * Writes to the target what a source tells. Each transaction also writes the record of the move,
- * with the version that this mirror wrote last: a second mirror ends the first one.
+ * Applies source events to the target. Each transaction also writes the migration record,
+ * conditional on the version that this mirror last wrote, so a second mirror fences the first.
  */
 export class Mirror implements AsyncDisposable {
-  /** Nodes of the source that the target has differently, and why. */
+  /** Source nodes that were left different in the target, with the reason. */
   readonly kept: Map<string, string> = new Map();
-  /** Nodes that the source has, except those of sessions. */
+  /** Digests of the source's non-ephemeral nodes, by path. */
   readonly wanted: Map<string, string> = new Map();
-  /** Access control lists of the source, which are set when clients go over. */
+  /** The source's access control lists, which are applied at cutover. */
   readonly access: Map<string, readonly AccessEntry[]> = new Map();
   /** Writes so far. */
   written = 0;
-  /** Numbers that sequential children get next, where the target may be behind. */
+  /** The source's next sequence number for each parent whose target counter may be behind. */
   readonly #numbers = new Map<string, number>();
   readonly #meridian: Meridian;
   readonly #options: MirrorOptions;
   readonly #others: Set<string>;
-  /** Those of others that the source has had too. */
+  /** Paths in `#others` that have also existed in the source. */
   readonly #shared: Set<string>;
-  /** Nothing was written yet: what the target has is of others. */
+  /** True until the first sync, when everything in the target belongs to other clients. */
   #isFresh: boolean;
   #record: MoveRecord;
   #version: number;
@@ -90,7 +90,7 @@ export class Mirror implements AsyncDisposable {
     this.#shared = new Set(stored.record.shared);
   }
 
-  /** Reads what the target has. The record of the move is there. */
+  /** Opens a mirror and reads the target's state. The migration record must exist. */
   static async open(
     meridian: Meridian,
     stored: StoredRecord,
@@ -102,12 +102,12 @@ export class Mirror implements AsyncDisposable {
     return mirror;
   }
 
-  /** Rejects when the changes of the target cannot be followed any more. */
+  /** Rejects when the target's change stream fails. */
   get lost(): Promise<never> {
     return this.#target.lost;
   }
 
-  /** Brings the target to what the source has told. Gives the number of nodes written. */
+  /** Applies a source event to the target and returns the number of nodes written. */
   async apply(event: SourceEvent): Promise<number> {
     if (event.kind === "current") return 0;
     const nodes = new Map<string, Value>();
@@ -122,7 +122,7 @@ export class Mirror implements AsyncDisposable {
     const steps: Step[] = [];
     const going = new Map<string, number>();
     const holding: string[] = [];
-    // What lies below a node goes first.
+    // Delete children before their parents.
     for (const path of gone.toSorted().toReversed()) {
       this.wanted.delete(path);
       this.access.delete(path);
@@ -148,8 +148,8 @@ export class Mirror implements AsyncDisposable {
   }
 
   /**
-   * Makes new sequential children go on with the numbers of the source. Uses up at most `budget`
-   * numbers. False: there are more to use up.
+   * Advances the target's sequence counters to match the source, consuming at most `budget`
+   * numbers. Returns false if the budget ran out.
    */
   async raiseNumbers(budget: number): Promise<boolean> {
     let left = budget;
@@ -161,15 +161,15 @@ export class Mirror implements AsyncDisposable {
     return true;
   }
 
-  /** Sets the access control lists, after which only those may write whom these permit. */
+  /** Applies the source's access control lists, which restrict writes from then on. */
   async setAccess(): Promise<void> {
     const { cluster, nodes } = this.#target;
-    // A cutover that was interrupted has set some already, and may not change these any more.
+    // Skip lists set by an interrupted cutover: they may deny this client further changes.
     const open = [...this.access].filter(([path]) => nodes.get(path)?.isGuarded === false);
     await setAccessLists(this.#meridian, cluster, new Map(open));
   }
 
-  /** Writes the record alone, with the time when the copy was up to date. */
+  /** Updates only the migration record, marking the copy as up to date now. */
   async touch(more: Partial<MoveRecord> = {}): Promise<void> {
     await this.#submit([], { currentMs: this.#options.nowMs(), ...more });
   }
@@ -183,7 +183,7 @@ export class Mirror implements AsyncDisposable {
     return this.#copy;
   }
 
-  /** Paths that the source had, and has no more. */
+  /** Returns the paths that have been deleted from the source. */
   #goneSince(present: ReadonlyMap<string, Value>): string[] {
     if (this.wanted.size > 0) return [...this.wanted.keys()].filter((path) => !present.has(path));
     const isEtcd = this.#options.kind === "etcd";
@@ -199,7 +199,7 @@ export class Mirror implements AsyncDisposable {
       own.add(path);
       if (value === undefined && this.#isNode(path)) gone.push(path);
     }
-    // Only now is it known which changes of others were near the source's nodes.
+    // Only now is it known which foreign changes are within the source's subtree.
     for (const path of this.#others) {
       if (!isEtcd && path !== this.#options.to && !own.has(parentOf(path))) this.#forget(path);
     }
@@ -207,7 +207,7 @@ export class Mirror implements AsyncDisposable {
     return gone;
   }
 
-  /** Whether a node of the target lies where the source could have it. */
+  /** Whether a target path is in the part of the tree that the source maps to. */
   #isNear(path: string, own: ReadonlySet<string>): boolean {
     const { to, kind, start } = this.#options;
     if (path === to) return kind === "zookeeper";
@@ -216,12 +216,12 @@ export class Mirror implements AsyncDisposable {
     );
   }
 
-  /** Whether a node of the target counts at the source: for etcd only those with a value do. */
+  /** Whether a target node corresponds to a source entry. For etcd it must have a value. */
   #isNode(path: string): boolean {
     return this.#options.kind === "zookeeper" || this.#target.nodes.get(path)?.digest !== undefined;
   }
 
-  /** Whether a node that was there before the move is not what the source has. */
+  /** Whether a node that predates the migration conflicts with the source. */
   #isInTheWay(path: string, value: Value | undefined): boolean {
     if (value === undefined) return path !== this.#options.to && this.#isNode(path);
     return this.#target.nodes.get(path)?.digest !== undefined && !this.#has(path, value);
@@ -254,7 +254,7 @@ export class Mirror implements AsyncDisposable {
     return path === this.#options.to || this.wanted.has(path) || this.kept.has(path);
   }
 
-  /** A node of the target that the source has no more; undefined: there is nothing to delete. */
+  /** Returns the target node to delete for a path removed from the source, if any. */
   #goingNode(path: string): TargetNode | undefined {
     const node = this.#target.nodes.get(path);
     this.kept.delete(path);
@@ -267,8 +267,8 @@ export class Mirror implements AsyncDisposable {
   }
 
   /**
-   * Takes the value of a node that still holds others, which only keys of etcd allow. A node keeps
-   * the mark of having had one: it is made anew, with all below it.
+   * Removes the value of a node that still has children, which only etcd keys allow. A node cannot
+   * go back to having no value, so it is recreated along with its descendants.
    */
   async #vacate(path: string): Promise<void> {
     const nodes = this.#target.nodes;
@@ -317,7 +317,7 @@ export class Mirror implements AsyncDisposable {
     return [...parents, creationOf(this.#options.kind, path, data, digest)];
   }
 
-  /** Missing nodes above a path. They go by themselves when they hold nothing any more. */
+  /** Returns steps that create missing ancestors as containers, which are deleted once empty. */
   #parents(path: string, made: Set<string>): readonly Step[] {
     const steps: Step[] = [];
     for (let at = parentOf(path); at !== "/"; at = parentOf(at)) {
@@ -328,7 +328,7 @@ export class Mirror implements AsyncDisposable {
     return steps;
   }
 
-  /** Whether others have changed a node, and it stays as it is. */
+  /** Whether another client changed a node and it must not be overwritten. */
   #isForeign(path: string): boolean {
     return !this.#options.overwrite && this.#others.has(path);
   }
@@ -339,7 +339,7 @@ export class Mirror implements AsyncDisposable {
     return undefined;
   }
 
-  /** Source and target are the same again. */
+  /** Stops tracking a path as changed by another client. */
   #forget(path: string): undefined {
     this.#others.delete(path);
     this.#shared.delete(path);
@@ -426,12 +426,12 @@ function creationOf(
   digest: string,
 ): Step {
   const operations: MultiOperation[] = [{ kind: "create", path, data }];
-  // Without data the node would only count as a place for others, not as a key.
+  // An empty node that was never set counts as a mere parent, not as an etcd key.
   if (data.byteLength === 0 && kind === "etcd") operations.push({ kind: "set", path, data });
   return { operations, path, digest, bytes: path.length + data.byteLength };
 }
 
-/** What a refused write means for the move. */
+/** Translates a rejected write into a takeover or concurrent-change error, where it is one. */
 function refusalOf(error: unknown, to: string): unknown {
   const { parts } = error as { readonly parts?: readonly string[] };
   if (parts?.[0] === "BAD_VERSION") {

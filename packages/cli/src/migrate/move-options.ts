@@ -12,12 +12,15 @@ import {
 import type { Move } from "./move.ts";
 import type { StatusLine } from "./status-line.ts";
 
-/** What a command line says of a move. */
+/** Command-line options of a migration. */
 interface MoveChoice extends SourceOptions {
   readonly overwrite?: boolean;
 }
 
-/** The move that a command line describes. @throws {CommandError} when it does not fit together. */
+/**
+ * Builds a migration from command-line arguments.
+ * @throws {CommandError} if the arguments are invalid.
+ */
 export function moveOf(
   meridian: Pick<Meridian, "region">,
   address: string,

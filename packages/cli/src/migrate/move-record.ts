@@ -3,31 +3,31 @@ import type { Meridian } from "@meridian/client";
 import { CommandError, hasCode, usageError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 
-/** Where a move keeps its state, below its target. No key of etcd has this name. */
+/** Name of the migration record under the target. No etcd key maps to this name. */
 const recordName = "%migration";
 
-/** Paths that were changed by others; more means that the target is in use already. */
+/** Maximum paths changed by other clients. Any more suggests that the target is already in use. */
 const othersMax = 1_000;
 
-/** State of a move. Every transaction of the move writes it, which tells them from others. */
+/** Persistent migration state. The migration's transactions are recognized by writing it. */
 export interface MoveRecord {
   readonly format: 1;
   readonly source: string;
-  /** Changes of the target up to here have been looked at. */
+  /** Position up to which the target's changes have been processed. */
   readonly token: string;
   /** The next transaction writes this large node alone. */
   readonly alone?: string;
-  /** What others changed in the target, and the source has differently. */
+  /** Target paths that other clients changed and that differ from the source. */
   readonly others: readonly string[];
-  /** Those of them that the source has had meanwhile, so that they go when it has them no more. */
+  /** Paths in `others` that have also existed in the source, so source deletions apply to them. */
   readonly shared?: readonly string[];
   /** When the copy was last known to be up to date. Milliseconds since 1970. */
   readonly currentMs: number;
-  /** When clients went over to the target. */
+  /** Time of the cutover, in milliseconds since 1970. */
   readonly cutOverMs?: number;
 }
 
-/** A record with what its node says of it. */
+/** A migration record with its znode's metadata. */
 export interface StoredRecord {
   readonly record: MoveRecord;
   readonly version: number;
@@ -35,17 +35,17 @@ export interface StoredRecord {
   readonly mzxid: number;
 }
 
-/** Whether a path is of a node that is no data: of a move, or of a door. */
+/** Whether a path holds the internal state of a migration or door, rather than user data. */
 export function isInternal(path: string): boolean {
   return /\/%(?:!|migration$|passed-)/.test(path);
 }
 
-/** Path of the record of a move. */
+/** Path of the migration record for a target. */
 export function recordPath(to: string): string {
   return `${to === "/" ? "" : to}/${recordName}`;
 }
 
-/** Reads the record of a move; undefined: none has begun there. */
+/** Reads a target's migration record, or returns undefined if no migration has started. */
 export async function readRecord(
   meridian: Pick<Meridian, "get">,
   to: string,
@@ -63,7 +63,10 @@ export async function readRecord(
   }
 }
 
-/** A record as it is stored. @throws {CommandError} when others changed too much. */
+/**
+ * Serializes a migration record.
+ * @throws {CommandError} if other clients changed more than `othersMax` paths.
+ */
 export function encodeRecord(record: MoveRecord): string {
   if (record.others.length > othersMax) {
     const [first = ""] = record.others;

@@ -11,28 +11,30 @@ import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
 import { encodeRecord, readRecord, recordPath, type StoredRecord } from "./move-record.ts";
 
-/** What moves, and where to. */
+/** A migration's source and target. */
 export interface Move {
   /** Address as the caller wrote it. */
   readonly address: string;
   readonly source: ImportSource;
   readonly to: string;
-  /** Also replaces what others changed in the target. */
+  /** Overwrites changes that other clients made in the target. */
   readonly overwrite: boolean;
-  /** Tells everything at the source, and then each change. */
+  /** Streams a snapshot of the source, then each change. */
   readonly events: (signal: AbortSignal) => AsyncIterable<SourceEvent>;
 }
 
-/** Told while a move goes on. */
+/** Callbacks for a running migration. */
 export interface MoveListener {
-  /** An event of the source is in the target. True: the move may end here. */
+  /** Called after a source event is applied to the target. Return true to stop following. */
   onApplied(event: SourceEvent, mirror: Mirror, written: number): boolean | Promise<boolean>;
   readonly onKept: (path: string, reason: string) => void;
-  /** The source or the platform is away, or others wrote to the target: all is compared anew. */
+  /**
+   * Called before a full resync: either side is unavailable, or another client wrote the target.
+   */
   onAway(reason: string): void;
 }
 
-/** Between two writes of the record when nothing changes. */
+/** Interval between writes of the migration record while nothing changes. */
 const touchMs = 10_000;
 const retryMs = 1_000;
 const awayCodes = [
@@ -47,9 +49,10 @@ const awayCodes = [
 ];
 
 /**
- * Brings the target to what the source has, and keeps it so until the listener or `signal` ends it.
- * After a failure on either side everything is compared anew.
- * @throws {CommandError} when the source cannot be read at first, or the target is not this move's.
+ * Syncs the target with the source until the listener or `signal` stops it. A failure on either
+ * side triggers a full resync.
+ * @throws {CommandError} if the source is unreadable at the start, or the target belongs to another
+ * migration.
  */
 export async function followSource(
   meridian: Meridian,
@@ -88,7 +91,7 @@ export async function followSource(
   }
 }
 
-/** The record of a move, which is made when there is none. */
+/** Takes over the migration record, creating it if needed. */
 async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> {
   const { address, to } = move;
   const stored = await readRecord(meridian, to);
@@ -105,7 +108,7 @@ async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> 
   }
   if (record.source !== address) throw conflict(`${to} follows ${record.source}; ${hint}`);
   try {
-    // This ends any other command that has the move.
+    // Bumping the version fences any other command that is running this migration.
     const { stat } = await meridian.set(recordPath(to), encodeRecord(record), { version });
     return { ...stored, version: stat.version };
   } catch (error) {
@@ -131,7 +134,10 @@ async function openMirror(
   return await Mirror.open(meridian, stored, options);
 }
 
-/** What the source tells. @throws {CommandError} with its address when it cannot be read. */
+/**
+ * Streams the source's events.
+ * @throws {CommandError} with the source's address, if it cannot be read.
+ */
 export async function* sourceEvents(
   { address, events }: Move,
   signal: AbortSignal,
@@ -158,13 +164,13 @@ class SourceError extends CommandError {
   }
 }
 
-/** Ends with the error of the target's changes when these break off. */
+/** Awaits `work`, but rejects early if the target's change stream fails. */
 async function withTarget<T>(mirror: Mirror, work: Promise<T>): Promise<T> {
   work.catch(() => undefined);
   return await Promise.race([mirror.lost, work]);
 }
 
-/** Why a move waits after an error; undefined: it cannot go on. */
+/** Returns the message of a retryable error, or undefined if the error is fatal. */
 function reasonToWait(error: unknown, hasBegun: boolean): string | undefined {
   const isPassing =
     error instanceof TargetMovedError ||

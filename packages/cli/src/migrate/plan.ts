@@ -27,24 +27,24 @@ interface Misfit {
   readonly reason: string;
 }
 
-/** What is known of a source before it moves. */
+/** The result of surveying a source before migration. */
 interface Plan {
   readonly nodes: number;
   readonly bytes: number;
   readonly ofSessions: number;
   readonly withAccessLists: number;
   readonly misfits: readonly Misfit[];
-  /** From the last write at the source to the end of the cutover. */
+  /** Expected downtime, from the last write at the source to the end of the cutover. */
   readonly pauseMs: number;
 }
 
 const dataBytesMax = 1 << 20;
-/** What a server needs for a node besides its data. */
+/** Server memory overhead per node, excluding its data. */
 const nodeBytes = 400;
-/** The quiet time of a cutover, and what it takes besides reading the source. */
+/** Minimum cutover downtime: the quiet period plus overhead, excluding reading the source. */
 const pauseMsMin = 5_000;
 
-/** `meridian migrate plan`: sizes, what does not fit, and the pause to expect. */
+/** `meridian migrate plan`: reports sizes, nodes that cannot be copied and expected downtime. */
 export async function plan(
   address: string,
   path: string | undefined,
@@ -130,7 +130,7 @@ async function quotasOf(options: PlanOptions): Promise<readonly QuotaUsage[]> {
   return (await quotaUsages(await knownNodes(options), { openChannel, region })).quotas;
 }
 
-/** Says so when a quota above the target has no room for all nodes. */
+/** Reports a quota that covers the target and that the migration would exceed. */
 function overQuota(
   { path, nodesMax = Infinity, bytesMax = Infinity, nodes, bytes }: QuotaUsage,
   plan: Plan & { readonly to: string },
@@ -142,7 +142,7 @@ function overQuota(
   return [{ path, reason: `its quota has room for ${left.join(" and ")}` }];
 }
 
-/** The server with the least free memory, of those that say how much they have. */
+/** Finds the server with the least free memory, among those that report it. */
 async function leastMemory(
   options: PlanOptions,
 ): Promise<{ readonly node: string; readonly freeBytes: number } | undefined> {

@@ -17,14 +17,14 @@ export class StatusLine implements Disposable {
     process.stderr.write(`\r\u001B[K${cut}`);
   }
 
-  /** Says something above the line. */
+  /** Prints a message above the status line. */
   note(message: string): void {
     if (this.#text !== "") process.stderr.write("\r\u001B[K");
     note(message);
     if (this.#text !== "") process.stderr.write(this.#text);
   }
 
-  /** Takes the line away. */
+  /** Erases the status line. */
   clear(): void {
     if (this.#text !== "") process.stderr.write("\r\u001B[K");
     this.#text = "";

@@ -10,7 +10,7 @@ import { type MoveRecord, readRecord } from "./move-record.ts";
 /** The record is written at least this often while the source is followed. */
 const followedMs = 30_000;
 
-/** `meridian migrate status`: the moves into a region, or into a path. */
+/** `meridian migrate status`: shows the migrations into a region or path. */
 export async function status(path: string | undefined, options: DataOptions): Promise<ExitCode> {
   const { places, moves } = await withMeridian(options, async (meridian) => {
     const region = `/regions/${meridian.region}`;

@@ -5,32 +5,32 @@ import type { Changes, Meridian, NodeChange, Position, Stat } from "@meridian/cl
 import { hasCode } from "../failure/command-error.ts";
 import { type MoveRecord, recordPath, type StoredRecord } from "./move-record.ts";
 
-/** What is remembered of a node of the target. */
+/** Cached metadata of a target node. */
 export interface TargetNode {
   readonly version: number;
   readonly czxid: number;
   readonly mzxid: number;
-  /** Undefined: the node exists for those below it only, and has no value. */
+  /** Digest of the value, or undefined if the node exists only as a parent. */
   readonly digest: string | undefined;
   readonly isEphemeral: boolean;
-  /** It has an access control list, which only a cutover sets. */
+  /** Whether the node has an access control list, which only a cutover sets. */
   readonly isGuarded: boolean;
 }
 
-/** Told each path that another writer than the move has changed. */
+/** Called with each path changed by a writer other than the migration. */
 export type OnOther = (path: string) => void;
 
 const bookmarkMs = 200;
 
 /**
- * What the target of a move has, without the data. It follows the changes, and tells those of
- * others from the move's own, which all write the record of the move.
+ * A cache of the target's metadata, kept current from its change stream. It distinguishes the
+ * migration's transactions, which write the migration record, from those of other clients.
  */
 export class TargetCopy implements AsyncDisposable {
   readonly nodes: Map<string, TargetNode> = new Map();
-  /** Rejects when the changes cannot be followed any more. */
+  /** Rejects when the target's change stream fails. */
   readonly lost: Promise<never>;
-  /** The cluster that has the target. */
+  /** The cluster that owns the target. */
   readonly cluster: string;
   readonly #children = new Map<string, number>();
   readonly #record: string;
@@ -57,7 +57,7 @@ export class TargetCopy implements AsyncDisposable {
     return copy;
   }
 
-  /** Reads the target, and what others did to it since the record was written. */
+  /** Reads the target, and reports other clients' changes since the record was written. */
   static async open(
     meridian: Meridian,
     to: string,
@@ -71,7 +71,7 @@ export class TargetCopy implements AsyncDisposable {
     return copy;
   }
 
-  /** Changes up to here have been looked at. */
+  /** Position up to which changes have been processed. */
   get token(): string {
     return this.#token;
   }
@@ -80,7 +80,7 @@ export class TargetCopy implements AsyncDisposable {
     return this.#children.get(path) ?? 0;
   }
 
-  /** Notes what the move itself wrote. Undefined: it deleted the node. */
+  /** Records a write by the migration itself. An undefined `stat` means a deletion. */
   note(path: string, stat: Stat | undefined, digest: string | undefined): void {
     if (stat === undefined) this.#remove(path);
     else this.#put(path, stat, digest);
@@ -101,7 +101,7 @@ export class TargetCopy implements AsyncDisposable {
     }
   }
 
-  /** Looks through the changes between the last record and the snapshot. */
+  /** Scans the changes between the last record and the snapshot for other clients' writes. */
   async #lookBack(
     meridian: Meridian,
     to: string,
@@ -119,19 +119,21 @@ export class TargetCopy implements AsyncDisposable {
       }
     } catch (error) {
       if (!hasCode(error, "COMPACTED")) throw error;
-      // The move itself always writes the record: what is newer is of others.
+      // The migration always writes the record, so anything newer came from another client.
       for (const [path, node] of this.nodes) if (node.mzxid > mzxid) this.#onOther(path);
     }
   }
 
-  /** `takesOwn`: also what the move writes, as no mirror notes it here. */
+  /**
+   * Applies the change stream. `takesOwn` includes the migration's writes, if no mirror notes them.
+   */
   async #follow(takesOwn: boolean): Promise<void> {
     try {
       for await (const event of this.#changes) {
         if (event.kind === "transaction") {
           const own = { alone: this.#alone };
           const isOwn = this.#judge(event.changes, own);
-          // The mirror notes its own writes itself, and may be further already.
+          // The mirror records its own writes, and may already be ahead of this stream.
           if (takesOwn || !isOwn) for (const change of event.changes) this.#take(change);
           this.#alone = own.alone;
         }
@@ -143,7 +145,7 @@ export class TargetCopy implements AsyncDisposable {
     }
   }
 
-  /** Whether a transaction is the move's own; otherwise its paths are told. */
+  /** Returns whether a transaction is the migration's own. If not, reports its paths. */
   #judge(changes: readonly NodeChange[], own: { alone: string | undefined }): boolean {
     const record = changes.find(({ path }) => path === this.#record);
     if (record !== undefined) {
@@ -165,7 +167,7 @@ export class TargetCopy implements AsyncDisposable {
     if (path === this.#record) return;
     const known = this.nodes.get(path);
     if (kind === "deleted" || stat === undefined) {
-      // The move may have made the node anew since.
+      // The migration may have recreated the node since.
       if (known === undefined || known.mzxid <= (stat?.mzxid ?? Infinity)) this.#remove(path);
     } else if (known === undefined || known.mzxid <= stat.mzxid) {
       const isEmpty = data === undefined || data.byteLength === 0;
@@ -199,7 +201,7 @@ export function digestOf(data: Uint8Array): string {
   return createHash("sha256").update(data).digest("base64").slice(0, 22);
 }
 
-/** Path of the node above. */
+/** Returns the parent of a path. */
 export function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/")) || "/";
 }

@@ -11,7 +11,7 @@ import { StatusLine } from "./status-line.ts";
 /** Options of `meridian migrate verify`. */
 export interface VerifyOptions extends DataOptions, SourceOptions {}
 
-/** `meridian migrate verify`: names the nodes that differ. Ends with 8 when there are any. */
+/** `meridian migrate verify`: lists the nodes that differ, and exits with 8 if there are any. */
 export async function verify(
   address: string,
   path: string | undefined,
