@@ -28,7 +28,7 @@ const columns: readonly Column<Permit>[] = [
 ];
 const open = "there are no access rules: every caller may do everything";
 
-/** `meridian access ls`: every rule, with those to whom it permits something. */
+/** `meridian access ls`: lists every rule and the identities it applies to. */
 export async function list(options: DataOptions): Promise<ExitCode> {
   const { accessTable } = await import("@meridian/admin");
   const rules = await withMeridian(options, (meridian) => accessTable(meridian));

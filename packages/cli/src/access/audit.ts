@@ -41,7 +41,7 @@ const columns: readonly Column<Told>[] = [
   },
 ];
 
-/** `meridian audit`. Partial (8) when some nodes could not be asked. */
+/** `meridian audit`. Exits with 8 (partial) if some nodes are unreachable. */
 export async function audit(options: AuditOptions): Promise<ExitCode> {
   const { follow, verify, writes, output } = options;
   if ([follow, verify, writes].filter((each) => each !== undefined).length > 1) {
@@ -78,7 +78,7 @@ async function choose(writes: string, options: AuditOptions): Promise<ExitCode> 
   return exitCodes.ok;
 }
 
-/** Fails (1) when the records of a node were changed. */
+/** Verifies each node's audit records. Exits with 1 if any were altered. */
 async function check(
   readers: ReadonlyMap<string, AuditReader>,
   output: DataOptions["output"],
@@ -121,7 +121,7 @@ interface Answers<T> {
   readonly unreachable: readonly string[];
 }
 
-/** Asks all nodes at once. A node that refuses the caller refuses it everywhere. */
+/** Queries all nodes in parallel. An auth error is thrown, since every node would return it. */
 async function askAll<T>(
   readers: ReadonlyMap<string, AuditReader>,
   ask: (reader: AuditReader) => Promise<T>,

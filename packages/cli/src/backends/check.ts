@@ -27,8 +27,8 @@ const columns: readonly Column<Row>[] = [
 const pings = 5;
 
 /**
- * `meridian backends check`: the other systems that have a part of the tree. Partial (8) when one
- * is away or has something else.
+ * `meridian backends check`: shows the state of each backend. Exits with 8 (partial) if one is
+ * unreachable or has diverged.
  */
 export async function checkBackends(choice: PlatformChoice, output: Output): Promise<ExitCode> {
   const { nodes } = await lookAtFleet(choice);
@@ -51,8 +51,8 @@ export async function checkBackends(choice: PlatformChoice, output: Output): Pro
 }
 
 /**
- * `meridian backends check ADDRESS`: whether a system can be one. @throws {CommandError}
- * unavailable when it cannot be reached or used.
+ * `meridian backends check ADDRESS`: checks whether a system can serve as a backend.
+ * @throws {CommandError} unavailable when it cannot be reached or used.
  */
 export async function checkBackend(
   address: string,

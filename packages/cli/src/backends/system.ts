@@ -25,7 +25,7 @@ async function backendOf(
   return { system, isAwaited: acks !== "async" };
 }
 
-/** Another system as a backend. `options` is asked for each connection. */
+/** Creates a backend for an external system. `options` is called for each connection. */
 export async function systemAt(
   address: string,
   root: string,

@@ -31,7 +31,7 @@ import { readReport } from "./report-file.ts";
 const program = fileURLToPath(new URL("../../bin/meridian.js", import.meta.url));
 const head = ["ROW", "UNIT", "MERIDIAN", "ZOOKEEPER", "ETCD", "x ZK", "x ETCD", "GOAL", "MET"];
 
-/** `meridian bench compare`. Partial (8) when a figure is missing that should not be. */
+/** `meridian bench compare`. Exits with 8 (partial) if a measurement failed. */
 export async function compare(options: CompareOptions): Promise<ExitCode> {
   const { from, output } = options;
   const isMarkdown = output === "markdown" || options.embed !== undefined;
@@ -71,7 +71,7 @@ async function measured(options: CompareOptions): Promise<{ report: Report; hasF
   return { report: reportOf(comparison), hasFailed };
 }
 
-/** Rows by their names, or by what several names begin with. */
+/** Selects benchmark rows by name or name prefix. */
 function chosenRows(only: string | undefined): readonly Row[] {
   if (only === undefined) return rows;
   const wanted = listOf(only);
@@ -79,7 +79,7 @@ function chosenRows(only: string | undefined): readonly Row[] {
   const unknown = wanted.find((word) => rows.every(({ name }) => !name.startsWith(word)));
   if (unknown !== undefined) throw usageError(`there is no row ${unknown}; there are: ${names}`);
   if (wanted.length === 0) throw usageError(`--only names no row; there are: ${names}`);
-  // A whole name means that row and not those whose names go on.
+  // An exact name selects only that row, even if it is a prefix of others.
   const exact = new Set(wanted.filter((word) => rows.some(({ name }) => name === word)));
   const begun = wanted.filter((word) => !exact.has(word));
   return rows.filter(({ name }) => exact.has(name) || begun.some((word) => name.startsWith(word)));

@@ -34,9 +34,9 @@ const figuresWithOrigin = figures.extend({
 });
 
 /**
- * Reads what `bench compare -o json` has printed. `withOrigin`: the machine and the versions are
- * needed too, as Markdown tells them.
- * @throws {ConfigError} with the place of what is missing.
+ * Reads the output of `bench compare -o json`. `withOrigin` also requires the machine and version
+ * details, which Markdown output includes.
+ * @throws {ConfigError} with the position of any missing field.
  */
 export function readReport(file: string, withOrigin: boolean): Report {
   const schema = withOrigin ? figuresWithOrigin : figures;

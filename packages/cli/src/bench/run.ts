@@ -18,10 +18,10 @@ import type { RunOptions } from "./options.ts";
 
 const head = ["KIND", "OPERATIONS", "A SECOND", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "ERRORS"];
 const defaultOutstanding = 100;
-/** Operations under way in an open loop. Those due beyond it are left out and counted. */
+/** Default in-flight limit of an open loop. Operations beyond it are skipped and counted. */
 const outstandingMax = 10_000;
 
-/** `meridian bench run`. A first interruption ends it early, with what was counted so far. */
+/** `meridian bench run`. The first interrupt stops it early and reports the results so far. */
 export async function run(options: RunOptions): Promise<ExitCode> {
   const { rate, outstanding, output } = options;
   const { endpoints, region } = findPlatform(options);
@@ -51,7 +51,10 @@ export async function run(options: RunOptions): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
-/** A mix of operations as people write it. @throws {CommandError} usage, when it is none. */
+/**
+ * Parses the value of `--mix`.
+ * @throws {CommandError} usage, if it is invalid.
+ */
 export function mixOf(text: string): Mix {
   try {
     return parseMix(text);

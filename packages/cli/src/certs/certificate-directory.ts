@@ -8,11 +8,11 @@ import { identityOfNames, type Identity } from "@meridian/transport";
 import { makeDirectory } from "../config/new-directory.ts";
 import { usageError } from "../failure/command-error.ts";
 
-/** What a certificate says, for people and programs. */
+/** A summary of a certificate, for text and JSON output. */
 export interface CertificateView {
   readonly name: string;
   readonly identity: Identity | undefined;
-  /** Host names and addresses that it is good for. */
+  /** Host names and addresses that the certificate is valid for. */
   readonly hosts: readonly string[];
   readonly validUntil: Date;
   /** Common name of the authority that signed it. */
@@ -43,7 +43,10 @@ export class CertificateDirectory {
     return this.has(authorityName);
   }
 
-  /** @throws {CommandError} usage, when there is none. */
+  /**
+   * Reads the authority's certificate and key.
+   * @throws {CommandError} usage, if the directory has no authority.
+   */
   authority(): KeyPair {
     const { certificate, key } = this.#pair(authorityName);
     if (!existsSync(certificate) || !existsSync(key)) {
@@ -56,7 +59,7 @@ export class CertificateDirectory {
     this.store(authorityName, pair);
   }
 
-  /** Writes the key first, each file whole: a running node reads them again. */
+  /** Writes the key, then the certificate, each atomically because a running node reloads them. */
   store(name: string, pair: KeyPair): void {
     makeDirectory(this.path);
     const { certificate, key } = this.#pair(name);
@@ -85,7 +88,10 @@ export class CertificateDirectory {
   }
 }
 
-/** @throws {CommandError} usage, when the file holds no certificate. */
+/**
+ * Reads and summarizes a certificate file.
+ * @throws {CommandError} usage, when the file holds no certificate.
+ */
 export function viewOf(name: string, file: string): CertificateView {
   let certificate: X509Certificate;
   try {

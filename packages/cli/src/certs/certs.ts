@@ -13,13 +13,13 @@ import { table } from "../output/table.ts";
 import { CertificateDirectory, type CertificateView, viewOf } from "./certificate-directory.ts";
 import { listOf } from "../text/list.ts";
 
-/** Where certificates lie and how long new ones are valid. */
+/** The certificate directory and the validity period of new certificates. */
 export interface CertsOptions {
   readonly dir: string;
   readonly days: number;
 }
 
-/** Whom a certificate is for. */
+/** Options of `certs issue`. */
 export interface IssueOptions extends CertsOptions {
   readonly role: IdentityRole;
   readonly region: string;
@@ -30,7 +30,7 @@ export interface IssueOptions extends CertsOptions {
 
 const dayMs = 86_400_000;
 
-/** `meridian certs init`: an authority of the platform's own. */
+/** `meridian certs init`: creates a certificate authority for a platform. */
 export async function init(
   options: CertsOptions & { readonly platform: string },
 ): Promise<ExitCode> {
@@ -100,7 +100,7 @@ export async function renew(names: readonly string[], options: CertsOptions): Pr
   return exitCodes.ok;
 }
 
-/** `meridian certs show`: what certificates say and when they end. */
+/** `meridian certs show`: prints the identity, hosts and expiry of certificates. */
 export async function show(
   file: string | undefined,
   { dir, output }: { readonly dir: string; readonly output: Output },
@@ -123,8 +123,8 @@ async function store(
 }
 
 /**
- * The authority of `certs init` is called after its platform: `Meridian shop`. The name of any
- * other one is returned as it is.
+ * Extracts the platform from the name of an authority created by `certs init`, such as
+ * `Meridian shop`. Any other authority's name is returned unchanged.
  */
 function platformOf(directory: CertificateDirectory): string {
   directory.authority();
@@ -142,7 +142,7 @@ function checkPart(what: string, text: string): void {
   throw usageError(`${what} consists of ${rule}; found "${text}"`);
 }
 
-/** Clients compare the host alone with a certificate: with a port or a URL, it would never fit. */
+/** Rejects a host given with a port or as a URL, which would never pass host name verification. */
 function checkHost(text: string): void {
   if (isIP(text) !== 0 || /^(?:\*\.)?[\p{L}\p{N}_](?:[\p{L}\p{N}_.-]*)$/u.test(text)) return;
   const meant = parseAddress(meantAddress(text) ?? text)?.host;

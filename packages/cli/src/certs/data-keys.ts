@@ -8,7 +8,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { decodeText } from "../text/encoding.ts";
 
-/** `meridian certs key`: puts a new key before those of a file, which is made if there is none. */
+/** `meridian certs key`: prepends a new key to a key file, creating the file if needed. */
 export async function addDataKey(
   file: string,
   { output }: { readonly output: Output },

@@ -9,10 +9,10 @@ import { withChannel } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 
-/** Longest wait for a fault to be in force: a restart waits for the nodes of the process. */
+/** Deadline for a fault to take effect. A restart waits for the process's nodes to start. */
 const deadlineMs = 30_000;
-/** After this time, a message says that a restart goes on. */
-const patienceMs = 3_000;
+/** Delay before reporting that a restart is still in progress. */
+const noticeDelayMs = 3_000;
 
 /** `meridian chaos kill`. */
 export async function kill(
@@ -43,7 +43,7 @@ export async function restart(
     output,
     async (platform) => {
       const goesOn = `${target} is still starting, and goes on; \`meridian status\` shows it`;
-      const timer = setTimeout(() => note(goesOn), patienceMs);
+      const timer = setTimeout(() => note(goesOn), noticeDelayMs);
       try {
         return await platform.restart({ target }, { deadlineMs });
       } catch (error) {
@@ -134,8 +134,8 @@ async function act(
 }
 
 /**
- * Calls the control of a local platform.
- * @throws {CommandError} usage for any other platform: it has none.
+ * Calls the control service of a local platform.
+ * @throws {CommandError} usage, if the platform is not local.
  */
 export async function onPlatform<T>(
   choice: PlatformChoice,
@@ -168,7 +168,7 @@ function touched({ processes }: IInspectResponse, target: string): IInspectRespo
   );
 }
 
-/** Which regions cannot hear of which others. */
+/** Describes the current partitions between regions. */
 export function cutLines({ links }: Pick<IInspectResponse, "links">): readonly string[] {
   if (links.length === 0) return ["there is one region, and none to cut it off from"];
   const cuts = links.filter(({ cut }) => cut);

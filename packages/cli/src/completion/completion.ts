@@ -8,8 +8,8 @@ import { platformNames, znodePaths, type PlatformNames } from "./platform-names.
 import { slotAt, type Candidate, type Slot } from "./slot.ts";
 
 /**
- * The answer to a shell. `shell`: names that the shell adds itself, of files, folders or commands.
- * `isOpen`: the word goes on, and takes no blank behind it.
+ * A completion response. `shell` asks the shell to add files, folders or commands itself. `isOpen`
+ * marks a partial word, after which no space is appended.
  */
 interface Answer {
   readonly shell: "" | "files" | "folders" | "commands";
@@ -18,13 +18,13 @@ interface Answer {
 }
 
 const none: Answer = { shell: "", isOpen: false, candidates: [] };
-/** The shell waits for the answer, and the user with it. */
+/** Deadline for a completion, during which the user's prompt is blocked. */
 const answerMsMax = 2_500;
 
 /**
- * Answers a completion script: a line for the shell, then a candidate a line, its description
- * behind a tab. `form`: `line` is the command line as typed up to the cursor, `words` are its words
- * without the name of the program. What goes wrong is not told: a prompt is no place for it.
+ * Responds to a completion script with a header line, then one candidate per line with a tab before
+ * its description. If `form` is `line`, `given` holds the command line up to the cursor; if
+ * `words`, the words after the program name. Errors are suppressed to keep the prompt clean.
  */
 export async function complete(
   program: Command,
@@ -33,7 +33,7 @@ export async function complete(
 ): Promise<void> {
   const words = form === "line" ? wordsUpToCursor(given[0] ?? "").slice(1) : given;
   const slot = slotAt(program, words);
-  // Whatever still keeps the process alive then is not waited for.
+  // Exit at the deadline even if requests are still pending.
   setTimeout(() => process.exit(), answerMsMax).unref();
   const { shell, isOpen, candidates } = await answer(slot).catch(() => none);
   const head = `${shell}:${isOpen ? "open" : ""}\n`;
@@ -70,7 +70,7 @@ async function valueAnswer(name: string, word: string, choice: PlatformChoice): 
   const kinds = name.split("|");
   const shell = kinds.includes("file") ? "files" : kinds.includes("dir") ? "folders" : "";
   const asked = kinds.filter((kind) => Object.hasOwn(named, kind));
-  // Where the caller is does not matter, and is perhaps what is being typed.
+  // Ignore the caller's region: it is irrelevant here, and may be the word being completed.
   const { topology, endpoints } = choice;
   const names = asked.length === 0 ? undefined : await platformNames({ topology, endpoints });
   const found = names === undefined ? [] : asked.flatMap((kind) => named[kind]?.(names) ?? []);

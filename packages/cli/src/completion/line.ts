@@ -1,6 +1,6 @@
 /**
- * Words of a command line up to the cursor, as a shell would part them; the last one is being
- * typed, and may be empty or have a quotation mark that is not closed yet.
+ * Splits a command line up to the cursor into shell words. The last word is still being typed, so
+ * it may be empty or have an unclosed quote.
  */
 export function wordsUpToCursor(line: string): readonly string[] {
   const words: string[] = [];

@@ -13,14 +13,14 @@ export interface PlatformNames {
   readonly groups: readonly string[];
 }
 
-/** Children that are offered at most: a person reads them. */
+/** Maximum number of children offered as completions. */
 const childrenMax = 200;
-/** Time to find a node that answers. */
+/** Deadline for connecting to a node. */
 const connectMsMax = 1_000;
-/** Time for the list. */
+/** Deadline for listing children. */
 const listMsMax = 1_000;
 
-/** What the platform calls its parts: from the topology file, or by asking. */
+/** Fetches a platform's names from the topology file, or else from a node. */
 export async function platformNames(choice: PlatformChoice): Promise<PlatformNames> {
   const { nodes = [] } = await knownNodes(choice);
   const distinct = (names: readonly (string | undefined)[]): readonly string[] => [
@@ -41,8 +41,8 @@ export interface ZnodePaths {
 }
 
 /**
- * Paths that begin with a word, read from whatever is nearest. A word that is the only path of its
- * beginning stands for what is below it.
+ * Completes a znode path from the nearest replica. If `word` itself is the only match, its children
+ * are offered instead.
  */
 export async function znodePaths(choice: PlatformChoice, word: string): Promise<ZnodePaths> {
   const { region, endpoints } = findPlatform(choice);
@@ -80,7 +80,7 @@ export async function znodePaths(choice: PlatformChoice, word: string): Promise<
   return isWhole && found.goOn ? await list(`${word}/`) : found;
 }
 
-/** A name that comes before all that begin so: large folders are entered where it matters. */
+/** Returns a name that sorts just before a prefix, to start listing a large directory there. */
 function before(beginning: string): string {
   if (beginning === "" || !/^[!-~]+$/.test(beginning)) return "";
   const last = beginning.charCodeAt(beginning.length - 1);

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 export const shells: readonly string[] = ["bash", "zsh", "fish"];
 
 /**
- * A script that makes a shell complete `meridian`, as it lies in the package. It knows no commands:
- * it asks the program, and so never lags behind it.
+ * Reads the bundled completion script for a shell. The script gets all candidates from `meridian`
+ * itself, so it never goes out of date.
  */
 export function completionScript(shell: string): string {
   return readFileSync(new URL(`../../completion/meridian.${shell}`, import.meta.url), "utf8");

@@ -1,13 +1,13 @@
 import type { Argument, Command, Option } from "commander";
 
-/** A word that may stand at a place of the command line. */
+/** A completion candidate. */
 export interface Candidate {
   readonly word: string;
-  /** For shells that show one; "" for none. */
+  /** Description for shells that display one, or "". */
   readonly description: string;
 }
 
-/** What a place of the command line takes. */
+/** The kind of input expected at a position in the command line. */
 export type Expectation =
   /** One of these words. */
   | { readonly kind: "words"; readonly candidates: readonly Candidate[] }
@@ -17,7 +17,7 @@ export type Expectation =
   | { readonly kind: "foreign"; readonly isName: boolean }
   | { readonly kind: "nothing" };
 
-/** The place of the command line that is completed. */
+/** The command-line position being completed. */
 export interface Slot {
   readonly expects: Expectation;
   /** The part of the word that stays: `--consistency=` of `--consistency=st`. */
@@ -31,8 +31,8 @@ export interface Slot {
 const nothing: Expectation = { kind: "nothing" };
 
 /**
- * What may stand at the last of the words, which follow the name of the program. Read off the
- * definitions of the commands: what they take is completed, however they change.
+ * Determines what the last of `words` may be. `words` excludes the program name. The result derives
+ * from the command definitions, so completion stays in sync with them.
  */
 export function slotAt(program: Command, words: readonly string[]): Slot {
   const walk = new Walk(program);
@@ -40,14 +40,14 @@ export function slotAt(program: Command, words: readonly string[]): Slot {
   return walk.slot(words.at(-1) ?? "");
 }
 
-/** Goes through a command line as the parser would, and knows what comes next. */
+/** Walks a command line as the parser would, tracking what is expected next. */
 class Walk {
   #command: Command;
-  /** Positional words of the command so far. */
+  /** Number of positional arguments seen so far. */
   #places = 0;
-  /** Option that waits for its value. */
+  /** The option whose value is expected next. */
   #open: Option | undefined;
-  /** `--` has been passed. */
+  /** Whether `--` has been seen. */
   #isOver = false;
   readonly #given = new Map<string, string>();
 

@@ -11,10 +11,10 @@ import { localTopology } from "../connection/whereabouts.ts";
 import { findContext, readContexts, type Context } from "./contexts.ts";
 
 /**
- * Fills in what the command line leaves open: the platform, the region and the certificates of a
- * context. An option beats the environment, that beats a context named by `--context` or
- * `$MERIDIAN_CONTEXT`, that a local platform in this directory, and that the context in use. To be
- * called before a command runs.
+ * Fills in the platform, region and certificates from a context where the command line omits them.
+ * Precedence, highest first: options, the environment, a context named by `--context` or
+ * `$MERIDIAN_CONTEXT`, a local platform in this directory, the current context. Call it before the
+ * command runs.
  */
 export function takeContext(command: Command): void {
   if (!command.options.some(({ long }) => long === "--context")) return;
@@ -39,7 +39,7 @@ export function takeContext(command: Command): void {
   };
   fill("endpoints", !isNamed);
   fill("topology", !isNamed);
-  // Elsewhere, `--region` is that of a member or of a voter group, which the caller has to name.
+  // In other commands `--region` names a member's or voter group's region, and must be explicit.
   const hasRegion = command.options.some(({ description }) => description === callerRegionFlag[1]);
   const isOpen = options["region"] === undefined && (environment["MERIDIAN_REGION"] ?? "") === "";
   fill("region", hasRegion && isOpen);
@@ -50,14 +50,14 @@ export function takeContext(command: Command): void {
 }
 
 function tokenFileOf(command: Command, context?: Context): string | undefined {
-  // The control port of a local platform, which makes faults, takes no tokens.
+  // A local platform's control port does not accept tokens.
   if (command.parent?.name() === "chaos") return undefined;
   const { tokenFile: asked } = command.opts<{ readonly tokenFile?: string }>();
   const file = asked ?? process.env["MERIDIAN_TOKEN_FILE"] ?? "";
   return file === "" ? context?.tokenFile : file;
 }
 
-/** Certificates of a caller who names no context: for endpoints, or those of a local platform. */
+/** Selects certificates when no context is named, for explicit endpoints or a local platform. */
 function certificatesWithout(
   named: string | undefined,
   file: string,
@@ -69,9 +69,9 @@ function certificatesWithout(
 }
 
 /**
- * Certificates of the context in use, for a caller who names nodes of its platform. Those of
- * another platform, such as one on this machine, may take no certificates: one of the nodes has to
- * be known to the context, or to be on another machine.
+ * Returns the current context's certificates if the endpoints appear to belong to its platform: one
+ * must be known to the context or be remote. Another platform, such as a local one, may not use
+ * TLS.
  */
 function certificatesFor(endpoints: string, tokenFile?: string): CallerFiles | undefined {
   const contexts = readContexts();
@@ -98,8 +98,8 @@ function contextFor(asked: string, isNamed: boolean): Context | undefined {
 }
 
 /**
- * Certificates that the topology file of a secure local platform names. They are the operator's,
- * who may do everything. A caller who shows a token has the rights of its owner alone.
+ * Returns the operator certificates from a secure local platform's topology file. They grant full
+ * access, so a caller with a token gets only the authority and keeps the token's permissions.
  */
 function certificatesIn(file: string, tokenFile?: string): CallerFiles | undefined {
   const topology = plainValue(readText(file)) as { readonly tls?: TlsFiles } | undefined;

@@ -20,7 +20,7 @@ export interface ContextOptions {
   readonly tokenFile?: string;
 }
 
-/** `meridian context add`: keeps a platform under a name; the first one is in use at once. */
+/** `meridian context add`: saves a named context. The first one becomes the current context. */
 export function add(name: string, options: ContextOptions): ExitCode {
   const { endpoints, topology, region, tokenFile } = options;
   if ((endpoints === undefined) === (topology === undefined)) {
@@ -41,7 +41,7 @@ export function add(name: string, options: ContextOptions): ExitCode {
   return exitCodes.ok;
 }
 
-/** The files of the caller. A token can stand in for its certificate. */
+/** Resolves the caller's TLS files. A token can replace the client certificate. */
 function filesOf({ authority, certificate, key, tokenFile }: ContextOptions): Context["tls"] {
   if (authority !== undefined && certificate !== undefined && key !== undefined) {
     return { authority: resolve(authority), certificate: resolve(certificate), key: resolve(key) };
@@ -54,7 +54,7 @@ function filesOf({ authority, certificate, key, tokenFile }: ContextOptions): Co
   throw usageError("--authority needs --certificate and --key, or --token-file");
 }
 
-/** `meridian context use`: commands that name no platform go there from now on. */
+/** `meridian context use`: sets the default context for commands that name no platform. */
 export function use(name: string): ExitCode {
   const contexts = readContexts();
   findContext(contexts, name);

@@ -9,14 +9,14 @@ import { usageError } from "../failure/command-error.ts";
 import { decodeText } from "../text/encoding.ts";
 import { parseJson } from "../text/json.ts";
 
-/** A platform by name: where it is, and which certificates to show there. */
+/** A platform's saved address and credentials. */
 export interface Context {
-  /** host:port, with commas between them. */
+  /** Comma-separated list of host:port. */
   readonly endpoints?: string | undefined;
-  /** Absolute path of a topology file, in the place of endpoints. */
+  /** Absolute path of a topology file, as an alternative to `endpoints`. */
   readonly topology?: string | undefined;
   readonly region?: string | undefined;
-  /** Absolute paths. */
+  /** Absolute paths of the TLS files. */
   readonly tls?: CallerFiles | undefined;
   /** Absolute path of the file with the caller's token. */
   readonly tokenFile?: string | undefined;
@@ -57,7 +57,7 @@ export function readContexts(file: string = contextsFile()): Contexts {
   return { ...value, contexts: value.contexts };
 }
 
-/** People change the file by hand, too. */
+/** Validates a context, because the file may have been edited by hand. */
 function checkContext(file: string, name: string, context: Context | null): void {
   if (typeof context !== "object" || context === null) {
     throw usageError(`${file}: contexts.${name}: expected an object`);
@@ -69,7 +69,7 @@ function checkContext(file: string, name: string, context: Context | null): void
   }
 }
 
-/** Writes the contexts whole. */
+/** Replaces the contexts file atomically. */
 export function writeContexts(contexts: Contexts, file: string = contextsFile()): void {
   makeDirectory(dirname(file), 0o700);
   writeFileSync(`${file}.part`, `${JSON.stringify(contexts, undefined, 2)}\n`, { mode: 0o600 });

@@ -9,7 +9,7 @@ import { counted } from "../text/counted.ts";
 const changeMsMax = 30_000;
 const faultMsMax = 20_000;
 
-/** What the page may do to a platform: changes of leadership, and the end of a session. */
+/** The dashboard's actions on any platform: changing leadership and ending a session. */
 export function fleetActions(choice: PlatformChoice): readonly Action[] {
   return [
     {
@@ -66,7 +66,7 @@ export function fleetActions(choice: PlatformChoice): readonly Action[] {
   ];
 }
 
-/** Faults, on a local platform only. */
+/** The dashboard's fault injection actions, available only on a local platform. */
 export function faultActions(control: string): readonly Action[] {
   const options = { deadlineMs: faultMsMax };
   const on = (work: (platform: PlatformCalls) => Promise<unknown>) =>

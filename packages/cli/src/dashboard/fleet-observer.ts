@@ -15,7 +15,7 @@ import { knownNodes } from "../fleet/fleet.ts";
 const dayMs = 86_400_000;
 const answerMsMax = 2_000;
 
-/** Looks at a fleet again and again, over connections that stay open. */
+/** Polls a fleet over persistent connections. */
 export class FleetObserver {
   readonly #choice: PlatformChoice;
   readonly #channels = new Map<string, Channel>();
@@ -27,12 +27,15 @@ export class FleetObserver {
     this.#choice = choice;
   }
 
-  /** The nodes and zones, as they were known before the last look. */
+  /** The nodes and zones known at the start of the last poll. */
   get known(): TopologySnapshot {
     return this.#known;
   }
 
-  /** @throws {Error} when no node answers. */
+  /**
+   * Polls the status of every node.
+   * @throws {Error} when no node answers.
+   */
   async look(): Promise<FleetStatus> {
     const [{ fleetStatus }, open] = await Promise.all([import("@meridian/admin"), this.#opener()]);
     const { asked: region } = findPlatform(this.#choice);
@@ -44,7 +47,7 @@ export class FleetObserver {
     return fleet;
   }
 
-  /** What happened in the last day. */
+  /** Fetches the fleet's events, starting one day before the first call. */
   async events({ nodes }: FleetStatus): Promise<FleetEventList> {
     const [{ FleetEvents: Events }, openChannel] = await Promise.all([
       import("@meridian/admin"),
@@ -64,7 +67,7 @@ export class FleetObserver {
     return (await listSessions(nodes, { openChannel, deadlineMs: answerMsMax })).sessions;
   }
 
-  /** What data between regions has cost since the nodes started. */
+  /** Computes the cost of cross-region traffic since the nodes started. */
   async cost(): Promise<FleetCost> {
     const [{ fleetCost }, { transferPrices: prices }, openChannel] = await Promise.all([
       import("@meridian/admin"),
@@ -88,7 +91,7 @@ export class FleetObserver {
     this.#channels.clear();
   }
 
-  /** Gives connections that outlive the `close` of their borrowers. */
+  /** Returns an opener of pooled channels, whose `close` does nothing. */
   async #opener(): Promise<(address: string) => Channel> {
     const openChannel = await channelOpener();
     return (address) => {

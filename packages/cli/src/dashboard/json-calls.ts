@@ -4,7 +4,7 @@ import { AdminService } from "@meridian/wire";
 
 import { usageError } from "../failure/command-error.ts";
 
-/** Longest of all methods: a planned change of the leader. */
+/** Deadline sized for the slowest method, a leadership transfer. */
 const deadlineMs = 30_000;
 
 /** Methods of the service Admin, by their names in the proto file. */
@@ -15,7 +15,7 @@ const methods: ReadonlyMap<string, keyof typeof AdminService> = new Map(
   ]),
 );
 
-/** Calls a method of the admin API at a node, with fields named as in JSON of protobuf. */
+/** Calls an admin API method on a node, using protobuf's JSON field names. */
 export async function callJson(
   { node, method, request }: JsonCall,
   channelTo: (node: string) => Promise<Pick<Channel, "admin">>,

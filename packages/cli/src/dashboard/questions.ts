@@ -6,11 +6,11 @@ import { encodeData, statJson } from "../data/format.ts";
 
 const childrenMax = 500;
 const lossesMax = 200;
-/** Data that is shown; a value may have a megabyte. */
+/** Maximum bytes of a value to show. A value can be as large as a megabyte. */
 const shownBytesMax = 16 * 1024;
 const deadlineMs = 5_000;
 
-/** Answers questions about the data, as a client that connects when it is first needed. */
+/** Serves the dashboard's data queries through a client that connects on first use. */
 export class DataQuestions {
   readonly #choice: PlatformChoice;
   #client: Promise<Meridian> | undefined;
@@ -40,7 +40,7 @@ export class DataQuestions {
     };
   }
 
-  /** Values that lost to others written at the same time, newest first. */
+  /** Lists the values that lost to concurrent writes, newest first. */
   async losses(): Promise<object> {
     const client = await this.#connected();
     const found = await client.journal.list({ limit: lossesMax, deadlineMs });

@@ -6,7 +6,7 @@ import { nearestPlaces, type Place, type PlaceNode, type Places } from "./places
 
 type Asked = Pick<Question, "name" | "type">;
 
-/** What is served under which name. */
+/** The domain to serve and the TTL of its records. */
 export interface DnsZone {
   /** The domain, in lower case, without a dot at its end. */
   readonly name: string;
@@ -22,18 +22,18 @@ export interface DnsReply {
   readonly additionals: readonly Answer[];
 }
 
-/** Records of one kind in an answer: more would not fit a datagram. */
+/** Maximum records of one type per response, so that it fits in a datagram. */
 const recordsMax = 8;
-/** Regions that a client gets ports of: the best, and one to fall back to. */
+/** Number of regions in an SRV response: the best one and a fallback. */
 const servicePlacesMax = 2;
-/** Service and protocol before a name, as clients ask for ports. */
+/** The service and protocol prefix of SRV queries. */
 const service = "_meridian._tcp.";
 
 /**
- * Answers a question for callers of a region. The domain itself is the nearest region that serves,
- * `REGION.domain` that region or, when it is down, the one nearest to it, and `NODE.domain` a node.
- * `_meridian._tcp.` before the first two asks for nodes and ports. Undefined places: nothing is
- * known of the platform yet.
+ * Answers a DNS query from a caller's region. The domain itself resolves to the nearest serving
+ * region, `REGION.domain` to that region (or the nearest to it, if it is down), and `NODE.domain`
+ * to a node. Prefixing the first two with `_meridian._tcp.` gives SRV records. `places` is
+ * undefined until the platform's state is known.
  */
 export function answerTo(
   question: Asked,
@@ -54,7 +54,7 @@ export function answerTo(
   return { code: "NOERROR", authorities, ...records };
 }
 
-/** What both kinds of records are made from. */
+/** Inputs for building address and SRV records. */
 interface Ground {
   readonly places: Places;
   readonly zone: DnsZone;
@@ -62,7 +62,7 @@ interface Ground {
 
 type Records = Pick<DnsReply, "answers" | "additionals">;
 
-/** Nodes and ports of the best regions. */
+/** Builds the SRV records for the best regions. */
 function serviceRecords(
   question: Asked,
   best: readonly Place[],
@@ -78,7 +78,7 @@ function serviceRecords(
     });
   });
   const records = found.slice(0, recordsMax).map(({ node, address, priority }) => {
-    // A name that the node has anyway is also the one in its certificate.
+    // Prefer the node's own host name, which is the one in its certificate.
     const hasName = isIP(address.host) === 0;
     const target = hasName ? address.host : `${node.node.toLowerCase()}.${zone.name}`;
     const data = { priority, weight: 1, port: address.port, target };
@@ -91,7 +91,7 @@ function serviceRecords(
   };
 }
 
-/** Addresses, or a text that tells which region they belong to. */
+/** Builds address records, the SOA record, or a TXT record that names the chosen region. */
 function nameRecords(
   { name, type }: Asked,
   { best, nodes }: Found,
@@ -109,7 +109,7 @@ function nameRecords(
   return { answers, additionals: [] };
 }
 
-/** What a name stands for: regions, best first, and the nodes whose addresses it has. */
+/** The result of a name lookup: regions, best first, and the nodes that the name resolves to. */
 interface Found {
   readonly best: readonly Place[];
   readonly nodes: readonly PlaceNode[];
@@ -129,7 +129,7 @@ function lookUp(name: string, caller: string, places: Places, zone: DnsZone): Fo
   return undefined;
 }
 
-/** Each address once: the nodes of a local platform share theirs. */
+/** Builds deduplicated address records. The nodes of a local platform share one address. */
 function addressesOf(
   nodes: readonly PlaceNode[],
   caller: string,
@@ -147,7 +147,7 @@ function empty(code: DnsReply["code"]): DnsReply {
   return { code, answers: [], authorities: [], additionals: [] };
 }
 
-/** Says how long callers may remember that there is nothing. */
+/** Builds the SOA record, which sets the TTL for negative caching. */
 function startOf({ name, ttlSeconds }: DnsZone): Answer {
   const data = {
     mname: name,

@@ -21,12 +21,12 @@ import { serveNames } from "./server.ts";
 export interface DnsOptions extends PlatformChoice {
   readonly listen: string;
   readonly name: string;
-  /** Seconds. */
+  /** Record TTL in seconds. */
   readonly ttl: number;
   readonly network?: readonly string[];
 }
 
-/** Time between two looks at the platform. */
+/** Interval between polls of the platform. */
 const lookMs = 1_000;
 
 /** `meridian dns`: answers for a domain until the command is interrupted. */
@@ -71,7 +71,7 @@ export async function dns(options: DnsOptions): Promise<void> {
   observer.close();
 }
 
-/** The domain without a dot at its end. */
+/** Validates a domain and returns it in lower case without a trailing dot. */
 function domainOf(text: string): string {
   const name = text.toLowerCase().replace(/\.$/, "");
   const isName = /^[a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})*$/.test(name) && name.length <= 200;
@@ -93,7 +93,7 @@ async function placesIn(fleet: FleetStatus, known: readonly TopologyNode[]): Pro
   return placesOf(fleet, known, { tableMs, hosts: new Map(found) });
 }
 
-/** A name that does not resolve now has no addresses: others may. */
+/** Resolves a host. A failed lookup yields no addresses, so that other hosts are still served. */
 async function addressesOf(host: string): Promise<[string, readonly string[]]> {
   try {
     return [host, (await lookup(host, { all: true })).map(({ address }) => address)];

@@ -10,24 +10,24 @@ import {
 
 import type { DnsReply } from "./answer.ts";
 
-/** Answers a question of a caller, whose network may be told by the resolver that asks for it. */
+/** Answers a question for a caller's address, which may come from EDNS Client Subnet. */
 export type AnswerCaller = (
   question: Pick<Question, "name" | "type">,
   address: string,
 ) => { readonly reply: DnsReply; readonly prefix: number };
 
-/** An answer, and what to send when a datagram cannot hold it. */
+/** A DNS response, with a truncated form for when it does not fit in a datagram. */
 export interface ReplyMessage {
   readonly packet: Packet;
-  /** Tells the caller to ask again over TCP. */
+  /** The truncated response, which makes the client retry over TCP. */
   readonly shortened: Packet;
   readonly datagramBytesMax: number;
 }
 
-/** What a caller takes that does not say more, and the most that passes everywhere. */
+/** UDP payload limits: the default without EDNS, and the largest that avoids fragmentation. */
 const [bytesMin, bytesMax] = [512, 1_232];
 const codes = { NOERROR: 0, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
-/** EDNS option by which a resolver tells the network of its caller. */
+/** Option code of EDNS Client Subnet. */
 const subnetCode = 8;
 
 /** Answers a message that came from an address. */
@@ -62,9 +62,9 @@ const unsupported = {
   prefix: 0,
 } satisfies ReturnType<AnswerCaller>;
 
-/** A resolver keeps an answer for as many callers as the prefix in the echo says. */
+/** Builds the OPT record. Its scope prefix sets which clients may share the cached answer. */
 function echoOf(subnet: OptAnswer["options"][number] | undefined, prefix: number): Answer {
-  // The encoder would prefer the bytes that arrived to the fields.
+  // Clear `data`, or the encoder would use the received bytes instead of the fields.
   const scoped = subnet && { ...subnet, data: undefined, scopePrefixLength: prefix };
   return {
     type: "OPT",

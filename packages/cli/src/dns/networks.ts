@@ -2,17 +2,17 @@ import { BlockList, isIP } from "node:net";
 
 import { usageError } from "../failure/command-error.ts";
 
-/** Tells the region of a caller from its address. */
+/** Maps a caller's IP address to a region. */
 export interface Networks {
-  /** The region, and the length of the prefix that says so; undefined where no network matches. */
+  /** Returns the region and prefix length of the longest matching network, if any. */
   find(address: string): { readonly region: string; readonly prefix: number } | undefined;
 }
 
 const form = "a network and its region, such as 10.1.0.0/16=eu-west";
 
 /**
- * Reads `10.1.0.0/16=eu-west`, one a word. The longest prefix that matches decides.
- * @throws {CommandError} for a word that is not one, with what was found.
+ * Parses mappings such as `10.1.0.0/16=eu-west`. The longest matching prefix wins.
+ * @throws {CommandError} for an invalid mapping.
  */
 export function networksOf(words: readonly string[]): Networks {
   const networks = words.map(read).toSorted((a, b) => b.prefix - a.prefix);

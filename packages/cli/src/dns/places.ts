@@ -4,12 +4,12 @@ import { addressFor, type FleetStatus, type TopologyNode } from "@meridian/admin
 
 import { parseAddress, type Address } from "../config/address.ts";
 
-/** A regional cluster, as far as callers are sent to it. */
+/** The routing state of a regional cluster. */
 export interface Place {
   readonly region: string;
-  /** It has a leader: it reads and writes. */
+  /** Whether the cluster has a leader, and so accepts writes as well as reads. */
   readonly isLed: boolean;
-  /** It lost the other regions. Its own callers are still best served there. */
+  /** Whether the region is partitioned from the others. Its own callers still prefer it. */
   readonly isCutOff: boolean;
   /** The nodes that answer. */
   readonly nodes: readonly PlaceNode[];
@@ -18,11 +18,11 @@ export interface Place {
 /** A node that clients may connect to. */
 export interface PlaceNode {
   readonly node: string;
-  /** Where callers of a region reach it. */
+  /** Returns the node's address for callers in a region. */
   addressFrom(region: string | undefined): Address | undefined;
 }
 
-/** Where the platform can be reached, and how far that is. */
+/** The regions that callers can be routed to, and the distances between them. */
 export interface Places {
   readonly all: readonly Place[];
   /** Round trip between two regions, or Infinity when it is not known. */
@@ -31,18 +31,18 @@ export interface Places {
   addressesOf(host: string): readonly string[];
 }
 
-/** What a fleet does not tell of itself. */
+/** Routing inputs that the fleet status does not provide. */
 export interface Surroundings {
   /** Round trip between two regions that the platform has not measured. */
   readonly tableMs: (a: string, b: string) => number | undefined;
-  /** IP addresses of the hosts that nodes are reached at; an address stands for itself. */
+  /** Resolved IP addresses of the nodes' hosts. An IP address resolves to itself. */
   readonly hosts: ReadonlyMap<string, readonly string[]>;
 }
 
 /** Roles of nodes that hold the data of a region and take its clients. */
 const serving: readonly string[] = ["regional-voter", "regional-observer"];
 
-/** The regions of a fleet whose nodes were known as these before. */
+/** Builds the routing state from a fleet's status and its known topology. */
 export function placesOf(
   { nodes, clusters }: FleetStatus,
   known: readonly TopologyNode[],
@@ -80,9 +80,8 @@ export function placesOf(
 }
 
 /**
- * The regions that answer, best first for callers of a region: those with a leader before those
- * that can only read, and the nearest of them first. A region that is cut off is best for its own
- * callers alone.
+ * Ranks the reachable regions for a caller: those with a leader before read-only ones, then by
+ * distance. A partitioned region is preferred only for its own callers.
  */
 export function nearestPlaces({ all, distanceMs }: Places, caller: string): readonly Place[] {
   const rankOf = ({ region, isLed, isCutOff }: Place): number => {

@@ -7,16 +7,16 @@ import { decode, encode, streamEncode, type Packet } from "dns-packet";
 import type { Address } from "../config/address.ts";
 import { replyTo, type AnswerCaller } from "./message.ts";
 
-/** A name server that runs. */
+/** A running DNS server. */
 export interface NameServer extends Disposable {
-  /** Where it listens, by UDP and TCP. */
+  /** The listen address, for both UDP and TCP. */
   readonly address: Address;
 }
 
-/** Connections at a time, and how long one may be silent. */
+/** Maximum number of concurrent TCP connections. */
 const connectionsMax = 64;
 const idleMsMax = 10_000;
-/** Bytes of the length before each message of a connection. */
+/** Size of the length prefix of each TCP message. */
 const prefixBytes = 2;
 
 /** Answers questions by UDP and TCP until it is disposed of. */
@@ -42,7 +42,7 @@ export async function serveNames(
     streams.close();
     throw error;
   }
-  // A caller that is gone is no reason to end.
+  // A failed send to one client must not stop the server.
   datagrams.on("error", () => undefined);
   return {
     address: { host, port: chosen },
@@ -53,7 +53,7 @@ export async function serveNames(
   };
 }
 
-/** Each message of a connection has its length before it. */
+/** Serves length-prefixed DNS messages on a TCP connection. */
 function serveStream(socket: Socket, answer: AnswerCaller): void {
   let rest = Buffer.alloc(0);
   socket.setTimeout(idleMsMax, () => socket.destroy());
@@ -71,7 +71,7 @@ function serveStream(socket: Socket, answer: AnswerCaller): void {
   });
 }
 
-/** The answer to a message, ready to send; undefined for what is no question. */
+/** Returns the encoded response to a message, or undefined if it is not a valid query. */
 function encoded(
   message: Buffer,
   from: string,

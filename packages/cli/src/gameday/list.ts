@@ -5,7 +5,7 @@ import { table } from "../output/table.ts";
 import { parseScenario } from "./scenario.ts";
 import { scenarioText, shippedScenarios } from "./shipped.ts";
 
-/** `meridian gameday ls`: the scenarios that come with the command. */
+/** `meridian gameday ls`: lists the built-in scenarios. */
 export async function list(output: Output): Promise<ExitCode> {
   const scenarios = shippedScenarios().map((name) => {
     return { name, title: parseScenario(name, scenarioText(name)).title };
@@ -18,7 +18,7 @@ export async function list(output: Output): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
-/** `meridian gameday show`: the file of a scenario, to begin an own one with. */
+/** `meridian gameday show`: prints a scenario's file, as a starting point for a custom one. */
 export async function show(name: string): Promise<ExitCode> {
   await print(scenarioText(name));
   return exitCodes.ok;

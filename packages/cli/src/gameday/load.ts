@@ -18,19 +18,19 @@ import type { Scenario } from "./scenario.ts";
 import type { JudgedWrites } from "./verdict.ts";
 import type { WriteLedger } from "./write-ledger.ts";
 
-/** What clients saw of a game day. */
+/** The results that clients observed during a game day. */
 export interface LoadResult {
   readonly writes: readonly JudgedWrites[];
   readonly score: ConsistencyScore;
-  /** Result of the load besides, if the scenario has one. */
+  /** Result of the background load, if the scenario has one. */
   readonly load: LoadRunResult | undefined;
 }
 
-/** A node that exists while a game day runs, so that there is one at a time. */
+/** Ephemeral lock node that prevents concurrent game days. */
 const token = "/meridian/gameday";
 const secondsMax = 86_400;
 
-/** Clients that write, and checkers that compare, beside the steps of a game day. */
+/** The writers and consistency checkers that run alongside a game day's steps. */
 export class GamedayLoad {
   readonly #topology: TopologySnapshot;
   readonly #holder: Meridian;
@@ -60,15 +60,16 @@ export class GamedayLoad {
   }
 
   /**
-   * Connects a client in each region of the writers, and begins.
+   * Connects a client in each writer region and starts the load.
    * @throws {CommandError} conflict, when another game day runs.
    */
   static async start(choice: PlatformChoice, scenario: Scenario): Promise<GamedayLoad> {
     const topology = await knownNodes(choice);
-    // On a platform of one region, several names stand for it.
+    // On a single-region platform, several variables expand to the same region.
     const regions = [...new Set(scenario.writers)];
     const clients = await Promise.all(regions.map((region) => clientIn(region, topology)));
-    // The token is ephemeral, so its session is not replaced after a long cut: no writer has it.
+    // Use a separate client: a session with an ephemeral node is not replaced after a long
+    // partition, which would stall a writer.
     const holder = await clientIn(regions.at(-1) ?? "", topology);
     const id = randomBytes(4).toString("hex");
     try {
@@ -90,12 +91,12 @@ export class GamedayLoad {
     return this.#writers.map(({ ledger }) => ledger);
   }
 
-  /** Takes a look at the fleet, to compare replicas. */
+  /** Passes a fleet status to the checker, which compares the replicas. */
   noteFleet(fleet: FleetStatus): void {
     this.#checks.noteFleet(fleet);
   }
 
-  /** Ends everything, and compares what is there with what was acknowledged. */
+  /** Stops the load and checks the stored data against the acknowledged writes. */
   async finish(): Promise<LoadResult> {
     this.#loadEnd.abort();
     await Promise.all(this.#writers.map((writer) => writer.stop()));
@@ -113,7 +114,7 @@ export class GamedayLoad {
     return { writes, score, load };
   }
 
-  /** A new client, which knows nothing of the writes and has to find them. */
+  /** Connects a fresh client to read the writes back, or returns undefined if that fails. */
   async #reader(region: string): Promise<Meridian | undefined> {
     return await clientIn(region, this.#topology).catch(() => undefined);
   }

@@ -3,13 +3,13 @@ import type { FleetStatus } from "@meridian/admin";
 import { usageError } from "../failure/command-error.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** What `$primary` and the like stand for on one platform. */
+/** Values of scenario variables, such as `$primary`, on one platform. */
 export type Names = Readonly<Record<string, string>>;
 
 /**
- * Names of parts that most platforms have, so that a scenario fits them: the region that leads
- * (`$primary`), its leader (`$leader`), two other regions with clusters of their own (`$region` and
- * `$other`) and an edge (`$edge`).
+ * Resolves the variables that make scenarios portable: the leading region (`$primary`), its leader
+ * (`$leader`), two other regions with their own clusters (`$region` and `$other`) and an edge
+ * (`$edge`).
  */
 export function namesOf({ clusters, nodes }: FleetStatus): Names {
   const [cluster] = Object.values(clusters);
@@ -26,8 +26,8 @@ export function namesOf({ clusters, nodes }: FleetStatus): Names {
 }
 
 /**
- * The scenario with names of this platform. Commands of the shell find them in their environment.
- * @throws {CommandError} usage, when the platform lacks such a part.
+ * Substitutes variables in a scenario. Shell commands get them from the environment instead.
+ * @throws {CommandError} usage, if the platform lacks a part that the scenario needs.
  */
 export function withNames(scenario: Scenario, names: Names): Scenario {
   checkLinks(scenario, names);
@@ -44,7 +44,7 @@ export function withNames(scenario: Scenario, names: Names): Scenario {
   return fill(scenario, "") as Scenario;
 }
 
-/** On one region alone, these faults would do nothing, and every promise would be kept. */
+/** Rejects network faults on a single-region platform, where the run would pass vacuously. */
 function checkLinks({ steps, end }: Scenario, { region, other }: Names): void {
   const fault = (["partition", "delay"] as const).find((each) => {
     return [...steps, ...end].some((step) => step[each] !== undefined);

@@ -6,15 +6,15 @@ import { failureOf } from "../failure/report.ts";
 import type { JudgedWrites } from "./verdict.ts";
 import { WriteLedger } from "./write-ledger.ts";
 
-/** Time between the beginnings of two writes. */
+/** Interval between the starts of consecutive writes. */
 const paceMs = 200;
-/** Writes under way; a client that waits for more is no longer a typical one. */
+/** Maximum writes in flight. More would not represent a typical client. */
 const openMax = 100;
-/** After the end, copies have so long to show what was acknowledged. */
-const patienceMs = 10_000;
+/** Time allowed after the run for acknowledged writes to become visible. */
+const readBackTimeoutMs = 10_000;
 const lookMs = 500;
 
-/** Writes below one path at a steady pace, whatever becomes of earlier writes. */
+/** Writes under one path at a fixed rate, without waiting for earlier writes. */
 export class PathWriter {
   readonly ledger: WriteLedger = new WriteLedger(performance.now());
   readonly #client: Meridian;
@@ -33,7 +33,7 @@ export class PathWriter {
     this.#timer = setInterval(() => this.#begin(), paceMs);
   }
 
-  /** Makes a folder of its own below a path, and begins. `id`: unique to the game day. */
+  /** Creates a folder under `path` and starts writing. `id` must be unique to the game day. */
   static async start(client: Meridian, path: string, id: string): Promise<PathWriter> {
     const parent = path === "/" ? "" : path;
     const folder = `${parent}/gameday-${id}-${client.region}`;
@@ -47,26 +47,26 @@ export class PathWriter {
     return this.#client.region;
   }
 
-  /** Begins no more writes, and waits for those under way. */
+  /** Stops issuing writes and waits for those in flight. */
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     await Promise.all(this.#open);
   }
 
   /**
-   * Compares what a reader finds with what was acknowledged, and deletes it. Follows `stop`.
-   * Undefined: no reader could connect.
+   * Checks the stored nodes against the acknowledged writes, then deletes them. Call it after
+   * `stop`. `reader` is undefined if no client could connect.
    */
   async judge(reader: Meridian | undefined): Promise<JudgedWrites> {
     const endMs = performance.now();
-    const found = reader && (await this.#found(reader, endMs + patienceMs));
+    const found = reader && (await this.#found(reader, endMs + readBackTimeoutMs));
     await reader?.delete(this.#folder, { recursive: true }).catch(() => {});
     const report = this.ledger.report(found, endMs);
     return { path: this.#path, from: this.region, consistency: this.#consistency, ...report };
   }
 
   async #found(reader: Meridian, untilMs: number): Promise<ReadonlySet<string> | undefined> {
-    // Eventual data has no order that a strict read could ask for.
+    // Eventual zones do not support strict reads.
     const consistency = this.#consistency === "eventual" ? undefined : "strict";
     let found: ReadonlySet<string> | undefined;
     do {

@@ -16,18 +16,18 @@ import type { Names } from "./names.ts";
 import type { Stage } from "./play.ts";
 import type { Step } from "./scenario.ts";
 
-/** How often a condition is looked at. */
+/** Interval at which a condition is polled. */
 const lookMs = 500;
-/** Longest time to become whole at the end. */
+/** Timeout for the platform to become healthy after the run. */
 const healMsMax = 300_000;
 
-/** Does the steps of a game day on a running platform. */
+/** Executes the steps of a game day on a running platform. */
 export class PlatformStage implements Stage {
   readonly #choice: PlatformChoice;
   readonly #isLocal: boolean;
   readonly #environment: NodeJS.ProcessEnv;
 
-  /** `names` are variables of the commands that steps run. */
+  /** `names` become environment variables of the steps' shell commands. */
   constructor(choice: PlatformChoice, isLocal: boolean, names: Names) {
     this.#choice = choice;
     this.#isLocal = isLocal;
@@ -106,7 +106,7 @@ export class PlatformStage implements Stage {
   ): Promise<void> {
     for (;;) {
       signal.throwIfAborted();
-      // No node may answer for a while: that is what game days are for.
+      // During a game day, all nodes may be unreachable for a while.
       const fleet = await lookAtFleet(this.#choice).catch((error: unknown) => {
         if (!hasCode(error, "REGION_UNAVAILABLE")) throw error;
         return undefined;
@@ -116,13 +116,13 @@ export class PlatformStage implements Stage {
     }
   }
 
-  /** Runs a command; data of a game day is its table, so the command prints to stderr. */
+  /** Runs a shell command with its output on stderr, keeping stdout for the results. */
   async #shell(command: string, signal: AbortSignal): Promise<number> {
     return (await runCommand(command, { env: this.#environment, signal })).code;
   }
 }
 
-/** The first cluster, which is the global tier where there is one, has a leader that answers. */
+/** Whether the first cluster (the global tier, if there is one) has a reachable leader. */
 function isLed({ clusters, nodes }: FleetStatus): boolean {
   const [cluster] = Object.values(clusters);
   return nodes.some(({ node, status }) => node === cluster?.leader && status?.state === "leader");
@@ -133,7 +133,7 @@ async function isWhole(fleet: FleetStatus): Promise<boolean> {
   return fleetProblems(fleet).length === 0;
 }
 
-/** Waits for a person at a terminal; without one, the step was only told. */
+/** Waits for the operator to press Enter. Returns at once without a terminal. */
 async function confirmed(signal: AbortSignal): Promise<void> {
   if (process.stdin.isTTY !== true) return;
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
@@ -146,7 +146,7 @@ async function confirmed(signal: AbortSignal): Promise<void> {
   }
 }
 
-/** Timers and terminals tell only that they were aborted; the signal knows why. */
+/** Returns a handler that throws the signal's reason in place of a generic abort error. */
 function rethrow(signal: AbortSignal): (error: unknown) => never {
   return (error) => {
     signal.throwIfAborted();

@@ -1,14 +1,14 @@
 import { failureOf } from "../failure/report.ts";
 import { describeStep, type Scenario, type Step } from "./scenario.ts";
 
-/** What the steps of a game day are done with. */
+/** Executes the steps of a game day. */
 export interface Stage {
-  /** Does a step; rejects if it fails, or with the reason of the signal. */
+  /** Executes a step. Rejects if it fails, or with the signal's reason if aborted. */
   perform(step: Step, signal: AbortSignal): Promise<void>;
-  /** Ends every fault that is left, and resolves when nothing is wrong any more. */
+  /** Clears all remaining faults and resolves once the platform is healthy. */
   heal(): Promise<void>;
   nowMs(): number;
-  /** Told before each step. */
+  /** Called before each step. */
   onStep(text: string): void;
 }
 
@@ -18,16 +18,16 @@ export interface DoneStep {
   readonly ms: number;
 }
 
-/** How a game day went. */
+/** The completed steps and the failures of a game day. */
 export interface Course {
   readonly steps: readonly DoneStep[];
-  /** Why it did not go as planned; empty when it did. */
+  /** Failure messages; empty if the run went as planned. */
   readonly failures: readonly string[];
 }
 
 /**
- * Plays the steps in order, up to the first that fails or to an abort. The steps of the end are all
- * tried in any case, and then everything is healed: an abort must not leave a fault behind.
+ * Runs the steps in order until one fails or the run is aborted. Then it always tries every `end`
+ * step and heals the platform, so that an abort leaves no fault behind.
  */
 export async function play(
   { steps, end }: Pick<Scenario, "steps" | "end">,

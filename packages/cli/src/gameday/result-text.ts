@@ -6,7 +6,7 @@ import type { DoneStep } from "./play.ts";
 
 const writesHead = ["WRITES TO", "FROM", "ZONE", "DONE", "LOST", "LONGEST PAUSE", "ERRORS"];
 
-/** The result of a game day, promise by promise. */
+/** Formats the result of a game day, with the outcome for each guarantee. */
 export function resultText({
   steps,
   writes,
@@ -17,7 +17,7 @@ export function resultText({
   readonly steps: readonly DoneStep[];
   readonly broken: readonly string[];
 }): string {
-  // How long a person or a pause took says nothing of the platform.
+  // Omit manual steps and waits, whose duration does not measure the platform.
   const own = steps.filter(({ step }) => !/^(?:person|wait) /.test(step));
   const writeRows = writes.map(({ path, from, consistency, acknowledged, lost, ...rest }) => {
     const errors = Object.entries(rest.errors).map(([code, count]) => `${code}=${count}`);

@@ -19,14 +19,14 @@ import { parseScenario, type Scenario } from "./scenario.ts";
 import { scenarioText } from "./shipped.ts";
 import { abortReason, brokenPromises } from "./verdict.ts";
 
-/** How often the conditions of an abort are looked at. */
+/** Interval at which the abort conditions are checked. */
 const watchMs = 500;
-/** Longest wait for a platform to be whole before it begins. */
+/** Timeout for the platform to become healthy before the run. */
 const wholeMsMax = 30_000;
-/** How often the fleet is looked at. */
+/** Interval at which the fleet's status is polled. */
 const fleetMs = 2_000;
 
-/** `meridian gameday run`. Ends with 1 when a promise or a goal was broken, or a step failed. */
+/** `meridian gameday run`. Exits with 1 if a guarantee or goal is violated, or a step fails. */
 export async function run(
   name: string,
   { output, ...choice }: PlatformChoice & { readonly output: Output },
@@ -51,7 +51,7 @@ export async function run(
   const found = await load.finish();
   const broken = [...failures, ...brokenPromises(scenario.goals, found.writes, found.score)];
   const result = { title: scenario.title, steps, ...found, broken };
-  // The result counts also when no node can take the event.
+  // Best effort: the result is valid even if no node records the event.
   await tellPlatform(choice, result, startedAtMs).catch(() => {});
   if (output === "json") {
     const { score, ...rest } = result;
@@ -61,7 +61,7 @@ export async function run(
   return broken.length === 0 ? exitCodes.ok : exitCodes.failure;
 }
 
-/** Faults that only a local platform can make. */
+/** Faults that only a local platform can inject. */
 const localActions = ["kill", "restart", "partition", "delay", "heal"] as const;
 
 function checkGuard(name: string, { guard, steps, end }: Scenario): void {
@@ -78,7 +78,7 @@ function checkGuard(name: string, { guard, steps, end }: Scenario): void {
   throw usageError(`${name}: only a local platform has \`${action}\`; use \`run\` with a command`);
 }
 
-/** Waits until nothing is wrong: a platform may have just started, or recover from the last day. */
+/** Waits for a healthy fleet. It may still be starting, or recovering from an earlier run. */
 async function wholeFleet(choice: PlatformChoice): Promise<FleetStatus> {
   const { fleetProblems } = await import("@meridian/admin");
   const endMs = performance.now() + wholeMsMax;
@@ -98,7 +98,9 @@ async function wholeFleet(choice: PlatformChoice): Promise<FleetStatus> {
   }
 }
 
-/** Looks at clients and nodes until the returned function is called, and ends what goes too far. */
+/**
+ * Monitors the abort conditions and the guard, calling `end` on a breach. Returns a stop function.
+ */
 function watch(
   choice: PlatformChoice,
   { abort, guard }: Scenario,
@@ -130,7 +132,7 @@ function watch(
   };
 }
 
-/** The events of the platform say that its trouble was made on purpose. */
+/** Records the game day as a platform event, so that its faults are known to be deliberate. */
 async function tellPlatform(
   choice: PlatformChoice,
   { title, broken }: { readonly title: string; readonly broken: readonly string[] },

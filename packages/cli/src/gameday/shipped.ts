@@ -5,13 +5,13 @@ import { readText } from "../config/text.ts";
 const folder = new URL("../../gamedays/", import.meta.url);
 const ending = ".yaml";
 
-/** Names of the scenarios that come with the command. */
+/** Names of the built-in scenarios. */
 export function shippedScenarios(): readonly string[] {
   const files = readdirSync(folder).filter((file) => file.endsWith(ending));
   return files.map((file) => file.slice(0, -ending.length)).sort();
 }
 
-/** Text of a scenario: of a file, or of one that comes with the command. */
+/** Reads a scenario file or, if no file has that name, a built-in scenario. */
 export function scenarioText(name: string): string {
   const isShipped = !existsSync(name) && shippedScenarios().includes(name);
   return isShipped ? readFileSync(new URL(`${name}${ending}`, folder), "utf8") : readText(name);

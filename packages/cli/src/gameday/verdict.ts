@@ -5,7 +5,7 @@ import { durationText } from "../text/duration.ts";
 import type { Abort, Scenario } from "./scenario.ts";
 import type { WriteLedger, WriteReport } from "./write-ledger.ts";
 
-/** The writes to one path, and what their zone promises. */
+/** The outcome of the writes to one path, with its zone's consistency level. */
 export interface JudgedWrites extends WriteReport {
   readonly path: string;
   /** Region of the client. */
@@ -13,7 +13,7 @@ export interface JudgedWrites extends WriteReport {
   readonly consistency: string;
 }
 
-/** Why a game day has to end now; undefined: it goes on. */
+/** Returns the reason to abort a game day now, or undefined to continue. */
 export function abortReason(
   { after, pause = Infinity, errors = Infinity }: Abort,
   ledgers: readonly Pick<WriteLedger, "pauseMs" | "failures">[],
@@ -28,7 +28,7 @@ export function abortReason(
   return failures > errors ? `${counted(failures, "write")} failed` : undefined;
 }
 
-/** Promises and goals that were broken, a sentence each. */
+/** Describes the violated guarantees and goals, one sentence each. */
 export function brokenPromises(
   goals: Scenario["goals"],
   writes: readonly JudgedWrites[],

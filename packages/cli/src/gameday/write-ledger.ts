@@ -1,8 +1,8 @@
-/** What became of the writes to one path. */
+/** The outcome of the writes to one path. */
 export interface WriteReport {
   /** Writes that were acknowledged. */
   readonly acknowledged: number;
-  /** Acknowledged writes that are gone; undefined: nothing could be read afterwards. */
+  /** Number of acknowledged writes that were lost, or undefined if the read-back failed. */
   readonly lost: number | undefined;
   /** Longest time without an acknowledgement: how long it took to recover. */
   readonly pauseMs: number;
@@ -10,7 +10,7 @@ export interface WriteReport {
   readonly errors: Readonly<Record<string, number>>;
 }
 
-/** Remembers what clients were told of their writes. Times are those of one monotonic clock. */
+/** Records write outcomes as the client saw them. All times come from one monotonic clock. */
 export class WriteLedger {
   readonly #acknowledged = new Set<string>();
   readonly #errors = new Map<string, number>();
@@ -21,14 +21,14 @@ export class WriteLedger {
     this.#lastMs = startMs;
   }
 
-  /** The platform says that it has a write. */
+  /** Records an acknowledged write. */
   acknowledge(name: string, atMs: number): void {
     this.#acknowledged.add(name);
     this.#pauseMs = this.pauseMs(atMs);
     this.#lastMs = Math.max(this.#lastMs, atMs);
   }
 
-  /** A write was refused, or its outcome is unknown. */
+  /** Records a write that was rejected or whose outcome is unknown. */
   fail(code: string): void {
     this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
   }

@@ -3,15 +3,15 @@ import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@m
 
 import { hasCode } from "../failure/command-error.ts";
 
-/** Lists on their way at a time. */
+/** Maximum number of ACL writes in flight. */
 const openMax = 256;
 
-/** What setting access control lists needs of a client. */
+/** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;
 
 /**
- * Writes nodes into a running platform. Access control lists of nodes that hold others come last,
- * after `more`, since they may keep this client from writing below.
+ * Writes nodes into a running platform. The access control lists of parent nodes are set last,
+ * after `more`, because they may prevent this client from writing the children.
  */
 export async function restoreGuarded(
   meridian: RestoringClient & GuardingClient,
@@ -28,9 +28,8 @@ export async function restoreGuarded(
 }
 
 /**
- * Takes the access control lists from all nodes that hold others: with them, the importer might not
- * be permitted to create what belongs below. A node without children keeps its own, so that its
- * data is never open.
+ * Splits off the access control lists of parent nodes, which might prevent the importer from
+ * creating children. Leaf nodes keep theirs, so their data is never unprotected.
  */
 function withoutParentLists(nodes: readonly NodeRecord[]): {
   readonly nodes: readonly NodeRecord[];
@@ -40,7 +39,7 @@ function withoutParentLists(nodes: readonly NodeRecord[]): {
   const lists = new Map<string, readonly AccessEntry[]>();
   const open = nodes.map((node) => {
     const { access, ...others } = node;
-    // The root is not a copy: its list would bind the whole platform.
+    // Skip the root: its list would apply to the whole platform.
     if (access === undefined || node.path === "/" || !parents.has(node.path)) return node;
     lists.set(node.path, access);
     return others;
@@ -49,8 +48,8 @@ function withoutParentLists(nodes: readonly NodeRecord[]): {
 }
 
 /**
- * Gives nodes their access control lists, except those whose list was changed before, as by an
- * earlier import. Returns the refusals.
+ * Sets access control lists, skipping nodes whose list was already changed, for example by an
+ * earlier import. Returns the failures.
  */
 async function setParentLists(
   meridian: GuardingClient,
@@ -86,8 +85,8 @@ async function setList(
 }
 
 /**
- * A client for which a node that exists is there, also below a parent where it may not create any.
- * Otherwise a second import would be refused what it has no need to change.
+ * Wraps a client so that `create` reports an existing node as existing, even without permission to
+ * create it. Otherwise a repeated import would fail on nodes that need no change.
  */
 function seeingNodes(meridian: RestoringClient): RestoringClient {
   return {

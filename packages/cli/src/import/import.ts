@@ -11,7 +11,7 @@ import { parseSource, readSource, type SourceOptions, startOf, usualTarget } fro
 
 /** Options of `meridian import`. */
 export interface ImportOptions extends DataOptions, SourceOptions {
-  /** Also deletes what the source does not have. */
+  /** Also deletes target nodes that are not in the source. */
   readonly delete?: boolean;
 }
 
@@ -69,7 +69,7 @@ function tellNowAndThen(what: string): (count: number) => void {
   };
 }
 
-/** A node that never had data only counts as a place for others, not as a key. */
+/** Sets empty values explicitly. A node that was never set counts as a parent, not as a key. */
 async function keepEmptyKeys(meridian: Meridian, nodes: readonly CopiedNode[]): Promise<void> {
   for (const { path, data, ephemeral } of nodes) {
     if (data.byteLength > 0 || ephemeral === true) continue;
@@ -78,7 +78,7 @@ async function keepEmptyKeys(meridian: Meridian, nodes: readonly CopiedNode[]): 
   }
 }
 
-/** Deletes nodes whose paths have this start and were not copied, except those of sessions. */
+/** Deletes the non-ephemeral nodes under the prefix `start` that were not copied. */
 async function deleteOthers(
   meridian: Meridian,
   root: string,
@@ -108,7 +108,7 @@ async function deleteOthers(
   return deleted;
 }
 
-/** Below a node that only others may read, everything stays. */
+/** Lists a node's children, or none if permission is denied, so that they are left alone. */
 async function childrenOf(meridian: Meridian, path: string): Promise<ChildList["children"]> {
   try {
     return (await meridian.children(path, { withStats: true })).children;

@@ -7,9 +7,9 @@ import { readPem } from "../connection/certificates.ts";
 /** Another system, and which part of it to copy. */
 export interface ImportSource {
   readonly kind: "zookeeper" | "etcd" | "consul";
-  /** Servers of one cluster, any of which may be away. */
+  /** Servers of one cluster, any of which may be down. */
   readonly servers: readonly Server[];
-  /** Chroot or first part of the keys; "" for everything. */
+  /** Chroot or key prefix; "" for everything. */
   readonly part: string;
 }
 
@@ -18,7 +18,7 @@ interface Server {
   readonly port: number;
 }
 
-/** Options that say as whom to read another system. */
+/** Credentials for reading from a source system. */
 export interface SourceOptions {
   readonly auth?: string | undefined;
   /** Files with certificates, as etcdctl names them. */
@@ -28,10 +28,10 @@ export interface SourceOptions {
 }
 
 const ports = { zookeeper: 2181, etcd: 2379, consul: 8500 } as const;
-/** What the address of another system looks like. */
+/** The expected source address format, for messages. */
 export const sourceForm =
   "zookeeper://HOST:PORT,…/CHROOT, or etcd:// or consul:// with HOST:PORT,…/PREFIX";
-/** Time for a server to take a connection, before the next one is tried. */
+/** Connect timeout for a server, after which the next one is tried. */
 const answerMsMax = 3_000;
 
 /** Reads an address such as `zookeeper://10.0.0.7:2181/app`. @throws {CommandError} */
@@ -51,7 +51,7 @@ export function parseSource(text: string): ImportSource {
     const tail = meant === undefined ? "" : ` (did you mean ${meant}?)`;
     throw usageError(`the source is ${sourceForm}; found "${text}"${tail}`);
   }
-  // A slash alone is how people end an address.
+  // A lone trailing slash is not a key prefix.
   const isAll = part === "/";
   return {
     kind,
@@ -60,14 +60,14 @@ export function parseSource(text: string): ImportSource {
   };
 }
 
-/** The address with the system that has its port, in the place of `http://` or nothing. */
+/** Suggests an address whose scheme is inferred from its well-known port. */
 function meantSource(text: string): string | undefined {
   const [, address = "", port] = /^(?:\w+:\/*)*([^/]+:(\d+).*)$/.exec(text) ?? [];
   const [kind] = Object.entries(ports).find(([, usual]) => usual === Number(port)) ?? [];
   return kind === undefined ? undefined : `${kind}://${address}`;
 }
 
-/** Where and as whom to read: the first server that takes connections, or else the first one. */
+/** Returns connection settings for the first reachable server, or else for the first one listed. */
 export async function placeOf(
   { servers }: ImportSource,
   { auth, cacert, cert, key }: SourceOptions,
@@ -85,19 +85,19 @@ export async function placeOf(
   return { ...first, auth, tls };
 }
 
-/** Where a door of the region would show the source at its usual place. */
+/** The default target: the path at which the region's door serves the data under its old names. */
 export function usualTarget({ kind, part }: ImportSource, region: string): string {
   return `/regions/${region}${kind === "zookeeper" ? part : `/${kind}`}`;
 }
 
-/** Beginning of the paths that the part of the source has below its target. */
+/** Returns the prefix of the target paths that the selected part of the source maps to. */
 export async function startOf({ kind, part }: ImportSource, to: string): Promise<string> {
   if (kind === "zookeeper") return to === "/" ? to : `${to}/`;
   const { pathsOf } = await import("@meridian/doors");
   return pathsOf(to, part);
 }
 
-/** Reads everything that is to be copied, with the paths that it gets. */
+/** Reads all source nodes to copy, with their target paths. */
 export async function readSource(
   source: ImportSource,
   to: string,

@@ -11,7 +11,7 @@ import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { startChecks } from "./checks.ts";
 
-/** For how long `meridian check` runs. */
+/** Options of `meridian check`. */
 export interface CheckChoice extends PlatformChoice {
   readonly for: number;
 }
@@ -19,7 +19,7 @@ export interface CheckChoice extends PlatformChoice {
 const fleetPeriodMs = 2_000;
 const violationsMax = 100;
 
-/** `meridian check`: fails (1) when a promise was broken. */
+/** `meridian check`: exits with 1 if a consistency guarantee was violated. */
 export async function check(choice: CheckChoice, output: Output): Promise<ExitCode> {
   const violations: Violation[] = [];
   const checks = await startChecks(choice, (violation) => {
@@ -51,7 +51,7 @@ function textOf({ score, promises }: ConsistencyScore): string {
   return `${table(["PROMISE", "CHECKED", "BROKEN"], rows)}\n${all}\n`;
 }
 
-/** Rounded down: what is not perfect is not called so. */
+/** Formats a percentage, rounding down so that only a perfect score shows as 100. */
 function percent(share: number): string {
   return `${Math.floor(share * 100_000) / 1_000} %`;
 }

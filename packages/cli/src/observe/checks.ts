@@ -14,24 +14,24 @@ export interface RunningChecks {
   readonly score: ConsistencyScore;
   /** Regions that cannot be reached, and are not checked. */
   readonly missing: readonly string[];
-  /** Takes what a look at the fleet has found, to compare replicas. */
+  /** Passes a fleet status to the checker, which compares the replicas. */
   noteFleet(fleet: FleetStatus): void;
   close(): Promise<void>;
 }
 
 const periodMs = 1_000;
-/** Regions with a client; in a larger fleet these are drawn by lot. */
+/** Maximum number of regions to check. A larger fleet is sampled at random. */
 const regionsMax = 7;
 const connectMsMax = 5_000;
 const noteMsMax = 3_000;
 /** Rounds between two attempts to reach missing regions. */
 const retryRounds = 30;
-/** The same violation is reported once in this time. */
+/** Minimum interval between reports of the same violation. */
 const quietMs = 60_000;
 
 /**
- * Checks the promises of a platform from outside of its nodes: a checker within a node would share
- * its faults and its memory. Each violation becomes an event of a node near to it.
+ * Starts checking a platform's guarantees from outside, because a checker inside a node would share
+ * its faults and memory. Each violation is recorded as an event on a nearby node.
  */
 export async function startChecks(
   choice: PlatformChoice,
@@ -52,7 +52,7 @@ export async function startChecks(
       const isNew = performance.now() - (toldAtMs.get(key) ?? -Infinity) > quietMs;
       if (!isNew) return;
       toldAtMs.set(key, performance.now());
-      // The score counts it also when no node can take the event.
+      // Best effort: the score counts the violation even if no node records the event.
       noteViolation(topology, violation, key).catch(() => {});
     },
   });
@@ -99,7 +99,7 @@ export async function startChecks(
   };
 }
 
-/** A client that begins at the nodes of a region. */
+/** Connects a client that is seeded with a region's nodes. */
 export async function clientIn(region: string, topology: TopologySnapshot): Promise<Meridian> {
   const [{ connect }, { addressFor }] = await Promise.all([
     import("@meridian/client"),
@@ -144,10 +144,7 @@ async function noteViolation(
   });
 }
 
-/**
- * Adds an event to the platform. Tells a node of its region; when none answers, those of other
- * regions in turn.
- */
+/** Records an event on a node of the event's region, falling back to other regions in turn. */
 export async function noteEvent(
   { nodes = [] }: TopologySnapshot,
   event: Encodable<IEvent>,

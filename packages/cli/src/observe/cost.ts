@@ -8,14 +8,14 @@ import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 
-/** What is known of the price of the machines. */
+/** Options of `meridian cost`. */
 export interface CostChoice extends PlatformChoice {
   readonly nodeHour?: number;
 }
 
 const head = ["", "OPERATIONS", "DOLLARS", "PER MILLION"];
 
-/** `meridian cost`. Partial (8) when some nodes do not answer. */
+/** `meridian cost`. Exits with 8 (partial) if some nodes do not respond. */
 export async function cost(choice: CostChoice, output: Output): Promise<ExitCode> {
   const [{ fleetCost }, { transferPrices: prices }, openChannel] = await Promise.all([
     import("@meridian/admin"),
@@ -51,7 +51,7 @@ function rowOf(
   return [`${name} ${kind}`.trim(), operations, dollarsText(dollars), each];
 }
 
-/** Small sums have to be told from nothing. */
+/** Formats a dollar amount so that small amounts are distinguishable from zero. */
 function dollarsText(dollars: number): string {
   if (dollars > 0 && dollars < 0.0001) return "< 0.0001";
   return dollars >= 1 || dollars === 0 ? dollars.toFixed(2) : dollars.toPrecision(2);

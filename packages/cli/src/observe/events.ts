@@ -12,11 +12,11 @@ import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { durationText } from "../text/duration.ts";
 
-/** Which events are asked for. */
+/** Options of `meridian events`. */
 export interface EventsChoice extends PlatformChoice {
   readonly since: number;
   readonly follow?: true;
-  /** Only the newest so many. */
+  /** Maximum number of events, keeping the newest. */
   readonly limit?: number;
   /** Only events of one kind, such as `election`. */
   readonly kind?: string;
@@ -25,7 +25,7 @@ export interface EventsChoice extends PlatformChoice {
 const followPeriodMs = 1_000;
 const head = ["TIME", "FOR", "KIND", "WHAT"];
 
-/** `meridian events`. Partial (8) when some nodes could not be asked. */
+/** `meridian events`. Exits with 8 (partial) if some nodes are unreachable. */
 export async function events(choice: EventsChoice, output: Output): Promise<ExitCode> {
   const [{ FleetEvents }, openChannel] = await Promise.all([
     import("@meridian/admin"),
@@ -53,7 +53,7 @@ function chosen(list: FleetEventList, { kind }: EventsChoice): FleetEventList {
   return { ...list, events: list.events.filter((event) => event.kind === kind) };
 }
 
-/** Tells each event when it begins, and again when it is over. */
+/** Polls for events, printing each when it starts and again when it ends. */
 async function follow(
   look: () => Promise<FleetEventList>,
   first: FleetEventList,

@@ -1,17 +1,17 @@
 import { visible } from "../text/visible.ts";
 import { table } from "./table.ts";
 
-/** A column of a table that gives way where there is little room. */
+/** A table column, which may be dropped on a narrow terminal. */
 export interface Column<Row> {
   readonly head: string;
   readonly cell: (row: Row) => unknown;
-  /** The greatest goes first; columns without one stay. */
+  /** Drop priority: the highest is dropped first. Columns without one are always shown. */
   readonly expendable?: number;
 }
 
 /**
- * A table of at most `width` letters a line: columns are left out, the most expendable first, until
- * it fits. Undefined: as wide as it takes.
+ * Renders a table, dropping the most expendable columns until it fits in `width` characters. An
+ * undefined `width` means no limit.
  */
 export function fittingTable<Row>(
   columns: readonly Column<Row>[],

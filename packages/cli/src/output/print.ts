@@ -1,9 +1,6 @@
 import { escapeJson, visibleLines } from "../text/visible.ts";
 
-/**
- * Writes data to stdout and waits until it is handed over: a process that exits would lose the
- * rest.
- */
+/** Writes to stdout and waits for the flush, so that exiting does not truncate the output. */
 export function print(text: string | Uint8Array): Promise<void> {
   return new Promise((resolve, reject) => {
     process.stdout.write(text, (error) => {
@@ -13,12 +10,12 @@ export function print(text: string | Uint8Array): Promise<void> {
   });
 }
 
-/** One JSON value on a line; nothing in it can act on a terminal. */
+/** Prints one line of JSON, with terminal control characters escaped. */
 export function printJson(value: unknown): Promise<void> {
   return print(`${escapeJson(JSON.stringify(value))}\n`);
 }
 
-/** Says something on stderr, beside the data; nothing in it can act on a terminal. */
+/** Prints a message on stderr, with terminal control characters escaped. */
 export function note(message: string): void {
   process.stderr.write(`meridian: ${visibleLines(message)}\n`);
 }

@@ -1,9 +1,8 @@
 import { visible } from "../text/visible.ts";
 
 /**
- * A table without borders, for people and for `awk`: columns are parted by two blanks. Text in a
- * cell cannot leave it: control characters are escaped. Takes thousands of rows as well: it looks
- * at each cell twice.
+ * Renders a borderless table with two spaces between columns, suitable for `awk`. Control
+ * characters are escaped, so a cell cannot break the layout. Runs in linear time.
  */
 export function table(head: readonly string[], rows: readonly (readonly unknown[])[]): string {
   const lines = [head, ...rows].map((cells) => cells.map((cell) => visible(String(cell))));

@@ -1,45 +1,45 @@
 import type { GrowthSample } from "@meridian/metrics";
 
-/** What of a node grows. */
+/** A node resource whose growth is forecast. */
 export type Measure = "nodes" | "data" | "memory" | "disk" | "operations" | "processor";
 
-/** Bounds of measures: nodes, bytes, operations a second, or processors. */
+/** Limits per measure, in znodes, bytes, operations per second or processors. */
 export type Bounds = Readonly<Partial<Record<Measure, number>>>;
 
-/** How one measure of a node goes on, if it goes on as it did. */
+/** The linear extrapolation of one measure of a node. */
 export interface Trend {
   readonly measure: Measure;
-  /** Its latest value: nodes, bytes, operations a second, or processors. For disk, what is free. */
+  /** Latest value in znodes, bytes, operations per second or processors. Free bytes for disk. */
   readonly now: number;
-  /** Change in a day. */
+  /** Change per day. */
   readonly perDay: number;
   readonly limit: number | undefined;
-  /** When the limit is met, in milliseconds since 1970; undefined: not within `horizonMs`. */
+  /** When the limit is reached, in milliseconds since 1970, or undefined if beyond `horizonMs`. */
   readonly metMs: number | undefined;
 }
 
-/** What is known of a node's future. */
+/** A node's growth forecast. */
 export interface Forecast {
   /** Time that the samples span. */
   readonly spanMs: number;
-  /** How far into the future they reach: ten times as long as into the past. */
+  /** How far the forecast extends: ten times `spanMs`. */
   readonly horizonMs: number;
-  /** None where there are too few samples. */
+  /** Trends per measure; empty if there are too few samples. */
   readonly trends: readonly Trend[];
 }
 
 const dayMs = 86_400_000;
-/** A day has busy and quiet hours: less of them shows no growth. */
+/** Minimum history. Less than a day would confuse the daily load cycle with growth. */
 const spanMsMin = dayMs;
 const samplesMin = 12;
 const reach = 10;
-/** Samples that are compared with each other; more only cost time. */
+/** Maximum samples used for the slope, whose cost is quadratic. */
 const comparedMax = 200;
 
 /** A value at a time. */
 type Point = readonly [atMs: number, value: number];
 
-/** Draws a line through the samples of a node, and finds where it meets a limit. */
+/** Fits a line to each measure of a node's samples, and finds when it reaches its limit. */
 export function forecast(samples: readonly GrowthSample[], bounds: Bounds): Forecast {
   const firstMs = samples[0]?.atMs ?? 0;
   const lastMs = samples.at(-1)?.atMs ?? 0;
@@ -51,7 +51,7 @@ export function forecast(samples: readonly GrowthSample[], bounds: Bounds): Fore
     const now = points.at(-1)?.[1];
     if (now === undefined) return [];
     const perDay = medianSlope(points) * dayMs;
-    // Free space meets its limit from above.
+    // Free space shrinks towards its limit.
     const limit = bounds[measure] ?? (measure === "disk" ? 0 : undefined);
     const leftMs = limit === undefined ? Infinity : daysTo(measure, now, perDay, limit) * dayMs;
     const metMs = leftMs <= horizonMs ? Math.round(lastMs + leftMs) : undefined;
@@ -75,14 +75,14 @@ function seriesOf(samples: readonly GrowthSample[]): Readonly<Record<Measure, re
     nodes: of(({ znodes }) => znodes),
     data: of(({ dataBytes }) => dataBytes),
     memory: of(({ memoryBytes }) => memoryBytes),
-    // A system that does not tell its free space says 0.
+    // Zero means that the system did not report its free space.
     disk: of(({ diskFreeBytes }) => diskFreeBytes).filter(([, free]) => free > 0),
     operations: rates(samples, ({ operations }) => operations * 1_000),
     processor: rates(samples, ({ cpuMs }) => cpuMs),
   };
 }
 
-/** What a counter gained in a millisecond, between samples of the same run of the process. */
+/** A counter's rate per millisecond between consecutive samples, skipping restarts. */
 function rates(
   samples: readonly GrowthSample[],
   counter: (sample: GrowthSample) => number,
@@ -96,8 +96,8 @@ function rates(
 }
 
 /**
- * Median of the slopes between all pairs of points (Theil and Sen): a restart that empties the
- * memory, or a day with an import, does not turn the line.
+ * The Theil-Sen estimator: the median slope over all pairs of points. It resists outliers, such as
+ * a restart that frees memory or a day with an import.
  */
 function medianSlope(points: readonly Point[]): number {
   const step = Math.ceil(points.length / comparedMax);

@@ -1,15 +1,15 @@
 import { durationText } from "../text/duration.ts";
 import type { RegionLoss, ZoneLoss } from "./region-loss.ts";
 
-/** How long writes may wait after the loss of a region, and which may be lost. */
+/** Recovery point and recovery time objectives for the loss of a region. */
 export interface Goals {
-  /** Acknowledged writes of at most so many milliseconds may be lost; undefined: any. */
+  /** Maximum window of lost acknowledged writes, in milliseconds. Unlimited if undefined. */
   readonly maxLoss?: number | undefined;
-  /** Writes may wait for at most so many milliseconds; undefined: for any time. */
+  /** Maximum write downtime, in milliseconds. Unlimited if undefined. */
   readonly maxDowntime?: number | undefined;
 }
 
-/** The goals that a loss would break, a sentence each. */
+/** Describes the goals that a region's loss would violate, one sentence each. */
 export function brokenGoals({ region, zones }: RegionLoss, goals: Goals): readonly string[] {
   const { maxLoss = Infinity, maxDowntime = Infinity } = goals;
   return zones.flatMap((zone) => [
@@ -22,7 +22,7 @@ export function brokenGoals({ region, zones }: RegionLoss, goals: Goals): readon
   ]);
 }
 
-/** For how long a zone takes no writes. */
+/** Describes a zone's write downtime. */
 export function pauseText({ downtimeMs }: ZoneLoss): string {
   if (downtimeMs === 0) return "no pause";
   return downtimeMs === Infinity ? "until repaired" : `for up to ${durationText(downtimeMs)}`;

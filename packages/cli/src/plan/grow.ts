@@ -16,12 +16,12 @@ import { type Bounds, type Forecast, forecast, type Measure, type Trend } from "
 export interface GrowOptions extends PlatformChoice {
   /** Bounds such as `nodes=1000000`. */
   readonly limit?: readonly string[];
-  /** Fail when a limit is met within so many milliseconds. */
+  /** Fails if a limit is reached within this many milliseconds. */
   readonly within?: number;
   readonly output: Output;
 }
 
-/** A node with its future; undefined: it did not answer. */
+/** A node and its forecast, which is undefined if the node did not respond. */
 interface GrowingNode {
   readonly node: string;
   readonly found: Forecast | undefined;
@@ -39,8 +39,8 @@ const assumptions = [
 ];
 
 /**
- * `meridian plan grow`: when a node meets a limit, for each measure the first one. Ends with 1 when
- * that is too soon, and with 8 when the future of some node is not known.
+ * `meridian plan grow`: shows which node reaches each limit first, and when. Exits with 1 if that
+ * is too soon, and with 8 if some node has no forecast.
  */
 export async function grow(options: GrowOptions): Promise<ExitCode> {
   const bounds = boundsOf(options.limit ?? []);
@@ -68,7 +68,7 @@ export async function grow(options: GrowOptions): Promise<ExitCode> {
   return unknown.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
-/** What a node says of its use, with how it has grown. */
+/** Fetches a node's usage, including its growth history. */
 export async function usageOf(channel: Channel): Promise<IUsageResponse> {
   const options = { deadlineMs: answerMsMax };
   return (await channel.admin("usage", { growth: true }, options)) as IUsageResponse;
@@ -99,7 +99,7 @@ function jsonOf({ node, found }: GrowingNode): object {
   return { node, reachable: found !== undefined, ...found };
 }
 
-/** For each measure the node that meets its limit first, or else has most of it. */
+/** For each measure, shows the node that reaches its limit first, or else has the highest value. */
 function textOf(trends: readonly NodeTrend[]): string {
   const rows = measures.flatMap((measure) => {
     const own = trends.filter((trend) => trend.measure === measure);

@@ -15,7 +15,7 @@ import { listOf } from "../text/list.ts";
 export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
   /** As in `meridian dev`: the measured table, or a file. */
   readonly wan: string;
-  /** Regions that write, with commas between them; undefined: all. */
+  /** Comma-separated regions that writes come from. Default: all. */
   readonly from?: string | undefined;
   readonly output: Output;
 }
@@ -27,8 +27,8 @@ interface PlannedNode {
 }
 
 /**
- * `meridian plan latency`: what a strict write costs from each region, as the global tier is placed
- * and at best.
+ * `meridian plan latency`: estimates strict write latency from each region, for the current and the
+ * optimal placement of the global tier.
  */
 export async function latency(
   file: string | undefined,

@@ -16,12 +16,12 @@ export interface LoseOptions extends PlatformChoice, Goals {
   readonly fleet?: string;
   /** Distances between the regions of a fleet file. */
   readonly wan: string;
-  /** Prefixes of the zones that are looked at; undefined: all. */
+  /** Prefixes of the zones to analyse. Default: all. */
   readonly zone?: readonly string[];
   readonly output: Output;
 }
 
-/** A loss, with what the other regions take over. */
+/** A region loss, with the number of clients that other regions would take over. */
 type ToldLoss = RegionLoss & { readonly clients: number | undefined };
 
 const assumed = [
@@ -30,8 +30,8 @@ const assumed = [
 ];
 
 /**
- * `meridian plan lose`: what the loss of a region would do to each zone, or of each region in turn.
- * Ends with 1 when it would break a goal.
+ * `meridian plan lose`: predicts the effect on each zone of losing one region, or each region in
+ * turn. Exits with 1 if a goal would be violated.
  */
 export async function lose(region: string | undefined, options: LoseOptions): Promise<ExitCode> {
   const { fleet, wan, zone: prefixes, output, topology, endpoints } = options;
@@ -63,7 +63,7 @@ function checkNames(kind: string, names: readonly string[], known: readonly stri
   throw usageError(`there is no ${kind} ${unknown}; there are ${known.join(", ")}`);
 }
 
-/** JSON has no word for infinity: null stands for it. */
+/** Converts a loss for JSON output, where Infinity is serialized as null. */
 function jsonOf({ leader, ...loss }: ToldLoss): object {
   return { ...loss, leader: leader ?? null };
 }

@@ -10,18 +10,18 @@ import { roundTripMs } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
 import type { PlacedPlatform } from "./region-loss.ts";
 
-/** A platform, and what was assumed of it. */
+/** A platform model and the assumptions behind it. */
 export interface FoundPlatform {
   readonly platform: PlacedPlatform;
   readonly assumptions: readonly string[];
-  /** Clients connected in a region; undefined: the platform does not run. */
+  /** Number of clients connected in a region, or undefined if the platform is not running. */
   clientsIn(region: string): number | undefined;
 }
 
-/** Copies older than this are of a cluster that the node has never heard of. */
+/** A mirror age above this means that the node has never heard from the origin cluster. */
 const ageMsMax = 86_400_000;
 
-/** A platform that runs nowhere yet, as a fleet file describes it. */
+/** Builds a platform model from a fleet file. */
 export function platformOfFile(file: string, wan: string): FoundPlatform {
   const fleet = readFleet(file);
   const { nodes, document } = fleet;
@@ -31,7 +31,7 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
   const config = member === undefined ? undefined : nodeConfig(fleet, member.name);
   const founding = document.global === undefined ? zonesOwnedBy(regions[0] ?? "") : defaultZones;
   const zones = config?.zones ?? founding;
-  // A copy of the global tier follows its nearest member; that of a region its home.
+  // A mirror follows the global tier's nearest member, or a regional cluster's own region.
   const sources = (cluster: string): readonly string[] => {
     const voters = nodes.filter(({ role }) => role === "global-voter");
     return cluster === "global" ? voters.map(({ region }) => region) : [cluster];
@@ -51,7 +51,7 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
   };
 }
 
-/** A running platform, with the leader, the dead nodes and the lag that it has now. */
+/** Builds a model of a running platform, with its current leader, failed nodes and lag. */
 export async function runningPlatform(choice: PlatformChoice): Promise<FoundPlatform> {
   const [fleet, { zones }] = await Promise.all([lookAtFleet(choice), askTopology(choice)]);
   const leader = fleet.clusters["global"]?.leaderRegion;
@@ -83,7 +83,7 @@ function placedZone({ residency, acks, ...zone }: IZone): PlacedPlatform["zones"
   };
 }
 
-/** The voter group that leadership is held in. Unknown without a leader. */
+/** Returns the voter group that leadership is pinned to, if any. Unknown without a leader. */
 async function holderOf(choice: PlatformChoice): Promise<string | undefined> {
   const { operator } = await findGroup({ ...choice, cluster: "global", timeout: 2_000 });
   const { heldBy } = await operator.membership().catch(() => ({ heldBy: "" }));

@@ -1,17 +1,17 @@
 import { Quorum, type VoterGroup } from "@meridian/consensus";
 import { electionTiming, type GroupRank } from "@meridian/global";
 
-/** A node, as far as the loss of its region matters. */
+/** A node in the region loss model. */
 export interface PlacedNode {
   readonly node: string;
   readonly region: string;
   readonly role: string;
   readonly group?: string | undefined;
-  /** It does not answer now, so it counts as lost as well. */
+  /** Whether the node is already unreachable, in which case it also counts as lost. */
   readonly isDown?: boolean;
 }
 
-/** A zone, as far as the loss of a region matters. */
+/** A zone in the region loss model. */
 export interface PlacedZone {
   readonly prefix: string;
   readonly consistency: string;
@@ -19,17 +19,17 @@ export interface PlacedZone {
   readonly home: string;
   /** Regions that may hold the data; undefined: all. */
   readonly residency?: readonly string[] | undefined;
-  /** Writes wait for other regions. */
+  /** Whether writes wait for acknowledgements from other regions. */
   readonly hasAcks: boolean;
 }
 
-/** A platform that may lose a region. */
+/** A platform in the region loss model. */
 export interface PlacedPlatform {
   readonly nodes: readonly PlacedNode[];
   readonly zones: readonly PlacedZone[];
-  /** Region that leads the global tier; undefined: that of its first voters. */
+  /** Region of the global leader. Defaults to the region of the first voters. */
   readonly leader?: string | undefined;
-  /** Voter group that an operator keeps leadership in. */
+  /** Voter group that an operator has pinned leadership to. */
   readonly heldBy?: string | undefined;
   /** Age of a region's copy of a cluster in milliseconds; undefined: not known. */
   copyAgeMs(cluster: string, region: string): number | undefined;
@@ -45,16 +45,16 @@ export interface ZoneLoss {
   readonly downtimeMs: number;
   /** Acknowledged writes that are gone if the region's disks never return. */
   readonly loss: "none" | "last" | "all";
-  /** The writes of so many milliseconds; Infinity: all of them, or an unknown time. */
+  /** Window of lost writes in milliseconds, or Infinity if all are lost or it is unknown. */
   readonly lossMs: number;
-  /** Command with which an operator ends the pause; "" if none is needed, or none can. */
+  /** Command that restores writes, or "" if none is needed or none would help. */
   readonly remedy: string;
 }
 
 /** What the loss of a region does to a platform. */
 export interface RegionLoss {
   readonly region: string;
-  /** Region that leads the global tier then; undefined: none, or there is no such tier. */
+  /** Region of the global leader after the loss; undefined without a leader or a global tier. */
   readonly leader: string | undefined;
   readonly zones: readonly ZoneLoss[];
   /** Nodes that are up, before and after. */
@@ -67,7 +67,7 @@ const template = "{region}";
 const noLoss = { loss: "none", lossMs: 0 } as const;
 const noPause = { downtimeMs: 0, remedy: "" } as const;
 
-/** What happens when a region is lost, with all its nodes at once. */
+/** Predicts the effect of losing all nodes of a region at once. */
 export function loseRegion(platform: PlacedPlatform, region: string): RegionLoss {
   const { nodes, zones } = platform;
   const now = new Survivors(platform, []);
@@ -89,7 +89,7 @@ export function loseRegion(platform: PlacedPlatform, region: string): RegionLoss
   };
 }
 
-/** A zone of every region stands for that of the lost one. */
+/** Substitutes the lost region for `{region}` in a per-region zone. */
 function named(zone: PlacedZone, region: string): PlacedZone {
   const fill = (text: string): string => text.replaceAll(template, region);
   const { prefix, home, residency } = zone;
@@ -115,12 +115,14 @@ function zoneLoss(zone: PlacedZone, region: string, now: Survivors, then: Surviv
   }
 }
 
-/** The part of a platform that is left without some regions. */
+/** The part of a platform that survives the loss of some regions. */
 class Survivors {
   readonly nodes: readonly PlacedNode[];
-  /** The voters that are left can elect a leader of the global tier, and commit. */
+  /** Whether the surviving voters can elect a global leader and commit. */
   readonly hasQuorum: boolean;
-  /** They have every strict write that was acknowledged: the lost ones alone were no quorum. */
+  /**
+   * Whether every acknowledged strict write survives, because the lost voters were not a quorum.
+   */
   readonly hasAll: boolean;
   readonly #platform: PlacedPlatform;
   readonly #groups: readonly VoterGroup[];
@@ -137,7 +139,7 @@ class Survivors {
     this.hasAll = !quorum.reached((voter) => !left.has(voter));
   }
 
-  /** Where the global tier is led from: the groups campaign in the order of their ranks. */
+  /** Predicts the global leader's region. Voter groups campaign in rank order. */
   leader(): { readonly region: string; readonly rank: number } | undefined {
     if (!this.hasQuorum) return undefined;
     const { leader, heldBy } = this.#platform;
@@ -157,12 +159,12 @@ class Survivors {
     return { downtimeMs: electionMsMax(elected.rank), remedy: "" };
   }
 
-  /** Whether clients write in a region. */
+  /** Whether a region has a surviving regional voter. */
   serves(region: string): boolean {
     return this.nodes.some((node) => node.region === region && node.role === "regional-voter");
   }
 
-  /** What the best copy lacks that may hold a zone of a cluster. */
+  /** Estimates a zone's data loss from the freshest surviving mirror that may hold it. */
   lossOf(cluster: string, { residency }: PlacedZone): Pick<ZoneLoss, "loss" | "lossMs"> {
     const regions = [...new Set(this.nodes.map(({ region }) => region))];
     const holders = regions.filter((region) => {
@@ -170,11 +172,11 @@ class Survivors {
     });
     if (holders.length === 0) return { loss: "all", lossMs: Infinity };
     const ages = holders.map((region) => this.#platform.copyAgeMs(cluster, region) ?? Infinity);
-    // However near the copy is: a write that only its region has can be lost with it.
+    // However close the mirror is, a write not yet replicated can be lost with its region.
     return { loss: "last", lossMs: Math.max(1, Math.ceil(Math.min(...ages))) };
   }
 
-  /** What brings strict writes back when no leader is elected. */
+  /** Returns the command that restores strict writes when no leader can be elected. */
   #rescue(): string {
     if (this.hasQuorum) return "meridian global release";
     const whole = this.#groups.find(({ voters }) => {
@@ -201,7 +203,7 @@ function isWitness(role: string): boolean {
   return role === "witness";
 }
 
-/** Votes may split once, and then a second round decides. */
+/** Estimates the longest election, allowing for one split vote. */
 function electionMsMax(rank: number): number {
   const timing = electionTiming(Math.min(rank, 2) as GroupRank);
   return 2 * (timing.electionTicks + timing.electionJitterTicks) * timing.tickMs;

@@ -9,16 +9,16 @@ export interface Placement {
   readonly witnesses: readonly string[];
 }
 
-/** A placement, and what strict writes cost under it. */
+/** A placement and its strict write latencies. */
 export interface PlacementCost extends Placement {
-  /** Milliseconds of a strict write, by the region of the caller. */
+  /** Strict write latency in milliseconds, by the caller's region. */
   readonly writeMs: Readonly<Record<string, number>>;
   readonly meanMs: number;
 }
 
 /**
- * Round trips that a strict write waits for, in milliseconds: from the caller to the leader, and
- * from there to the faster of the two other voter groups. A group answers when most of it has.
+ * Estimates strict write latency in milliseconds: a round trip from the caller to the leader, plus
+ * one from the leader to a majority of the faster of the other two voter groups.
  */
 export function strictWriteMs(times: RoundTripTimes, placement: Placement, from: string): number {
   const { primary, secondary, witnesses } = placement;
@@ -29,7 +29,7 @@ export function strictWriteMs(times: RoundTripTimes, placement: Placement, from:
   return distance(times, from, primary) + commitMs;
 }
 
-/** What strict writes cost callers in these regions. */
+/** Estimates strict write latency for callers in the given regions. */
 export function costOf(
   times: RoundTripTimes,
   { primary, secondary, witnesses }: Placement,

@@ -7,9 +7,9 @@ import { never, parentGone } from "./parent.ts";
 import { waiting } from "./waiting.ts";
 
 /**
- * `meridian elect`: waits until elected, runs a command while leading; its exit code is the
- * command's. A place in the queue that went with its session is taken anew: only the command's end,
- * or the end of the time to wait, ends the candidacy.
+ * `meridian elect`: waits to be elected, runs a command while leading and returns its exit code. If
+ * the session expires while waiting, it campaigns again. Only the command's exit or the wait
+ * timeout ends the candidacy.
  */
 export async function elect(
   path: string,

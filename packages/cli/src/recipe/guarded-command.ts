@@ -5,36 +5,33 @@ import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { note } from "../output/print.ts";
 
-/** What a command runs under. */
+/** The lock or leadership that a command runs under. */
 export interface Guard {
-  /** Node that stands for it: a multi that checks it happens only while it is held. */
+  /** The holder's znode. A multi that checks it succeeds only while the guard is held. */
   readonly path: string;
-  /** Grows with every holder. */
+  /** Fencing token, which increases with each new holder. */
   readonly fencingToken: number;
-  /** Aborted when another client may hold it. */
+  /** Aborted when another client may have acquired the guard. */
   readonly lost: AbortSignal;
 }
 
 /** Signals that are passed on to a guarded command. */
 const forwarded = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-/**
- * Time for a command to end by itself when what it ran under is lost. Others may hold it already:
- * keep it short.
- */
+/** Delay between SIGTERM and SIGKILL. Keep it short: another client may already hold the guard. */
 const termGraceMs = 2_000;
 
-/** Why the system does not start a program, by its code. */
+/** Explanations of spawn failures, by error code. */
 const refusals: Readonly<Record<string, string>> = {
   EACCES: "it is not executable",
   ENOENT: "no such command",
 };
 
 /**
- * Runs a command with the fencing token in its environment; ends it when the guard is lost or the
- * parent of this process is gone, and away from a terminal also what it has started.
- * Resolves with its exit code, or 128 and the number of the signal that ended it, as a shell does;
- * a command that was ended because the guard was lost has not succeeded, whatever it says.
- * @throws {CommandError} when it cannot be started.
+ * Runs a command with the fencing token in its environment. Terminates it if the guard is lost or
+ * this process's parent exits; without a terminal, that includes its whole process group. Resolves
+ * with its exit code, or 128 plus the signal number, as a shell does. If the guard was lost, exit
+ * code 0 becomes a failure.
+ * @throws {CommandError} if the command cannot be started.
  */
 export function runGuarded(
   command: readonly string[],
@@ -48,8 +45,8 @@ export function runGuarded(
     MERIDIAN_HELD_NODE: guard.path,
   };
   const isOnTerminal = [process.stdin, process.stdout, process.stderr].some(({ isTTY }) => isTTY);
-  // A group of its own can be told as a whole, what the command has started included; on a terminal
-  // it would be in the background, and could not ask for a password.
+  // A separate process group lets signals reach the command's children too. On a terminal, though,
+  // it would run in the background and could not prompt for a password.
   const detached = !isOnTerminal;
   const child = spawn(program, args, { stdio: "inherit", env: environment, detached });
   const tell = (signal: NodeJS.Signals): void => {
@@ -84,7 +81,7 @@ export function runGuarded(
     });
     child.once("exit", (code, signal) => {
       const told = code ?? 128 + constants.signals[signal ?? "SIGTERM"];
-      // What it leaves behind would work on, on what another client may hold already.
+      // Kill leftover children, which would keep working while another client holds the guard.
       if (guard.lost.aborted && detached) tell("SIGKILL");
       resolve(told === 0 && guard.lost.aborted ? exitCodes.failure : told);
     });

@@ -3,17 +3,17 @@ import { hostname } from "node:os";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 
-/** Options of commands that run another one while they hold something. */
+/** Options of the commands that run a program under a lock or leadership. */
 export interface GuardOptions extends PlatformChoice {
-  /** Milliseconds to wait for it; undefined: as long as it takes. */
+  /** Timeout for acquiring the lock or leadership, in milliseconds. Default: wait forever. */
   readonly wait?: number | undefined;
-  /** The same under the name that other programs have for it. */
+  /** Alias of `wait`, as other tools name it. */
   readonly timeout?: number | undefined;
-  /** What others see. */
+  /** The holder's name, as shown to other clients. */
   readonly name?: string | undefined;
-  /** Silence in milliseconds after which the servers give it to the next. */
+  /** Session timeout in milliseconds, after which the next waiter replaces a silent holder. */
   readonly sessionTimeout?: number | undefined;
-  /** Goes on when the parent of this process is gone. */
+  /** Keeps running after this process's parent exits. */
   readonly outliveParent?: true;
 }
 
@@ -23,28 +23,28 @@ export interface LockOptions extends GuardOptions {
 }
 
 /**
- * Silence after which the servers end the session under a lock or a leadership. Long enough for a
- * change of leader of the global tier, short enough to take over soon.
+ * Default session timeout for a lock or leadership: long enough to survive a global leader change,
+ * and short enough for a quick takeover.
  */
 const sessionTimeoutMs = 10_000;
 
-/** How to connect for what is held. */
+/** Returns the connection options for the session that holds the lock or leadership. */
 export function sessionOf(options: GuardOptions): GuardOptions & {
   readonly output: "text";
   readonly sessionTimeoutMs: number;
 } {
   const { sessionTimeout = sessionTimeoutMs } = options;
-  // The time to wait is not the deadline of the operations that the waiting is made of.
+  // `timeout` limits the whole wait, and must not become the deadline of each request.
   return { ...options, timeout: undefined, output: "text", sessionTimeoutMs: sessionTimeout };
 }
 
-/** For how long to wait for it; undefined: as long as it takes. */
+/** Returns the acquisition timeout, or undefined to wait forever. */
 export function waitMsOf({ wait, timeout }: GuardOptions): number | undefined {
   if (wait === undefined || timeout === undefined) return wait ?? timeout;
   throw usageError("--wait and --timeout mean the same: give one of them");
 }
 
-/** What others who look see of us. */
+/** Returns the holder's name as shown to other clients, by default `HOST:PID`. */
 export function nameOf({ name }: GuardOptions): string {
   return name ?? `${hostname()}:${process.pid}`;
 }

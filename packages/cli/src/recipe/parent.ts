@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 const pollMs = 500;
 
 /**
- * Aborted when the process that started this one is gone, because nothing waits for the command
- * that it ran under a lock. Does not keep this process alive.
+ * Returns a signal that aborts when the parent process exits, since nothing then waits for the
+ * guarded command. Does not keep this process alive.
  */
 export function parentGone(): AbortSignal {
   const gone = new AbortController();
@@ -24,15 +24,15 @@ export function never(): AbortSignal {
 }
 
 /**
- * The parent. npm runs commands in a shell, which lives on when npm is killed: then also the parent
- * of that.
+ * Returns the parent's PID, plus the grandparent's under npm, whose intermediate shell survives
+ * when npm is killed.
  */
 function ancestors(): string {
   const { ppid } = process;
   return process.env["npm_lifecycle_event"] === undefined ? `${ppid}` : `${ppid} ${parentOf(ppid)}`;
 }
 
-/** Parent of another process, where /proc tells. */
+/** Returns another process's parent PID from /proc, or "" if it is unavailable. */
 function parentOf(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");

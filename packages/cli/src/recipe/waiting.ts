@@ -2,8 +2,8 @@ import { CommandError, hasCode } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 
 /**
- * Waits for a turn until a signal interrupts, or the parent of this process is gone (`orphaned`):
- * then the signal ends `acquire`, which gives the place in the queue back.
+ * Runs `acquire`, aborting it on a termination signal or when the parent process exits
+ * (`orphaned`). The abort gives up the position in the queue.
  */
 export async function waiting<T>(
   orphaned: AbortSignal,

@@ -9,12 +9,12 @@ import type { ScaleActions } from "./scaler.ts";
 
 /** Shell commands that start and stop a node; `{node}` and `{region}` are filled in. */
 export interface ScaleCommands {
-  /** Its last line of output is the address of the new node. */
+  /** Command that starts a node. Its last line of output must be the node's address. */
   readonly add?: string | undefined;
   readonly remove?: string | undefined;
 }
 
-/** Starts and stops observers by commands. Undefined without them: then nothing is changed. */
+/** Builds actions that start and stop observers with shell commands, if any are configured. */
 export function commandActions(
   { add, remove, ...choice }: ScaleCommands & PlatformChoice,
   signal: AbortSignal,

@@ -1,32 +1,32 @@
-/** How busy the nodes of a region are that serve its clients. */
+/** The load on the nodes that serve a region's clients. */
 export interface RegionLoad {
   readonly region: string;
-  /** Reads by clients in a second, at all nodes together. */
+  /** Client reads per second, summed over the nodes. */
   readonly readsPerSecond: number;
-  /** How late 99 of 100 timers fire at the busiest node, in milliseconds. */
+  /** The p99 event loop delay of the busiest node, in milliseconds. */
   readonly delayMs: number;
-  /** Members whose number stays: voters, and observers that were there before. */
+  /** Number of members that are not autoscaled: voters and permanent observers. */
   readonly fixed: number;
-  /** Observers that were added because of the load, oldest first. */
+  /** Autoscaled observers, oldest first. */
   readonly extra: readonly string[];
 }
 
-/** What a node can do, and how many observers may be added. */
+/** Per-node capacity and the limit on autoscaled observers. */
 export interface ScalePolicy {
-  /** Reads a second that one node should serve at most. */
+  /** Maximum reads per second that one node should serve. */
   readonly reads: number;
-  /** Delay of timers from which on a node counts as overloaded, in milliseconds. */
+  /** Event loop delay above which a node counts as overloaded, in milliseconds. */
   readonly delayMs: number;
-  /** Observers that may be added to a region. */
+  /** Maximum autoscaled observers per region. */
   readonly max: number;
 }
 
-/** Share of the capacity that must suffice before an observer is removed. */
+/** An observer is removed only if the load fits in this fraction of the remaining capacity. */
 const calmShare = 0.7;
 
 /**
- * How many observers a region should have beyond those that are always there. Between the loads at
- * which one is added and removed lies a margin, so that the number does not swing.
+ * Returns the desired number of autoscaled observers in a region. The thresholds for adding and
+ * removing differ, which prevents flapping.
  */
 export function wantedObservers(load: RegionLoad, { reads, delayMs, max }: ScalePolicy): number {
   const { readsPerSecond, fixed, extra } = load;
@@ -34,6 +34,6 @@ export function wantedObservers(load: RegionLoad, { reads, delayMs, max }: Scale
   const isLate = load.delayMs > delayMs;
   const least = Math.max(needed(reads), isLate ? extra.length + 1 : 0);
   const most = isLate ? extra.length + 1 : Math.max(0, needed(reads * calmShare));
-  // Whatever lies between the two bounds stays as it is.
+  // Keep the current count if it is within the bounds.
   return Math.min(max, Math.max(least, Math.min(extra.length, most)));
 }

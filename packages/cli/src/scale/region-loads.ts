@@ -3,16 +3,16 @@ import type { IUsageResponse } from "@meridian/wire";
 
 import type { RegionLoad } from "./policy.ts";
 
-/** What marks the names of observers that are added because of the load. */
+/** Marker in the names of autoscaled observers. */
 export const extraMark = "-extra-";
 
 /** Kinds of operations that an observer answers by itself. */
 const reads: ReadonlySet<string> = new Set(["get", "exists", "children", "sync", "watch"]);
 
-/** What a node had done, by its name. */
+/** Usage counters by node name. */
 export type Usages = ReadonlyMap<string, IUsageResponse>;
 
-/** How busy each region was between two looks at its nodes. */
+/** Computes each region's load between two polls. */
 export function regionLoads(
   { nodes }: Pick<FleetStatus, "nodes">,
   before: Usages,
@@ -34,10 +34,10 @@ export function regionLoads(
   });
 }
 
-/** Reads a second of a node; 0 if one of the answers is missing. */
+/** A node's reads per second, or 0 if either sample is missing. */
 function readRate(before: IUsageResponse | undefined, after: IUsageResponse | undefined): number {
   if (before === undefined || after === undefined) return 0;
-  // A node that has started again counts from 0.
+  // A restart resets the counters.
   const isSame = after.uptimeMs >= before.uptimeMs;
   const forMs = isSame ? after.uptimeMs - before.uptimeMs : after.uptimeMs;
   const count = readsOf(after) - (isSame ? readsOf(before) : 0);

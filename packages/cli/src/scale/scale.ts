@@ -17,7 +17,7 @@ import { type RegionScale, Scaler } from "./scaler.ts";
 
 /** Options of `meridian scale`. */
 export interface ScaleChoice extends PlatformChoice, ScalePolicy, ScaleCommands {
-  /** Time between two looks, in milliseconds. */
+  /** Poll interval in milliseconds. */
   readonly every: number;
   readonly once?: true;
   /** host:port for metrics. */
@@ -26,7 +26,7 @@ export interface ScaleChoice extends PlatformChoice, ScalePolicy, ScaleCommands 
 
 const answerMsMax = 2_000;
 
-/** `meridian scale`: as many observers as the reads of each region need, until interrupted. */
+/** `meridian scale`: autoscales each region's observers to its read load, until interrupted. */
 export async function scale(choice: ScaleChoice, output: Output): Promise<ExitCode> {
   const over = new AbortController();
   void interruption().then(() => over.abort());
@@ -64,7 +64,7 @@ export async function scale(choice: ScaleChoice, output: Output): Promise<ExitCo
   }
 }
 
-/** What each node of the regional clusters has done; nothing of those that do not answer. */
+/** Fetches the usage of every regional node, omitting those that do not respond. */
 async function usagesOf(observer: FleetObserver, { nodes }: FleetStatus): Promise<Usages> {
   const members = nodes.filter(({ role, status }) => {
     return status !== undefined && role.startsWith("regional-");

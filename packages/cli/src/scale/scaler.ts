@@ -8,10 +8,10 @@ export interface ScaleActions {
   remove(region: string, node: string): Promise<void>;
 }
 
-/** What a scaler needs. */
+/** Options for `Scaler`. */
 export interface ScalerOptions {
   readonly policy: ScalePolicy;
-  /** Undefined: it only says what it wants. */
+  /** Applies scaling decisions. If undefined, the scaler only reports the desired counts. */
   readonly actions: ScaleActions | undefined;
   readonly nowMs: () => number;
   readonly onChange: (text: string) => void;
@@ -22,7 +22,7 @@ export interface RegionScale extends RegionLoad {
   readonly wanted: number;
 }
 
-/** A new observer copies the data and gets clients before its region is judged again. */
+/** Cooldown after a change, in which a new observer catches up and takes on clients. */
 const settlingMs = 60_000;
 /** Fewer observers must have sufficed for this long before one is removed. */
 const calmMs = 300_000;
@@ -35,14 +35,14 @@ export class Scaler {
   readonly #options: ScalerOptions;
   /** When each region was changed last. */
   readonly #changedAtMs = new Map<string, number>();
-  /** Since when fewer observers would do. */
+  /** When each region became overprovisioned. */
   readonly #calmSinceMs = new Map<string, number>();
 
   constructor(options: ScalerOptions) {
     this.#options = options;
   }
 
-  /** Judges the regions, and changes them if it may. Call it again when it has resolved. */
+  /** Evaluates the regions and scales them if `actions` is set. Calls must not overlap. */
   async look(loads: readonly RegionLoad[]): Promise<readonly RegionScale[]> {
     const { policy } = this.#options;
     const regions = loads.map((load) => ({ ...load, wanted: wantedObservers(load, policy) }));

@@ -1,13 +1,12 @@
 import { readFileSync } from "node:fs";
 
-/** What Node puts in the place of bytes that are no UTF-8. */
+/** The character that Node substitutes for invalid UTF-8. */
 const replacement = "\u{fffd}";
 
 /**
- * The place, from 1, of the first argument that was given in another encoding than UTF-8, and that
- * Node has therefore changed; undefined when all are as they were given. `given` reads the
- * arguments of the process as bytes, a zero behind each; where the system does not tell them, a
- * replacement character counts as a change.
+ * Returns the 1-based position of the first argument that Node altered because it was not UTF-8, if
+ * any. `given` reads the raw, NUL-terminated arguments. If they are unavailable, any replacement
+ * character counts as an alteration.
  */
 export function changedArgument(
   args: readonly string[],

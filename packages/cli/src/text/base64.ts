@@ -1,6 +1,6 @@
 /**
- * Bytes of base64, in the usual or the URL-safe alphabet, with or without padding. Undefined for
- * any other text, which `Buffer.from` would turn into bytes of its own choice.
+ * Decodes standard or URL-safe base64, with or without padding. Returns undefined for invalid
+ * input, which `Buffer.from` would silently accept.
  */
 export function decodeBase64(text: string): Uint8Array | undefined {
   const compact = text.replaceAll(/[\r\n]/g, "");
@@ -9,7 +9,7 @@ export function decodeBase64(text: string): Uint8Array | undefined {
   const digits = compact.replace(/=+$/, "");
   const padding = compact.length - digits.length;
   if (padding > 0 && compact.length % 4 !== 0) return undefined;
-  // Left-over bits that are not zero show that the end is missing.
+  // Nonzero trailing bits mean that the input was truncated.
   const again = bytes.toString("base64").replace(/=+$/, "");
   return again === digits.replaceAll("-", "+").replaceAll("_", "/") ? bytes : undefined;
 }

@@ -1,4 +1,4 @@
-/** Milliseconds of each unit of time that is understood. */
+/** Milliseconds per supported time unit. */
 const units: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1_000,
@@ -7,10 +7,10 @@ const units: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** Examples of durations, for messages about a wrong one. */
+/** Example durations for error messages. */
 export const durationForm = "1500 (milliseconds), 5s, 10m or 1h";
 
-/** A limit of durations in its greatest whole unit: `24d`. */
+/** Formats a duration limit, rounded down to its largest unit: `24d`. */
 export function limitText(ms: number): string {
   const [unit, size] = Object.entries(units).findLast(([, each]) => ms >= each) ?? ["ms", 1];
   return `${Math.floor(ms / size)}${unit}`;
@@ -20,7 +20,7 @@ export function limitText(ms: number): string {
 const part =
   /(\d+(?:\.\d+)?) ?(ms|sec(?:ond)?s?|s|min(?:ute)?s?|m|hours?|h|days?|d)(?:\s+|(?=\d)|$)/gy;
 
-/** Milliseconds of a time as people write it; undefined when it is none in whole milliseconds. */
+/** Parses a duration to milliseconds. Returns undefined unless the result is an integer. */
 export function millisecondsOf(text: string): number | undefined {
   const time = text.trim();
   const parts = [...time.matchAll(part)];
@@ -33,7 +33,7 @@ export function millisecondsOf(text: string): number | undefined {
   return Number.isSafeInteger(ms) ? ms : undefined;
 }
 
-/** `340ms`, `12.3s`, `5m`, `3h`; nothing for what is over at once. */
+/** Formats a duration as `340ms`, `12.3s`, `5m` or `3h`, or as "" if it is not positive. */
 export function durationText(ms: number): string {
   if (ms <= 0) return "";
   if (ms < 1_000) return `${ms}ms`;

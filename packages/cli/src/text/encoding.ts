@@ -1,7 +1,7 @@
-/** Bytes that are no text, or text in an encoding that cannot be told from others. */
+/** The input is binary, or is text in an unsupported or ambiguous encoding. */
 export class EncodingError extends Error {
   override readonly name = "EncodingError";
-  /** Place of the first byte that does not fit; both count from 1. */
+  /** Line of the first invalid byte. Lines and columns start at 1. */
   readonly line: number;
   readonly column: number;
   constructor(message: string, { line, column }: Place) {
@@ -20,10 +20,9 @@ const beginning: Place = { line: 1, column: 1 };
 const advice = "save it as UTF-8";
 
 /**
- * Text of a file as editors and shells save it: UTF-8, with or without a byte order mark, or
- * UTF-16. The mark is no part of the text. No byte is ever replaced by another letter: a file in a
- * legacy encoding such as windows-1252 is refused at the first letter that shows it.
- * @throws {EncodingError} with the place and what to do.
+ * Decodes UTF-8 or UTF-16 and strips any byte order mark. Invalid bytes are never replaced: a
+ * legacy encoding such as windows-1252 is rejected at the first one.
+ * @throws {EncodingError} with the position and advice.
  */
 export function decodeText(bytes: Uint8Array): string {
   if (begins(bytes, [0xff, 0xfe, 0, 0]) || begins(bytes, [0, 0, 0xfe, 0xff])) {
@@ -39,9 +38,9 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /**
- * Lines of a text that arrives in pieces and may be larger than a string can be, without their ends
- * of line; the encodings are those of `decodeText`.
- * @throws {EncodingError} with the place and what to do.
+ * Decodes a byte stream, which may exceed the maximum string length, into lines without their
+ * terminators. Supports the same encodings as `decodeText`.
+ * @throws {EncodingError} with the position and advice.
  */
 export async function* decodedLines(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let rest = Buffer.alloc(0);
@@ -57,7 +56,7 @@ export async function* decodedLines(pieces: AsyncIterable<Uint8Array>): AsyncGen
     else rest = Buffer.concat([rest, piece]);
     if (isWide === undefined && rest.length < sampleBytes) continue;
     isWide ??= isNotBytewise(rest);
-    if (isWide) continue; // UTF-16 has no byte of its own for the end of a line.
+    if (isWide) continue; // UTF-16 cannot be split on a single newline byte.
     const end = rest.lastIndexOf(10) + 1;
     if (end > 0) for (const line of splitBytes(rest.subarray(0, end - 1))) yield lineOf(line);
     rest = rest.subarray(end);
@@ -80,7 +79,7 @@ function* splitBytes(bytes: Uint8Array): Iterable<Uint8Array> {
   yield bytes.subarray(from);
 }
 
-/** One line of UTF-8; only the first has a mark that is no part of it. */
+/** Decodes one line of UTF-8, stripping a byte order mark only from the first line. */
 function decodeLine(bytes: Uint8Array, line: number): string {
   try {
     return (line === 1 ? firstLine : laterLine).decode(bytes);
@@ -96,12 +95,12 @@ function withoutReturn(line: string): string {
   return line.endsWith("\r") ? line.slice(0, -1) : line;
 }
 
-/** Bytes looked at to recognise UTF-16 that has no mark. */
+/** Number of bytes sampled to detect UTF-16 without a byte order mark. */
 const sampleBytes = 512;
 
 /**
- * The encoding of a text whose letters take two bytes: it begins with a mark, or every other byte
- * of its beginning is zero, which UTF-8 text never has.
+ * Detects UTF-16 by a byte order mark, or by alternating zero bytes at the start, which UTF-8 text
+ * never has.
  */
 function wideEncodingOf(bytes: Uint8Array): "utf-16le" | "utf-16be" | undefined {
   if (begins(bytes, [0xff, 0xfe])) return "utf-16le";
@@ -121,7 +120,7 @@ function begins(bytes: Uint8Array, mark: readonly number[]): boolean {
   return mark.every((byte, index) => bytes[index] === byte);
 }
 
-/** Finds the first byte that no UTF-8 text has there. */
+/** Builds an error that locates the first invalid UTF-8 sequence. */
 function notUtf8(bytes: Uint8Array, firstLineNumber = 1): EncodingError {
   const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
   let line = firstLineNumber;
@@ -136,7 +135,7 @@ function notUtf8(bytes: Uint8Array, firstLineNumber = 1): EncodingError {
       if (text === "\n") [line, column] = [line + 1, 1];
     }
   } catch {
-    // The letter that began last is the one that does not fit.
+    // `letter` is now the offset of the invalid sequence.
   }
   const byte = (bytes[letter] ?? 0).toString(16).toUpperCase().padStart(2, "0");
   const message = `not UTF-8 (byte 0x${byte} at line ${line}); ${advice}`;

@@ -1,7 +1,7 @@
 /**
- * Reads JSON and refuses what `JSON.parse` guesses at: of a key that stands twice in one object it
- * keeps the last value, and half a surrogate pair becomes another letter once it is stored.
- * @throws {SyntaxError} with what does not fit.
+ * Parses JSON strictly. Rejects duplicate keys, of which `JSON.parse` keeps the last, and lone
+ * surrogates, which would be corrupted when stored.
+ * @throws {SyntaxError} with a description of the problem.
  */
 export function parseJson(text: string): unknown {
   let value: unknown;
@@ -17,7 +17,7 @@ export function parseJson(text: string): unknown {
   throw new SyntaxError(`half a letter (a lone surrogate) in ${JSON.stringify(broken)}`);
 }
 
-/** What keeps a text from being JSON, with its place. */
+/** Describes a JSON syntax error and its position. */
 function faultOfJson(text: string): string {
   if (text.trim() === "") return "it is empty";
   let [whole, broken] = [0, text.length + 1];
@@ -35,7 +35,7 @@ function faultOfJson(text: string): string {
   return `unexpected ${letter}${isComma ? " behind a comma" : ""} at ${place}`;
 }
 
-/** Whether the beginning of a text is wrong by itself, and not only because it breaks off. */
+/** Whether a prefix of a JSON text is invalid, rather than merely incomplete. */
 function isBroken(beginning: string): boolean {
   try {
     JSON.parse(beginning);
@@ -47,9 +47,9 @@ function isBroken(beginning: string): boolean {
   }
 }
 
-/** The first key that an object of valid JSON has twice, or undefined. */
+/** Returns the first duplicate object key in valid JSON, if any. */
 export function doubledKey(json: string): string | undefined {
-  // Keys of the objects around the place, the innermost last; undefined for a list.
+  // Stack of the keys seen in each enclosing object, with undefined for an array.
   const around: (Set<string> | undefined)[] = [];
   for (let index = 0; index < json.length; index += 1) {
     const letter = json[index];
@@ -70,7 +70,7 @@ export function doubledKey(json: string): string | undefined {
   return undefined;
 }
 
-/** Place behind the quotation mark that closes the string. */
+/** Returns the index just after a string's closing quote. */
 function endOfString(json: string, start: number): number {
   for (let end = json.indexOf('"', start + 1); end !== -1; end = json.indexOf('"', end + 1)) {
     let slashes = 0;
@@ -96,7 +96,7 @@ function brokenText(value: unknown): string | undefined {
   return undefined;
 }
 
-/** Whether every letter of a text can be written as UTF-8. */
+/** Whether a string has no lone surrogates, and so can be encoded as UTF-8. */
 function isWhole(text: string): boolean {
   return !/\p{Surrogate}/u.test(text);
 }

@@ -1,4 +1,4 @@
-/** The items of a list with commas: `eu-west, us-east`. Spaces around them are no part of them. */
+/** Splits a comma-separated list, trimming the items and dropping empty ones. */
 export function listOf(text: string): readonly string[] {
   return text
     .split(",")

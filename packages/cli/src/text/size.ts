@@ -1,13 +1,12 @@
-/** Powers of a unit of bytes, by its first letter. */
+/** Size prefixes, indexed by exponent. */
 const letters = ["", "k", "m", "g", "t"];
 
-/** Examples of sizes, for messages about a wrong one. */
+/** Example sizes for error messages. */
 export const sizeForm = "4096 (bytes), 64MiB or 1GB";
 
 /**
- * Bytes of a size as people write it: `4096`, `64MiB`, `64Mi`, `1.5 GB`. `MiB` and `Mi` are powers
- * of 1,024, `MB` is one of 1,000. Undefined when it is no whole number of bytes; also for `1G`,
- * which some programs take for the one and some for the other.
+ * Parses a size such as `4096`, `64MiB`, `64Mi` or `1.5 GB` to bytes. `MiB` and `Mi` are binary,
+ * `MB` is decimal. Returns undefined for fractional bytes and for ambiguous forms such as `1G`.
  */
 export function bytesOf(text: string): number | undefined {
   const [, digits, letter = "", binary] =

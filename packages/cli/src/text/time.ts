@@ -4,9 +4,9 @@ const iso = /^(\d{4})[-/](\d\d?)[-/](\d\d?)(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?)
 const zones = /^(?: ?(?:Z|UTC|GMT|[+-]\d\d:?\d\d))*$/i;
 
 /**
- * Milliseconds since 1970 of a time that can mean only one: as ISO 8601 has it, or with a month in
- * letters, as `date` prints it. Without a zone it is local time. Undefined for others, at which
- * `Date.parse` guesses: it takes `5` for a day in May 2001, and 01/02 for a day in January.
+ * Parses an unambiguous time to milliseconds since 1970: ISO 8601, or with a month name as `date`
+ * prints it. The default zone is local. Returns undefined for other input, where `Date.parse` would
+ * guess: it reads `5` as May 2001, and 01/02 as a day in January.
  */
 export function timeOf(text: string): number | undefined {
   const [, year, month, day, zone = ""] = iso.exec(text.trim()) ?? [];

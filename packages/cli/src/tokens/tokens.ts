@@ -9,7 +9,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 
-/** Where the hashes of tokens are, and how to print. */
+/** Options of the `token` commands: the file of token hashes and the output format. */
 export interface TokensOptions {
   readonly file: string;
   readonly output: Output;
@@ -71,13 +71,13 @@ function read(file: string): readonly SecretToken[] {
   }
 }
 
-/** Writes the file whole: running nodes read it again. */
+/** Replaces the file atomically, because running nodes reload it. */
 function write(file: string, tokens: readonly SecretToken[]): void {
   writeFileSync(`${file}.part`, `${JSON.stringify({ tokens }, undefined, 2)}\n`, { mode: 0o600 });
   renameSync(`${file}.part`, file);
 }
 
-/** A token without what is secret. */
+/** Returns a token's non-secret fields. */
 function viewOf({ name, groups, created, expires }: SecretToken) {
   return { name, groups, created, expires };
 }

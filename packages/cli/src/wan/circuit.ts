@@ -1,11 +1,11 @@
 import type { Socket } from "node:net";
 
-/** Puts something on the way; it is called back on arrival. */
+/** Sends `bytes` bytes over an emulated link, and calls `deliver` on arrival. */
 export type Send = (bytes: number, deliver: () => void) => void;
 
 /**
- * Bytes of one direction of one connection that may be under way before its sender is made to wait:
- * 56 MB/s where a way takes 75 ms.
+ * Maximum bytes in flight per direction of a connection, before backpressure. This allows 56 MB/s
+ * at a one-way delay of 75 ms.
  */
 const queuedBytesMax = 4 * 1024 * 1024;
 
@@ -24,7 +24,7 @@ class Direction {
     source.on("error", () => send(0, () => this.#sink?.resetAndDestroy()));
   }
 
-  /** Says where it goes. Nothing arrives before. */
+  /** Sets the destination socket. No data arrives before it is set. */
   set sink(sink: Socket) {
     this.#sink = sink;
     sink.on("drain", () => this.#goOn());
@@ -40,10 +40,7 @@ class Direction {
     if (this.#heldBytes() > queuedBytesMax) this.#source.pause();
   }
 
-  /**
-   * Reads on once half of the room is free, so that a slow reader does not toggle the reading with
-   * every chunk.
-   */
+  /** Resumes reading once the buffer is half empty, to avoid pausing again on every chunk. */
   #goOn(): void {
     if (this.#source.isPaused() && this.#heldBytes() <= queuedBytesMax / 2) this.#source.resume();
   }
@@ -54,9 +51,9 @@ class Direction {
 }
 
 /**
- * Joins a caller to the node it calls over two lines, `there` and `back`. The node is connected to
- * when the call has arrived; its refusal comes back like everything else. Closing and resetting
- * travel in order behind the data.
+ * Proxies a caller to a node over two delay lines, `there` and `back`. It connects to the node
+ * after the one-way delay, and a refusal is delayed too. Closes and resets follow the data in
+ * order.
  */
 export function openCircuit(
   caller: Socket,

@@ -1,8 +1,8 @@
-/** Time as an argument, so that tests can turn it by hand. */
+/** An injectable clock, so that tests can control time. */
 export interface Clock {
   /** Monotonic milliseconds. */
   nowMs(): number;
-  /** Calls back once, no earlier than asked for; the function returned takes the call back. */
+  /** Schedules a callback once, after at least `delayMs`. Returns a function that cancels it. */
   after(delayMs: number, callback: () => void): () => void;
 }
 

@@ -1,4 +1,4 @@
-/** Something under way on a line. */
+/** A unit of data in flight on a delay line. */
 export interface Parcel {
   readonly bytes: number;
   /** Called once, when it arrives. Must not throw. */
@@ -17,9 +17,8 @@ interface Travelling {
 const toleranceMs = 0.5;
 
 /**
- * One direction between two regions: what goes in comes out in the same order, a constant time
- * later. It has no limit of rate, and none of volume either: the sender bounds what
- * it has under way.
+ * A one-way FIFO link between two regions, with a constant delay. It limits neither bandwidth nor
+ * queue size: the sender must bound its data in flight.
  */
 export class DelayLine {
   readonly from: string;
@@ -30,7 +29,7 @@ export class DelayLine {
   #cut = false;
   #carriedBytes = 0;
   #travelling: Travelling[] = [];
-  /** First one that has not arrived; those before it are dropped from the array in batches. */
+  /** Index of the first undelivered parcel. Delivered ones are removed in batches. */
   #head = 0;
 
   constructor(from: string, to: string, delayMs: number) {
@@ -39,7 +38,7 @@ export class DelayLine {
     this.delayMs = delayMs;
   }
 
-  /** Delay on top of the constant one; counts for what is put in from now on. */
+  /** Delay added to the base delay. A change affects only parcels sent afterwards. */
   get extraMs(): number {
     return this.#extraMs;
   }
@@ -48,10 +47,7 @@ export class DelayLine {
     this.#extraMs = value;
   }
 
-  /**
-   * While cut, nothing arrives. What is under way waits, as in a TCP connection that keeps
-   * retransmitting.
-   */
+  /** Whether the line is partitioned. Parcels in flight are held, as TCP retransmission would. */
   get cut(): boolean {
     return this.#cut;
   }
@@ -65,24 +61,24 @@ export class DelayLine {
     return this.#carriedBytes;
   }
 
-  /** Puts a parcel in. On an empty line without delay it arrives at once. */
+  /** Enqueues a parcel. An empty, uncut line without delay delivers it synchronously. */
   put(parcel: Parcel, nowMs: number): void {
     const delayMs = this.delayMs + this.#extraMs;
     if (delayMs === 0 && !this.#cut && this.#head === this.#travelling.length) {
       this.#arrive(parcel);
       return;
     }
-    // An extra delay that was taken away must not let later parcels overtake earlier ones.
+    // Removing an extra delay must not let later parcels overtake earlier ones.
     const lastDueMs = this.#travelling.at(-1)?.dueMs ?? 0;
     this.#travelling.push({ parcel, dueMs: Math.max(lastDueMs, nowMs + delayMs) });
   }
 
-  /** When the next parcel arrives; undefined when none does as things are. */
+  /** When the next parcel is due, or undefined if the line is empty or cut. */
   nextDueMs(): number | undefined {
     return this.#cut ? undefined : this.#travelling[this.#head]?.dueMs;
   }
 
-  /** Lets everything arrive that is due. */
+  /** Delivers all parcels that are due. */
   advance(nowMs: number): void {
     while (!this.#cut) {
       const next = this.#travelling[this.#head];

@@ -10,21 +10,20 @@ import { roundTripMs, type RoundTripTimes } from "./round-trip-times.ts";
 export interface LineState {
   readonly from: string;
   readonly to: string;
-  /** With the extra delay. */
+  /** One-way delay, including any extra delay. */
   readonly delayMs: number;
   readonly cut: boolean;
   /** Bytes carried since the start. */
   readonly bytes: number;
 }
 
-/** Connections that one listener holds at a time; later ones are dropped. */
+/** Maximum concurrent connections per listener. Further ones are dropped. */
 const connectionsMax = 1024;
 
 /**
- * The network between the regions of a local platform: one listener for each pair of a calling
- * region and a node elsewhere, and behind it a delay line for each directed pair of regions.
- * Emulated in user space, so that it needs no rights; opening a connection takes no round trip,
- * everything sent on it does.
+ * The emulated WAN of a local platform: one listener per calling region and remote node, and one
+ * delay line per ordered pair of regions. It runs in user space and needs no privileges. The TCP
+ * handshake is not delayed, but all data is.
  */
 export class WanNetwork {
   readonly #clock: Clock;
@@ -32,7 +31,7 @@ export class WanNetwork {
   readonly #servers = new Set<Server>();
   /** Open sockets, each with the region of the circuit's caller. */
   readonly #sockets = new Map<Socket, string>();
-  /** Regions without power: their nodes and clients reach no other region. */
+  /** Regions that are down: their nodes and clients cannot reach other regions. */
   readonly #dark = new Set<string>();
   #cancelTimer: (() => void) | undefined;
   #timerDueMs = Infinity;
@@ -50,7 +49,7 @@ export class WanNetwork {
     }
   }
 
-  /** Every line. */
+  /** Returns the current state of every line. */
   inspect(): readonly LineState[] {
     return [...this.#lines.values()].map((line) => ({
       from: line.from,
@@ -62,8 +61,8 @@ export class WanNetwork {
   }
 
   /**
-   * Serves callers of `from` that want the node at `target` in region `to`, on `host:port`. Rejects
-   * if taken.
+   * Listens on `at` and proxies callers in region `from` to the node at `target` in region `to`.
+   * Rejects if the port is in use.
    */
   listen(from: string, to: string, target: string, at: string): Promise<void> {
     const there = this.#sender(from, to);
@@ -93,7 +92,7 @@ export class WanNetwork {
     });
   }
 
-  /** Cuts `region` off from one region, or from all; both ways, or only what it sends. */
+  /** Partitions `region` from `from`, or from all others. `oneWay` blocks only outbound traffic. */
   partition(region: string, from?: string, oneWay = false): void {
     for (const line of this.#between(region, from)) {
       if (line.from === region || !oneWay) line.cut = true;
@@ -101,18 +100,18 @@ export class WanNetwork {
     this.#wake();
   }
 
-  /** A region loses its power: the connections of its callers break, and new ones are refused. */
+  /** Simulates a region outage: resets its callers' connections and refuses new ones. */
   darken(region: string): void {
     this.#dark.add(region);
     for (const [socket, from] of this.#sockets) if (from === region) socket.resetAndDestroy();
   }
 
-  /** The region has power again. */
+  /** Ends the outage started by `darken`. */
   lighten(region: string): void {
     this.#dark.delete(region);
   }
 
-  /** Ends cuts and extra delays of one region, or of all. */
+  /** Removes the partitions and extra delays of one region, or of all. */
   heal(region?: string): void {
     for (const line of this.#lines.values()) {
       if (region !== undefined && line.from !== region && line.to !== region) continue;
@@ -171,7 +170,7 @@ export class WanNetwork {
   #wake(): void {
     this.#cancelTimer?.();
     this.#cancelTimer = undefined;
-    // Deliveries may send: while this runs, no timer is set for them, it is set once below.
+    // Deliveries may send more data. Suppress their timers, and set the timer once below.
     this.#timerDueMs = -Infinity;
     const nowMs = this.#clock.nowMs();
     let nextMs = Infinity;

@@ -1,8 +1,8 @@
 /** Round-trip times between regions, and where they come from. */
 export interface RoundTripTimes {
-  /** Said wherever the emulation is shown. */
+  /** Attribution that is displayed wherever the emulation is described. */
   readonly source: string;
-  /** Milliseconds, by the two regions; each pair stands once, in either order. */
+  /** Milliseconds per pair of regions. Each pair appears once, in either order. */
   readonly roundTripMs: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
@@ -10,12 +10,12 @@ export interface RoundTripTimes {
  * Measured round-trip times between AWS regions: mean of ICMP echoes between EC2 instances on 5
  * June 2020 (deviation within 5 ms for every pair, most within 0.5 ms), published with the sources
  * of the EuroSys '21 paper "Efficient Replication via Timestamp Stability" as
- * latency_aws/2020_06_05 in https://github.com/vitorenesduarte/fantoch (rounded to 0.1 ms). Long-
- * haul paths change little over the years: they follow the cables.
+ * latency_aws/2020_06_05 in https://github.com/vitorenesduarte/fantoch (rounded to 0.1 ms).
+ * Long-haul paths change little over the years: they follow the cables.
  *
- * us-east = us-east-1 (Virginia), us-central = us-east-2 (Ohio), us-west = us-west-2 (Oregon), eu-
- * west = eu-west-1 (Ireland), eu-central = eu-central-1 (Frankfurt), apac = ap-northeast-1 (Tokyo),
- * sa-east = sa-east-1 (São Paulo).
+ * us-east = us-east-1 (Virginia), us-central = us-east-2 (Ohio), us-west = us-west-2 (Oregon),
+ * eu-west = eu-west-1 (Ireland), eu-central = eu-central-1 (Frankfurt), apac = ap-northeast-1
+ * (Tokyo), sa-east = sa-east-1 (São Paulo).
  */
 export const measuredRoundTripTimes: RoundTripTimes = {
   source:

@@ -10,7 +10,7 @@ const schema: z.ZodType<RoundTripTimes> = z.strictObject({
   roundTripMs: z.record(z.string(), z.record(z.string(), z.number().min(0).max(60_000))),
 });
 
-/** All round trips take no time: the network is there, for faults, but does not delay. */
+/** Description of `--wan none`, which supports fault injection but adds no latency. */
 const noDelay = "none: the regions are as near as processes on one machine";
 
 /**
