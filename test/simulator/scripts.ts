@@ -4,15 +4,15 @@ import type { Counts, Scenario, Trace } from "./scenario.ts";
 
 const folder: string = new URL("../../packages/consensus/test/scripts/", import.meta.url).pathname;
 
-/** All directed scripts, by name; seed 1 is the first. */
-const scriptNames: readonly string[] = readdirSync(folder)
+/** All directed scripts, by path; seed 1 is the first. */
+const scriptNames: readonly string[] = readdirSync(folder, { recursive: true, encoding: "utf8" })
   .filter((name) => name.endsWith(".txt"))
   .sort();
 
 /** Directed scripts of the core: what chance would hardly find. */
 export const scripts: Scenario = {
   name: "scripts",
-  description: "the directed scripts of packages/consensus: seed N is the Nth by name, and round",
+  description: "the directed scripts of packages/consensus: seed N is the Nth by path, and round",
   required: {},
   run: (seed, trace) => Promise.resolve(runOne(seed, trace)),
 };

@@ -3,7 +3,9 @@ import { expect, test } from "vitest";
 import { runScript } from "./support/script.ts";
 
 const folder = new URL("scripts/", import.meta.url);
-const scripts = readdirSync(folder).filter((name) => name.endsWith(".txt"));
+const paths = readdirSync(folder, { recursive: true, encoding: "utf8" });
+const scripts = paths.filter((name) => name.endsWith(".txt"));
+if (scripts.length === 0) throw new Error(`no scripts below ${folder.pathname}`);
 
 test.each(scripts)("script %s", async (name) => {
   const file = new URL(name, folder).pathname;

@@ -7,7 +7,7 @@ import {
   refoundLevelStorage,
   retireLevelStorage,
 } from "../src/index.ts";
-import { storageContract } from "./contract.ts";
+import { storageContract } from "./contract/storage.ts";
 
 storageContract("level storage", async () => {
   const root = await mkdtemp(join(tmpdir(), "meridian-storage-"));

@@ -6,7 +6,7 @@ import {
   refoundMemoryStorage,
   retireMemoryStorage,
 } from "../src/index.ts";
-import { storageContract } from "./contract.ts";
+import { storageContract } from "./contract/storage.ts";
 
 const key = { id: "0123456789abcdef", secret: Buffer.alloc(32, 7) };
 

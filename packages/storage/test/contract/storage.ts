@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Storage } from "../src/index.ts";
-import { memberContract } from "./member-contract.ts";
-import { incarnationContract } from "./incarnation-contract.ts";
-import type { Opening, Place } from "./place.ts";
+import type { Storage } from "../../src/index.ts";
+import { memberContract } from "./member.ts";
+import { incarnationContract } from "./incarnation.ts";
+import type { Opening, Place } from "../place.ts";
 import {
   append,
   codec,
@@ -16,7 +16,7 @@ import {
   recordTexts,
   refusal,
   sampleEntries,
-} from "./samples.ts";
+} from "../samples.ts";
 
 /** Defines the tests that every storage must pass, on any medium. */
 export function storageContract(name: string, makePlace: () => Promise<Place>): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Opening } from "./place.ts";
+import type { Opening } from "../place.ts";
 import {
   append,
   codec,
@@ -10,7 +10,7 @@ import {
   promise,
   records,
   refusal,
-} from "./samples.ts";
+} from "../samples.ts";
 
 /** Contract tests of a member beside its log: its record, known births, and rebuilding. */
 export function memberContract(opening: Opening): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Opening } from "./place.ts";
+import type { Opening } from "../place.ts";
 import {
   append,
   codec,
@@ -11,7 +11,7 @@ import {
   promise,
   records,
   refusal,
-} from "./samples.ts";
+} from "../samples.ts";
 
 const next = { ...identity, incarnation: 2 } as const;
 const forced = {
