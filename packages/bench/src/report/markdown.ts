@@ -6,7 +6,7 @@ export const beginMarker = "<!-- bench compare: begin -->";
 /** See `beginMarker`. */
 export const endMarker = "<!-- bench compare: end -->";
 
-const columnsMax = 118;
+const columnsMax = 120;
 /** Headings of the table; the first column is of rows. */
 export const head: readonly string[] = [
   "",

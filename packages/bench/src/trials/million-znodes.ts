@@ -33,7 +33,7 @@ export const millionZnodesRows: readonly Row[] = [
   }),
   znodesRow({
     name: "znode-restart",
-    title: "1 M znodes: server killed and started → serves all of them",
+    title: "1 M znodes: restart after a kill → serves all of them",
     unit: "ms",
     goal: "≤ ZooKeeper's",
     value: ({ restartMs }) => restartMs,

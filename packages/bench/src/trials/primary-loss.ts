@@ -21,7 +21,7 @@ const underWayMax = 1_000;
 export const primaryLossRows: readonly Row[] = [
   {
     name: "crash-primary",
-    title: "primary region lost → next strict write elsewhere, longest",
+    title: "primary region lost → next strict write, longest",
     unit: "ms",
     better: "lower",
     goal: "≤ 10 s",

@@ -26,9 +26,7 @@ const arrivalMsMax = 10_000;
 export const propagationRows: readonly Row[] = [
   {
     name: "propagation-lag",
-    title:
-      `region → region → edge, ${perSecond} writes/s: ` +
-      "p99 of the lag beyond 1.1 × one-way delay, worst region",
+    title: `region → region → edge, ${perSecond} writes/s: excess lag, p99`,
     unit: "ms",
     better: "lower",
     goal: "≤ 10 ms",

@@ -29,7 +29,7 @@ const crossingsMax = 1.75;
 export const regionGrowthRows: readonly Row[] = [
   {
     name: "wan-crossings",
-    title: "WAN bytes of a write on the busiest region link ÷ its value, 2 to 5 regions",
+    title: "WAN bytes ÷ value size, busiest link, 2 to 5 regions",
     unit: "×",
     better: "lower",
     goal: "one crossing a link: ≤ 1.75",
