@@ -12,6 +12,7 @@ import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
 import { type Source, parse } from "./tidy/syntax.ts";
+import { cellBreaches } from "./tidy/tables.ts";
 import { habitBreaches, noteBreaches, skipBreaches } from "./tidy/wording.ts";
 
 const source = (path: string, text: string): Source => parse({ path, text });
@@ -205,12 +206,10 @@ test("a circle of imports is found once, also when it is only of types", () => {
   expect(found).toEqual([`packages/tree/src/a.ts:1: is in a circle of imports with ${others}`]);
 });
 
-test("a folder with too many files is found, whatever lies below it", () => {
+test("a folder with too many files of any kind is found, whatever lies below it", () => {
   const files = Array.from({ length: 30 }, (_, at) => `packages/tree/src/f${at}.ts`);
-  expect(crowdBreaches([...files, "packages/tree/src/a.md", "packages/tree/src/b/c.ts"])).toEqual(
-    [],
-  );
-  expect(crowdBreaches([...files, "packages/tree/src/g.ts"])).toEqual([
+  expect(crowdBreaches([...files, "packages/tree/src/b/c.ts"])).toEqual([]);
+  expect(crowdBreaches([...files, "packages/tree/src/g.txt"])).toEqual([
     "packages/tree/src:1: has 31 files, at most 30",
   ]);
 });
@@ -237,4 +236,13 @@ test("a sentence without a subject is found", () => {
     `a.ts:1: "/** ${"Of"}": name the subject, and write a whole sentence`,
     `a.ts:2: "Who${"ever"}": name the subject, and write a whole sentence`,
   ]);
+});
+
+test("a long table cell is found by its visible text, outside of code blocks", () => {
+  const cells = (...lines: string[]): string[] =>
+    cellBreaches({ path: "a.md", text: lines.join("\n") });
+  const half = "x".repeat(30);
+  const long = `| a | ${half}\\|${half} |`;
+  expect(cells(`| **${half}**[\`${half}\`](b.md)   |`, `| ${"-".repeat(80)} |`)).toEqual([]);
+  expect(cells("```", long, "```", long)).toEqual(["a.md:4: cell of 61 characters, at most 60"]);
 });

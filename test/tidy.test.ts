@@ -13,6 +13,7 @@ import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { type Breach, entries, files, read } from "./tidy/repository.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
 import { type Source, parse } from "./tidy/syntax.ts";
+import { cellBreaches } from "./tidy/tables.ts";
 import { habitBreaches, noteBreaches, skipBreaches } from "./tidy/wording.ts";
 
 const everything = files(".");
@@ -57,7 +58,7 @@ test("no files import each other in a circle, not even for types", () => {
 });
 
 test("folders are small enough to be taken in", () => {
-  holds(crowdBreaches(paths.filter((path) => !isGenerated(path))));
+  holds(crowdBreaches(everything.filter((path) => !isGenerated(path))));
 });
 
 test("the pure packages know no time, no chance and no waiting", () => {
@@ -87,6 +88,11 @@ test("each package declares the dependencies that it imports, no more and no few
 
 test("files, functions and lines stay short", () => {
   holds(written.flatMap(sizeBreaches));
+});
+
+test("table cells stay short", () => {
+  const pages = everything.filter((path) => path.endsWith(".md"));
+  holds(pages.flatMap((path) => cellBreaches(read(path))));
 });
 
 test("names are kebab-case nouns that mean something", () => {

@@ -1,3 +1,4 @@
+import { dirname } from "node:path/posix";
 import { type Breach, breach } from "./repository.ts";
 
 /**
@@ -32,15 +33,14 @@ export function readmeBreaches(paths: readonly string[]): Breach[] {
     .map((readme) => breach(readme, 1, "is missing"));
 }
 
-/** Source files in one folder, tests included. More of them are easier to find in subfolders. */
+/** Files of any kind in one folder. More of them are easier to find in subfolders. */
 const folderFilesMax = 30;
 
-/** Folders with more source files directly in them than a reader can take in. */
+/** Folders with more files directly in them than a reader can take in. */
 export function crowdBreaches(paths: readonly string[]): Breach[] {
   const counts = new Map<string, number>();
   for (const path of paths) {
-    if (!/\.(ts|js|mjs|tsx)$/.test(path)) continue;
-    const folder = path.slice(0, path.lastIndexOf("/"));
+    const folder = dirname(path);
     counts.set(folder, (counts.get(folder) ?? 0) + 1);
   }
   return [...counts]
