@@ -26,15 +26,15 @@ export interface ServiceParts {
 /** All methods of etcd that the door offers, each behind the guard. */
 export function handlersOf(parts: ServiceParts): Handlers {
   const { store, hub, members, random, wallMs } = parts;
+  const book = new AccountBook(store);
+  const guard = new Guard(book, new RuleGuard(store), wallMs);
   const kv = new KeyValueService(store);
-  const lease = new LeaseService(store, random);
+  const lease = new LeaseService(store, guard, random);
   const cluster = new ClusterService(store, members);
   const maintenance = new MaintenanceService(store, members);
   const lock = new LockService(store, kv, lease);
   const election = new ElectionService(store, kv, lease);
-  const book = new AccountBook(store);
   const auth = new AuthService(store, book, wallMs);
-  const guard = new Guard(book, new RuleGuard(store), wallMs);
   const { accounts } = store.member.sessions;
   const ration = new Ration(accounts, (caller) => guard.identitiesOf(caller));
   const unary: UnaryHandlers = {

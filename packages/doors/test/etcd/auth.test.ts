@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { RawClient } from "./support/client.ts";
 import { type LiveDoors, openDoors } from "./support/live-door.ts";
 
@@ -55,4 +55,34 @@ test("users do what their roles allow, and nothing else", async () => {
   watch.close();
   expect(await call("Auth/AuthDisable", {}, await tokenOf("root", "secret"))).toBe("");
   expect(await call("KV/Range", other)).toBe("");
+});
+
+const denied = "etcdserver: permission denied";
+
+/** Enables authentication for one test, with a new user who may use the keys under `/NAME/`. */
+async function signIn(name: string): Promise<{ root: string; user: string }> {
+  await call("Auth/UserAdd", { name: "root", password: "secret" });
+  await call("Auth/UserGrantRole", { user: "root", role: "root" });
+  await call("Auth/UserAdd", { name, password: "pw" });
+  await call("Auth/RoleAdd", { name });
+  const perm = { permType: "READWRITE", key: base64(`/${name}/`), range_end: base64(`/${name}0`) };
+  await call("Auth/RoleGrantPermission", { name, perm });
+  await call("Auth/UserGrantRole", { user: name, role: name });
+  await call("Auth/AuthEnable", {});
+  const root = await tokenOf("root", "secret");
+  onTestFinished(async () => void (await call("Auth/AuthDisable", {}, root)));
+  return { root, user: await tokenOf(name, "pw") };
+}
+
+test("revoking a lease or listing its keys needs permission for every key", async () => {
+  const { root, user } = await signIn("ann");
+  await call("Lease/LeaseGrant", { ID: 7, TTL: 60 }, user);
+  await call("KV/Put", { key: base64("/ann/a"), lease: 7 }, user);
+  await call("KV/Put", { key: base64("/other"), lease: 7 }, root);
+  expect(await call("Lease/LeaseTimeToLive", { ID: 7 }, user)).toBe("");
+  expect.soft(await call("Lease/LeaseTimeToLive", { ID: 7, keys: true }, user)).toBe(denied);
+  expect(await call("Lease/LeaseRevoke", { ID: 7 }, user)).toBe(denied);
+  await call("KV/DeleteRange", { key: base64("/other") }, root);
+  expect(await call("Lease/LeaseTimeToLive", { ID: 7, keys: true }, user)).toBe("");
+  expect(await call("Lease/LeaseRevoke", { ID: 7 }, user)).toBe("");
 });

@@ -1,6 +1,7 @@
 import type { GroupMember } from "@meridian/replica";
 import { type Group, Scene } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
+import type { Guard } from "../../src/etcd/auth/guard.ts";
 import { LeaseService } from "../../src/etcd/lease/lease.ts";
 import type { LeaseRequest } from "../../src/etcd/protocol/messages.ts";
 import type { StreamCall, StreamListener } from "../../src/etcd/server/call.ts";
@@ -19,7 +20,7 @@ function leasesAt(group: Group, member: GroupMember): LeaseService {
   if (known !== undefined) return known;
   const { clock } = group.life(member.place.node);
   const store = new Store({ member, root, clock, random: Math.random });
-  const service = new LeaseService(store, Math.random);
+  const service = new LeaseService(store, {} as Guard, Math.random);
   services.set(member, service);
   return service;
 }

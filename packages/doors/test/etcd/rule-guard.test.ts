@@ -69,3 +69,19 @@ test("a certificate signs its common name in, and its identity counts in access 
   expect(check("app", [])).toThrow("permission denied");
   expect(check("other", [identity])).toThrow("user name is empty");
 });
+
+/** A guard without etcd authentication, whose access rules let ann read `/app`. */
+function readersGuard(): Guard {
+  const book = { present: { enabled: false, users: {} } } as unknown as AccountBook;
+  return new Guard(book, guardOf("/etcd", "/etcd/app", "read"), () => 0);
+}
+const ann = { identities: ["etcd:ann"] } as unknown as Caller;
+
+test("access rules apply to the keys of a lease", () => {
+  const guard = readersGuard();
+  const [own, other] = [Buffer.from("/app/a"), Buffer.from("/b")];
+  expect(guard.isEnforcing).toBe(true);
+  expect(() => guard.checkKeys("read", [own], ann)).not.toThrow();
+  expect(() => guard.checkKeys("read", [own, other], ann)).toThrow("permission denied");
+  expect(() => guard.checkKeys("erase", [own], ann)).toThrow("permission denied");
+});

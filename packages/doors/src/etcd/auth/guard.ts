@@ -78,6 +78,16 @@ export class Guard {
     if (!isPermitted) throw refusal("permissionDenied");
   }
 
+  /** Whether etcd roles or access rules are in force. */
+  get isEnforcing(): boolean {
+    return this.#book.present.enabled || this.rules !== undefined;
+  }
+
+  /** Refuses a caller that may not read, or delete, every one of `keys`. @throws {EtcdError} */
+  checkKeys(use: "read" | "erase", keys: readonly Uint8Array[], caller: Caller): void {
+    this.check("Lease/Keys", { use, keys }, caller);
+  }
+
   /** Whether a caller may watch some keys. */
   mayWatch(keys: Keys, caller: Caller): boolean {
     try {
@@ -141,6 +151,8 @@ const tests: Readonly<Record<string, (request: never, may: IsAllowed) => boolean
   "KV/Txn": mayTxn,
   "Watch/Watch": signedIn,
   "Watch/Create": (request: Keys, may) => may("watch", request),
+  // Lease requests name no keys, so `LeaseService` looks them up and calls `checkKeys`.
+  "Lease/Keys": ({ use, keys }: LeaseKeys, may) => keys.every((key) => may(use, { key })),
   "Lease/LeaseGrant": signedIn,
   "Lease/LeaseRevoke": signedIn,
   "Lease/LeaseKeepAlive": signedIn,
@@ -159,6 +171,10 @@ const recipeTests: typeof tests = {
   "v3electionpb.Election/Resign": ({ leader }: Led, may) => may("erase", leader ?? noKey),
 };
 
+interface LeaseKeys {
+  readonly use: KeyUse;
+  readonly keys: readonly Uint8Array[];
+}
 interface Named {
   readonly name: Uint8Array;
 }

@@ -1,5 +1,6 @@
 import type { Session } from "@meridian/tree";
-import type { StreamCall } from "../server/call.ts";
+import type { Guard } from "../auth/guard.ts";
+import type { Caller, StreamCall } from "../server/call.ts";
 import { bytesOf } from "../keys/key-path.ts";
 import { readNow } from "../kv/range.ts";
 import { bigintOf, bitsOf, type LongBits, numberOf } from "../protocol/integers.ts";
@@ -34,10 +35,12 @@ const renewalMs = 1_000;
 /** etcd's service `Lease`: a lease is a session of the cluster. */
 export class LeaseService {
   readonly #store: Store;
+  readonly #guard: Guard;
   readonly #random: () => number;
 
-  constructor(store: Store, random: () => number) {
+  constructor(store: Store, guard: Guard, random: () => number) {
     this.#store = store;
+    this.#guard = guard;
     this.#random = random;
   }
 
@@ -56,10 +59,15 @@ export class LeaseService {
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
   }
 
-  async revoke(request: LeaseRequest): Promise<object> {
+  /** Ends a lease, if the caller may delete all of its keys. */
+  async revoke(request: LeaseRequest, caller: Caller): Promise<object> {
+    const { isEnforcing } = this.#guard;
+    // A follower may know the lease but not yet its latest keys.
+    if (isEnforcing) await this.#store.catchUp();
     const id = bigintOf(request.ID);
     const found = await this.#find(id);
     if (found === undefined) throw refusal("leaseNotFound");
+    if (isEnforcing) this.#guard.checkKeys("erase", this.#keysOf(found.session), caller);
     const session = sessionOf(id);
     const { endedSessions, index } = await this.#store.submit({ kind: "close-session", session });
     if (!endedSessions.includes(session)) throw refusal("leaseNotFound");
@@ -93,19 +101,21 @@ export class LeaseService {
     });
   }
 
-  async timeToLive(request: LeaseTimeToLiveRequest): Promise<object> {
+  async timeToLive(request: LeaseTimeToLiveRequest, caller: Caller): Promise<object> {
     const id = bigintOf(request.ID);
     const found = await this.#find(id);
     const header = this.#store.header();
     if (found === undefined) return { header, ID: bitsOf(id), TTL: -1 };
     const { session, lease } = found;
+    const keys = request.keys === true ? this.#keysOf(session) : [];
+    this.#guard.checkKeys("read", keys, caller);
     const leftMs = session.timeoutMs - this.#store.member.silenceMs(session.id);
     return {
       header,
       ID: bitsOf(id),
       TTL: Math.max(0, Math.floor(leftMs / 1_000)),
       grantedTTL: lease.ttlSeconds,
-      keys: request.keys === true ? this.#keysOf(session) : [],
+      keys,
     };
   }
 
