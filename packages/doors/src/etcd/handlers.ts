@@ -33,7 +33,7 @@ export function handlersOf(parts: ServiceParts): Handlers {
   const cluster = new ClusterService(store, members);
   const maintenance = new MaintenanceService(store, members);
   const lock = new LockService(store, kv, lease);
-  const election = new ElectionService(store, kv, lease);
+  const election = new ElectionService(store, kv, lease, guard);
   const auth = new AuthService(store, book, wallMs);
   const { accounts } = store.member.sessions;
   const ration = new Ration(accounts, (caller) => guard.identitiesOf(caller));

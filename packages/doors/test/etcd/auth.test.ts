@@ -86,3 +86,21 @@ test("revoking a lease or listing its keys needs permission for every key", asyn
   expect(await call("Lease/LeaseTimeToLive", { ID: 7, keys: true }, user)).toBe("");
   expect(await call("Lease/LeaseRevoke", { ID: 7 }, user)).toBe("");
 });
+
+test("locks and elections need permission for the keys under their name", async () => {
+  const { root, user } = await signIn("bob");
+  const [own, other] = [{ name: base64("/bob") }, { name: base64("/other") }];
+  expect(await call("v3electionpb.Election/Campaign", own, user)).toBe("");
+  expect(await call("v3electionpb.Election/Leader", own, user)).toBe("");
+  expect(await call("v3lockpb.Lock/Lock", { name: base64("/bob/lock") }, user)).toBe("");
+  const observer = client.exchange("v3electionpb.Election/Observe", user);
+  observer.send(own);
+  await expect.poll(() => observer.messages.length).toBe(1);
+  observer.close();
+  // A grant for the name alone covers none of the queue's keys.
+  const perm = { permType: "READWRITE", key: other.name };
+  await call("Auth/RoleGrantPermission", { name: "bob", perm }, root);
+  expect(await call("v3lockpb.Lock/Lock", other, user)).toBe(denied);
+  expect(await call("v3electionpb.Election/Leader", other, user)).toBe(denied);
+  expect(await call("v3electionpb.Election/Observe", other, user)).toBe(denied);
+});

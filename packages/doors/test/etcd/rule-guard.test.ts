@@ -85,3 +85,11 @@ test("access rules apply to the keys of a lease", () => {
   expect(() => guard.checkKeys("read", [own, other], ann)).toThrow("permission denied");
   expect(() => guard.checkKeys("erase", [own], ann)).toThrow("permission denied");
 });
+
+test("observing an election needs the verb read", () => {
+  const observe = (name: string) => () => {
+    readersGuard().check("v3electionpb.Election/Observe", { name: Buffer.from(name) }, ann);
+  };
+  expect(observe("/app")).not.toThrow();
+  expect(observe("/other")).toThrow("permission denied");
+});

@@ -1,5 +1,5 @@
 import type { AccessRules } from "@meridian/tree";
-import { keyOf } from "../keys/key-path.ts";
+import { bytesOf, keyOf } from "../keys/key-path.ts";
 import type {
   Compare,
   DeleteRangeRequest,
@@ -70,7 +70,7 @@ export class Guard {
   }
 
   #checkRules(name: string, request: unknown, identities: readonly string[]): void {
-    const test = tests[name] ?? recipeTests[name];
+    const test = tests[name];
     const isPermitted =
       test === undefined
         ? this.#rules.mayManage(identities)
@@ -159,14 +159,13 @@ const tests: Readonly<Record<string, (request: never, may: IsAllowed) => boolean
   "Lease/LeaseTimeToLive": signedIn,
   "Lease/LeaseLeases": signedIn,
   "Cluster/MemberList": signedIn,
-};
-
-/** Key permission checks for locks and elections. Under etcd roles, these methods need root. */
-const recipeTests: typeof tests = {
-  "v3lockpb.Lock/Lock": ({ name }: Named, may) => may("write", { key: name }),
+  "v3lockpb.Lock/Lock": ({ name }: Named, may) => may("write", queueOf(name)),
   "v3lockpb.Lock/Unlock": ({ key }: Keys, may) => may("erase", { key }),
-  "v3electionpb.Election/Campaign": ({ name }: Named, may) => may("write", { key: name }),
-  "v3electionpb.Election/Leader": ({ name }: Named, may) => may("read", { key: name }),
+  "v3electionpb.Election/Campaign": ({ name }: Named, may) => may("write", queueOf(name)),
+  "v3electionpb.Election/Leader": ({ name }: Named, may) => may("read", queueOf(name)),
+  // The stream opens without a request. `ElectionService` checks again when the name arrives.
+  "v3electionpb.Election/Observe": (request: Named | undefined, may) =>
+    request === undefined || may("read", queueOf(request.name)),
   "v3electionpb.Election/Proclaim": ({ leader }: Led, may) => may("write", leader ?? noKey),
   "v3electionpb.Election/Resign": ({ leader }: Led, may) => may("erase", leader ?? noKey),
 };
@@ -182,6 +181,11 @@ interface Led {
   readonly leader?: Keys | null;
 }
 const noKey: Keys = { key: new Uint8Array(0) };
+
+/** The keys of a lock or election: all that start with `NAME/`. "0" follows the slash. */
+function queueOf(name: Uint8Array): Keys {
+  return { key: bytesOf(`${keyOf(name)}/`), range_end: bytesOf(`${keyOf(name)}0`) };
+}
 
 /** Converts an etcd range. An empty end means a single key, and "\0" means no upper bound. */
 function spanOf(from: string, end: string): { from: string; to: string | undefined } {

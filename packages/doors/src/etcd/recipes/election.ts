@@ -1,3 +1,4 @@
+import type { Guard } from "../auth/guard.ts";
 import { bytesOf, keyOf } from "../keys/key-path.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import type { LeaseService } from "../lease/lease.ts";
@@ -35,11 +36,13 @@ export class ElectionService {
   readonly #store: Store;
   readonly #kv: KeyValueService;
   readonly #leases: LeaseService;
+  readonly #guard: Guard;
 
-  constructor(store: Store, kv: KeyValueService, leases: LeaseService) {
+  constructor(store: Store, kv: KeyValueService, leases: LeaseService, guard: Guard) {
     this.#store = store;
     this.#kv = kv;
     this.#leases = leases;
+    this.#guard = guard;
   }
 
   /** Waits until the caller leads. */
@@ -98,6 +101,7 @@ export class ElectionService {
     name: Uint8Array,
     signal: AbortSignal,
   ): Promise<void> {
+    this.#guard.check("v3electionpb.Election/Observe", { name }, call.caller);
     for (let told = 0; !signal.aborted;) {
       const isNew = (): boolean => (this.#leaderOf(name)?.mod_revision ?? told) !== told;
       // oxlint-disable-next-line no-await-in-loop -- each leader follows the one before
