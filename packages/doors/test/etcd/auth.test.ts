@@ -104,3 +104,15 @@ test("locks and elections need permission for the keys under their name", async 
   expect(await call("v3electionpb.Election/Leader", other, user)).toBe(denied);
   expect(await call("v3electionpb.Election/Observe", other, user)).toBe(denied);
 });
+
+test("a token ends when its user changes password or is created again", async () => {
+  const { root, user } = await signIn("cat");
+  const invalid = "etcdserver: invalid auth token";
+  await call("Auth/UserChangePassword", { name: "cat", password: "new" }, root);
+  expect.soft(await call("Lease/LeaseLeases", {}, user)).toBe(invalid);
+  const renewed = await tokenOf("cat", "new");
+  expect(await call("Lease/LeaseLeases", {}, renewed)).toBe("");
+  await call("Auth/UserDelete", { name: "cat" }, root);
+  expect(await call("Auth/UserAdd", { name: "cat", password: "new" }, root)).toBe("");
+  expect(await call("Lease/LeaseLeases", {}, renewed)).toBe(invalid);
+});

@@ -56,13 +56,14 @@ export class AuthService {
   }
 
   async authenticate({ name, password }: WithPassword): Promise<object> {
-    const { enabled, users, secret } = this.#book.present;
+    const accounts = this.#book.present;
+    const { enabled, users } = accounts;
     if (!enabled) throw refusal("authNotEnabled");
     const user = users[name];
     if (user === undefined || !(await isPassword(password, user.password))) {
       throw refusal("authFailed");
     }
-    return { header: this.#header(), token: makeToken(name, this.#wallMs() + tokenMs, secret) };
+    return { header: this.#header(), token: makeToken(name, this.#wallMs() + tokenMs, accounts) };
   }
 
   async addUser({ name, password, options }: WithPassword): Promise<object> {

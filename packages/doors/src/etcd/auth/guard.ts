@@ -99,10 +99,11 @@ export class Guard {
   }
 
   #userOf({ token, certified }: Caller): string {
-    const { secret, users } = this.#book.present;
+    const accounts = this.#book.present;
+    const { users } = accounts;
     if (token === "" && users[certified] !== undefined) return certified;
     if (token === "") throw refusal("userEmpty");
-    const user = userOfToken(token, this.#wallMs(), secret);
+    const user = userOfToken(token, this.#wallMs(), accounts);
     if (user === undefined || users[user] === undefined) throw refusal("invalidToken");
     return user;
   }

@@ -1,5 +1,6 @@
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
+import type { Accounts } from "./accounts.ts";
 
 const derive = promisify<string, Buffer, number, Buffer>(scrypt);
 const [saltBytes, hashBytes] = [16, 32];
@@ -18,24 +19,34 @@ export async function isPassword(password: string, hashed: string): Promise<bool
   return timingSafeEqual(hash, known.subarray(saltBytes));
 }
 
-/** Signs a token for `user`, valid until `untilMs`. Any node with the secret can verify it. */
-export function makeToken(user: string, untilMs: number, secret: string): string {
+/** Signs a token that any node accepts until `untilMs`, or until the user's password is set. */
+export function makeToken(user: string, untilMs: number, accounts: Accounts): string {
   const claim = Buffer.from(JSON.stringify([user, untilMs])).toString("base64url");
-  return `${claim}.${signatureOf(claim, secret)}`;
+  return `${claim}.${signatureOf(claim, user, accounts)}`;
 }
 
 /** The user of a token, or undefined if its signature is invalid or it has expired. */
-export function userOfToken(token: string, nowMs: number, secret: string): string | undefined {
+export function userOfToken(token: string, nowMs: number, accounts: Accounts): string | undefined {
   const [claim = "", signature = ""] = token.split(".");
-  const [given, right] = [Buffer.from(signature), Buffer.from(signatureOf(claim, secret))];
+  const [user, untilMs] = fieldsOf(claim);
+  if (typeof user !== "string" || typeof untilMs !== "number") return undefined;
+  const [given, right] = [Buffer.from(signature), Buffer.from(signatureOf(claim, user, accounts))];
   if (given.byteLength !== right.byteLength || !timingSafeEqual(given, right)) return undefined;
-  const [user, untilMs] = JSON.parse(Buffer.from(claim, "base64url").toString()) as [
-    string,
-    number,
-  ];
   return untilMs > nowMs ? user : undefined;
 }
 
-function signatureOf(claim: string, secret: string): string {
-  return createHmac("sha256", Buffer.from(secret, "base64")).update(claim).digest("base64url");
+/** The fields of an unverified claim, or none if it is malformed. */
+function fieldsOf(claim: string): readonly unknown[] {
+  try {
+    const fields: unknown = JSON.parse(Buffer.from(claim, "base64url").toString());
+    return Array.isArray(fields) ? fields : [];
+  } catch {
+    return [];
+  }
+}
+
+/** Signs a claim with the user's salted hash, which changes even if a password is used again. */
+function signatureOf(claim: string, user: string, { secret, users }: Accounts): string {
+  const signed = `${claim}.${users[user]?.password ?? ""}`;
+  return createHmac("sha256", Buffer.from(secret, "base64")).update(signed).digest("base64url");
 }
