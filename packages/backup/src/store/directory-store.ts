@@ -12,7 +12,7 @@ export class DirectoryStore implements BackupStore {
 
   async write(name: string, content: Buffer): Promise<void> {
     const path = join(this.location, name);
-    await mkdir(dirname(path), { recursive: true });
+    const made = await mkdir(dirname(path), { recursive: true });
     const file = await open(`${path}.part`, "w");
     try {
       await file.writeFile(content);
@@ -21,6 +21,9 @@ export class DirectoryStore implements BackupStore {
       await file.close();
     }
     await rename(`${path}.part`, path);
+    // Sync up to the store's root at least: a concurrent write may have made the folders between.
+    const isNewStore = made !== undefined && made.length <= this.location.length;
+    await syncDirectories(dirname(path), isNewStore ? dirname(made) : this.location);
   }
 
   async read(name: string): Promise<Buffer | undefined> {
@@ -54,4 +57,19 @@ export class DirectoryStore implements BackupStore {
       throw error;
     }
   }
+}
+
+/** Syncs `path` and its parents up to `top`, so that their new entries survive a power failure. */
+async function syncDirectories(path: string, top: string): Promise<void> {
+  // Windows and some network file systems (EINVAL) cannot sync a directory.
+  if (process.platform === "win32") return;
+  const directory = await open(path, "r");
+  try {
+    await directory.sync();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EINVAL") throw error;
+  } finally {
+    await directory.close();
+  }
+  if (path.length > top.length) await syncDirectories(dirname(path), top);
 }

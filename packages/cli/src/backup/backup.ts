@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 
 import type { Damage, Manifest } from "@meridian/backup";
 import type { Meridian, ZoneSettings } from "@meridian/client";
@@ -6,6 +7,7 @@ import type { Meridian, ZoneSettings } from "@meridian/client";
 import type { Output } from "../command/options.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
+import { syncDirectory } from "../config/durable-file.ts";
 import { makeDirectory } from "../config/new-directory.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
@@ -128,7 +130,8 @@ function withheldFrom(
 export async function key(file: string): Promise<ExitCode> {
   const { newKey } = await import("@meridian/backup");
   try {
-    writeFileSync(file, newKey(), { flag: "wx", mode: 0o600 });
+    writeFileSync(file, newKey(), { flag: "wx", mode: 0o600, flush: true });
+    syncDirectory(dirname(file));
   } catch (error) {
     throw usageError(`no key is written: ${(error as Error).message}`);
   }

@@ -1,10 +1,11 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 import type { KeyPair, TlsFiles } from "@meridian/security";
 import { identityOfNames, type Identity } from "@meridian/transport";
 
+import { replaceFile } from "../config/durable-file.ts";
 import { makeDirectory } from "../config/new-directory.ts";
 import { usageError } from "../failure/command-error.ts";
 
@@ -63,8 +64,8 @@ export class CertificateDirectory {
   store(name: string, pair: KeyPair): void {
     makeDirectory(this.path);
     const { certificate, key } = this.#pair(name);
-    writeWhole(key, pair.key, 0o600);
-    writeWhole(certificate, pair.certificate, 0o644);
+    replaceFile(key, pair.key, 0o600);
+    replaceFile(certificate, pair.certificate, 0o644);
   }
 
   /** All certificates, the authority first. */
@@ -108,9 +109,4 @@ export function viewOf(name: string, file: string): CertificateView {
     validUntil: new Date(certificate.validTo),
     issuer: /CN=([^\n]*)/.exec(certificate.issuer)?.[1] ?? certificate.issuer,
   };
-}
-
-function writeWhole(path: string, text: string, mode: number): void {
-  writeFileSync(`${path}.part`, text, { mode });
-  renameSync(`${path}.part`, path);
 }

@@ -1,8 +1,9 @@
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 import { newKey, parseKeys } from "@meridian/backup";
 
 import type { Output } from "../command/options.ts";
+import { replaceFile } from "../config/durable-file.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
@@ -26,8 +27,7 @@ function extended(file: string): string {
     const before = existsSync(file) ? decodeText(readFileSync(file)) : "";
     if (before !== "") parseKeys(before);
     const text = newKey() + before;
-    writeFileSync(`${file}.part`, text, { mode: 0o600 });
-    renameSync(`${file}.part`, file);
+    replaceFile(file, text, 0o600);
     return text;
   } catch (error) {
     throw usageError(`${file}: no key is written: ${(error as Error).message}`);

@@ -2,6 +2,7 @@ import { mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 import { usageError } from "../failure/command-error.ts";
+import { syncDirectory } from "./durable-file.ts";
 
 /**
  * Creates a directory and any missing parents. Avoids Node's `recursive` option, which hangs on
@@ -20,6 +21,7 @@ export function makeDirectory(path: string, mode?: number): void {
   for (const each of missing) {
     try {
       mkdirSync(each, { mode });
+      syncDirectory(dirname(each));
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       // Another process may make it at the same time.

@@ -1,7 +1,8 @@
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 
+import { replaceFile } from "../config/durable-file.ts";
 import { makeDirectory } from "../config/new-directory.ts";
 import { nearest } from "../config/nearest.ts";
 import type { CallerFiles } from "../connection/certificates.ts";
@@ -72,8 +73,7 @@ function checkContext(file: string, name: string, context: Context | null): void
 /** Replaces the contexts file atomically. */
 export function writeContexts(contexts: Contexts, file: string = contextsFile()): void {
   makeDirectory(dirname(file), 0o700);
-  writeFileSync(`${file}.part`, `${JSON.stringify(contexts, undefined, 2)}\n`, { mode: 0o600 });
-  renameSync(`${file}.part`, file);
+  replaceFile(file, `${JSON.stringify(contexts, undefined, 2)}\n`, 0o600);
 }
 
 /**

@@ -1,12 +1,15 @@
-import { mkdir, open, rename } from "node:fs/promises";
+import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
+
+import { syncDirectory } from "../config/durable-file.ts";
+import { makeDirectory } from "../config/new-directory.ts";
 
 /** Number of buffered characters that triggers a write. */
 const batchMax = 256 * 1024;
 
 /** Writes lines to a file atomically and durably, buffering one batch at a time. */
 export async function writeLines(path: string, lines: Iterable<string>): Promise<void> {
-  await mkdir(dirname(path), { recursive: true });
+  makeDirectory(dirname(path));
   const file = await open(`${path}.part`, "w");
   try {
     let batch = "";
@@ -22,15 +25,5 @@ export async function writeLines(path: string, lines: Iterable<string>): Promise
     await file.close();
   }
   await rename(`${path}.part`, path);
-  await syncDirectory(dirname(path));
-}
-
-/** Syncs a directory so that its new entries survive a power failure. */
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
+  syncDirectory(dirname(path));
 }

@@ -1,9 +1,10 @@
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 
 import { createSecretToken, readSecretTokens, type SecretToken } from "@meridian/security";
 import { isIdentityPart } from "@meridian/transport";
 
 import type { Output } from "../command/options.ts";
+import { replaceFile } from "../config/durable-file.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
@@ -73,8 +74,7 @@ function read(file: string): readonly SecretToken[] {
 
 /** Replaces the file atomically, because running nodes reload it. */
 function write(file: string, tokens: readonly SecretToken[]): void {
-  writeFileSync(`${file}.part`, `${JSON.stringify({ tokens }, undefined, 2)}\n`, { mode: 0o600 });
-  renameSync(`${file}.part`, file);
+  replaceFile(file, `${JSON.stringify({ tokens }, undefined, 2)}\n`, 0o600);
 }
 
 /** Returns a token's non-secret fields. */

@@ -157,7 +157,7 @@ export class EventJournal {
 }
 
 async function writeAnew(file: string, text: string): Promise<void> {
-  await writeFile(`${file}.part`, text);
+  await writeFile(`${file}.part`, text, { flush: true });
   await rename(`${file}.part`, file);
 }
 

@@ -62,7 +62,7 @@ export class GrowthHistory {
     this.#written = this.#written
       .then(async () => {
         await mkdir(dirname(file), { recursive: true });
-        await writeFile(`${file}.part`, text);
+        await writeFile(`${file}.part`, text, { flush: true });
         await rename(`${file}.part`, file);
       })
       .catch((error: unknown) => onFailure(error as Error));

@@ -89,6 +89,6 @@ function readCache(path: string): JWKSCacheInput {
 }
 
 function writeWhole(path: string, text: string): void {
-  writeFileSync(`${path}.part`, text, { mode: 0o600 });
+  writeFileSync(`${path}.part`, text, { mode: 0o600, flush: true });
   renameSync(`${path}.part`, path);
 }
