@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -48,4 +48,14 @@ test("a clock that is set back does not end the samples", () => {
   nowMs = 50 * hourMs;
   history.look(() => size);
   expect(history.samples.map(({ atMs }) => atMs)).toEqual([nowMs]);
+});
+
+test("a damaged line costs only its own sample", () => {
+  const folder = mkdtempSync(join(tmpdir(), "meridian-growth-"));
+  const file = join(folder, "growth.jsonl");
+  const [first, last] = [1, 2].map((atMs) => JSON.stringify({ ...size, atMs }));
+  writeFileSync(file, [first, '{"atMs":', "null", last].join("\n"));
+  const { samples } = new GrowthHistory({ file, wallMs: () => 0, onFailure: () => {} });
+  rmSync(folder, { recursive: true });
+  expect(samples.map(({ atMs }) => atMs)).toEqual([1, 2]);
 });

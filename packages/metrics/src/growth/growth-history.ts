@@ -80,15 +80,22 @@ function thinned(samples: readonly GrowthSample[], nowMs: number): readonly Grow
   });
 }
 
-/** Loads the samples from disk. Returns none if the file is missing or cannot be parsed. */
+/** Loads the samples from disk, skipping damaged lines. Returns none if the file is missing. */
 function samplesIn(file: string): readonly GrowthSample[] {
   try {
     return readFileSync(file, "utf8")
       .split("\n")
-      .filter((line) => line !== "")
-      .map((line) => JSON.parse(line) as GrowthSample)
-      .filter(({ atMs }) => Number.isSafeInteger(atMs));
+      .flatMap((line) => sampleOf(line) ?? []);
   } catch {
     return []; // A new node has none.
+  }
+}
+
+function sampleOf(line: string): GrowthSample | undefined {
+  try {
+    const sample = JSON.parse(line) as GrowthSample;
+    return Number.isSafeInteger(sample.atMs) ? sample : undefined;
+  } catch {
+    return undefined;
   }
 }
