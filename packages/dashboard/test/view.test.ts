@@ -47,3 +47,21 @@ test("regions with known names have a place on the map", () => {
   expect(Object.keys(places)).toEqual(["eu-west", "ap-southeast-1"]);
   expect(land.length).toBeGreaterThan(10_000);
 });
+
+// Each letter is the region of a voter, and each word is a voter group.
+test.each([
+  ["aaabc", 56],
+  ["aab aac c", 56],
+  ["aabbc", 0],
+  ["aaaaa bbb c", 0],
+  ["aaa bbb", 0],
+])("writes are at risk only if one region is a quorum: %s", (layout, entries) => {
+  const fleet = fleetOf();
+  const global = fleet.clusters["global"]!;
+  const members = layout.split(" ").flatMap((group) => {
+    const voter = { ...global.members[0]!, role: "global-voter", group };
+    return group.split("").map((region) => ({ ...voter, region }));
+  });
+  const clusters = { ...fleet.clusters, global: { ...global, members } };
+  expect(viewOf({ ...fleet, clusters }, 0).losses[0]).toMatchObject({ entries });
+});

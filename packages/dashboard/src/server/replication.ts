@@ -73,8 +73,22 @@ export function expectedLosses(
   });
 }
 
-/** Whether the cluster's quorum spans regions, so that two hold each acknowledged write. */
+/**
+ * Whether every quorum spans regions, so that two hold each acknowledged write. A quorum is a
+ * majority of the voters in each of a majority of the voter groups.
+ */
 function isSpread({ members }: ClusterStatus): boolean {
-  const voters = members.filter(({ role }) => role !== "regional-observer");
-  return new Set(voters.map(({ region }) => region)).size > 2;
+  const voters = members.filter(
+    ({ role, state }) => role !== "regional-observer" && state !== "learner",
+  );
+  const names = [...new Set(voters.map(({ group }) => group))];
+  const groups = names.map((name) => voters.filter(({ group }) => group === name));
+  const isQuorum = (region: string): boolean => {
+    return isMajority(groups, (group) => isMajority(group, (voter) => voter.region === region));
+  };
+  return voters.length > 0 && !voters.some(({ region }) => isQuorum(region));
+}
+
+function isMajority<T>(items: readonly T[], test: (item: T) => boolean): boolean {
+  return items.filter((item) => test(item)).length * 2 > items.length;
 }
