@@ -99,12 +99,14 @@ function jsonOf({ node, found }: GrowingNode): object {
   return { node, reachable: found !== undefined, ...found };
 }
 
-/** For each measure, shows the node that reaches its limit first, or else has the highest value. */
-function textOf(trends: readonly NodeTrend[]): string {
+/** For each measure, shows the node that reaches its limit first, or else has the worst value. */
+export function textOf(trends: readonly NodeTrend[]): string {
   const rows = measures.flatMap((measure) => {
     const own = trends.filter((trend) => trend.measure === measure);
+    // Disk counts free bytes, so less is worse.
+    const direction = measure === "disk" ? -1 : 1;
     const [first] = own.toSorted((a, b) => {
-      return (a.metMs ?? Infinity) - (b.metMs ?? Infinity) || b.now - a.now;
+      return (a.metMs ?? Infinity) - (b.metMs ?? Infinity) || direction * (b.now - a.now);
     });
     if (first === undefined) return [];
     const { node, now, perDay, limit, metMs } = first;

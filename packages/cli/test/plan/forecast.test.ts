@@ -2,6 +2,7 @@ import type { GrowthSample } from "@meridian/metrics";
 import { expect, test } from "vitest";
 
 import { forecast, type Measure } from "../../src/plan/forecast.ts";
+import { textOf } from "../../src/plan/grow.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -44,4 +45,16 @@ test("nothing is foretold from less than a day, nor further than the samples car
   expect(forecast([], {})).toEqual({ spanMs: 0, horizonMs: 0, trends: [] });
   expect(trend(25, "memory", 1e9)).toMatchObject({ metMs: undefined });
   expect(trend(25, "nodes", 1_000)?.metMs).toBe(24 * hourMs);
+});
+
+test("with no limit in sight, the table shows the least free disk and the most memory", () => {
+  const trends = (["disk", "memory"] as const).flatMap((measure) => {
+    const flat = { measure, perDay: 0, limit: undefined, metMs: undefined };
+    return [
+      { ...flat, node: "low", now: 1e6 },
+      { ...flat, node: "high", now: 9e6 },
+    ];
+  });
+  expect(textOf(trends)).toMatch(/disk +low/);
+  expect(textOf(trends)).toMatch(/memory +high/);
 });
