@@ -3,12 +3,13 @@ import { isAbsolute, resolve } from "node:path";
 import type { TokenSettings } from "@meridian/security";
 import { z } from "zod";
 
+import { isLoopbackHost } from "./address.ts";
 import { filePath } from "./path-schema.ts";
 
 const isUrl = (text: string): boolean => /^https?:/.test(text);
 /** Rejects plain HTTP except on loopback: replacing the keys in transit allows forged tokens. */
-const isSafe = (text: string): boolean =>
-  !text.startsWith("http:") || /^http:\/\/(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])[:/]/.test(text);
+export const isSafe = (text: string): boolean =>
+  !text.startsWith("http:") || (URL.canParse(text) && isLoopbackHost(new URL(text).hostname));
 
 const issuer = z.strictObject({
   issuer: z.string().min(1),

@@ -4,6 +4,7 @@ import type { TlsFiles } from "@meridian/security";
 import type { Command } from "commander";
 
 import { callerRegionFlag } from "../command/options.ts";
+import { isLoopback } from "../config/address.ts";
 import { plainValue } from "../config/plain.ts";
 import { readText } from "../config/text.ts";
 import { chooseCertificates, chooseToken, type CallerFiles } from "../connection/certificates.ts";
@@ -82,10 +83,9 @@ function certificatesFor(endpoints: string, tokenFile?: string): CallerFiles | u
     const isNamed = endpoints.split(",").some((address) => text.includes(address.trim()));
     return isNamed ? certificatesIn(topology, tokenFile) : undefined;
   }
-  const isHere = /^(localhost|127\.|\[?::1)/;
   const isMeant = endpoints.split(",").some((text) => {
     const address = text.trim();
-    return known.split(",").includes(address) || !isHere.test(address);
+    return known.split(",").includes(address) || !isLoopback(address);
   });
   return isMeant ? tls : undefined;
 }

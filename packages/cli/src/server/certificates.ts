@@ -4,7 +4,7 @@ import type { WatchedCertificates } from "@meridian/security";
 import { systemClock } from "@meridian/serving";
 import { identityOfNames, identityUri } from "@meridian/transport";
 
-import { parseAddress } from "../config/address.ts";
+import { isLoopback } from "../config/address.ts";
 import type { NodeConfig } from "../config/node-config.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
@@ -78,10 +78,4 @@ const halfOpenNotice =
 export function isOpen({ tls, listen }: Pick<NodeConfig, "tls" | "listen">): boolean {
   const takesPlain = typeof tls === "object" ? tls.plain === "accept" : tls === undefined;
   return takesPlain && !isLoopback(listen);
-}
-
-/** Whether only this machine can connect to an address. */
-function isLoopback(address: string): boolean {
-  const host = parseAddress(address)?.host ?? "";
-  return host === "localhost" || host === "::1" || host.startsWith("127.");
 }
