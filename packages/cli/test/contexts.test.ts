@@ -135,3 +135,21 @@ test("named endpoints get the certificates of the context in use, if they are it
   // A platform on this machine that the context does not know may be in plain text.
   expect(["127.0.0.1:7500", "localhost:7400"].map(shownTo)).toEqual([false, false]);
 });
+
+test.each(["endpoints", "topology"])("a context with %s matches whole addresses", (kind) => {
+  const [pem, topology] = [join(directory, "a.pem"), join(directory, "t.yaml")];
+  writeFileSync(pem, `${pair.certificate}${pair.key}`);
+  const tls = { authority: pem, certificate: pem, key: pem };
+  const address = "127.0.0.1:7400";
+  const nodes = [{ name: "a", region: "eu", role: "regional-voter", address }];
+  writeFileSync(topology, JSON.stringify({ tls, nodes }));
+  add("prod", kind === "topology" ? { topology } : { endpoints: address, ...tls });
+  const own = [address, `https://${address}/`, `${address},`];
+  const others = ["http://127.0.0.1:7500", "127.0.0.1:7500,", "127.0.0.1:740"];
+  const shown = [...own, ...others].filter((endpoints) => {
+    const command = new Command("x").option("--context <name>").option("--endpoints <list>");
+    takeContext(command.parse(["--endpoints", endpoints], { from: "user" }));
+    return commandCredentials().tls !== undefined;
+  });
+  expect(shown).toEqual(own);
+});

@@ -58,3 +58,8 @@ export function isLoopbackHost(host: string): boolean {
 export function isLoopback(address: string): boolean {
   return isLoopbackHost(parseAddress(address)?.host ?? "");
 }
+
+/** Extracts host:port from an endpoint URL. Other text passes through. */
+export function withoutScheme(text: string): string {
+  return text.replace(/^(?:(?:https?|grpc):\/\/)?([^/]+)\/?$/i, "$1");
+}

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 
-import { parseAddress, wrongAddress } from "../config/address.ts";
+import { parseAddress, withoutScheme, wrongAddress } from "../config/address.ts";
 import { nearest } from "../config/nearest.ts";
 import type { TierName } from "../config/role.ts";
 import {
@@ -109,7 +109,7 @@ function hostAndPort(text: string): string {
         "or write host:port for plain text",
     );
   }
-  return text.replace(/^(?:(?:https?|grpc):\/\/)?([^/]+)\/?$/i, "$1");
+  return withoutScheme(text);
 }
 
 function inTopology(file: string, asked: string | undefined): Whereabouts {

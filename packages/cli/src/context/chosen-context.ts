@@ -4,9 +4,10 @@ import type { TlsFiles } from "@meridian/security";
 import type { Command } from "commander";
 
 import { callerRegionFlag } from "../command/options.ts";
-import { isLoopback } from "../config/address.ts";
+import { isLoopback, withoutScheme } from "../config/address.ts";
 import { plainValue } from "../config/plain.ts";
 import { readText } from "../config/text.ts";
+import { readTopology } from "../config/topology.ts";
 import { chooseCertificates, chooseToken, type CallerFiles } from "../connection/certificates.ts";
 import { localTopology } from "../connection/whereabouts.ts";
 import { findContext, readContexts, type Context } from "./contexts.ts";
@@ -78,16 +79,32 @@ function certificatesFor(endpoints: string, tokenFile?: string): CallerFiles | u
   const contexts = readContexts();
   const { current } = contexts;
   const { tls, topology, endpoints: known = "" } = contexts.contexts[current ?? ""] ?? {};
-  if (topology !== undefined) {
-    const text = existsSync(topology) ? readText(topology) : "";
-    const isNamed = endpoints.split(",").some((address) => text.includes(address.trim()));
-    return isNamed ? certificatesIn(topology, tokenFile) : undefined;
+  const named = addressesOf(endpoints);
+  const own = topology === undefined ? addressesOf(known) : addressesIn(topology);
+  const isKnown = named.some((address) => own.includes(address));
+  if (topology !== undefined) return isKnown ? certificatesIn(topology, tokenFile) : undefined;
+  // An https URL asks for TLS even on loopback, as through a tunnel.
+  const asksForTls = /(?:^|,)\s*https:/i.test(endpoints);
+  return isKnown || asksForTls || named.some((address) => !isLoopback(address)) ? tls : undefined;
+}
+
+/** Splits a list of endpoints. Unlike `endpointsOf`, it works before certificates are chosen. */
+function addressesOf(list: string): readonly string[] {
+  return list
+    .split(",")
+    .map((text) => withoutScheme(text.trim()))
+    .filter((text) => text !== "");
+}
+
+/** Every address in a topology file. */
+function addressesIn(file: string): readonly string[] {
+  try {
+    const { control, nodes } = readTopology(file);
+    const addresses = nodes.flatMap((node) => [node.address, ...Object.values(node.addressFrom)]);
+    return control === undefined ? addresses : [control, ...addresses];
+  } catch {
+    return []; // A missing or damaged file must not stop a command that names its own endpoints.
   }
-  const isMeant = endpoints.split(",").some((text) => {
-    const address = text.trim();
-    return known.split(",").includes(address) || !isLoopback(address);
-  });
-  return isMeant ? tls : undefined;
 }
 
 function contextFor(asked: string, isNamed: boolean): Context | undefined {
