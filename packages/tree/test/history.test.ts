@@ -1,6 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
+import { FormerValues, type Value } from "../src/values/former-values.ts";
 import type { Position, Transaction } from "../src/index.ts";
 import { History } from "../src/history/history.ts";
 import { Cluster, type ClusterOptions } from "./support/cluster.ts";
@@ -239,8 +240,6 @@ function nameOf({ origin, index }: Transaction): string {
 }
 
 test("only the newest transactions stay objects", async () => {
-  setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as () => void;
   const kept = history(20_000);
   const added: WeakRef<Transaction>[] = [];
   for (let index = 1; index <= 4_000; index += 1) {
@@ -248,10 +247,7 @@ test("only the newest transactions stay objects", async () => {
     added.push(new WeakRef(one));
     kept.add(index, one);
   }
-  // Objects used in this turn of the event loop stay alive until its end.
-  await new Promise((resolve) => setImmediate(resolve));
-  collect();
-  const alive = added.filter((one) => one.deref() !== undefined).length;
+  const alive = await aliveAmong(added);
   expect(indexes(keptSince(kept, 0))).toHaveLength(4_000);
   expect(alive).toBeLessThanOrEqual(1_100);
 });
@@ -290,3 +286,24 @@ test("after any mix of changes and drops, exactly the unseen ones return", () =>
     }
   }
 });
+
+test("former values beyond their bound do not stay in memory", async () => {
+  const former = new FormerValues("/", 0, { countMax: 1_000, bytesMax: 105_000 });
+  const noted = Array.from({ length: 100 }, (_, at) => {
+    const value = { data: new Uint8Array(10_000) } as Value;
+    former.note("/a", at + 1, value);
+    return new WeakRef(value);
+  });
+  expect(await aliveAmong(noted)).toBeLessThanOrEqual(11);
+  expect(former.floor).toBe(90);
+});
+
+/** Number of objects that survive a garbage collection. */
+async function aliveAmong(objects: readonly WeakRef<object>[]): Promise<number> {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc") as () => void;
+  // Objects used in this turn of the event loop stay alive until its end.
+  await new Promise((resolve) => setImmediate(resolve));
+  collect();
+  return objects.filter((one) => one.deref() !== undefined).length;
+}

@@ -1,7 +1,7 @@
 /** A bounded queue between a producer and its readers. */
 export class EventQueue<T> {
   readonly #max: number;
-  #items: T[] = [];
+  #items: (T | undefined)[] = [];
   #first = 0;
   #isOver = false;
   #error: Error | undefined;
@@ -51,6 +51,8 @@ export class EventQueue<T> {
   take(): Promise<T | undefined> {
     const item = this.#items[this.#first];
     if (item !== undefined) {
+      // An event may hold a megabyte, which must not stay until the array is compacted.
+      this.#items[this.#first] = undefined;
       this.#first += 1;
       if (this.#first >= 1_024) {
         this.#items = this.#items.slice(this.#first);

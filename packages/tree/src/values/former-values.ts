@@ -33,7 +33,8 @@ export class FormerValues {
   readonly #limits: FormerValueLimits;
   /** Former values by path, oldest first. */
   readonly #byPath = new Map<string, Former[]>();
-  #order: Former[] = [];
+  /** All of them, oldest first. Those before `#first` are dropped. */
+  #order: (Former | undefined)[] = [];
   #first = 0;
   #bytes = 0;
   #floor: number;
@@ -83,6 +84,7 @@ export class FormerValues {
   #drop(): void {
     const oldest = this.#order[this.#first];
     if (oldest === undefined) return;
+    this.#order[this.#first] = undefined;
     this.#first += 1;
     this.#bytes -= sizeOf(oldest);
     this.#floor = oldest.until;
