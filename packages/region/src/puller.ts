@@ -149,9 +149,9 @@ export class Puller {
     return this.#follower.connected;
   }
 
-  /** When a part of a large frame arrived last. */
-  get movedAtMs(): number {
-    return this.#follower.movedAtMs;
+  /** The last sign that the origin can be reached, even if its mirror is old. */
+  get contactAtMs(): number {
+    return this.#follower.contactAtMs;
   }
 
   get traffic(): LinkTraffic {

@@ -363,10 +363,10 @@ export class RegionalMember {
     this.#guests?.look();
   }
 
-  /** A region that receives a large change over a slow link is behind, but not cut off. */
+  /** While large changes cross slow links, a region is behind, but not cut off. */
   #globalSilenceMs(nowMs: number): number {
-    const movedAtMs = this.#pullers.get(globalCluster)?.movedAtMs ?? -Infinity;
-    return Math.min(this.member.ageMs(globalCluster), nowMs - movedAtMs);
+    const contactAtMs = this.#pullers.get(globalCluster)?.contactAtMs ?? -Infinity;
+    return Math.min(this.member.ageMs(globalCluster), nowMs - contactAtMs);
   }
 
   #observe(): void {

@@ -296,6 +296,27 @@ test("a region that was away for long begins its mirrors anew", async () => {
   ]);
 });
 
+test("a region whose producer lags behind a slow link is behind, and not cut off", async () => {
+  const { scene, members, global, west } = await started(8);
+  const strict = await clientOf(scene, global, 1);
+  const slow = global.names.filter((name) => name !== global.leader?.place.node).slice(0, 1);
+  const fast = global.names.filter((name) => !slow.includes(name));
+  scene.link(west.names, fast, { cut: true });
+  await scene.run(20_000);
+  const leader = members.get(west.leader?.place.node ?? "");
+  expect(leader?.member.partitionState()).toBe("CONNECTED");
+  const before = leader?.partitionEvents.length;
+  scene.link(slow, fast, { bytesPerSecond: 125_000 });
+  await scene.answered(strict.create("/global/x", "x".repeat(1_000_000)));
+  await scene.run(7_000);
+  expect(leader?.member.ageMs("global")).toBeGreaterThan(6_000);
+  expect(leader?.partitionEvents.slice(before)).toEqual([]);
+  // The same producer without its quorum is no way to the global tier.
+  scene.link(slow, fast, { cut: true });
+  await scene.run(7_000);
+  expect(leader?.member.partitionState()).toBe("ISOLATED");
+});
+
 test("the stated age of a mirror is true while its origin is cut off", async () => {
   const { scene, global, west } = await started(9);
   const old = global.leader?.place.node ?? "";

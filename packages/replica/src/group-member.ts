@@ -334,6 +334,11 @@ export class GroupMember implements ServingNode {
     return contact.freshness.ageMs(cluster, index, this.#options.clock.nowMs());
   }
 
+  get quorumAgeMs(): number | undefined {
+    const proof = this.replica.contact.freshness.newest(this.place.cluster);
+    return proof && this.#options.clock.nowMs() - proof.asOfMs;
+  }
+
   reach(cursor: Position): number {
     return this.replica.contact.coverage.reach(cursor);
   }

@@ -74,6 +74,11 @@ export interface ServingNode {
    */
   ageMs(cluster: string): number;
   /**
+   * Time since the last proof that the node's own cluster has a quorum. It stays small while the
+   * node only lags behind. Undefined without a proof.
+   */
+  readonly quorumAgeMs?: number | undefined;
+  /**
    * Index of another cluster up to which this node's mirror is complete, given the mirror's cursor.
    */
   reach(cursor: Position): number;

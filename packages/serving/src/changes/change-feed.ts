@@ -619,7 +619,9 @@ class Consumer implements FrameHandler<IFollowFrame> {
     });
     const heldMs = Math.ceil(this.#clock.nowMs() - this.#echoedAtMs);
     const seen = isAll && ownOnly ? this.#seen() : [];
-    return { position, echoMs: this.#echoMs, heldMs, ages, seen };
+    const provenMs = ownOnly && place.tier === "global" ? this.#member.quorumAgeMs : undefined;
+    const quorumAgeMs = provenMs === undefined ? 0 : Math.max(1, Math.ceil(provenMs));
+    return { position, echoMs: this.#echoMs, heldMs, ages, seen, quorumAgeMs };
   }
 
   /** How far other clusters were taken over here, now and then: see `EventualZones.forget`. */

@@ -99,6 +99,11 @@ const askPeriodMs = 2_000;
 const silenceMaxMs = 4_000;
 /** A producer further behind its own cluster than this is left, if there are others. */
 const producerAgeMaxMs = 3_000;
+/**
+ * The same for a producer that reaches its quorum. A large value takes seconds over a slow link,
+ * and another producer would have to send it over that link again.
+ */
+const laggingAgeMaxMs = 10_000;
 const backoffMinMs = 100;
 const backoffMaxMs = 2_000;
 /** Maximum size of an unpacked frame; the same as for one that was not packed. */
@@ -117,7 +122,7 @@ export class ChangeFollower {
   #failures = 0;
   #openedAtMs = 0;
   #heardAtMs = 0;
-  #movedAtMs = -Infinity;
+  #contactAtMs = -Infinity;
   #stopped = false;
   /** Processed bytes whose credit was not returned yet. */
   #creditBytes = 0;
@@ -145,9 +150,12 @@ export class ChangeFollower {
     return this.#opened;
   }
 
-  /** When a part of a frame arrived last that was not complete with it. */
-  get movedAtMs(): number {
-    return this.#movedAtMs;
+  /**
+   * The last sign that the origin can be reached, even if its data here is old: a part of a large
+   * frame or of a snapshot, or the proof of a quorum that the producer reports.
+   */
+  get contactAtMs(): number {
+    return this.#contactAtMs;
   }
 
   /** Round trip to the producer in milliseconds, and the bytes that it has sent. */
@@ -201,8 +209,8 @@ export class ChangeFollower {
       },
       onPart: () => {
         if (this.#stream !== stream) return;
-        this.#movedAtMs = clock.nowMs();
-        this.#heardAtMs = this.#movedAtMs;
+        this.#contactAtMs = clock.nowMs();
+        this.#heardAtMs = this.#contactAtMs;
       },
       onClose: (error) => {
         if (this.#stream === stream) this.#lost(error);
@@ -239,9 +247,17 @@ export class ChangeFollower {
     this.#heardAtMs = clock.nowMs();
     if (frame.opened !== undefined) this.#onOpened(frame.opened);
     this.#measure(frame.bookmark);
+    this.#noteContact(frame);
     if (frame.bookmark !== undefined) onHeard?.(frame.bookmark);
     this.#frames.push(frame);
     if (!this.#isScheduled) this.#handOver();
+  }
+
+  #noteContact({ bookmark, costBytes }: IChangeFrame): void {
+    const isSeed = bookmark === undefined && costBytes > 0;
+    const ageMs = bookmark?.quorumAgeMs ?? 0;
+    if (isSeed || ageMs > 0)
+      this.#contactAtMs = Math.max(this.#contactAtMs, this.#heardAtMs - ageMs);
   }
 
   /** Hands over the next frame. Those after it wait until other input is read. */
@@ -319,11 +335,13 @@ export class ChangeFollower {
   /**
    * Leaves a producer that is cut off from its cluster. It still answers, but its data gets older.
    */
-  #leaveOutdated({ position, ages }: IBookmark): void {
+  #leaveOutdated({ position, ages, quorumAgeMs }: IBookmark): void {
     const { producers, clock } = this.#options;
     const ageMs = ages.find(({ origin }) => origin === position?.cluster)?.ageMs ?? 0;
     const isNew = clock.nowMs() - this.#openedAtMs < producerAgeMaxMs;
-    if (ageMs <= producerAgeMaxMs || isNew || producers.length < 2) return;
+    const isLagging = quorumAgeMs > 0 && quorumAgeMs <= producerAgeMaxMs;
+    if (ageMs <= (isLagging ? laggingAgeMaxMs : producerAgeMaxMs) || isNew || producers.length < 2)
+      return;
     this.restart("the producer is out of date");
   }
 

@@ -141,7 +141,7 @@ test("a producer whose large frame is still arriving is not silent", async () =>
     consumer.stream.handler.onPart?.();
   }
   expect(consumer.streams).toHaveLength(1);
-  expect(consumer.follower.movedAtMs).toBe(consumer.clock.nowMs());
+  expect(consumer.follower.contactAtMs).toBe(consumer.clock.nowMs());
   await consumer.time.run(8_000);
   expect(consumer.streams[0]?.closed).toBe(true);
 });

@@ -505,6 +505,8 @@ export interface IBookmark {
   readonly ages: readonly IOriginAge[];
   /** To regions, now and then: how far the producer has taken over each cluster. Everything that the producer wrote before that was sent. */
   readonly seen: readonly IPosition[];
+  /** From the global tier to regions: milliseconds since the producer last had proof of a quorum, whether or not it has applied everything; 0: unknown. */
+  readonly quorumAgeMs: number;
 }
 /** Codec of Bookmark. */
 export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readBookmark);
@@ -533,6 +535,9 @@ export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
       writePosition(item, w);
       w.ldelim();
     }
+  if (m.quorumAgeMs !== undefined && m.quorumAgeMs !== 0) {
+    writeUint64(w.uint32(328), m.quorumAgeMs);
+  }
 }
 
 export function readBookmark(r: Reader): IBookmark {
@@ -541,6 +546,7 @@ export function readBookmark(r: Reader): IBookmark {
   let heldMsValue = 0;
   const agesValue: IOriginAge[] = [];
   const seenValue: IPosition[] = [];
+  let quorumAgeMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -559,6 +565,9 @@ export function readBookmark(r: Reader): IBookmark {
       case 322:
         seenValue.push(readNested(r, readPosition));
         break;
+      case 328:
+        quorumAgeMsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -569,6 +578,7 @@ export function readBookmark(r: Reader): IBookmark {
     heldMs: heldMsValue,
     ages: agesValue,
     seen: seenValue,
+    quorumAgeMs: quorumAgeMsValue,
   };
 }
 

@@ -618,6 +618,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 heldMs: { type: "uint32", id: 3, protoName: "held_ms" },
                 ages: { rule: "repeated", type: "OriginAge", id: 4 },
                 seen: { rule: "repeated", type: "Position", id: 40 },
+                quorumAgeMs: { type: "uint64", id: 41, protoName: "quorum_age_ms" },
               },
             },
             OriginAge: {
