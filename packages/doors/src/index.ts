@@ -3,6 +3,7 @@ export { etcdBackend } from "./backends/etcd-backend.ts";
 export type { BackendOptions } from "./backends/note.ts";
 export { zookeeperBackend } from "./backends/zookeeper-backend.ts";
 export { EtcdDoor, type EtcdDoorOptions } from "./etcd/door.ts";
+export { loadMethods as etcdMethods, type Method as EtcdMethod } from "./etcd/protocol/protocol.ts";
 export type { NodeAccess, Visitor } from "./node/access.ts";
 export { OwnerNode, type OwnerNodeOptions } from "./node/owner-node.ts";
 export { OwnNode } from "./node/own-node.ts";

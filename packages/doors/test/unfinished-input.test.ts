@@ -17,14 +17,14 @@ const mebibyte = 1 << 20;
 const manyRequests = 30;
 
 test.each(["/etcdserverpb.KV/Put", "/etcdserverpb.Watch/Watch"])(
-  "an etcd client cannot begin any number of requests: %s",
+  "etcd clients cannot begin any number of requests: %s",
   async (path) => {
     const live = await openDoors();
     closing.push(() => live.close());
-    const session = http2.connect(`http://${live.doors[0]?.address}`);
-    session.on("error", () => undefined);
-    closing.push(() => session.close());
     const ends = Array.from({ length: manyRequests }, () => {
+      const session = http2.connect(`http://${live.doors[0]?.address}`);
+      session.on("error", () => undefined);
+      closing.push(() => session.close());
       const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
       const stream = session.request({ ...head, te: "trailers" });
       stream.on("error", () => undefined);

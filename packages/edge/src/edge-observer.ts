@@ -221,11 +221,7 @@ export class EdgeObserver implements ServingNode {
   services(): Services {
     const { clock, topology } = this.#options;
     return {
-      coordination: {
-        session: (stream, caller) => this.sessions.accept(stream, caller),
-        execute: (request, caller) => this.sessions.answer(request, caller),
-        watch: (watch, stream, caller) => this.sessions.watch(watch, stream, caller),
-      },
+      coordination: this.sessions.handlers(),
       changes: { follow: (stream, caller) => this.#feed.accept(stream, caller) },
       admin: {
         status: () => prepareDigest(this.tree, clock).then(() => this.status()),

@@ -391,11 +391,7 @@ export class GroupMember implements ServingNode {
     return {
       peers,
       admin: { ...admin, roster, quotas: (caller) => quotasResponse(this.tree, caller) },
-      coordination: {
-        session: (stream, caller) => this.sessions.accept(stream, caller),
-        execute: (request, caller) => this.sessions.answer(request, caller),
-        watch: (watch, stream, caller) => this.sessions.watch(watch, stream, caller),
-      },
+      coordination: this.sessions.handlers(),
       changes: { follow: (stream, caller) => this.feed.accept(stream, caller) },
     };
   }

@@ -52,6 +52,7 @@ export {
   type TraceSpan,
   type TraceStep,
 } from "./traces/traces.ts";
+export { type HeldClient, LargeWrites, type StreamWrites } from "./writes/large-writes.ts";
 export type { OfferedWrite, WriteOutcome } from "./writes/offered-write.ts";
 export { refuseUnreadable, writtenPaths } from "./writes/write-check.ts";
 export { type OperationChannel, ZoneCheck } from "./writes/zone-check.ts";

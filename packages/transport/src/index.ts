@@ -85,3 +85,6 @@ export type {
   FrameHandler,
   FrameStream,
 } from "./streams/stream.ts";
+export { type BulkStep, BulkWork, ClientLoad } from "./bulk-work.ts";
+export { BegunMessage } from "./grpc/input/begun-message.ts";
+export type { UploadSlots } from "./upload-slots.ts";

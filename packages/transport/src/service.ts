@@ -53,6 +53,7 @@ import type {
   IZonesResponse,
 } from "@meridian/wire";
 import type { PeerHandler } from "./peers/peer.ts";
+import type { BulkWork } from "./bulk-work.ts";
 import type { Acceptor, Caller, FrameStream } from "./streams/stream.ts";
 
 /** A value, or a promise of it. A rejection with a MeridianError reaches the caller unchanged. */
@@ -81,6 +82,8 @@ export interface WatchHandler {
 /** The handlers of the service Coordination. */
 export interface CoordinationHandlers {
   readonly session: SessionAcceptor;
+  /** The node's bulk work, which includes reading large messages. Default: they are not paced. */
+  readonly bulk?: BulkWork | undefined;
   /** Executes one operation without a session. `caller.signal` aborts when the caller leaves. */
   execute(request: IRequest, caller: Caller): Eventually<Executed>;
   /** Opens a watch without a session. `stream.close` ends it. */

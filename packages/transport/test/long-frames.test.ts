@@ -105,3 +105,37 @@ test("a server hears of the parts of a frame before it is complete", async () =>
   await client.received(1);
   expect(partsBefore).toBeGreaterThan(0);
 });
+
+test("a frame of very many requests arrives in portions, and none while it is held", async () => {
+  const [grpc] = networks.filter(({ name }) => /grpc/i.test(name));
+  const frames: IClientFrame[] = [];
+  let whileHeld = 0;
+  const session: typeof echo.session = (stream) => {
+    let isHeld = false;
+    const hold = (now: boolean): void => stream.hold?.((isHeld = now));
+    const onFrame = (frame: IClientFrame): void => {
+      frames.push(frame);
+      if (isHeld) whileHeld += 1;
+      if (frame.goodbye) stream.close();
+      hold(true);
+      setImmediate(hold, false);
+    };
+    return { ...idle, onFrame };
+  };
+  const { address } = track(await grpc!.serve({ coordination: { ...echo, session } }));
+  const client = new Recorder<IServerFrame>();
+  const stream = track(grpc!.channel(address)).session(client);
+  const requests = Array.from({ length: 2_500 }, (_, id) => ({ id }));
+  stream.send({ hello: { region: "r" }, requests, acknowledged: 7 });
+  stream.send({ goodbye: true });
+  await client.closed;
+  const seen = frames.map((each) => [each.hello?.region, each.requests.length, each.acknowledged]);
+  expect(seen).toEqual([
+    ["r", 1_024, 0],
+    [undefined, 1_024, 0],
+    [undefined, 452, 7],
+    [undefined, 0, 0],
+  ]);
+  expect(frames.flatMap((frame) => frame.requests.map(({ id }) => ({ id })))).toEqual(requests);
+  expect(whileHeld).toBe(0);
+});

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
+import { BulkWork } from "../src/bulk-work.ts";
 import { ReadTurns } from "../src/grpc/input/read-turns.ts";
+import { UploadSlots } from "../src/upload-slots.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 /** A connection whose reading is switched on and off. */
@@ -12,26 +14,75 @@ class Connection {
 
 function connected(count: number) {
   const clock = new VirtualClock();
-  const turns = new ReadTurns(clock);
+  const bulk = new BulkWork(clock);
+  const uploads = new UploadSlots(clock);
   const all = Array.from({ length: count }, () => {
     const connection = new Connection();
-    return { connection, arrived: turns.of(connection) };
+    const turns = new ReadTurns(connection, bulk, uploads, clock);
+    return { connection, turns, arrived: (bytes: number) => turns.arrived(bytes, 200_000) };
   });
   const read = (): readonly boolean[] => all.map(({ connection }) => connection.isRead);
-  return { clock, all, read };
+  return { bulk, clock, all, read };
 }
 
-test("clients with large messages take turns, and none waits for ever", () => {
-  const { clock, all, read } = connected(5);
+test("beside interactive clients, large messages take turns, and none waits for ever", () => {
+  const { bulk, clock, all, read } = connected(4);
+  bulk.noteInteractive({});
   for (const { arrived } of all) arrived(100_000);
-  expect(read()).toEqual([false, false, false, false, false]);
-  clock.advance(1);
-  expect(read()).toEqual([true, true, false, false, false]);
+  expect(read()).toEqual([false, false, false, false]);
+  clock.advance(0);
+  expect(read()).toEqual([true, true, false, false]);
   all[0]?.arrived(100_000);
   clock.advance(1);
-  expect(read()).toEqual([false, true, true, true, false]);
-  clock.advance(1);
-  expect(read()).toEqual([true, true, true, true, true]);
+  expect(read()).toEqual([false, true, true, true]);
+  clock.advance(2);
+  expect(read()).toEqual([true, true, true, true]);
+});
+
+test("a fifth large message waits until one is whole, or has a slow sender", () => {
+  const { clock, all, read } = connected(6);
+  for (const { arrived } of all) arrived(100_000);
+  clock.advance(100);
+  expect(read().slice(3)).toEqual([true, false, false]);
+  all[0]?.turns.arrived(100, 0);
+  clock.advance(0);
+  expect(read().slice(3)).toEqual([true, true, false]);
+  clock.advance(150);
+  expect(read()).not.toContain(false);
+});
+
+test("a connection whose message ends while it waits for a slot is read again", () => {
+  const { clock, all, read } = connected(5);
+  for (const { arrived } of all) arrived(100_000);
+  all[4]?.turns.arrived(0, 0);
+  clock.advance(0);
+  expect(read()).not.toContain(false);
+});
+
+test("however many senders stall, no large message waits for more than five seconds", () => {
+  const { clock, all, read } = connected(200);
+  for (const { arrived } of all) arrived(100_000);
+  clock.advance(5_000);
+  expect(read()).not.toContain(false);
+});
+
+test("beside interactive clients, new connections are read in turn, and all of them soon", () => {
+  const { bulk, clock, all, read } = connected(1_000);
+  bulk.noteInteractive({});
+  for (const { turns } of all) turns.begin();
+  clock.advance(0);
+  expect(read().slice(0, 2)).toEqual([true, false]);
+  clock.advance(200);
+  bulk.noteInteractive({});
+  clock.advance(100);
+  expect(read()).not.toContain(false);
+});
+
+test("without interactive clients, large messages are read again in the next turn", () => {
+  const { clock, all, read } = connected(3);
+  for (const { arrived } of all) arrived(100_000);
+  clock.advance(0);
+  expect(read()).toEqual([true, true, true]);
 });
 
 test("a client that sends little is always read", () => {

@@ -22,6 +22,10 @@ export class VirtualClock implements TransportClock {
     };
   }
 
+  defer(callback: () => void): void {
+    this.after(0, callback);
+  }
+
   /** Advances the clock by `ms` and runs every callback that becomes due. */
   advance(ms: number): void {
     const untilMs = this.#nowMs + ms;

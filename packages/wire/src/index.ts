@@ -1,3 +1,4 @@
+export { clientFramePortions } from "./client-frame-portions.ts";
 export type { Codec, Encodable, Method } from "./codec.ts";
 export {
   MeridianError,
@@ -10,6 +11,7 @@ export {
   type MeridianErrorOptions,
 } from "./errors.ts";
 export * from "./generated/index.ts";
+export { PartsWriter } from "./parts-writer.ts";
 export { PlainNodeReader } from "./plain-node.ts";
 export { plainNodeBytesMax, type PlainNodeFields, PlainNodeWriter } from "./plain-node-writer.ts";
 export { type DecodedTally, type DecodedValue, type DecodedVersion } from "./replicated-value.ts";

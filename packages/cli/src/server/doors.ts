@@ -60,6 +60,7 @@ export async function openDoors(
       tellsPaths: () => member !== undefined && member.tree.rules === undefined,
       security,
       input,
+      bulk: coordination.bulk,
       log,
     });
     log.info({ listen: door.address, root: place.root }, "ZooKeeper clients may connect");

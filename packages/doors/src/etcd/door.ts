@@ -36,6 +36,9 @@ export interface EtcdDoorOptions {
 /** How often watches that want to know hear how far everything has been told, as in etcd. */
 const progressMs = 10 * 60_000;
 
+/** Longest wait of a new connection for its turn. etcdctl gives up after two seconds. */
+const admitMsMax = 1_500;
+
 /** Lets unmodified clients of etcd v3 work on a node. */
 export class EtcdDoor {
   readonly #port: Port;
@@ -95,12 +98,17 @@ export class EtcdDoor {
       input,
       pagesOf(store, () => port.connections),
     );
-    const grpc = new GrpcServer(methods, handlers, input, (stream, head) => {
-      gateway.adoptStream(stream, head);
-    });
+    const grpc = new GrpcServer(
+      methods,
+      handlers,
+      { input, pace: member.sessions },
+      (stream, head) => {
+        gateway.adoptStream(stream, head);
+      },
+    );
     const port: Port = new Port(
       {
-        http2: (socket) => grpc.adopt(socket),
+        http2: (socket) => member.sessions.bulk.admit(admitMsMax, () => grpc.adopt(socket)),
         http1: (socket) => gateway.adopt(socket),
       },
       options.security,

@@ -3,6 +3,7 @@ import {
   type Encodable,
   Hello,
   type IClientFrame,
+  type IResponse,
   type IServerFrame,
   ServerFrame,
 } from "@meridian/wire";
@@ -21,7 +22,7 @@ export class OwnStream implements NodeStream {
   readonly #gone = new AbortController();
   #node: FrameHandler<IClientFrame> | undefined;
   /** Frames that the door has not been told yet. */
-  #untold: Buffer[] = [];
+  #untold: IServerFrame[] = [];
   #untoldBytes = 0;
   #isScheduled = false;
   /** Set once the stream has ended; the door learns of it after the last frame. */
@@ -33,7 +34,7 @@ export class OwnStream implements NodeStream {
     this.#visitor = visitor;
     this.nodeSide = new NodeSide({
       buffered: () => this.bufferedBytes,
-      say: (frame) => this.#say(frame),
+      say: (frame, bytes) => this.#say(frame, bytes),
       end: (error) => this.#finish(error),
     });
   }
@@ -74,10 +75,10 @@ export class OwnStream implements NodeStream {
     if (this.#end === undefined) this.#node?.onDrain?.();
   }
 
-  #say(frame: Buffer): void {
+  #say(frame: IServerFrame, bytes: number): void {
     if (this.#end !== undefined) return;
     this.#untold.push(frame);
-    this.#untoldBytes += frame.byteLength;
+    this.#untoldBytes += bytes;
     this.#schedule();
   }
 
@@ -99,7 +100,7 @@ export class OwnStream implements NodeStream {
     const frames = this.#untold;
     this.#untold = [];
     this.#untoldBytes = 0;
-    for (const frame of frames) this.#handler.onFrame(ServerFrame.decode(frame));
+    for (const frame of frames) this.#handler.onFrame(frame);
     if (this.#end === undefined) return this.drained();
     if (this.#isOver || this.#untold.length > 0) return;
     this.#isOver = true;
@@ -110,7 +111,7 @@ export class OwnStream implements NodeStream {
 /** What a stream does for the half that the node holds. */
 interface NodeSideActions {
   readonly buffered: () => number;
-  readonly say: (frame: Buffer) => void;
+  readonly say: (frame: IServerFrame, bytes: number) => void;
   readonly end: (error: Error | undefined) => void;
 }
 
@@ -127,14 +128,32 @@ class NodeSide implements AcceptedStream<Encodable<IServerFrame>> {
   }
 
   send(frame: Encodable<IServerFrame>): void {
-    this.#actions.say(ServerFrame.encode(frame));
+    this.sendEncoded(ServerFrame.encode(frame));
   }
 
   sendEncoded(frame: Buffer): void {
-    this.#actions.say(frame);
+    this.#actions.say(ServerFrame.decode(frame), frame.byteLength);
+  }
+
+  sendLarge(frame: Encodable<IServerFrame>): void {
+    const values = (frame.responses ?? []).map(({ node }) => node?.data ?? nothing);
+    // Encoding fills in the fields that the node left out. The values stay outside of it.
+    const responses = frame.responses?.map((response) => withData(response, nothing));
+    const rest = ServerFrame.encode({ ...frame, responses });
+    const whole = ServerFrame.decode(rest);
+    this.#actions.say(
+      { ...whole, responses: whole.responses.map((each, at) => withData(each, values[at])) },
+      values.reduce((bytes, value) => bytes + value.byteLength, rest.byteLength),
+    );
   }
 
   close(error?: Error): void {
     this.#actions.end(error);
   }
+}
+
+const nothing = new Uint8Array(0);
+
+function withData<T extends Encodable<IResponse>>(response: T, data: Uint8Array = nothing): T {
+  return response.node === undefined ? response : { ...response, node: { ...response.node, data } };
 }

@@ -1,12 +1,15 @@
+import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 
 /** Place of one answer among all that a connection sends. */
 export interface Place {
   /** Undefined until it is known. */
-  answer: readonly Buffer[] | undefined;
+  answer: readonly Packet[] | undefined;
   /** Events that must not overtake the answer. */
   after: Buffer[] | undefined;
   readonly openedMs: number;
+  /** Size of the request. */
+  readonly bytes: number;
 }
 
 /**
@@ -15,16 +18,17 @@ export interface Place {
  * watch that was known before it, so that a client has its watch before it hears of it.
  */
 export class AnswerQueue {
-  readonly #write: (packet: Buffer) => void;
+  readonly #write: (packet: Packet) => void;
   readonly #traffic: Traffic;
-  #places: Place[] = [];
+  #places: (Place | undefined)[] = [];
   /** Places before this one have been sent. */
   #first = 0;
   /** Latest place with the answer to a watch that has not been sent. */
   #latest: Place | undefined;
+  #bytes = 0;
 
   /** `traffic` records how long each answer took. */
-  constructor(write: (packet: Buffer) => void, traffic: Traffic) {
+  constructor(write: (packet: Packet) => void, traffic: Traffic) {
     this.#write = write;
     this.#traffic = traffic;
   }
@@ -34,19 +38,26 @@ export class AnswerQueue {
     return this.#places.length - this.#first;
   }
 
-  /** Takes the next place. */
-  open(): Place {
+  /** Size of these requests. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Takes the next place, for a request of this size. */
+  open(bytes = 0): Place {
+    this.#bytes += bytes;
     const place: Place = {
       answer: undefined,
       after: undefined,
       openedMs: performance.now(),
+      bytes,
     };
     this.#places.push(place);
     return place;
   }
 
   /** Gives the packets of a place, in order. `isWatch`: by them the client has a watch. */
-  settle(place: Place, answer: readonly Buffer[], isWatch: boolean): void {
+  settle(place: Place, answer: readonly Packet[], isWatch: boolean): void {
     place.answer = answer;
     this.#traffic.note(performance.now() - place.openedMs);
     if (isWatch) this.#latest = place;
@@ -62,7 +73,9 @@ export class AnswerQueue {
 
   #send(): void {
     for (let place = this.#places[this.#first]; place?.answer; place = this.#places[this.#first]) {
+      this.#places[this.#first] = undefined;
       this.#first += 1;
+      this.#bytes -= place.bytes;
       for (const packet of place.answer) this.#write(packet);
       for (const event of place.after ?? []) this.#write(event);
       if (place === this.#latest) this.#latest = undefined;

@@ -1,9 +1,15 @@
 import type { Socket } from "node:net";
-import { type InputBudget, ownerOfSocket } from "@meridian/transport";
+import {
+  type BulkWork,
+  type InputAccount,
+  type InputBudget,
+  ownerOfSocket,
+} from "@meridian/transport";
 import type { NodeAccess } from "../node/access.ts";
 import { ClientIdentities } from "./client-identities.ts";
 import { expired, type Greeting, readGreeting } from "./handshake.ts";
 import { JuteError } from "./jute/reader.ts";
+import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 import { PacketReader } from "./packet-reader.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
@@ -11,6 +17,16 @@ import { ZookeeperSession } from "./session.ts";
 
 /** Requests of a connection that may be under way; beyond it the client is not read. */
 const openRequestsMax = 4_000;
+/** The same beside interactive clients, where further ones would only wait in the node. */
+const contendedRequestsMax = 256;
+/** The same bound for their size. */
+const openBytesMax = 1024 * 1024;
+/** Input up to this size is handled as it arrives. More is bulk work. */
+const atOnceBytesMax = 4 * 1024;
+/** With so much of a packet, the rest is read when the node has a slot for it. */
+const slotBytesMin = 32 * 1024;
+/** Requests between two readings of the clock. */
+const stepRequests = 16;
 /** A connection that has not said what it wants by then is ended. */
 const greetingMaxMs = 10_000;
 
@@ -21,6 +37,7 @@ export interface ConnectionOptions {
   readonly traffic: Traffic;
   /** Counts packets that are not whole. */
   readonly input: InputBudget;
+  readonly bulk: BulkWork;
   /** Longest packet; ZooKeeper calls it `jute.maxbuffer`. */
   readonly packetBytesMax: number;
   /** The answer to a four-letter word; undefined: there is no such word. */
@@ -48,33 +65,33 @@ export class ZookeeperConnection {
   #isBegun = false;
   #isOver = false;
   #isCorked = false;
+  /** Undefined while no packet has a slot or waits for one. */
+  #releaseSlot: (() => void) | undefined;
+  #awaitsSlot = false;
+  readonly #account: InputAccount;
+  readonly #unread = {
+    bytes: 0,
+    atMs: 0,
+    isHeld: false,
+    refuse: ({ message }: Error): void => {
+      this.end(message);
+      this.#socket.destroy();
+    },
+  };
+  readonly #step = (untilMs: number): void => this.#handleInput(untilMs);
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
     this.#packets = new PacketReader(options.packetBytesMax);
-    const account = options.input.account();
-    const unread = {
-      bytes: 0,
-      atMs: 0,
-      refuse: ({ message }: Error) => {
-        this.end(message);
-        socket.destroy();
-      },
-    };
+    this.#account = options.input.account();
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
     socket.setNoDelay(true);
     socket.setTimeout(greetingMaxMs, () => this.end("it said nothing"));
-    socket.on("data", (chunk) => {
-      this.#receive(chunk);
-      account.set(unread, this.#isOver ? 0 : this.#packets.unreadBytes);
-    });
+    socket.on("data", (chunk) => this.#receive(chunk));
     socket.on("drain", () => this.session?.drained());
     socket.on("error", () => this.#close("the connection broke"));
-    socket.on("close", () => {
-      account.set(unread, 0);
-      this.#close("the client went away");
-    });
+    socket.on("close", () => this.#close("the client went away"));
   }
 
   /** Counts packets from now on. */
@@ -88,6 +105,7 @@ export class ZookeeperConnection {
     if (this.#isOver) return;
     this.#close(reason);
     this.#socket.end();
+    this.#hold(false);
     // A client that does not read must not keep the socket.
     this.#socket.setTimeout(greetingMaxMs, () => this.#socket.destroy());
   }
@@ -101,6 +119,8 @@ export class ZookeeperConnection {
   #close(reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#account.set(this.#unread, 0);
+    this.#releaseSlot?.();
     this.session?.close();
     this.#options.onEnd(reason);
   }
@@ -108,13 +128,38 @@ export class ZookeeperConnection {
   #receive(chunk: Buffer): void {
     if (this.#isOver) return;
     this.#packets.push(chunk);
+    if (!this.#isBegun || chunk.byteLength <= atOnceBytesMax) return this.#handleInput(Infinity);
+    this.#hold(true);
+    this.#options.bulk.add(this.#step);
+  }
+
+  #handleInput(untilMs: number): void {
+    if (this.#isOver) return;
     try {
-      if (!this.#isBegun && !this.#begin()) return;
-      this.#read();
+      if (this.#isBegun || this.#begin()) this.#read(untilMs);
     } catch (error) {
       if (error instanceof JuteError) this.end(`its packets cannot be read: ${error.message}`);
       else this.fail(error);
     }
+    if (this.#isOver) return;
+    const { unreadBytes } = this.#packets;
+    this.#options.bulk.charge(Math.max(0, unreadBytes - this.#unread.bytes));
+    this.#account.set(this.#unread, unreadBytes);
+  }
+
+  /** Stops reading from the client, or goes on. */
+  #hold(isHeld: boolean): void {
+    if (isHeld === this.#unread.isHeld) return;
+    this.#unread.isHeld = isHeld;
+    if (isHeld) this.#socket.pause();
+    else this.#socket.resume();
+  }
+
+  /** Whether the client has to wait for some answers before more of its requests start. */
+  get #isFull(): boolean {
+    const { openRequests = 0, openBytes = 0 } = this.session ?? {};
+    const isCrowded = openRequests >= contendedRequestsMax && this.#options.bulk.isContended;
+    return isCrowded || openRequests >= openRequestsMax || openBytes >= openBytesMax;
   }
 
   /** Monitoring programs and probes speak HTTP. */
@@ -187,23 +232,44 @@ export class ZookeeperConnection {
     });
   }
 
-  #read(): void {
+  /** Starts the requests that are whole, until the time is over or too many are open. */
+  #read(untilMs: number): void {
     const { session } = this;
     if (session === undefined) return;
-    for (let next = this.#packets.next(); next !== undefined; next = this.#packets.next()) {
-      if (this.#isOver) return;
+    const { bulk, traffic } = this.#options;
+    let hasMore = true;
+    for (let count = 1; !this.#isFull; count += 1) {
+      const next = this.#packets.next();
+      hasMore = next !== undefined;
+      if (next === undefined) break;
+      this.#releaseSlot?.();
+      this.#releaseSlot = undefined;
       this.received += 1;
-      this.#options.traffic.received += 1;
+      traffic.received += 1;
       if (next.kind === "packet") session.take(next.bytes);
       else if (next.length < 0) throw new JuteError(`a packet of ${next.length} bytes`);
       else session.refuse(next.head);
+      if (this.#isOver) return;
+      if (count % stepRequests === 0 && bulk.nowMs() >= untilMs) break;
     }
     session.flush();
-    if (session.openRequests > openRequestsMax) this.#socket.pause();
+    if (!hasMore && this.#packets.unreadBytes >= slotBytesMin) this.#awaitSlot();
+    this.#hold(hasMore || this.#awaitsSlot);
+    if (hasMore && !this.#isFull) bulk.add(this.#step);
+  }
+
+  #awaitSlot(): void {
+    if (this.#releaseSlot !== undefined) return;
+    const { input, bulk } = this.#options;
+    this.#awaitsSlot = true;
+    this.#releaseSlot = input.uploads.take(() => {
+      this.#awaitsSlot = false;
+      bulk.add(this.#step);
+    });
   }
 
   /** Packets of one turn leave together. */
-  #write(packet: Buffer): void {
+  #write(packet: Packet): void {
     this.sent += 1;
     this.#options.traffic.sent += 1;
     if (!this.#isCorked) {
@@ -214,9 +280,8 @@ export class ZookeeperConnection {
         this.#socket.uncork();
       });
     }
-    this.#socket.write(packet);
-    const { session } = this;
-    const isPaused = this.#socket.isPaused();
-    if (isPaused && (session?.openRequests ?? 0) < openRequestsMax / 2) this.#socket.resume();
+    if (Buffer.isBuffer(packet)) this.#socket.write(packet);
+    else for (const part of packet) this.#socket.write(part);
+    if (this.#unread.isHeld && !this.#isFull) this.#options.bulk.add(this.#step);
   }
 }

@@ -1,5 +1,11 @@
 import type { Server } from "node:net";
-import { createSocketServer, InputBudget, type SocketServerOptions } from "@meridian/transport";
+import { systemClock } from "@meridian/serving";
+import {
+  BulkWork,
+  createSocketServer,
+  InputBudget,
+  type SocketServerOptions,
+} from "@meridian/transport";
 import type { NodeAccess } from "../node/access.ts";
 import { AdminPages } from "./admin-pages.ts";
 import { ZookeeperConnection } from "./connection.ts";
@@ -49,6 +55,8 @@ export interface ZookeeperDoorOptions {
   readonly log: DoorLog;
   /** Counts unfinished packets together with other servers. Default: those of this door alone. */
   readonly input?: InputBudget | undefined;
+  /** The bulk work of the node. Default: that of this door alone. */
+  readonly bulk?: BulkWork | undefined;
   /** Certificates of the door. Default: plain text. */
   readonly security?: Omit<SocketServerOptions, "onSocket"> | undefined;
 }
@@ -62,11 +70,13 @@ export class ZookeeperDoor {
   readonly #words: FourLetterWords;
   readonly #pages: AdminPages;
   readonly #input: InputBudget;
+  readonly #bulk: BulkWork;
   readonly #connections = new Set<ZookeeperConnection>();
 
   private constructor(options: ZookeeperDoorOptions) {
     this.#options = options;
     this.#input = options.input ?? new InputBudget();
+    this.#bulk = options.bulk ?? new BulkWork(systemClock);
     this.#paths = new RootedPaths(options.root);
     const facts = new DoorFacts(this.#connections, this.#traffic, options);
     this.#words = new FourLetterWords(facts);
@@ -124,6 +134,7 @@ export class ZookeeperDoor {
       paths: this.#paths,
       traffic: this.#traffic,
       input: this.#input,
+      bulk: this.#bulk,
       packetBytesMax,
       answerWord: (word) => this.#words.answer(word),
       serveHttp: (http) => this.#pages.adopt(http),

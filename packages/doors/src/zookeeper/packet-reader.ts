@@ -5,6 +5,8 @@ export type Received =
 
 /** Kept of a packet that is too long: the header of a request. */
 const headBytes = 8;
+/** Chunks are joined as they arrive up to this size. */
+const smallBytesMax = 8 * 1024;
 
 /**
  * Cuts the bytes of a connection into packets, each with its length before it. One that is longer
@@ -27,13 +29,17 @@ export class PacketReader {
   }
 
   push(chunk: Buffer): void {
-    this.#chunks.push(chunk);
+    // A packet that arrives byte by byte must not keep a buffer for each.
+    const last = this.#chunks.at(-1);
+    if (last === undefined || last.byteLength + chunk.byteLength > smallBytesMax)
+      this.#chunks.push(chunk);
+    else this.#chunks[this.#chunks.length - 1] = Buffer.concat([last, chunk]);
     this.#bytes += chunk.byteLength;
   }
 
   /** The next four bytes, which stay; undefined if fewer are here. */
   peek(): Buffer | undefined {
-    return this.#bytes < 4 ? undefined : this.#joined().subarray(0, 4);
+    return this.#bytes < 4 ? undefined : this.#head(4).subarray(0, 4);
   }
 
   /** All bytes that are here, for a reader of another protocol. */
@@ -51,7 +57,7 @@ export class PacketReader {
   next(): Received | undefined {
     this.#skip();
     if (this.#skipped > 0 || this.#bytes < 4) return undefined;
-    const length = this.#joined().readInt32BE(0);
+    const length = this.#head(4).readInt32BE(0);
     if (length < 0 || length > this.#bytesMax) return this.#refuse(length);
     if (this.#bytes < length + 4) return undefined;
     return { kind: "packet", bytes: this.#take(length + 4).subarray(4) };
@@ -74,16 +80,17 @@ export class PacketReader {
   }
 
   #take(count: number): Buffer {
-    const joined = this.#joined();
-    const rest = joined.subarray(count);
-    this.#chunks = rest.byteLength === 0 ? [] : [rest];
+    const joined = this.#head(count);
+    if (joined.byteLength === count) this.#chunks.shift();
+    else this.#chunks[0] = joined.subarray(count);
     this.#bytes -= count;
     return joined.subarray(0, count);
   }
 
-  #joined(): Buffer {
+  /** The first chunk, with at least `count` bytes. A large packet is joined only once. */
+  #head(count: number): Buffer {
     const [first] = this.#chunks;
-    if (first !== undefined && this.#chunks.length === 1) return first;
+    if (first !== undefined && first.byteLength >= count) return first;
     const joined = Buffer.concat(this.#chunks);
     this.#chunks = [joined];
     return joined;

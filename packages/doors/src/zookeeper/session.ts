@@ -15,7 +15,7 @@ import type { ClientIdentities } from "./client-identities.ts";
 import type { Traffic } from "./traffic.ts";
 import { accepted, expired, type Greeting } from "./handshake.ts";
 import { JuteError, JuteReader } from "./jute/reader.ts";
-import { JuteWriter } from "./jute/writer.ts";
+import { JuteWriter, type Packet } from "./jute/writer.ts";
 import { errorCode } from "./protocol/error-code.ts";
 import { opcode, writes, xid } from "./protocol/opcode.ts";
 import { replyHeader, requestHeader, watchEvent } from "./protocol/record.ts";
@@ -33,7 +33,7 @@ const quorumMs = 1_000;
 
 /** The connection that a session is on. */
 export interface SessionOutlet {
-  write(packet: Buffer): void;
+  write(packet: Packet): void;
   /** Ends the connection, after what was written. The client comes back by itself. */
   end(reason: string): void;
   /** Ends the session after a fault of the door. */
@@ -69,6 +69,7 @@ export class ZookeeperSession {
   #isAccepted = false;
   /** Packets that wait for the session to be open, or for the answer to a `#fence`. */
   #held: Buffer[] = [];
+  #heldBytes = 0;
   /** The request that the others wait for. */
   #fence: Place | undefined;
   /** Set when the client has asked for the end of its session: what it is answered then. */
@@ -106,6 +107,11 @@ export class ZookeeperSession {
     return this.#answers.size + this.#held.length;
   }
 
+  /** Size of these requests. */
+  get openBytes(): number {
+    return this.#answers.bytes + this.#heldBytes;
+  }
+
   /** Paths that the client watches, as it names them. */
   watchedPaths(): ReadonlySet<string> {
     const { paths } = this.#translator;
@@ -114,8 +120,9 @@ export class ZookeeperSession {
 
   /** Takes a request of the client; `flush` follows after the last of a turn. */
   take(packet: Buffer): void {
-    if (!this.#isAccepted || this.#fence !== undefined) this.#held.push(packet);
-    else this.#handle(packet);
+    if (this.#isAccepted && this.#fence === undefined) return this.#handle(packet);
+    this.#held.push(packet);
+    this.#heldBytes += packet.byteLength;
   }
 
   /** Answers a request whose packet was too long to be read. */
@@ -161,6 +168,7 @@ export class ZookeeperSession {
   #goOn(): void {
     const held = this.#held;
     this.#held = [];
+    this.#heldBytes = 0;
     for (const packet of held) this.take(packet);
     this.#link.flush();
   }
@@ -168,7 +176,7 @@ export class ZookeeperSession {
   #handle(packet: Buffer): void {
     const from = new JuteReader(packet);
     const { xid: id, type } = requestHeader.read(from);
-    const place = this.#answers.open();
+    const place = this.#answers.open(packet.byteLength);
     if (type === opcode.closeSession) {
       this.#closing = { place, xid: id };
       return this.#closeWhenIdle();
@@ -229,7 +237,7 @@ export class ZookeeperSession {
     const to = new JuteWriter();
     replyHeader.write(to, { xid: id, zxid: this.lastZxid, error });
     if (error === 0) write?.(to);
-    const packets = [...events.map((event) => this.#packetOf(event)), to.packet()];
+    const packets = [...events.map((event) => this.#packetOf(event)), to.parts()];
     for (const event of later ?? []) packets.push(this.#packetOf(event));
     this.#answers.settle(place, packets, later !== undefined);
     if (error === errorCode.authFailed) return this.#outlet.end("it could not prove who it is");

@@ -30,7 +30,10 @@ export class RawClient {
         return new JuteReader(packet);
       }
       if (this.#socket.readableEnded) return undefined;
-      await Promise.race([once(this.#socket, "readable"), once(this.#socket, "end")]);
+      const waited = new AbortController();
+      const { signal } = waited;
+      await Promise.race(["readable", "end"].map((name) => once(this.#socket, name, { signal })));
+      waited.abort();
       const more = this.#socket.read() as Buffer | null;
       if (more !== null) this.#bytes = Buffer.concat([this.#bytes, more]);
     }

@@ -4,7 +4,10 @@ import { Traffic } from "../../src/zookeeper/traffic.ts";
 
 function queue() {
   const sent: string[] = [];
-  const answers = new AnswerQueue((packet) => void sent.push(packet.toString()), new Traffic());
+  const answers = new AnswerQueue(
+    (packet) => void sent.push((packet as Buffer).toString()),
+    new Traffic(),
+  );
   const settle = (place: ReturnType<typeof answers.open>, text: string, isWatch = false): void =>
     answers.settle(place, [Buffer.from(text)], isWatch);
   return { sent, answers, settle };

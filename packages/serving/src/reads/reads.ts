@@ -14,6 +14,7 @@ import { listLosses, siblingsOf, stateOf } from "./concurrent-values.ts";
 import { listReceipts } from "./receipts.ts";
 import { noNode, readChildren } from "./read-children.ts";
 import { PositionWaiters, type WaitEnd } from "./position-waiters.ts";
+import type { PacedReads } from "./paced-reads.ts";
 import { readAround } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
@@ -48,8 +49,11 @@ export class Reads {
     this.#clock = clock;
   }
 
-  /** Answers a get, exists, children or sync, now or later. */
-  execute(request: IRequest, deadlineAtMs: number, respond: Respond): void {
+  /**
+   * Answers a get, exists, children or sync, now or later. Reads that wait for a read index or a
+   * position get ready by the thousand, so `paced` decides when each of them reads the tree.
+   */
+  execute(request: IRequest, deadlineAtMs: number, respond: Respond, paced?: PacedReads): void {
     const { losses, receipts, fitZones } = request;
     if (fitZones !== undefined) {
       if (fitZones.everywhere) return this.#checkZones(request, deadlineAtMs, respond);
@@ -72,14 +76,19 @@ export class Reads {
     }
     if (request.zoneDigest !== undefined) return this.#digest(request, deadlineAtMs, respond);
     const plan = this.#plan(path, request);
-    if (this.#isSettled(plan)) return this.#follow(plan, request, deadlineAtMs, respond);
+    if (this.#isSettled(plan)) return this.#follow(plan, request, deadlineAtMs, respond, paced);
     // Without a leader for so long, waiting until the deadline would not help.
     if (!this.#member.serving) return refuse(request, respond, this.#unconfirmed());
     this.#member.barrier(deadlineAtMs, (passed) => {
-      // The owner of the path is known only now: this node may have been behind, or just started.
-      if (passed) this.#follow(this.#plan(path, request), request, deadlineAtMs, respond);
-      else refuse(request, respond, this.#unconfirmed());
+      if (!passed) refuse(request, respond, this.#unconfirmed());
+      else if (paced?.isHolding !== true) this.#confirmed(request, deadlineAtMs, respond, paced);
+      else paced.add(() => this.#confirmed(request, deadlineAtMs, respond, paced));
     });
+  }
+
+  /** The owner of the path is known only now: this node may have been behind, or just started. */
+  #confirmed(request: IRequest, deadlineAtMs: number, respond: Respond, paced?: PacedReads): void {
+    this.#follow(this.#plan(pathOf(request), request), request, deadlineAtMs, respond, paced);
   }
 
   /** Answers from state that only a regional cluster has, with a linearizable read. */
@@ -172,9 +181,15 @@ export class Reads {
     return plan.kind === "serve" ? !plan.barrier : this.#member.place.tier === "edge";
   }
 
-  #follow(plan: ReadPlan, request: IRequest, deadlineAtMs: number, respond: Respond): void {
+  #follow(
+    plan: ReadPlan,
+    request: IRequest,
+    deadlineAtMs: number,
+    respond: Respond,
+    paced?: PacedReads,
+  ): void {
     if (plan.kind === "refuse") refuse(request, respond, plan.refusal);
-    else this.#awaitPositions(request, plan, deadlineAtMs, respond);
+    else this.#awaitPositions(request, plan, deadlineAtMs, respond, paced);
   }
 
   #unconfirmed(): Refusal {
@@ -217,7 +232,13 @@ export class Reads {
     this.#waiters.wait(place.cluster, { index: position.index, sinceMs, deadlineAtMs, done });
   }
 
-  #awaitPositions(request: IRequest, plan: Serve, deadlineAtMs: number, respond: Respond): void {
+  #awaitPositions(
+    request: IRequest,
+    plan: Serve,
+    deadlineAtMs: number,
+    respond: Respond,
+    paced?: PacedReads,
+  ): void {
     if (request.after.length === 0) return this.#answer(request, plan, respond);
     // Positions of clusters that this read does not touch must not delay it.
     const concerns = (cluster: string): boolean =>
@@ -225,10 +246,13 @@ export class Reads {
     const lost = refuseLostHistory(this.#member, pathOf(request), request.after);
     if (lost !== undefined) return refuse(request, respond, lost);
     const after = positionsAfterMove(this.#member, pathOf(request), request.after);
+    let hasWaited = false;
     this.#await(after, concerns, deadlineAtMs, (refusal) => {
-      if (refusal === undefined) this.#answer(request, plan, respond);
-      else refuse(request, respond, refusal);
+      if (refusal !== undefined) refuse(request, respond, refusal);
+      else if (hasWaited && paced?.isHolding) paced.add(() => this.#answer(request, plan, respond));
+      else this.#answer(request, plan, respond);
     });
+    hasWaited = true;
   }
 
   #await(

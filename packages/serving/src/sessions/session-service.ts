@@ -1,10 +1,12 @@
-import type {
-  AcceptedStream,
-  Caller,
-  Executed,
-  FrameHandler,
-  FrameStream,
-  WatchHandler,
+import {
+  type AcceptedStream,
+  BulkWork,
+  type Caller,
+  type CoordinationHandlers,
+  type Executed,
+  type FrameHandler,
+  type FrameStream,
+  type WatchHandler,
 } from "@meridian/transport";
 import { type AccessRules, type Applied, validatePath, type Zone } from "@meridian/tree";
 import {
@@ -30,7 +32,6 @@ import { Reads } from "../reads/reads.ts";
 import { noLeader, notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { pathsOfRequest, refuseElsewhere, refuseOutside, regionOf } from "../residency.ts";
-import { Inflow } from "../streams/inflow.ts";
 import { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { ProgressRounds, type ProgressStream } from "../watches/progress-rounds.ts";
 import { isKnownKind } from "../watches/watch-events.ts";
@@ -78,7 +79,7 @@ export class SessionService implements StreamHost {
   readonly writes: Writes;
   readonly watches: WatchRegistry = new WatchRegistry();
   readonly scheduler: StreamScheduler;
-  readonly inflow: Inflow;
+  readonly bulk: BulkWork;
   readonly largeWrites: LargeWrites;
   readonly clock: Clock;
   /** Counts operations; undefined when nothing measures them. */
@@ -120,7 +121,7 @@ export class SessionService implements StreamHost {
     this.reads = new Reads(member, clock);
     this.writes = new Writes(member, clock, random);
     this.scheduler = new StreamScheduler(clock);
-    this.inflow = new Inflow(clock);
+    this.bulk = new BulkWork(clock);
     this.clock = clock;
     this.largeWrites = new LargeWrites(clock);
     this.#limits = limits;
@@ -134,6 +135,16 @@ export class SessionService implements StreamHost {
   /** Client streams connected. */
   get connections(): number {
     return this.#streams.size + this.#watchers.size;
+  }
+
+  /** The handlers of the service Coordination. */
+  handlers(): CoordinationHandlers {
+    return {
+      session: (stream, caller) => this.accept(stream, caller),
+      execute: (request, caller) => this.answer(request, caller),
+      watch: (watch, stream, caller) => this.watch(watch, stream, caller),
+      bulk: this.bulk,
+    };
   }
 
   /** Accepts a client's stream. */

@@ -1,6 +1,8 @@
 import {
   type AcceptedStream,
+  type BulkWork,
   type Caller,
+  ClientLoad,
   type FrameHandler,
   OpenRequests,
 } from "@meridian/transport";
@@ -24,20 +26,21 @@ import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { OperationMeter } from "../operation-meter.ts";
+import { PacedReads } from "../reads/paced-reads.ts";
 import { permitted, readEphemerals } from "../reads/read-access.ts";
 import type { Reads } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { pathsOfRequest, refuseOutside, regionOf } from "../residency.ts";
 import { FramePacker } from "../streams/frame-packer.ts";
-import type { Arriving, Inflow } from "../streams/inflow.ts";
 import type { ScheduledStream, StreamScheduler } from "../streams/stream-scheduler.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import { endSpan, type Traces, type TraceSpan } from "../traces/traces.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { WatchRegistry } from "../watches/watch-registry.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
-import type { LargeWrites } from "../writes/large-writes.ts";
+import { largeBytesMin, type LargeWrites, writtenBytes } from "../writes/large-writes.ts";
 import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
+import { type BacklogOwner, RequestBacklog } from "./request-backlog.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 
@@ -48,7 +51,7 @@ export interface StreamHost {
   readonly writes: Writes;
   readonly watches: WatchRegistry;
   readonly scheduler: StreamScheduler;
-  readonly inflow: Inflow;
+  readonly bulk: BulkWork;
   readonly largeWrites: LargeWrites;
   readonly clock: Clock;
   /** Counts operations; undefined when nothing measures them. */
@@ -81,10 +84,10 @@ const pacedBytesMin = 1024 * 1024;
 const loadedBytesMin = 64 * 1024;
 /** Parts of its missed events that a resuming watch gets in one turn. */
 const catchUpsMax = 4;
-/** Requests of one frame that are looked at without a pause. */
+/** Requests that start as they arrive, until answers leave. Further ones are bulk work. */
 const atOnceMax = 64;
-/** Requests between two looks at the clock. */
-const stepRequests = 16;
+/** While so many requests wait to start, further frames are not decoded. */
+const waitingRequestsMax = 1_024;
 /** Frames of this size may wait in memory, then the rest waits in the client. */
 const earlyBytesMax = 1024 * 1024;
 /** Time between two signs to a client whose large frame arrives in parts. */
@@ -96,7 +99,7 @@ const openRequestsMax = 16_384;
  * One client stream: a session, or reads and watches only. A session's writes keep the order in
  * which the client issued them, and its reads wait for the writes before them.
  */
-export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStream, Arriving {
+export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStream, BacklogOwner {
   /** host:port of the client. */
   readonly address: string;
   /** Who the client is, as `scheme:id`. The list may grow while the stream lasts. */
@@ -115,23 +118,31 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   /** Frames that arrived before the welcome was sent, or while the client is held. */
   #early: IClientFrame[] = [];
   #earlyBytes = 0;
+  /** These frames and their requests. */
+  #earlyItems = 0;
   #isHeld = false;
   /** When the client last heard that a part of a frame has arrived. */
   #noticedAtMs = -Infinity;
   #welcomed = false;
   #admitted = false;
   #open = 0;
-  /** Requests that came in a crowd; so many of them were looked at. */
-  #arrived: IRequest[] = [];
-  #taken = 0;
-  /** The client said goodbye behind them. */
+  readonly #load: ClientLoad;
+  /** Requests that have arrived since answers last left. */
+  #burst = 0;
+  /** Undefined until the first burst, which most streams never send. */
+  #backlog: RequestBacklog | undefined;
+  /** The client said goodbye behind its backlog. */
   #isLeaving = false;
   /** Ends of the operations that are timed, by request. */
   readonly #timed = new OpenRequests<() => void>();
   /** Spans of the operations that are recorded, by request; undefined until there is one. */
   #spans: Map<number, TraceSpan> | undefined;
   /** Reads that wait until the client has taken what was sent before. */
-  #paced: (() => void)[] = [];
+  readonly #paced = new PacedReads(() => this.#watches.isCatchingUp || this.#isFull);
+  /** Reads that have waited for a read index or a position, and then found no room. */
+  readonly #ready = new PacedReads(() => this.#isFull);
+  /** Large answers wait for their turn as bulk work. */
+  #awaitsTurn = false;
   #closed = false;
   /** Unsent bytes when they last changed, while the client takes nothing. */
   #stuckBytes = 0;
@@ -148,6 +159,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.address = address;
     this.identities = identities;
     this.#stream = stream;
+    this.#load = new ClientLoad(host.bulk);
     this.#watches = new SessionWatches(host, this.#packer, () => this.#flushSoon());
     this.#writes = new SessionWrites(host, this, this.#order, (id, response) =>
       this.#settle(id, response),
@@ -202,6 +214,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
       const refused = this.#account?.enter(this);
       if (refused !== undefined) return this.farewell(refused);
       this.#early.push(frame);
+      this.#earlyItems = 1 + frame.requests.length;
       this.#host.open(this, frame.hello);
     } else if (this.#admitted && !this.#isHeld && this.#early.length === 0) this.#handle(frame);
     else this.#keepEarly(frame, byteLength);
@@ -224,7 +237,8 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   /** The client has taken what was sent: the next part follows. */
   onDrain(): void {
-    if (!this.#packer.isEmpty || this.#watches.isCatchingUp) this.#flushSoon();
+    const hasReads = !this.#paced.isEmpty || !this.#ready.isEmpty;
+    if (hasReads || !this.#packer.isEmpty || this.#watches.isCatchingUp) this.#flushSoon();
   }
 
   onClose(): void {
@@ -234,11 +248,10 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.#order.clear();
     this.#writes.close();
     this.#packer.clear();
-    this.#paced = [];
+    this.#paced.clear();
+    this.#ready.clear();
     this.#early = [];
-    this.#arrived = [];
-    this.#taken = 0;
-    this.#host.inflow.forget(this);
+    this.#backlog?.clear();
     this.#timed.clear();
     for (const span of this.#spans?.values() ?? []) span.end("CONNECTION_LOST");
     this.#spans = undefined;
@@ -270,7 +283,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     if (this.#closed) return;
     this.#isHeld = isHeld;
     this.reassure();
-    if (isHeld) this.#stream.hold?.(true);
+    if (isHeld) this.#paceInput();
     // Not at once: other requests of the same frame may still have to be looked at.
     else this.#host.clock.defer(() => this.#takeEarly());
   }
@@ -302,7 +315,23 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   /** Sends as much of what was collected as the client takes. */
   flush(): void {
+    if (this.#awaitsTurn) return this.#bound();
+    if (this.#packer.bytes - this.#packer.reportBytes <= loadedBytesMin) return this.#flushNow();
+    const { bulk } = this.#host;
+    this.#load.noteBulk();
+    if (!bulk.isContended || this.#isBlocked) return this.#flushNow();
+    this.#awaitsTurn = true;
+    bulk.add(() => {
+      this.#awaitsTurn = false;
+      const before = this.#stream.bufferedBytes;
+      this.#flushNow();
+      bulk.charge(Math.max(0, this.#stream.bufferedBytes - before));
+    });
+  }
+
+  #flushNow(): void {
     if (this.#closed) return;
+    this.#burst = 0;
     const { scheduler } = this.#host;
     this.#admit();
     if (!this.#mayAnswer) {
@@ -320,7 +349,8 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     }
     scheduler.block(this, !this.#packer.isEmpty);
     this.#bound();
-    this.#resumeReads();
+    this.#ready.resume();
+    this.#paced.resume();
   }
 
   /** Resets a stream whose client takes nothing, and keeps what waits for it within bounds. */
@@ -375,9 +405,10 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
       const frame = this.#early.shift();
       if (frame === undefined) {
         this.#earlyBytes = 0;
-        this.#stream.hold?.(false);
-        return;
+        this.#earlyItems = 0;
+        return this.#paceInput();
       }
+      this.#earlyItems -= 1 + frame.requests.length;
       this.#handle(frame);
     }
   }
@@ -398,9 +429,12 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   #send(): void {
     const { scheduler } = this.#host;
     while (!this.#packer.isEmpty && !this.#isBlocked) {
-      const frame = this.#packer.take(scheduler.windowBytes - this.#stream.bufferedBytes);
-      this.#stream.sendEncoded(frame);
-      scheduler.sent(frame.byteLength);
+      const { bytes } = this.#packer;
+      const large = this.#stream.sendLarge && this.#packer.takeLarge();
+      const roomBytes = scheduler.windowBytes - this.#stream.bufferedBytes;
+      if (large === undefined) this.#stream.sendEncoded(this.#packer.take(roomBytes));
+      else this.#stream.sendLarge?.(large);
+      scheduler.sent(bytes - this.#packer.bytes);
     }
   }
 
@@ -423,51 +457,49 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   #keepEarly(frame: IClientFrame, byteLength: number): void {
     this.#early.push(frame);
     this.#earlyBytes += byteLength;
-    if (this.#earlyBytes > earlyBytesMax) this.#stream.hold?.(true);
-    const requests = this.#early.reduce((sum, early) => sum + early.requests.length, 0);
-    if (requests + this.#early.length <= openRequestsMax) return;
+    this.#earlyItems += 1 + frame.requests.length;
+    this.#paceInput();
+    if (this.#earlyItems <= openRequestsMax) return;
     this.farewell({ code: "OVERLOADED", message: "wait for the welcome", retryAfterMs: 100 });
+  }
+
+  /** Stops reading from the client while enough of its requests wait here, or goes on. */
+  #paceInput(): void {
+    const waiting = this.#earlyItems + (this.#backlog?.size ?? 0);
+    const isFull = waiting >= waitingRequestsMax || this.#earlyBytes > earlyBytesMax;
+    this.#stream.hold?.(this.#isHeld || isFull);
   }
 
   #handle(frame: IClientFrame): void {
     if (this.session !== 0) this.#host.member.touch(this.session);
     this.#writes.acknowledge(frame.acknowledged);
     const { requests } = frame;
-    if (requests.length <= atOnceMax && this.#arrived.length === 0) {
-      for (const request of requests) this.#accept(request);
+    this.#burst += requests.length;
+    const first = requests.find(isWork);
+    if (first !== undefined && writtenBytes(first) >= largeBytesMin) this.#load.noteBulk();
+    else if (first !== undefined) this.#load.noteRequests(this.#open + requests.length);
+    if (this.#burst <= atOnceMax && (this.#backlog?.size ?? 0) === 0) {
+      for (const request of requests) this.accept(request);
       if (frame.goodbye) this.#host.endSession(this);
       return;
     }
     this.#isLeaving ||= frame.goodbye;
-    for (const request of requests) this.#arrived.push(request);
-    this.#host.inflow.soon(this);
+    this.#backlog ??= new RequestBacklog(this.#host.bulk, this);
     // What no stream may have open is refused at once, and does not pile up here.
-    while (this.#arrived.length - this.#taken > openRequestsMax) this.#takeNext();
+    this.#backlog.add(requests, openRequestsMax);
+    this.#paceInput();
   }
 
-  /** Looks at requests that came in a crowd, in their order. */
-  takeIn(untilMs: number): boolean {
-    const { clock } = this.#host;
-    while (!this.#closed && this.#taken < this.#arrived.length) {
-      for (let count = 0; count < stepRequests; count += 1) this.#takeNext();
-      if (clock.nowMs() >= untilMs) break;
-    }
-    if (this.#closed) return false;
-    if (this.#taken < this.#arrived.length) return true;
-    this.#arrived = [];
-    this.#taken = 0;
-    if (this.#isLeaving) this.#host.endSession(this);
-    return false;
+  onBacklogStep(): void {
+    if (this.#closed) return;
+    // The client's heartbeats wait behind its backlog.
+    if (this.session !== 0) this.#host.member.touch(this.session);
+    this.#load.noteBulk();
+    this.#paceInput();
+    if (this.#isLeaving && this.#backlog?.size === 0) this.#host.endSession(this);
   }
 
-  #takeNext(): void {
-    const next = this.#arrived[this.#taken];
-    if (next === undefined) return;
-    this.#taken += 1;
-    this.#accept(next);
-  }
-
-  #accept(asked: IRequest): void {
+  accept(asked: IRequest): void {
     const request =
       this.#host.traces === undefined ? asked : this.#record(asked, this.#host.traces);
     const write = isWrite(request);
@@ -492,8 +524,8 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
       // The end of a watch that is still catching up goes first, or it would wait for itself.
       const { unwatch } = request;
       const isAtOnce = unwatch !== undefined && this.#watches.isLate(unwatch.watch);
-      if (!isAtOnce && (this.#holdsReads || this.#paced.length > 0)) {
-        this.#paced.push(() => this.#read(request, deadlineAtMs));
+      if (!isAtOnce && this.#paced.isHolding) {
+        this.#paced.add(() => this.#read(request, deadlineAtMs));
         return;
       }
       this.#read(request, deadlineAtMs);
@@ -509,19 +541,9 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     return { ...request, traceparent: span.traceparent };
   }
 
-  /** Reads wait while a watch catches up, and while the client takes its answers slowly. */
-  get #holdsReads(): boolean {
-    if (this.#watches.isCatchingUp) return true;
+  /** The client takes its answers slowly, so further reads wait. */
+  get #isFull(): boolean {
     return this.#packer.bytes + this.#stream.bufferedBytes > pacedBytesMin;
-  }
-
-  #resumeReads(): void {
-    let done = 0;
-    while (done < this.#paced.length && !this.#holdsReads) {
-      this.#paced[done]?.();
-      done += 1;
-    }
-    if (done > 0) this.#paced.splice(0, done);
   }
 
   #read(request: IRequest, deadlineAtMs: number): void {
@@ -541,10 +563,11 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
       }
       const isReport = (request.losses ?? request.receipts) !== undefined;
       const asked = isReport ? { ...request, region: this.region } : request;
-      return reads.execute(asked, deadlineAtMs, (response) => {
+      const respond = (response: Encodable<IResponse>): void => {
         const shown = permitted(this.#host.member.tree, request, this.identities, response);
         this.#settleRead(request, shown);
-      });
+      };
+      return reads.execute(asked, deadlineAtMs, respond, this.#ready);
     }
     const refused = this.#watches.refuse(watch) ?? this.#account?.refuseWatch();
     if (refused !== undefined) return this.#settle(id, { error: encodeRefusal(refused) });
@@ -563,7 +586,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   #watch(id: number, watch: IWatch): void {
     if (this.#watches.isCatchingUp) {
       // Another watch was opened while this one waited for a position.
-      this.#paced.push(() => this.#openWatch(id, watch));
+      this.#paced.add(() => this.#openWatch(id, watch));
       return;
     }
     this.#openWatch(id, watch);
@@ -616,6 +639,10 @@ const tooManyOpen: Refusal = {
   message: `more than ${openRequestsMax} operations are open on this stream`,
   retryAfterMs: 50,
 };
+
+function isWork({ ping }: IRequest): boolean {
+  return ping === undefined;
+}
 
 function isWrite(request: IRequest): boolean {
   return (

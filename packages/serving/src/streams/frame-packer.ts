@@ -1,9 +1,11 @@
-import type { Encodable, IChildrenResult, IResponse, IWelcome } from "@meridian/wire";
+import type { Encodable, IChildrenResult, IResponse, IServerFrame, IWelcome } from "@meridian/wire";
 import { AddressedReport, encodeServerFrame, type Utterance } from "./server-frame.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
 
 /** Well below the 4 MiB that transports accept, so that one more answer always fits. */
 const frameBytesMax = 1024 * 1024;
+/** An item of this size gets a frame of its own, which does not copy its values. */
+const largeBytesMin = 64 * 1024;
 
 /**
  * Collects the answers and watch reports of a stream and packs them into frames of limited size.
@@ -60,6 +62,24 @@ export class FramePacker {
     return this.#takeFrame(Math.min(roomBytes, frameBytesMax));
   }
 
+  /** Removes the oldest item if it holds large values, and returns it as a frame. */
+  takeLarge(): Encodable<IServerFrame> | undefined {
+    const first = this.#said[0];
+    const bytes = this.#sizes[0] ?? 0;
+    if (first === undefined || bytes < largeBytesMin || this.#welcome !== undefined)
+      return undefined;
+    if (!(first instanceof AddressedReport)) {
+      if (first.node === undefined) return undefined;
+      this.#remove(1, bytes);
+      return { responses: [first] };
+    }
+    // A report of many small events is better encoded once for all its watches.
+    const { content } = first.report;
+    if (bytes < largeBytesMin * (content.events?.length ?? 0)) return undefined;
+    this.#remove(1, bytes);
+    return { events: [{ ...content, watch: first.watch }] };
+  }
+
   /**
    * Drops all reports except those that end a watch. Returns the first dropped report with events
    * of each watch.
@@ -110,15 +130,20 @@ export class FramePacker {
       bytes += next;
       end += 1;
     }
-    const said = this.#said.splice(0, end);
-    this.#sizes.splice(0, end);
+    return encodeServerFrame(welcome, this.#remove(end, bytes));
+  }
+
+  /** Removes the oldest `count` items, whose sizes add up to `bytes`. */
+  #remove(count: number, bytes: number): readonly Utterance[] {
+    const said = this.#said.splice(0, count);
+    this.#sizes.splice(0, count);
     this.#bytes -= bytes;
     for (const one of said) {
       if (!(one instanceof AddressedReport)) continue;
       this.#reports -= 1;
       this.#reportBytes -= one.report.bytes;
     }
-    return encodeServerFrame(welcome, said);
+    return said;
   }
 
   #clearSaid(): void {

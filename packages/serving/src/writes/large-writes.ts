@@ -28,7 +28,7 @@ export interface HeldClient {
   /** Reads nothing more from the client, or goes on. */
   holdInput(isHeld: boolean): void;
   /** Tells a client that is held that it was heard: its heartbeats wait as well. */
-  reassure(): void;
+  reassure?(): void;
 }
 
 /** What the streams of a node have in common. */
@@ -77,7 +77,7 @@ export class LargeWrites {
     const nowMs = this.#shared.clock.nowMs();
     if (nowMs - this.#reassuredAtMs < reassuredMs) return;
     this.#reassuredAtMs = nowMs;
-    for (const client of this.#shared.held) client.reassure();
+    for (const client of this.#shared.held) client.reassure?.();
   }
 }
 

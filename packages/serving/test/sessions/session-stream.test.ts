@@ -1,4 +1,4 @@
-import type { AcceptedStream } from "@meridian/transport";
+import { type AcceptedStream, BulkWork } from "@meridian/transport";
 import type { Encodable, IClientFrame, IServerFrame } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { SessionStream, type StreamHost } from "../../src/sessions/session-stream.ts";
@@ -30,7 +30,7 @@ function scene() {
       sent: () => undefined,
       block: () => undefined,
     },
-    inflow: { forget: () => undefined },
+    bulk: new BulkWork(clock),
     open: () => undefined,
     forget: () => undefined,
   } as unknown as StreamHost;

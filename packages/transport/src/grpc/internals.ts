@@ -91,11 +91,8 @@ export interface SocketReading {
 
 /** Controls the reading of a connection, which HTTP/2 sessions of Node keep to themselves. */
 export function readingOf(session: Http2Session): SocketReading {
-  const { socket } = session;
-  const handle = (): SocketHandle | null | undefined =>
-    session.destroyed
-      ? undefined
-      : (socket as Socket & { readonly _handle?: SocketHandle | null })._handle;
+  const handle = (): SocketHandle | undefined =>
+    session.destroyed ? undefined : handleOf(session);
   return {
     get isWriting() {
       const own = handle();
@@ -115,11 +112,14 @@ export function trafficOf(session: Http2Session): {
   readonly taken: number;
   readonly waiting: number;
 } {
-  const socket = session.socket as Socket & { readonly _handle?: SocketHandle | null };
-  const handle = socket._handle?._parent ?? socket._handle;
-  const { bytesWritten = 0, writeQueueSize = 0 } = handle ?? {};
+  const handle = handleOf(session);
+  const { bytesWritten = 0, writeQueueSize = 0 } = handle?._parent ?? handle ?? {};
   const taken = bytesWritten - writeQueueSize;
-  return { read: socket.bytesRead, taken, waiting: writeQueueSize };
+  return { read: session.socket.bytesRead, taken, waiting: writeQueueSize };
+}
+
+function handleOf({ socket }: Http2Session): SocketHandle | undefined {
+  return (socket as Socket & { readonly _handle?: SocketHandle | null })._handle ?? undefined;
 }
 
 /** The socket below an encrypted one, or the socket itself. */

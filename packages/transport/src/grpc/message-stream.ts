@@ -57,6 +57,7 @@ export class MessageStream {
     this.#isReading = true;
     removeReader(this.#stream);
     this.#stream.on("data", (bytes: Buffer) => this.#receive(bytes));
+    this.#stream.once("close", () => this.#begun.clear());
     this.#stream.resume();
   }
 

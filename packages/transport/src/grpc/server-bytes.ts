@@ -67,11 +67,20 @@ export class ServerBytes implements ByteStream {
   }
 
   write(bytes: Buffer): void {
+    if (this.#beginAnswer()) this.#messages.write(bytes);
+  }
+
+  writeParts(parts: readonly Buffer[]): void {
+    if (this.#beginAnswer()) this.#messages.writeParts(parts);
+  }
+
+  /** Sends the initial metadata once. False if nothing can be sent any more. */
+  #beginAnswer(): boolean {
     const { stream } = this.#internals;
     // A stream can have been refused below grpc-js, which does not know it.
-    if (this.#over || stream.destroyed || stream.writableEnded) return;
+    if (this.#over || stream.destroyed || stream.writableEnded) return false;
     this.#internals.maybeSendMetadata();
-    this.#messages.write(bytes);
+    return true;
   }
 
   end(): void {

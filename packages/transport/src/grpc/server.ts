@@ -23,7 +23,7 @@ import { openFilesMax } from "./open-files.ts";
 import { addReflection } from "./reflection.ts";
 import { servedServices } from "./services.ts";
 import { SignsOfLife } from "./signs-of-life.ts";
-import { UnfinishedInput } from "./input/unfinished-input.ts";
+import { type StreamKinds, UnfinishedInput } from "./input/unfinished-input.ts";
 
 /** The services of a server, and its address. */
 export interface ServeOptions extends Services {
@@ -103,10 +103,8 @@ export async function serve(options: ServeOptions): Promise<Server> {
   );
   admission.watch(server, limits);
   const gate = new ConnectionGate(connectionsMax(limits), (path) => peerPaths.has(path));
-  const unfinished = new UnfinishedInput(options.input ?? new InputBudget(limits), {
-    isStreaming: (path) => streamingPaths.has(path),
-    isPeers: (path) => peerPaths.has(path),
-  });
+  const input = options.input ?? new InputBudget(limits);
+  const unfinished = new UnfinishedInput(input, streamKinds, options.coordination?.bulk);
   const connections = new Connections(server, FAR_WINDOW_BYTES, (session) => {
     gate.admit(session);
     if (session.destroyed) return;
@@ -141,6 +139,11 @@ const streamingPaths: ReadonlySet<string> = new Set(
     .filter(({ requestStream }) => requestStream)
     .map(({ path }) => path),
 );
+
+const streamKinds: StreamKinds = {
+  isStreaming: (path) => streamingPaths.has(path),
+  isPeers: (path) => peerPaths.has(path),
+};
 
 /** Number of connections to accept: the limit, or fewer if the process may open few files. */
 function connectionsMax(limits: ServerLimits): number {

@@ -10,6 +10,7 @@ import type {
 import {
   AdminService,
   ChangesService,
+  clientFramePortions,
   CoordinationService,
   LocalPlatformService,
   MeridianError,
@@ -21,7 +22,7 @@ import {
 } from "@meridian/wire";
 import { adminCalls, platformCalls } from "../calls/admin-calls.ts";
 import { coordinationCalls } from "../calls/coordination-calls.ts";
-import { FramedStream, decodeBounded } from "../streams/framed-stream.ts";
+import { FramedStream, type FrameShape, decodeBounded } from "../streams/framed-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { CoordinationHandlers, Services } from "../service.ts";
 import type { Acceptor, FrameStream } from "../streams/stream.ts";
@@ -59,7 +60,12 @@ export function servedServices(services: Services, serving: Serving): readonly S
   };
   if (coordination !== undefined) {
     add(CoordinationService, coordinationCalls(coordination), {
-      session: accepting(CoordinationService.session, coordination.session, serving),
+      session: accepting(
+        CoordinationService.session,
+        coordination.session,
+        serving,
+        clientFramePortions,
+      ),
       watch: watching(coordination, serving),
     });
   }
@@ -124,8 +130,9 @@ function accepting<In, Out>(
   { request: incoming, response: outgoing }: Method<In, Out>,
   accept: Acceptor<In, Encodable<Out>>,
   { messageBytesMax }: Serving,
+  portionsOf?: FrameShape<In, Out>["portionsOf"],
 ) {
-  const shape = { incoming, outgoing, messageBytesMax, side: "server" } as const;
+  const shape = { incoming, outgoing, messageBytesMax, portionsOf, side: "server" } as const;
   return (call: ServerDuplexStream<Buffer, Buffer>): void => {
     const stream = new FramedStream(new ServerBytes(call, 2 * messageBytesMax), shape);
     stream.receive(accept(stream, new GrpcCaller(call)));

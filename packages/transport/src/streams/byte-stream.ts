@@ -21,6 +21,8 @@ export interface ByteStream {
   /** Sets the receiver of events. Must be called once, before anything can arrive. */
   listen(events: ByteStreamEvents): void;
   write(bytes: Buffer): void;
+  /** Writes one message in several parts without copying them. */
+  writeParts?(parts: readonly Buffer[]): void;
   /** Ends the sending half. A client still receives the server's frames; a server's stream ends. */
   end(): void;
   /**

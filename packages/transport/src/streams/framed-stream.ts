@@ -10,6 +10,8 @@ export interface FrameShape<In, Out> {
   /** Longest message in either direction. */
   readonly messageBytesMax: number;
   readonly side: "client" | "server";
+  /** Cuts a message that is too much to decode at once; undefined for all others. */
+  readonly portionsOf?: ((bytes: Buffer) => Buffer[] | undefined) | undefined;
 }
 
 /**
@@ -25,6 +27,9 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
   #ended = false;
   /** The handler has received `onClose`, or will receive it at once. */
   #closed = false;
+  #isHeld = false;
+  /** Portions that wait while the stream is held, and the messages that arrived behind them. */
+  #portions: Buffer[] = [];
 
   constructor(bytes: ByteStream, shape: FrameShape<In, Out>) {
     this.#bytes = bytes;
@@ -67,8 +72,21 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
     else this.close(error);
   }
 
+  sendLarge(frame: Encodable<Out>): void {
+    if (this.#ended || this.#bytes.writeParts === undefined) return this.send(frame);
+    const { outgoing, messageBytesMax } = this.#shape;
+    const parts = outgoing.encodeParts(frame);
+    const byteLength = parts.reduce((sum, part) => sum + part.byteLength, 0);
+    const error = tooLarge({ byteLength }, outgoing.name, messageBytesMax);
+    if (error === undefined) this.#bytes.writeParts(parts);
+    else this.close(error);
+  }
+
   hold(isHeld: boolean): void {
-    if (!this.#closed) this.#bytes.hold?.(isHeld);
+    if (this.#closed || isHeld === this.#isHeld) return;
+    this.#isHeld = isHeld;
+    if (isHeld || this.#portions.length === 0) this.#bytes.hold?.(isHeld);
+    else this.#bytes.defer(() => this.#deliverPortions());
   }
 
   close(error?: Error): void {
@@ -86,6 +104,22 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
   }
 
   #received(bytes: Buffer): void {
+    const { portionsOf, messageBytesMax } = this.#shape;
+    const portions = bytes.byteLength > messageBytesMax ? undefined : portionsOf?.(bytes);
+    if (portions === undefined && this.#portions.length === 0) return this.#deliver(bytes);
+    this.#portions.push(...(portions ?? [bytes]));
+    this.#deliverPortions();
+  }
+
+  #deliverPortions(): void {
+    while (!this.#isHeld && !this.#closed) {
+      const portion = this.#portions.shift();
+      if (portion === undefined) return this.#bytes.hold?.(false);
+      this.#deliver(portion);
+    }
+  }
+
+  #deliver(bytes: Buffer): void {
     if (this.#closed) return;
     let frame: In;
     try {
@@ -102,6 +136,7 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
   #finish(error: Error | undefined): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.#portions = [];
     this.#bytes.defer(() => this.#handler?.onClose(error));
   }
 }
@@ -119,7 +154,7 @@ export function decodeBounded<T>(bytes: Buffer, codec: Codec<T>, bytesMax: numbe
 
 /** The refusal of a message above the limit, or undefined if its length is allowed. */
 export function tooLarge(
-  { byteLength }: Buffer,
+  { byteLength }: Pick<Buffer, "byteLength">,
   name: string,
   bytesMax: number,
 ): MeridianError | undefined {

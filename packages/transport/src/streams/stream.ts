@@ -24,6 +24,11 @@ export interface AcceptedStream<Out> extends FrameStream<Out> {
   /** Sends an encoded frame. The caller must not change the bytes afterwards. */
   sendEncoded(frame: Buffer): void;
   /**
+   * Sends a frame without copying its large values, so that slow readers of the same value share
+   * its memory. Absent: `send` is as good.
+   */
+  sendLarge?(frame: Out): void;
+  /**
    * Delivers no more frames until it is called with false, so that the client has to wait. Frames
    * that have arrived already may still come. Streams within a process do without it.
    */

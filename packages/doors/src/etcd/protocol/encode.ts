@@ -1,3 +1,4 @@
+import { PartsWriter } from "@meridian/wire";
 import protobuf from "protobufjs";
 
 /**
@@ -17,6 +18,13 @@ class LeanWriter extends protobuf.BufferWriter {
 /** A message in bytes. */
 export function encode(type: protobuf.Type, message: object): Uint8Array {
   return type.encode(message, new LeanWriter()).finish();
+}
+
+/** A message in parts, without a copy of its large values. */
+export function encodeParts(type: protobuf.Type, message: object): readonly Buffer[] {
+  const writer = new PartsWriter();
+  type.encode(message, writer);
+  return writer.parts();
 }
 
 function isShort(value: unknown): value is number {

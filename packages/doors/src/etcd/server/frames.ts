@@ -1,3 +1,4 @@
+import { BegunMessage } from "@meridian/transport";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 
 const headBytes = 5;
@@ -6,7 +7,9 @@ const headBytes = 5;
 export class FrameReader {
   readonly #bytesMax: number;
   readonly #encoding: string;
-  #buffer: Buffer = Buffer.alloc(0);
+  #begun: BegunMessage | undefined;
+  /** Announced length of the latest message; 0 until there is one. */
+  announcedBytes = 0;
 
   /** `encoding`: how the client says that it compresses. */
   constructor(bytesMax: number, encoding: string = "identity") {
@@ -16,21 +19,34 @@ export class FrameReader {
 
   /** Bytes of the message that is not whole. */
   get unreadBytes(): number {
-    return this.#buffer.byteLength;
+    return this.#begun?.bytes ?? 0;
+  }
+
+  /** Drops the message that is not whole. */
+  clear(): void {
+    this.#begun?.clear();
   }
 
   /** Messages that are whole now. @throws {EtcdError} when the door does not take a frame. */
   add(chunk: Buffer): Buffer[] {
-    this.#buffer = this.#buffer.byteLength === 0 ? chunk : Buffer.concat([this.#buffer, chunk]);
+    const bytes = this.#begun?.isEmpty === false ? this.#begun.add(chunk) : chunk;
+    if (bytes === undefined) return [];
     const found: Buffer[] = [];
-    while (this.#buffer.byteLength >= headBytes) {
-      if (this.#buffer[0] !== 0) throw compressed(this.#encoding);
-      const length = this.#buffer.readUInt32BE(1);
+    let [at, wanted] = [0, headBytes];
+    while (bytes.byteLength - at >= headBytes) {
+      if (bytes[at] !== 0) throw compressed(this.#encoding);
+      const length = bytes.readUInt32BE(at + 1);
       if (length > this.#bytesMax) throw tooLarge(length, this.#bytesMax);
-      if (this.#buffer.byteLength < headBytes + length) break;
-      found.push(this.#buffer.subarray(headBytes, headBytes + length));
-      this.#buffer = this.#buffer.subarray(headBytes + length);
+      this.announcedBytes = length;
+      if (bytes.byteLength - at < headBytes + length) {
+        wanted += length;
+        break;
+      }
+      found.push(bytes.subarray(at + headBytes, at + headBytes + length));
+      at += headBytes + length;
     }
+    if (at < bytes.byteLength)
+      (this.#begun ??= new BegunMessage()).begin(bytes.subarray(at), wanted);
     return found;
   }
 }
@@ -42,6 +58,16 @@ export function frameOf(message: Uint8Array): Buffer {
   frame.writeUInt32BE(message.byteLength, 1);
   frame.set(message, headBytes);
   return frame;
+}
+
+/** The same for a message in parts, which are not copied. */
+export function framedParts(parts: readonly Buffer[]): readonly Buffer[] {
+  const head = Buffer.alloc(headBytes);
+  head.writeUInt32BE(
+    parts.reduce((bytes, part) => bytes + part.byteLength, 0),
+    1,
+  );
+  return [head, ...parts];
 }
 
 function compressed(encoding: string): EtcdError {

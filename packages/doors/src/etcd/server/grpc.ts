@@ -1,15 +1,28 @@
 import http2 from "node:http2";
-import { type InputAccount, type InputBudget, ownerOfSocket } from "@meridian/transport";
-import { encode } from "../protocol/encode.ts";
+import type { Socket } from "node:net";
+import { type InputBudget, ownerOfSocket } from "@meridian/transport";
+import { encode, encodeParts } from "../protocol/encode.ts";
+import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
 import { certifiedName } from "./certified-name.ts";
-import { frameOf, FrameReader } from "./frames.ts";
+import { ClientConnection, streamsMin } from "./client-connection.ts";
+import type { ConnectionPace, NodePace } from "./connection-pace.ts";
+import { framedParts, frameOf, FrameReader } from "./frames.ts";
 import { UnreadInput } from "./unread-input.ts";
 
 /** Largest request; etcd takes as much. */
 export const requestBytesMax: number = 2 * 1024 * 1024;
+
+/** Requests and values of this size move as bulk work. */
+const largeBytesMin = 32 * 1024;
+/** Messages of a stream that are handled as they arrive. */
+const atOnceMax = 16;
+/** While so many bytes wait for a client, its stream is not read. */
+const unsentBytesMax = 4 * 1024 * 1024;
+/** Unary methods that wait for another client. */
+const waitingMethods = new Set(["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"]);
 
 const headers = { ":status": 200, "content-type": "application/grpc" };
 /** Without a date, as gRPC's servers answer. */
@@ -19,14 +32,22 @@ const only = { endStream: true, sendDate: false };
 /** Takes over a stream. */
 type StreamTaker = (stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders) => void;
 
+/** A call that has begun. */
+interface Call {
+  readonly stream: http2.ServerHttp2Stream;
+  readonly head: http2.IncomingHttpHeaders;
+  readonly method: Method;
+  readonly unread: UnreadInput;
+  readonly connection: ClientConnection;
+}
+
 /** Answers gRPC on HTTP/2 connections. */
 export class GrpcServer {
   readonly #methods: ReadonlyMap<string, Method>;
   readonly #handlers: Handlers;
   readonly #others: StreamTaker;
   readonly #server: http2.Http2Server;
-  /** Connections, with the account of their unfinished requests. */
-  readonly #sessions = new Map<http2.Http2Session, InputAccount>();
+  readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
 
   /**
    * `others` takes the streams that are not of gRPC. `input` counts the requests that are not
@@ -35,27 +56,27 @@ export class GrpcServer {
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    input: InputBudget,
+    { input, pace }: { readonly input: InputBudget; readonly pace: NodePace },
     others: StreamTaker,
   ) {
     this.#others = others;
     this.#methods = methods;
     this.#handlers = handlers;
     this.#server = http2.createServer({
-      settings: { initialWindowSize: 1024 * 1024, maxConcurrentStreams: 100_000 },
+      settings: { maxConcurrentStreams: streamsMin },
       maxSessionMemory: 1_000,
     });
     this.#server.on("stream", (stream, head) => this.#accept(stream, head));
     this.#server.on("session", (session) => {
-      this.#sessions.set(session, input.account());
+      this.#sessions.set(session, new ClientConnection(session, input, pace));
       session.on("error", () => session.destroy());
       session.on("close", () => this.#sessions.delete(session));
     });
   }
 
   /** Serves a connection whose first bytes are still to be read. */
-  adopt(socket: NodeJS.Socket): void {
-    this.#server.emit("connection", socket);
+  adopt(socket: Socket): void {
+    if (!socket.destroyed) this.#server.emit("connection", socket);
   }
 
   /** Ends all connections. */
@@ -66,19 +87,20 @@ export class GrpcServer {
   #accept(stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders): void {
     stream.on("error", () => undefined);
     const { "content-type": type = "", ":path": path = "" } = head;
+    const connection = stream.session && this.#sessions.get(stream.session);
+    if (connection === undefined) return;
+    const unary = this.#handlers.unary.get(path);
+    connection.count(stream, unary === undefined || waitingMethods.has(path));
     if (!type.startsWith("application/grpc")) return this.#others(stream, head);
     const method = this.#methods.get(path);
-    const unary = this.#handlers.unary.get(path);
     if (method === undefined) return fail(stream, this.#unknown(path));
-    const { session } = stream;
-    const account = session === undefined ? undefined : this.#sessions.get(session);
-    const unread = new UnreadInput(stream, account, () => {
+    const unread = new UnreadInput(stream, connection.account, () => {
       stream.close(http2.constants.NGHTTP2_ENHANCE_YOUR_CALM);
     });
-    if (unary !== undefined) return this.#answer(stream, head, method, { handler: unary, unread });
+    const call = { stream, head, method, unread, connection };
+    if (unary !== undefined) return receive(call, unary);
     const handler = this.#handlers.streams.get(path);
-    if (handler !== undefined)
-      return handler(new GrpcStream(stream, head, method, unread) as never);
+    if (handler !== undefined) return handler(new GrpcStream(call) as never);
     refuse(stream, StatusCode.UNIMPLEMENTED, `${path} is not offered by this door`);
   }
 
@@ -92,38 +114,57 @@ export class GrpcServer {
     const what = isKnown ? `unknown method ${name} for service` : "unknown service";
     return new EtcdError(StatusCode.UNIMPLEMENTED, `${what} ${service}`);
   }
+}
 
-  #answer(
-    stream: http2.ServerHttp2Stream,
-    head: http2.IncomingHttpHeaders,
-    method: Method,
-    { handler, unread }: { readonly handler: UnaryHandler; readonly unread: UnreadInput },
-  ): void {
-    const reader = readerOf(head);
-    let isAnswered = false;
-    stream.on("data", (chunk: Buffer) => {
-      if (isAnswered) return;
-      try {
-        const [message] = reader.add(chunk);
-        unread.bytes = message === undefined ? reader.unreadBytes : 0;
-        if (message === undefined) return;
-        isAnswered = true;
-        const request = requestOf(method, message) as never;
-        const answer = handler(request, callerOf(stream, head));
-        if (answer instanceof Promise) {
-          answer
-            .then((value) => reply(stream, method, value))
-            .catch((error) => fail(stream, error));
-        } else reply(stream, method, answer);
-      } catch (error) {
-        isAnswered = true;
-        fail(stream, error);
+/** Reads the request of a unary call, and answers it when its turn comes. */
+function receive(call: Call, handler: UnaryHandler): void {
+  const { stream, unread, connection } = call;
+  const reader = readerOf(call.head);
+  let isReceived = false;
+  let isLarge = false;
+  stream.on("data", (chunk: Buffer) => {
+    if (isReceived) return;
+    try {
+      const [message] = reader.add(chunk);
+      unread.bytes = message === undefined ? reader.unreadBytes : 0;
+      if (message !== undefined) {
+        isReceived = true;
+        connection.pace.start(connection.briefCalls, () => answer(call, handler, message));
+      } else if (
+        !isLarge &&
+        reader.announcedBytes >= largeBytesMin &&
+        !waitingMethods.has(call.method.path)
+      ) {
+        isLarge = true;
+        stream.pause();
+        const end = connection.pace.upload(reader.announcedBytes, () => stream.resume());
+        // Node closes a stream that the client has cancelled only when it is read to its end.
+        stream.once("aborted", () => stream.resume());
+        stream.once("close", () => {
+          reader.clear();
+          end();
+        });
       }
-    });
-    stream.on("end", () => {
-      const end = reader.unreadBytes > 0 ? "unexpected EOF" : "EOF";
-      if (!isAnswered) refuse(stream, StatusCode.UNKNOWN, end);
-    });
+    } catch (error) {
+      isReceived = true;
+      fail(stream, error);
+    }
+  });
+  stream.on("end", () => {
+    const end = reader.unreadBytes > 0 ? "unexpected EOF" : "EOF";
+    if (!isReceived) refuse(stream, StatusCode.UNKNOWN, end);
+  });
+}
+
+function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
+  const { stream, head, method } = call;
+  if (stream.destroyed || stream.aborted) return;
+  try {
+    const value = handler(requestOf(method, message) as never, callerOf(stream, head));
+    if (!(value instanceof Promise)) return reply(call, value as object);
+    value.then((later: object) => reply(call, later)).catch((error) => fail(stream, error));
+  } catch (error) {
+    fail(stream, error);
   }
 }
 
@@ -134,15 +175,12 @@ class GrpcStream implements StreamCall<object, object> {
   readonly #method: Method;
   readonly #reader: FrameReader;
   readonly #unread: UnreadInput;
+  readonly #pace: ConnectionPace;
   #listener: StreamListener<object> | undefined;
   #isOver = false;
 
-  constructor(
-    stream: http2.ServerHttp2Stream,
-    head: http2.IncomingHttpHeaders,
-    method: Method,
-    unread: UnreadInput,
-  ) {
+  constructor({ stream, head, method, unread, connection }: Call) {
+    this.#pace = connection.pace;
     this.#stream = stream;
     this.#reader = readerOf(head);
     this.#unread = unread;
@@ -155,7 +193,9 @@ class GrpcStream implements StreamCall<object, object> {
     this.#listener = listener;
     const stream = this.#stream;
     stream.on("data", (chunk: Buffer) => this.#take(chunk));
-    stream.on("end", () => listener.onEnd());
+    // Behind the messages that wait for their turn.
+    stream.on("end", () => this.#pace.start(0, () => listener.onEnd()));
+    stream.on("aborted", () => stream.resume());
     stream.on("drain", () => listener.onDrain?.());
     stream.on("close", () => {
       this.#isOver = true;
@@ -165,7 +205,10 @@ class GrpcStream implements StreamCall<object, object> {
 
   send(message: object): boolean {
     if (this.#isOver || this.#stream.destroyed) return true;
-    return this.#stream.write(frameOf(encode(this.#method.response, message)));
+    const { response } = this.#method;
+    if (largeBytesOf(message) === 0) return this.#stream.write(frameOf(encode(response, message)));
+    for (const part of framedParts(encodeParts(response, message))) this.#stream.write(part);
+    return !this.#stream.writableNeedDrain;
   }
 
   end(error?: Error): void {
@@ -177,10 +220,33 @@ class GrpcStream implements StreamCall<object, object> {
   #take(chunk: Buffer): void {
     if (this.#isOver) return;
     try {
-      for (const message of this.#reader.add(chunk)) {
-        this.#listener?.onMessage(requestOf(this.#method, message));
-      }
+      const messages = this.#reader.add(chunk);
       this.#unread.bytes = this.#reader.unreadBytes;
+      if (messages.length <= atOnceMax && !this.#isFull) {
+        for (const message of messages) this.#deliver(message);
+        return;
+      }
+      this.#stream.pause();
+      for (const message of messages) this.#pace.later(() => this.#deliver(message));
+      this.#pace.later(() => this.#resume());
+    } catch (error) {
+      this.end(error as Error);
+    }
+  }
+
+  get #isFull(): boolean {
+    return this.#stream.writableLength > unsentBytesMax;
+  }
+
+  #resume(): void {
+    if (this.#isFull && !this.#isOver) this.#stream.once("drain", () => this.#stream.resume());
+    else this.#stream.resume();
+  }
+
+  #deliver(message: Buffer): void {
+    if (this.#isOver) return;
+    try {
+      this.#listener?.onMessage(requestOf(this.#method, message));
     } catch (error) {
       this.end(error as Error);
     }
@@ -200,11 +266,38 @@ function requestOf({ request }: Method, bytes: Buffer): object {
   }
 }
 
-function reply(stream: http2.ServerHttp2Stream, method: Method, value: unknown): void {
+function reply({ stream, method, connection }: Call, value: object): void {
   if (stream.destroyed) return;
-  const frame = frameOf(encode(method.response, value as object));
-  stream.respond(headers, trailing);
-  finish(stream, okay, frame);
+  const largeBytes = largeBytesOf(value);
+  if (largeBytes === 0) {
+    const frame = frameOf(encode(method.response, value));
+    stream.respond(headers, trailing);
+    return finish(stream, okay, frame);
+  }
+  const parts = framedParts(encodeParts(method.response, value));
+  connection.pace.later(() => {
+    if (stream.destroyed || stream.closed) return;
+    stream.respond(headers, trailing);
+    for (const part of parts) stream.write(part);
+    finish(stream, okay);
+  }, largeBytes);
+}
+
+/** The fields of answers that hold values. */
+interface Valued {
+  readonly kvs?: readonly KeyValue[];
+  readonly events?: readonly WatchEvent[];
+  readonly responses?: readonly { readonly response_range?: Valued }[];
+}
+
+/** Size of the large values in an answer. Slow readers of the same value share its memory. */
+function largeBytesOf({ kvs, events, responses = [] }: Valued): number {
+  let bytes = 0;
+  for (const { value } of kvs ?? events?.map(({ kv }) => kv) ?? []) {
+    if (value !== undefined && value.byteLength >= largeBytesMin) bytes += value.byteLength;
+  }
+  for (const { response_range: range = {} } of responses) bytes += largeBytesOf(range);
+  return bytes;
 }
 
 const okay = { code: StatusCode.OK as number, message: "" };

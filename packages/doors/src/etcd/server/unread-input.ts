@@ -12,7 +12,14 @@ export class UnreadInput {
     refuse: () => void = () => stream.destroy(),
   ) {
     this.#account = account;
-    this.#message = { bytes: 0, atMs: 0, refuse };
+    this.#message = {
+      bytes: 0,
+      atMs: 0,
+      refuse,
+      get isHeld() {
+        return stream.isPaused();
+      },
+    };
     stream.once("close", () => (this.bytes = 0));
   }
 

@@ -1,9 +1,16 @@
 const initialBytes = 256;
+/** Values of this size are not copied: slow readers of the same value share its memory. */
+const largeBytesMin = 16 * 1024;
+
+/** A packet, whole or in parts. */
+export type Packet = Buffer | readonly Uint8Array[];
 
 /** Writes values as ZooKeeper's servers do, into a buffer that grows. */
 export class JuteWriter {
   #bytes: Buffer;
   #end = 0;
+  /** Large values, and where they belong between the other bytes. */
+  #large: { readonly at: number; readonly value: Uint8Array }[] | undefined;
 
   constructor(bytes: number = initialBytes) {
     this.#bytes = Buffer.allocUnsafe(bytes);
@@ -28,6 +35,10 @@ export class JuteWriter {
 
   buffer(value: Uint8Array): void {
     this.int(value.byteLength);
+    if (value.byteLength >= largeBytesMin) {
+      (this.#large ??= []).push({ at: this.#end, value });
+      return;
+    }
     const at = this.#take(value.byteLength);
     this.#bytes.set(value, at);
   }
@@ -41,10 +52,25 @@ export class JuteWriter {
 
   /** What was written, with its length before it, as packets travel. */
   packet(): Buffer {
+    const parts = this.parts();
+    return Buffer.isBuffer(parts) ? parts : Buffer.concat(parts);
+  }
+
+  /** The same bytes as `packet`, without a copy of large values. These must not change. */
+  parts(): Packet {
     const packet = Buffer.allocUnsafe(this.#end + 4);
     packet.writeInt32BE(this.#end, 0);
     this.#bytes.copy(packet, 4, 0, this.#end);
-    return packet;
+    if (this.#large === undefined) return packet;
+    const parts: Uint8Array[] = [];
+    let [from, length] = [0, this.#end];
+    for (const { at, value } of this.#large) {
+      parts.push(packet.subarray(from, 4 + at), value);
+      from = 4 + at;
+      length += value.byteLength;
+    }
+    packet.writeInt32BE(length, 0);
+    return [...parts, packet.subarray(from)];
   }
 
   /** Takes the next bytes, for which there is room from now on, and gives where they begin. */

@@ -23,7 +23,7 @@ export class RawClient {
   readonly #session: http2.ClientHttp2Session;
 
   constructor(address: string) {
-    this.#session = http2.connect(`http://${address}`);
+    this.#session = http2.connect(`http://${address}`, { maxSessionMemory: 100 });
     this.#session.on("error", () => undefined);
   }
 

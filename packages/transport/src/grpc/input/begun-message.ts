@@ -1,5 +1,11 @@
 /** Small parts share a block of this size, so that none costs more than it holds. */
 const blockBytes = 16 * 1024;
+/**
+ * Blocks for the next messages. Those of a message that took a while are old to the garbage
+ * collector, which lets a hundred megabytes of them pile up.
+ */
+const spareBlocks: Buffer[] = [];
+const spareBlocksMax = 256;
 
 /**
  * The part of a message that has arrived, in memory of its own. Node reads parts of several streams
@@ -20,6 +26,11 @@ export class BegunMessage {
     return this.#bytes === 0;
   }
 
+  /** Bytes that have arrived. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** Keeps the beginning of a message that needs `wantedBytes` in all. */
   begin(part: Buffer, wantedBytes: number): void {
     this.#wantedBytes = wantedBytes;
@@ -30,15 +41,20 @@ export class BegunMessage {
   add(part: Buffer): Buffer | undefined {
     this.#append(part);
     if (this.#bytes < this.#wantedBytes) return undefined;
-    const [first = part, ...others] = this.#blocks;
-    const whole =
-      others.length === 0
-        ? first.subarray(0, this.#bytes)
-        : Buffer.concat(this.#blocks, this.#bytes);
+    const whole = Buffer.concat(this.#blocks, this.#bytes);
+    this.clear();
+    return whole;
+  }
+
+  /** Drops what has arrived. */
+  clear(): void {
+    for (const block of this.#blocks) {
+      const isSpare = block.byteLength === blockBytes && spareBlocks.length < spareBlocksMax;
+      if (isSpare) spareBlocks.push(block);
+    }
     this.#blocks = [];
     this.#free = 0;
     this.#bytes = 0;
-    return whole;
   }
 
   #append(part: Buffer): void {
@@ -53,7 +69,9 @@ export class BegunMessage {
     if (left === 0) return;
     // The prefix alone does not say how much is to come.
     const missing = Math.max(0, this.#wantedBytes - this.#bytes);
-    const block = Buffer.allocUnsafeSlow(Math.max(left, Math.min(blockBytes, left + missing)));
+    const size = Math.max(left, Math.min(blockBytes, left + missing));
+    const spare = size === blockBytes ? spareBlocks.pop() : undefined;
+    const block = spare ?? Buffer.allocUnsafeSlow(size);
     block.set(part.subarray(fitting));
     this.#free = block.byteLength - left;
     this.#blocks.push(block);

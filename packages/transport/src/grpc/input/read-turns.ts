@@ -1,4 +1,6 @@
-import type { TransportClock } from "../../clock.ts";
+import type { BulkWork } from "../../bulk-work.ts";
+import { machineClock, type TransportClock } from "../../clock.ts";
+import type { UploadSlots } from "../../upload-slots.ts";
 import type { SocketReading } from "../internals.ts";
 
 /**
@@ -6,49 +8,74 @@ import type { SocketReading } from "../internals.ts";
  * megabytes from each, and the requests of others need several turns of the event loop.
  */
 const turnBytes = 64 * 1024;
-/** Connections that go on at the same time. */
-const resumedMax = 2;
-/** Time that is left to others meanwhile. */
-const restMs = 1;
-/** How often to look whether a client takes its answers again. */
+/** How often to check whether a client takes its answers again. */
 const blockedMs = 20;
+/** Longest wait of a new connection. It may be that of a member that asks for a vote. */
+const firstTurnMsMax = 300;
 
-/**
- * Lets clients with large messages take turns. All of them together may send 128 MB a second, which
- * leaves most of the time to small requests.
- */
+/** Reads the large messages of one connection as bulk work. */
 export class ReadTurns {
+  readonly #reading: SocketReading;
+  readonly #bulk: BulkWork;
+  readonly #uploads: UploadSlots;
   readonly #clock: TransportClock;
-  readonly #waiting: SocketReading[] = [];
+  /** Bytes that have arrived in this turn. */
+  #bytes = 0;
+  /** Undefined while the connection neither has a slot nor waits for one. */
+  #releaseSlot: (() => void) | undefined;
+  #awaitsSlot = false;
+  readonly #step = (): void => {
+    this.#bulk.charge(turnBytes);
+    this.#resume();
+  };
 
-  constructor(clock: TransportClock) {
+  constructor(
+    reading: SocketReading,
+    bulk: BulkWork,
+    uploads: UploadSlots,
+    clock: TransportClock = machineClock,
+  ) {
+    this.#reading = reading;
+    this.#bulk = bulk;
+    this.#uploads = uploads;
     this.#clock = clock;
   }
 
-  /**
-   * Begins to count the large messages of a connection. Call the result with the length of each
-   * part.
-   */
-  of(reading: SocketReading): (bytes: number) => void {
-    let bytes = 0;
-    return (arrived) => {
-      bytes += arrived;
-      if (bytes < turnBytes) return;
-      bytes = 0;
-      reading.stop();
-      this.#waiting.push(reading);
-      if (this.#waiting.length === 1) this.#clock.after(restMs, () => this.#next());
-    };
+  /** Lets a new connection wait for its turn. */
+  begin(): void {
+    if (!this.#bulk.isContended) return;
+    this.#reading.stop();
+    this.#bulk.admit(firstTurnMsMax, () => this.#resume());
   }
 
-  #next(): void {
-    for (const reading of this.#waiting.splice(0, resumedMax)) this.#resume(reading);
-    if (this.#waiting.length > 0) this.#clock.after(restMs, () => this.#next());
+  /** Counts a part that has arrived. With it, the connection has `unfinishedBytes` of input. */
+  arrived(bytes: number, unfinishedBytes: number): void {
+    if (unfinishedBytes <= turnBytes) return this.#finish();
+    this.#bytes += bytes;
+    if (this.#bytes < turnBytes) return;
+    this.#bytes = 0;
+    this.#reading.stop();
+    if (this.#awaitsSlot) return;
+    if (this.#releaseSlot !== undefined) return this.#queue();
+    this.#awaitsSlot = true;
+    this.#releaseSlot = this.#uploads.take(() => this.#queue());
+  }
+
+  #finish(): void {
+    if (this.#releaseSlot === undefined) return;
+    this.#releaseSlot();
+    this.#releaseSlot = undefined;
+    if (this.#awaitsSlot) this.#queue();
+  }
+
+  #queue(): void {
+    this.#awaitsSlot = false;
+    this.#bulk.add(this.#step);
   }
 
   /** Reads again, unless the client does not take its answers: then Node does not read either. */
-  #resume(reading: SocketReading): void {
-    if (reading.isWriting) this.#clock.after(blockedMs, () => this.#resume(reading));
-    else reading.start();
+  #resume(): void {
+    if (this.#reading.isWriting) this.#clock.after(blockedMs, () => this.#resume());
+    else this.#reading.start();
   }
 }

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { Http2Session } from "node:http2";
 import type { MeridianError } from "@meridian/wire";
-import { machineClock } from "../../clock.ts";
+import type { BulkWork } from "../../bulk-work.ts";
 import type { InputBudget, UnfinishedMessage } from "../../input-budget.ts";
 import { isInputHeld } from "./held-input.ts";
 import { keepListener, readingOf } from "../internals.ts";
@@ -12,8 +12,6 @@ import { refuseStream } from "../admission/refuse-stream.ts";
  * Length of the prefix of a gRPC message: a flag for compression, and the length of the message.
  */
 const prefixBytes = 5;
-/** Connections with more unfinished input take turns. */
-const largeBytesMin = 64 * 1024;
 /** Memory of a part besides its bytes, so that many small parts count with their real size. */
 const pieceBytes = 200;
 
@@ -29,9 +27,10 @@ export interface StreamKinds {
 export class UnfinishedInput {
   readonly #budget: InputBudget;
   readonly #kinds: StreamKinds;
-  readonly #turns = new ReadTurns(machineClock);
+  readonly #bulk: BulkWork | undefined;
 
-  constructor(budget: InputBudget, kinds: StreamKinds) {
+  constructor(budget: InputBudget, kinds: StreamKinds, bulk: BulkWork | undefined) {
+    this.#bulk = bulk;
     this.#budget = budget;
     this.#kinds = kinds;
   }
@@ -39,7 +38,8 @@ export class UnfinishedInput {
   /** Counts the bytes on a new connection. `arrived` receives the length of every part. */
   watch(session: Http2Session, arrived: (bytes: number) => void): void {
     const account = this.#budget.account();
-    const takeTurn = this.#turns.of(readingOf(session));
+    const turns = this.#bulk && new ReadTurns(readingOf(session), this.#bulk, this.#budget.uploads);
+    turns?.begin();
     session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       const path = headers[":path"] ?? "";
       const intake = new Intake(stream, this.#kinds.isStreaming(path));
@@ -47,11 +47,15 @@ export class UnfinishedInput {
         arrived(piece.byteLength);
         if (this.#kinds.isPeers(path)) return;
         account.set(intake, intake.bytes + intake.take(piece));
-        if (account.bytes > largeBytesMin) takeTurn(piece.byteLength);
+        turns?.arrived(piece.byteLength, account.bytes);
       });
       stream.on("data", count);
-      stream.once("end", () => account.set(intake, 0));
-      stream.once("close", () => account.set(intake, 0));
+      const end = (): void => {
+        account.set(intake, 0);
+        turns?.arrived(0, account.bytes);
+      };
+      stream.once("end", end);
+      stream.once("close", end);
     });
   }
 }

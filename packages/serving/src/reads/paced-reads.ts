@@ -1,0 +1,40 @@
+/** Reads of one stream that wait, in order, until there is room for their answers. */
+export class PacedReads {
+  readonly #isFull: () => boolean;
+  #waiting: (() => void)[] = [];
+
+  /** `isFull` tells whether the stream takes no more answers now. */
+  constructor(isFull: () => boolean) {
+    this.#isFull = isFull;
+  }
+
+  /** Whether no read waits. */
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
+  }
+
+  /** Whether a new read has to wait. */
+  get isHolding(): boolean {
+    return this.#waiting.length > 0 || this.#isFull();
+  }
+
+  /** Keeps a read for `resume`. */
+  add(read: () => void): void {
+    this.#waiting.push(read);
+  }
+
+  /** Runs waiting reads while there is room. */
+  resume(): void {
+    let done = 0;
+    while (done < this.#waiting.length && !this.#isFull()) {
+      this.#waiting[done]?.();
+      done += 1;
+    }
+    if (done > 0) this.#waiting.splice(0, done);
+  }
+
+  /** Drops all waiting reads. */
+  clear(): void {
+    this.#waiting = [];
+  }
+}

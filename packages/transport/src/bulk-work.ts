@@ -1,0 +1,175 @@
+import type { TransportClock } from "./clock.ts";
+
+/** A clock that can also run work after the input that has already arrived. */
+export interface TurnClock extends TransportClock {
+  defer(callback: () => void): void;
+}
+
+/** A step of bulk work. It does at least something, and stops at `untilMs`. */
+export type BulkStep = (untilMs: number) => void;
+
+/** Time for bulk work in one turn of the event loop. */
+const sliceMsMax = 5;
+/** The same beside interactive clients. A write needs several turns, and waits in each. */
+const sliceMsMin = 0.5;
+/** Beside interactive clients, bulk work gets one part in so many of the time. */
+const shareDivisor = 4;
+/** A pause of the process during a slice is no reason to rest for several times as long. */
+const restMsMax = 20;
+/** Beside interactive clients, large messages of all clients together move at 100 MB a second. */
+const bytesPerMs = 100_000;
+/** A new connection and its first calls take as long as this many bytes. */
+const connectionBytes = 150_000;
+/** Bulk work yields for this long after an interactive request. */
+const contendedMs = 250;
+/** A client counts as interactive again this long after its last bulk work. */
+const bulkClientMs = 1_000;
+/** A client with more open requests than this is not interactive. */
+const interactiveRequestsMax = 32;
+
+/**
+ * Divides a node's time between interactive clients, which wait for a few small requests, and bulk
+ * work: thousands of requests at once, or large messages. All ports of a node share one.
+ *
+ * Bulk work runs at full speed while it is alone. Beside interactive clients it runs in short
+ * slices with rests between them. The rests also leave time for the garbage collector and the
+ * other members.
+ */
+export class BulkWork {
+  readonly #clock: TurnClock;
+  readonly #steps = new Set<BulkStep>();
+  #isScheduled = false;
+  /** The latest interactive request, its client, and the latest one of another client. */
+  #interactiveAtMs = -Infinity;
+  #interactive: object | undefined;
+  #earlierAtMs = -Infinity;
+  #restUntilMs = -Infinity;
+
+  constructor(clock: TurnClock) {
+    this.#clock = clock;
+  }
+
+  /** Whether interactive clients are being served. */
+  get isContended(): boolean {
+    return this.#clock.nowMs() - this.#interactiveAtMs < contendedMs;
+  }
+
+  /** Milliseconds on the clock that the `untilMs` of a step refers to. */
+  nowMs(): number {
+    return this.#clock.nowMs();
+  }
+
+  /** Runs a step once, after the steps that wait already. A step waits only once at a time. */
+  add(step: BulkStep): void {
+    this.#steps.add(step);
+    this.#schedule();
+  }
+
+  /** Calls `serve` when a new connection may be read: hundreds at once are bulk work too. */
+  admit(waitMsMax: number, serve: () => void): void {
+    if (!this.isContended) return serve();
+    const step = (): void => {
+      cancel();
+      this.charge(connectionBytes);
+      serve();
+    };
+    const cancel = this.#clock.after(waitMsMax, () => {
+      this.#steps.delete(step);
+      serve();
+    });
+    this.add(step);
+  }
+
+  /** Whether a step has time left, and has not moved so many bytes that a rest is due. */
+  mayGoOn(untilMs: number): boolean {
+    const nowMs = this.#clock.nowMs();
+    return nowMs < untilMs && this.#restUntilMs - nowMs < 1;
+  }
+
+  /** Counts bytes of large messages. The network handles them outside of any step. */
+  charge(bytes: number): void {
+    if (this.isContended) this.#rest(bytes / bytesPerMs);
+  }
+
+  /** An interactive request of a client has arrived. */
+  noteInteractive(client: object): void {
+    if (client !== this.#interactive) this.#earlierAtMs = this.#interactiveAtMs;
+    this.#interactive = client;
+    this.#interactiveAtMs = this.#clock.nowMs();
+  }
+
+  /** The latest requests of a client were the beginning of its bulk work. */
+  retract(client: object): void {
+    if (client === this.#interactive) this.#interactiveAtMs = this.#earlierAtMs;
+  }
+
+  #rest(ms: number): void {
+    const nowMs = this.#clock.nowMs();
+    this.#restUntilMs = Math.min(Math.max(nowMs, this.#restUntilMs) + ms, nowMs + restMsMax);
+  }
+
+  /** The remaining rest in whole milliseconds, as timers count them. Fractions add up. */
+  get #restMs(): number {
+    return Math.max(0, Math.floor(this.#restUntilMs - this.#clock.nowMs()));
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    const restMs = this.#restMs;
+    const dueMs = this.#clock.nowMs() + restMs;
+    const run = (): void => this.#clock.defer(() => this.#slice(dueMs));
+    if (restMs === 0) run();
+    else this.#clock.after(restMs, run);
+  }
+
+  #slice(dueMs: number): void {
+    const beganMs = this.#clock.nowMs();
+    const { isContended } = this;
+    // When interactive clients fill whole turns, bulk work still gets its share of them.
+    const owedMs = isContended ? (beganMs - dueMs) / (shareDivisor - 1) : Infinity;
+    const untilMs = beganMs + Math.min(sliceMsMax, Math.max(sliceMsMin, owedMs));
+    // Steps that are added meanwhile run in a later turn.
+    let left = this.#steps.size;
+    try {
+      for (const step of this.#steps) {
+        this.#steps.delete(step);
+        step(untilMs);
+        left -= 1;
+        if (left === 0 || !this.mayGoOn(untilMs)) break;
+      }
+    } finally {
+      // Sockets are written and read in the next turn, which therefore counts as well.
+      if (isContended) this.#clock.defer(() => this.#end(this.#clock.nowMs() - beganMs));
+      else this.#end(0);
+    }
+  }
+
+  #end(contendedForMs: number): void {
+    this.#rest(contendedForMs * (shareDivisor - 1));
+    this.#isScheduled = false;
+    if (this.#steps.size > 0) this.#schedule();
+  }
+}
+
+/** Tells whether one client is interactive, so that its own bulk work never yields to it. */
+export class ClientLoad {
+  readonly #bulk: BulkWork;
+  #bulkAtMs = -Infinity;
+
+  constructor(bulk: BulkWork) {
+    this.#bulk = bulk;
+  }
+
+  /** Requests other than heartbeats have arrived. With them, `open` have no answer yet. */
+  noteRequests(open: number): void {
+    if (open > interactiveRequestsMax) this.noteBulk();
+    else if (this.#bulk.nowMs() - this.#bulkAtMs >= bulkClientMs) this.#bulk.noteInteractive(this);
+  }
+
+  /** The client causes bulk work. */
+  noteBulk(): void {
+    this.#bulkAtMs = this.#bulk.nowMs();
+    this.#bulk.retract(this);
+  }
+}
