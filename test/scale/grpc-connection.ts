@@ -21,7 +21,10 @@ export class GrpcConnection {
   #isFull = false;
 
   constructor(address: string) {
-    this.#http2 = connect(`http://${address}`, { settings: { initialWindowSize: windowBytes } });
+    this.#http2 = connect(`http://${address}`, {
+      settings: { initialWindowSize: windowBytes },
+      maxSessionMemory: 1_000,
+    });
     this.#http2.once("connect", () => this.#http2.setLocalWindowSize(16 * windowBytes));
     // Its streams are told, and open another one.
     this.#http2.on("error", () => (this.#isOver = true));
@@ -67,7 +70,9 @@ export class GrpcStream {
   readonly #stream: ClientHttp2Stream | undefined;
   readonly #handler: StreamHandler;
   readonly #onOver: () => void;
-  #rest: Buffer = Buffer.alloc(0);
+  /** Parts of the next message, and how many bytes it still lacks. */
+  #parts: Buffer[] = [];
+  #missingBytes = 0;
   #isOver = false;
 
   /** `onOver` runs once, whichever side ends it. */
@@ -105,6 +110,11 @@ export class GrpcStream {
     if (!this.#isOver) this.#stream?.write(bytes);
   }
 
+  /** Ends the sending half. */
+  endSending(): void {
+    this.#stream?.end();
+  }
+
   /** Takes nothing more from the network until `resume`. */
   pause(): void {
     this.#stream?.pause();
@@ -123,15 +133,19 @@ export class GrpcStream {
   }
 
   #receive(bytes: Buffer): void {
-    let left = this.#rest.byteLength === 0 ? bytes : Buffer.concat([this.#rest, bytes]);
+    this.#parts.push(bytes);
+    this.#missingBytes -= bytes.byteLength;
+    if (this.#missingBytes > 0) return;
+    let left = this.#parts.length === 1 ? bytes : Buffer.concat(this.#parts);
     while (left.byteLength >= prefixBytes) {
       const end = prefixBytes + left.readUInt32BE(1);
-      if (left.byteLength < end) break;
+      this.#missingBytes = end - left.byteLength;
+      if (this.#missingBytes > 0) break;
       if (this.#isOver) return;
       this.#handler.onMessage(left.subarray(prefixBytes, end));
       left = left.subarray(end);
     }
-    this.#rest = left;
+    this.#parts = left.byteLength === 0 ? [] : [left];
   }
 
   #end(): void {

@@ -6,7 +6,7 @@ import { Scratch } from "../system/support/scratch.ts";
 import { mergeBacklog } from "./backlog.ts";
 import { measureBackup } from "./backup.ts";
 import { Crowd } from "./crowd.ts";
-import { bringFloods } from "./floods.ts";
+import { measureFloods } from "./floods/measurement.ts";
 import { watchedBy } from "./loop-log.ts";
 import { measureCosts, measureDashboard, measureScrape } from "./observation.ts";
 import { saturate } from "./saturate.ts";
@@ -22,7 +22,7 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
   npm run scale -- saturate [--seconds N] [--factor N] [--writers N] [--processes N] [--value N]
   npm run scale -- shapes [--seconds N] [--large N] [--multi N] [--depth N] [--children N]
   npm run scale -- backlog [--keys N] [--conflict POLICY] [--value N] [--rate N] [--seconds N]
-  npm run scale -- floods [--nice N] [--only NAME]
+  npm run scale -- floods [--nice N] [--only PATTERN]
   npm run scale -- backup [--seconds N] [--turns N] [--rate N] [--value N]
   npm run scale -- observation [--sessions N] [--rate N] [--turns N] [--seconds N] [--only NAME]
 
@@ -34,7 +34,8 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
   backlog   three regions that were cut off from each other merge the same N nodes of each, while
             each writes its own data at a fixed rate
   floods    10,000 watches at once, 40,000 reads, frames that are never ended, connections that
-            read nothing, and large values: what another client notices, and how much memory grows
+            read nothing, and large values: what another client notices, and how much memory grows;
+            one protocol or one flood alone: --only etcd, --only zookeeper/watches
   backup    writes in turns, with a continuous backup and without one
   observation  what a node spends on metrics, sampled traces and the dashboard; one of them alone:
                scrape, costs, dashboard`;
@@ -77,7 +78,6 @@ const runs = {
   slow: runSlow,
   saturate: runSaturate,
   shapes: runShapes,
-  floods: runFloods,
   backup: runBackup,
 };
 
@@ -103,6 +103,7 @@ async function main(): Promise<number> {
   }
   const [what = ""] = positionals;
   if (what === "backlog") return await runBacklog();
+  if (what === "floods") return await runFloods();
   if (what === "observation") return await runObservation();
   if (!isRun(what)) {
     console.error(usage);
@@ -212,17 +213,10 @@ function runSaturate(cluster: Cluster, { say }: Surroundings): Promise<object> {
   });
 }
 
-function runFloods(cluster: Cluster, { say }: Surroundings): Promise<object> {
-  return bringFloods(cluster, {
-    watches: 10_000,
-    reads: 40_000,
-    frames: 200,
-    connections: 100,
-    values: 200,
-    niceness: Number(values.nice),
-    only: values.only,
-    say,
-  });
+async function runFloods(): Promise<number> {
+  const options = { niceness: Number(values.nice), only: values.only, say: sayer() };
+  console.info(JSON.stringify(await measureFloods(options), undefined, 2));
+  return 0;
 }
 
 function runShapes(cluster: Cluster, { say }: Surroundings): Promise<object> {

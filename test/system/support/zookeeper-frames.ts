@@ -1,16 +1,24 @@
-/** ZooKeeper's protocol by hand: as much as a client needs that creates and reads a node. */
+/** ZooKeeper's protocol by hand: as much as a client needs that reads and writes nodes. */
 import { connect, type Socket } from "node:net";
 
 type Field = string | number | boolean | Buffer;
 
 /** Types of requests. */
-export const zookeeperRequest = { create: 1, getData: 4, auth: 100 } as const;
+export const zookeeperRequest = {
+  create: 1,
+  exists: 3,
+  getData: 4,
+  setData: 5,
+  auth: 100,
+} as const;
 
 /** A connection that sends fields as they are and tells the error code of each answer. */
 export class ZookeeperFrames implements Disposable {
   readonly #socket: Socket;
   readonly #answers: AsyncIterator<Buffer>;
   #xid = 0;
+  /** The latest answer that is awaited. A generator queues its callers in quadratic time. */
+  #latest: Promise<IteratorResult<Buffer>> | undefined;
 
   private constructor(address: string) {
     const [host = "", port = ""] = address.split(":");
@@ -29,12 +37,23 @@ export class ZookeeperFrames implements Disposable {
 
   /** Sends a request and returns the error code of its answer; 0: none. */
   async ask(type: number, ...fields: readonly Field[]): Promise<number> {
-    this.#xid += 1;
-    this.#send(type === zookeeperRequest.auth ? -4 : this.#xid, type, ...fields);
-    const { value, done } = await this.#answers.next();
+    this.send(type, ...fields);
+    this.#latest = Promise.resolve(this.#latest).then(() => this.#answers.next());
+    const { value, done } = await this.#latest;
     if (done === true) throw new Error("the server has ended the connection");
     const errorAt = 12;
     return (value as Buffer).readInt32BE(errorAt);
+  }
+
+  /** Sends a request, and does not read its answer. */
+  send(type: number, ...fields: readonly Field[]): void {
+    this.#xid += 1;
+    this.#send(type === zookeeperRequest.auth ? -4 : this.#xid, type, ...fields);
+  }
+
+  /** Sends bytes that need not be a whole packet. */
+  sendPart(bytes: Buffer): void {
+    this.#socket.write(bytes);
   }
 
   [Symbol.dispose](): void {

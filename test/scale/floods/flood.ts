@@ -1,0 +1,60 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** The floods, and the number of requests or connections in each. */
+export const floodSizes = {
+  watches: 10_000,
+  reads: 40_000,
+  "half-sent": 200,
+  unread: 100,
+  "large-reads": 200,
+  "large-writes": 200,
+  "large-writers": 50,
+} as const;
+
+/** The protocols in which a flood can arrive. */
+export const protocols = ["meridian", "zookeeper", "etcd"] as const;
+
+/** The name of a protocol. */
+export type Protocol = (typeof protocols)[number];
+/** The name of a flood. */
+export type FloodKind = keyof typeof floodSizes;
+
+/** Sends a flood to a server. Resolves with the requests whose answers are still to come. */
+type Flood = (address: string, count: number) => Promise<readonly Promise<unknown>[]>;
+
+/** All floods of one protocol. */
+export type Floods = Readonly<Record<FloodKind, Flood>>;
+
+/** The flood that a process sends. */
+export interface FloodOrder {
+  readonly protocol: Protocol;
+  readonly kind: FloodKind;
+  readonly address: string;
+}
+
+/** How a flood ended, and how long its process took. */
+export interface FloodEnd {
+  readonly tookMs: number;
+  /** Requests that failed, by their code. */
+  readonly failures: Readonly<Record<string, number>>;
+}
+
+/** The root of both doors. */
+export const root = "/regions/local/flood";
+/** The node below the root that holds a large value. */
+export const largeKey = "/large";
+/** Size of that value. */
+export const largeBytes = 1_000_000;
+/** Large values that each connection requests and never reads. */
+export const unreadAnswers = 20;
+
+/** Calls `make` for each index below `count`. */
+export function times<T>(count: number, make: (at: number) => T): T[] {
+  return Array.from({ length: count }, (_, at) => make(at));
+}
+
+/** Keeps the connections of a flood without answers open for a while. */
+export async function linger(): Promise<readonly never[]> {
+  await sleep(4_000);
+  return [];
+}

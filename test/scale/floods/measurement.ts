@@ -1,0 +1,139 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { connect, type Meridian } from "@meridian/client";
+import { Cluster } from "../../system/support/cluster.ts";
+import { until } from "../../system/support/condition.ts";
+import { processesNaming, residentBytes } from "../../system/support/process-table.ts";
+import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import { Latencies, type LatencySummary } from "../latencies.ts";
+import { leaderOf } from "../servers.ts";
+import {
+  type FloodEnd,
+  type FloodKind,
+  type FloodOrder,
+  floodSizes,
+  largeBytes,
+  largeKey,
+  type Protocol,
+  protocols,
+  root,
+} from "./flood.ts";
+
+/** Which floods to send. */
+export interface FloodsOptions {
+  /** Niceness of the flooding process, which shares the cores of the servers. */
+  readonly niceness: number;
+  /** Only floods whose `PROTOCOL/KIND` matches this pattern; all without it. */
+  readonly only: string | undefined;
+  readonly say: (line: string) => void;
+}
+
+/** What a flood did to another client, and to the memory of the servers. */
+export interface FloodReport {
+  readonly flood: string;
+  readonly quiet: LatencySummary;
+  readonly during: LatencySummary;
+  /** Largest growth of one server's memory. */
+  readonly grownMB: number;
+  readonly end: FloodEnd;
+}
+
+const quietMs = 3_000;
+const afterMs = 2_000;
+const paceMs = 10;
+const sampleMs = 100;
+const program = fileURLToPath(new URL("flooder.ts", import.meta.url));
+
+/**
+ * Sends floods to the leader of three servers, and measures another client beside each. Every flood
+ * gets new servers: memory that an earlier one left behind would hide their growth.
+ */
+export async function measureFloods(options: FloodsOptions): Promise<readonly FloodReport[]> {
+  const reports: FloodReport[] = [];
+  const only = new RegExp(options.only ?? "");
+  for (const protocol of protocols) {
+    for (const kind of Object.keys(floodSizes) as FloodKind[]) {
+      if (!only.test(`${protocol}/${kind}`)) continue;
+      const report = await measureFlood(protocol, kind, options.niceness);
+      const { flood, quiet, during, grownMB, end } = report;
+      options.say(
+        `${flood}: p99 ${quiet.p99Ms} -> ${during.p99Ms} ms, longest ${during.maxMs} ms, ` +
+          `memory +${grownMB} MB, ${JSON.stringify(end)}`,
+      );
+      reports.push(report);
+    }
+  }
+  return reports;
+}
+
+async function measureFlood(
+  protocol: Protocol,
+  kind: FloodKind,
+  niceness: number,
+): Promise<FloodReport> {
+  await using scratch = new Scratch("flood");
+  const base = await claimPorts("servers");
+  const doorOf = (name: string): string => `127.0.0.1:${base + Number(name.slice(-1))}`;
+  await using cluster = await Cluster.start(scratch, 3, (name: string) =>
+    protocol === "meridian" ? {} : { doors: { [protocol]: { listen: doorOf(name), root } } },
+  );
+  const leader = await until("a server leads", 30_000, () => leaderOf(cluster));
+  await using client = await connect({ endpoints: [leader.address], region: "local" });
+  await client.create(root + largeKey, new Uint8Array(largeBytes), { parents: true });
+  await client.create("/regions/local/other", "");
+  // By `nice`, because `setPriority` would leave out the threads of V8.
+  const command = ["-n", String(niceness), process.execPath, "--import", "tsx", program];
+  const flooder = spawn("nice", command, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
+  // Compiled code and caches are no growth, and the start of a process is no flood.
+  await latenciesUntil(client, Promise.all([messageOf(flooder), sleep(quietMs)]));
+  using memory = watchMemory(cluster);
+  const quiet = await latenciesUntil(client, sleep(quietMs));
+  const end = messageOf<FloodEnd>(flooder);
+  const address = protocol === "meridian" ? leader.address : doorOf(leader.name);
+  flooder.send({ protocol, kind, address } satisfies FloodOrder);
+  const over = end.then(() => sleep(afterMs));
+  const during = await latenciesUntil(client, over);
+  return { flood: `${protocol}/${kind}`, quiet, during, grownMB: memory.grownMB(), end: await end };
+}
+
+function messageOf<T>(flooder: ChildProcess): Promise<T> {
+  return new Promise((resolve, reject) => {
+    flooder.once("message", (message) => resolve(message as T));
+    flooder.once("close", (code) => reject(new Error(`the flood ended with ${code}`)));
+  });
+}
+
+/**
+ * Times reads and writes of a client until the promise settles. Each counts from when it was due,
+ * so that a delay also counts for all requests that would have come meanwhile.
+ */
+async function latenciesUntil(client: Meridian, end: Promise<unknown>): Promise<LatencySummary> {
+  const latencies = new Latencies();
+  const timed: Promise<unknown>[] = [];
+  let isOver = false;
+  void end.finally(() => (isOver = true));
+  for (let dueMs = performance.now(); !isOver; dueMs += paceMs) {
+    await sleep(Math.max(0, dueMs - performance.now()));
+    const both = [client.set("/regions/local/other", ""), client.get("/regions/local/other")];
+    for (const one of both) timed.push(one.then(() => latencies.add(performance.now() - dueMs)));
+  }
+  await Promise.all(timed);
+  return latencies.summary();
+}
+
+/** Samples the resident memory of the servers. */
+function watchMemory(cluster: Cluster): Disposable & { grownMB(): number } {
+  // Found once: a search through all processes would delay the client that is being timed.
+  const servers = cluster.nodes.map(({ config }) => processesNaming(config));
+  const before = servers.map(residentBytes);
+  let grownBytes = 0;
+  const timer = setInterval(() => {
+    const grown = servers.map((server, at) => residentBytes(server) - (before[at] ?? 0));
+    grownBytes = Math.max(grownBytes, ...grown);
+  }, sampleMs);
+  return {
+    grownMB: () => Math.round(grownBytes / 1e6),
+    [Symbol.dispose]: () => clearInterval(timer),
+  };
+}
