@@ -13,10 +13,7 @@ const longest: ReadonlySet<string> = new Set([
   "faults",
   "kafka",
   "leader-kills",
-  "lifecycle",
   "patroni",
-  "process-loss",
-  "shared",
   "silence",
   "simulation",
   "simulator",
@@ -24,7 +21,6 @@ const longest: ReadonlySet<string> = new Set([
   "system-calls",
   "systems",
   "torn-tail",
-  "tour",
 ]);
 
 /** Begins with the files that take longest. */

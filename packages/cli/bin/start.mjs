@@ -25,9 +25,8 @@ async function start([verb, ...rest]) {
   }
   await run(process.execPath, join(modules, "typescript/bin/tsc"), "-b", "packages");
   const command = join(root, "packages/cli/dist/bundle/meridian.cjs");
-  const isProgramRun = verb === "dev" || rest.includes("--system");
   // Dozens of processes load the program: from one file that takes half the time.
-  if (isProgramRun && !isFresh(command)) {
+  if (!isFresh(command)) {
     await run(process.execPath, join(root, "packages/cli/bundle.mjs"), "--command");
   }
   if (verb === "dev") {

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { init } from "../src/deployment/fleet-commands.ts";
 import { nodeConfig, parseFleet, readFleet } from "../src/deployment/fleet.ts";
 import { rendered } from "../src/deployment/rendering.ts";
@@ -69,7 +69,10 @@ test("a fleet file that would have mistakes is not written", () => {
   const file = join(mkdtempSync(join(tmpdir(), "fleet-")), "fleet.yaml");
   expect(() => init(file, { platform: "shop", region: ["EU-West"] })).toThrow("is not written");
   expect(existsSync(file)).toBe(false);
+  const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => said.mockRestore());
   init(file, { platform: "shop", region: ["eu-west, us-east"] });
+  expect(said).toHaveBeenCalledWith(expect.stringContaining(`${file} written`));
   expect(readFleet(file).document.regions).toHaveProperty("us-east");
   rmSync(dirname(file), { recursive: true });
 });

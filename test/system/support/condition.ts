@@ -7,7 +7,7 @@ const pauseMsMin = 25;
 const pauseMsMax = 500;
 
 /** An idle machine may still be this many times slower than the one that bounds were chosen on. */
-const patience = 4;
+const slowerMax = 4;
 
 /**
  * How many times longer work takes now than on an idle machine, from 1 up: the processes that want
@@ -37,7 +37,7 @@ export async function until<T>(
   probe: () => T | undefined | Promise<T | undefined>,
 ): Promise<T> {
   const startedMs = performance.now();
-  let leftMs = patience * deadlineMs;
+  let leftMs = slowerMax * deadlineMs;
   let cause: unknown;
   for (let nowMs = startedMs; ;) {
     const askedMs = nowMs;

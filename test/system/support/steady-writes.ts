@@ -8,7 +8,7 @@ export interface SteadyWritesOptions {
   readonly directory: string;
   /** They write in turn. */
   readonly clients: readonly Meridian[];
-  /** Writes that begin in a second, however long the earlier ones take. */
+  /** Writes that begin in a second, while the open ones are fewer than those of two seconds. */
   readonly perSecond: number;
 }
 
@@ -96,7 +96,7 @@ export class SteadyWrites implements AsyncDisposable {
     const found = children
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .map(({ data }) => Buffer.from(data ?? "").toString());
-    const present = new Set(found);
+    const present = new Map(found.map((value, index) => [value, index]));
     const fates = [...this.#fates];
     const ended = (isDone: boolean): readonly string[] => {
       return fates
@@ -108,7 +108,7 @@ export class SteadyWrites implements AsyncDisposable {
     return {
       lost: ended(true).filter((value) => !present.has(value)),
       undead: ended(false).filter((value) => present.has(value)),
-      doubled: found.filter((value, index) => found.indexOf(value) !== index),
+      doubled: found.filter((value, index) => present.get(value) !== index),
       overtaken: this.#overtaken(found),
     };
   }
@@ -131,9 +131,12 @@ export class SteadyWrites implements AsyncDisposable {
   async #run(): Promise<void> {
     const { clients, perSecond } = this.#options;
     const startedMs = performance.now();
+    let begun = 0;
     while (!this.#isOver) {
       const due = ((performance.now() - startedMs) / 1_000) * perSecond;
-      while (this.#fates.size < due) {
+      for (; begun < due; begun += 1) {
+        // A machine that is too slow for the rate would otherwise never catch up.
+        if (this.#open.size >= 2 * perSecond) continue;
         const client = this.#fates.size % clients.length;
         const work = this.#write(client, clients[client]);
         this.#open.add(work);

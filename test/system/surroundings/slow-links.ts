@@ -2,6 +2,10 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 
 /** What a link sends at once of one connection, before the next one has its turn. */
 const sliceBytes = 1_400;
+/** A link makes up for so much time without a core for this process, and of being idle. */
+const [catchUpMsMax, idleMsMax] = [250, 5];
+/** Shortest pause between two sends. Each wakes a server. */
+const pauseMsMin = 20;
 
 /**
  * One direction of a link: it carries so many bytes a second, shared evenly by all connections that
@@ -25,18 +29,21 @@ class Lane {
   /** The flow has something to send. */
   add(flow: Flow): void {
     this.#waiting.push(flow);
-    if (!this.#isScheduled) this.#schedule();
+    if (this.#isScheduled) return;
+    this.#freeAtMs = Math.max(this.#freeAtMs, performance.now() - idleMsMax);
+    this.#schedule();
   }
 
   #schedule(): void {
     this.#isScheduled = true;
-    setTimeout(() => this.#send(), this.#freeAtMs - performance.now());
+    const waitMs = this.#freeAtMs - performance.now();
+    setTimeout(() => this.#send(), waitMs > 1 ? Math.max(pauseMsMin, waitMs) : 0);
   }
 
   #send(): void {
     this.#isScheduled = false;
     const nowMs = performance.now();
-    this.#freeAtMs = Math.max(this.#freeAtMs, nowMs - 5);
+    this.#freeAtMs = Math.max(this.#freeAtMs, nowMs - catchUpMsMax);
     while (this.#freeAtMs <= nowMs) {
       const flow = this.#waiting.shift();
       if (flow === undefined) return;
