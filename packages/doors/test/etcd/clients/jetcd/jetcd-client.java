@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Uses jetcd at the endpoints of the only argument. Prints a line for what works. */
 final class JetcdClient {
@@ -82,9 +83,20 @@ final class JetcdClient {
     long lease = of(client.getLeaseClient().grant(TTL_SECONDS)).getID();
     PutOption leased = PutOption.builder().withLeaseId(lease).build();
     of(client.getKVClient().put(bytes("leased"), bytes("1"), leased));
-    works("leases are kept alive", of(client.getLeaseClient().keepAliveOnce(lease)).getTTL() > 0);
+    works("leases are kept alive", renewedTtl(client, lease) > 0);
     of(client.getLeaseClient().revoke(lease));
     works("leased keys go with their lease", of(client.getKVClient().get(bytes("leased"))).getCount() == 0);
+  }
+
+  /** jetcd 0.7.7 sends a renewal before it sets the handler, and drops an answer that is faster. */
+  private static long renewedTtl(Client client, long lease) throws Exception {
+    for (int seconds = 1; ; seconds *= 2) {
+      try {
+        return client.getLeaseClient().keepAliveOnce(lease).get(seconds, TimeUnit.SECONDS).getTTL();
+      } catch (TimeoutException dropped) {
+        if (seconds > 30) throw dropped;
+      }
+    }
   }
 
   private static void locks(Client client) throws Exception {
