@@ -61,6 +61,8 @@ export class WatchHub implements WatchFeed {
     for (const stream of this.#streams) stream.checkRules();
     const first = this.#next;
     const events = this.#read(first, revision);
+    // Ten thousand idle watches must not each go through all events of a turn.
+    const keys = (events ?? []).map(({ key }) => key).toSorted();
     this.#next = revision + 1;
     for (const stream of this.#streams) {
       for (const watch of stream.watches.values()) {
@@ -68,7 +70,8 @@ export class WatchHub implements WatchFeed {
         if (watch.next < first || stream.isBlocked) continue;
         if (watch.next > revision) continue;
         if (events === undefined) stream.compact(watch, this.#store.firstRevision);
-        else stream.tell(watch, events, revision);
+        else if (watch.coversAny(keys)) stream.tell(watch, events, revision);
+        else watch.next = this.#next;
       }
       stream.settle();
     }

@@ -50,6 +50,17 @@ export class Watch {
     return key >= this.from && (this.to === undefined || key < this.to);
   }
 
+  /** Whether one of these keys, in ascending order, concerns it. */
+  coversAny(keys: readonly Key[]): boolean {
+    let [low, high] = [0, keys.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((keys[middle] as Key) < this.from) low = middle + 1;
+      else high = middle;
+    }
+    return low < keys.length && this.covers(keys[low] as Key);
+  }
+
   /** An event as this watch reports it; undefined if it does not. */
   select({ key, revision, isDeletion, event, before }: KeyEvent): WatchEvent | undefined {
     if (revision < this.next || !this.covers(key)) return undefined;
