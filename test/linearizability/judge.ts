@@ -45,7 +45,7 @@ export function judge(
   options: JudgeOptions = {},
 ): Judgement {
   const rules = models[model];
-  refuseStrangers(events, rules);
+  refuseUnknownFunctions(events, rules);
   const byKey = operationsByKey(events);
   const { initial, notes } = initialOf(byKey, rules, options.initial);
   const budget = new Budget(options);
@@ -99,7 +99,7 @@ class Court {
   }
 }
 
-function refuseStrangers(events: readonly HistoryEvent[], { name, functions }: Model): void {
+function refuseUnknownFunctions(events: readonly HistoryEvent[], { name, functions }: Model): void {
   events.forEach(({ f, line }, place) => {
     if (functions.includes(f)) return;
     throw new HistoryError(

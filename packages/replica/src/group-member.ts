@@ -373,7 +373,7 @@ export class GroupMember implements ServingNode {
       handler: replica,
       birth: this.#options.storage.member.birth,
       onOtherBirth: (from) => this.#admission.disown(from),
-      onStranger: () => (this.#strangers += 1),
+      onForeignPeer: () => (this.#strangers += 1),
       meet: (from, birth) => this.#meet(from, birth),
       hasLeft: (node) => replica.hasLeft(node),
       regionOf: (node) => this.#membership.topology.find((each) => each.node === node)?.region,

@@ -76,7 +76,7 @@ export type {
   SessionAcceptor,
   WatchHandler,
 } from "./service.ts";
-export { saysSuperseded } from "./peers/stranger.ts";
+export { saysSuperseded } from "./peers/foreign-peer.ts";
 export { OpenRequests } from "./streams/open-requests.ts";
 export type {
   AcceptedStream,

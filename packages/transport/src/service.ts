@@ -96,7 +96,7 @@ export interface ChangesHandlers {
 }
 
 /**
- * Identifies a member. Strangers are refused: members of another cluster or incarnation, and
+ * Identifies a member. Foreign peers are refused: members of another cluster or incarnation, and
  * senders that mean another node.
  */
 export interface PeerIdentity {
@@ -118,8 +118,8 @@ export interface PeerMember {
   readonly birth?: string;
   /** A peer knows this member under another birth, so the data was lost or replaced. */
   onOtherBirth?(from: string): void;
-  /** The stream of a stranger was refused. The owner counts these. */
-  onStranger?(reason: string): void;
+  /** The stream of a foreign peer was refused. The owner counts these. */
+  onForeignPeer?(reason: string): void;
   /** A peer has connected. `address` is where it can be reached, or empty if it does not know. */
   onHello?(from: string, address: string): void;
   /**

@@ -48,7 +48,7 @@ describe.each(networks)("an introduction over $name", (network) => {
     const member: PeerMember = {
       identity: a,
       handler: deaf,
-      onStranger: (why) => strangers.push(why),
+      onForeignPeer: (why) => strangers.push(why),
       meet: () => ({ outcome: MeetOutcome.WELCOME }),
     };
     const { address } = track(await network.serve({ peers: new Map([["c", member]]) }));

@@ -213,7 +213,7 @@ class Member implements PeerMember {
     };
   }
 
-  onStranger(reason: string): void {
+  onForeignPeer(reason: string): void {
     this.strangers.push(reason);
   }
 

@@ -411,8 +411,8 @@ export class Tree {
   }
 
   /** Whether a reader can resume from positions of clusters. */
-  standing(positions: ReadonlyMap<string, Position>): HistoryRead["outcome"] {
-    return this.#state.history.standing(positions);
+  outcomeAt(positions: ReadonlyMap<string, Position>): HistoryRead["outcome"] {
+    return this.#state.history.outcomeAt(positions);
   }
 
   /**

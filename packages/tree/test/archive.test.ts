@@ -50,8 +50,8 @@ test("transactions that do not fit into the archive are dropped page by page", (
   expect(floor).toBeGreaterThan(80);
   expect(floor).toBeLessThan(96);
   expect(indexesSince(kept, floor - 1)).toBe("compacted");
-  expect(kept.standing(at("x", floor - 1))).toBe("compacted");
-  expect(kept.standing(at("x", floor))).toBe("continue");
+  expect(kept.outcomeAt(at("x", floor - 1))).toBe("compacted");
+  expect(kept.outcomeAt(at("x", floor))).toBe("continue");
   expect(indexesSince(kept, floor)).toHaveLength(100 - floor);
 });
 
@@ -75,7 +75,7 @@ test("the history begins behind a page that cannot be read", () => {
   // Everything before the damaged page is correct, and then the history ends.
   expect(indexesSince(kept, 1)).toBe("compacted");
   expect(kept.reaches(1)).toBe(false);
-  expect(kept.standing(at("x", 1))).toBe("compacted");
+  expect(kept.outcomeAt(at("x", 1))).toBe("compacted");
   const floor = Array.from({ length: 101 }, (_, index) => index).findIndex((index) =>
     kept.reaches(index),
   );
@@ -100,8 +100,8 @@ test("an archived transaction of an abandoned incarnation stays forked", () => {
   kept.add(1, transaction("x", 5, 1));
   kept.raise({ cluster: "x", incarnation: 2, index: 1 });
   for (let index = 2; index < 20; index += 1) kept.add(index, transaction("x", index, 2));
-  expect(kept.standing(at("x", 7, 1))).toBe("forked");
-  expect(kept.standing(at("x", 1, 2))).toBe("compacted");
+  expect(kept.outcomeAt(at("x", 7, 1))).toBe("forked");
+  expect(kept.outcomeAt(at("x", 1, 2))).toBe("compacted");
 });
 
 test("a reader that waits for a quiet cluster reads few pages of a busy history", () => {

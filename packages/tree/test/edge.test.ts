@@ -122,8 +122,8 @@ test("an edge resumes watches from positions of any cluster, or refuses", () => 
   const paths = read.transactions.flatMap(({ transaction: { changes } }) => changes);
   expect(paths.map(({ path }) => path)).toEqual(["/global/a", "/global/b", "/regions/eu/a"]);
   const older = { ...globalAt, index: globalAt.index - 1 };
-  expect(edge.tree.standing(positions(older))).toBe("compacted");
-  expect(edge.tree.standing(positions({ ...begin, cluster: "ap" }))).toBe("compacted");
+  expect(edge.tree.outcomeAt(positions(older))).toBe("compacted");
+  expect(edge.tree.outcomeAt(positions({ ...begin, cluster: "ap" }))).toBe("compacted");
 });
 
 test("an edge that learned of a cluster later knows where its history begins", () => {
@@ -134,7 +134,7 @@ test("an edge that learned of a cluster later knows where its history begins", (
   global.create("/global/a");
   for (const transaction of eu.pull(global).transactions) edge.mirror(transaction);
   const outcome = (index: number) =>
-    edge.standing(new Map([["global", { cluster: "global", incarnation: 1, index }]]));
+    edge.outcomeAt(new Map([["global", { cluster: "global", incarnation: 1, index }]]));
   expect(outcome(global.index - 1)).toBe("continue");
   expect(outcome(global.index - 2)).toBe("compacted");
 });
@@ -151,13 +151,13 @@ test("an edge refuses to resume in the middle of a snapshot taken by its region"
     const isNew = edge.follow().length > 0;
     if (!isNew && outcomes.length === 0) return;
     for (const at of [from, ahead]) {
-      outcomes.push(edge.tree.standing(new Map([["us", at]])));
+      outcomes.push(edge.tree.outcomeAt(new Map([["us", at]])));
     }
   });
   expect(new Set(outcomes)).toEqual(new Set(["compacted"]));
   expect(edge.tree.cursors().get("us")?.index).toBe(us.index);
   const now = { ...from, index: us.index };
-  expect(edge.tree.standing(new Map([["us", now]]))).toBe("continue");
+  expect(edge.tree.outcomeAt(new Map([["us", now]]))).toBe("continue");
 });
 
 test("an edge can feed another consumer without a gap", () => {

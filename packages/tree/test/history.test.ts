@@ -148,7 +148,7 @@ test("resuming by positions is refused below a snapshot of the cluster", () => {
 test("resuming by positions is refused for an unknown cluster", () => {
   const { eu } = region();
   expect(indexes(after(eu, at("us", 5)))).toBe("compacted");
-  expect(eu.tree.standing(at("us", 0))).toBe("continue");
+  expect(eu.tree.outcomeAt(at("us", 0))).toBe("continue");
 });
 
 test("resuming by positions is refused while a newer snapshot is arriving", () => {

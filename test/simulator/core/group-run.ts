@@ -119,7 +119,7 @@ export class GroupRun {
   async #converge(names: readonly string[]): Promise<void> {
     const world = this.#world;
     const untilMs = world.nowMs + convergenceMsMax;
-    this.#members = names.filter((name) => world.standing(name) !== "gone");
+    this.#members = names.filter((name) => world.stateOf(name) !== "gone");
     this.#targets = this.#members;
     for (let found = this.#obstacle(); found !== ""; found = this.#obstacle()) {
       if (world.nowMs > untilMs) throw new Error(`${found} a minute after all faults ended`);
@@ -185,7 +185,7 @@ export class GroupRun {
     const world = this.#world;
     const { damages, names } = world;
     damages.review();
-    const healed = new Set(names.filter((name) => world.standing(name) !== "gone"));
+    const healed = new Set(names.filter((name) => world.stateOf(name) !== "gone"));
     // The member that is asked for a change may still make it, and then needs others.
     if (world.changing > 0) return names.filter((name) => healed.has(name));
     const sound = (name: string): boolean => healed.has(name) && damages.isSound(name);

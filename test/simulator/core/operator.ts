@@ -63,7 +63,7 @@ async function drawn(
   const { damages } = world;
   const voters = votersOf(configuration);
   damages.review();
-  const sound = (name: string): boolean => damages.isSound(name) && world.standing(name) !== "gone";
+  const sound = (name: string): boolean => damages.isSound(name) && world.stateOf(name) !== "gone";
   const spoiled = voters.filter((name) => !sound(name));
   const learners = configuration.learners.filter(sound);
   const promote = learners.map((node) => ({ node, group: groupFor(world, node) }));

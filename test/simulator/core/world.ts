@@ -17,7 +17,7 @@ import { Ledger } from "./ledger.ts";
 import type { Setup } from "./setup.ts";
 
 /** How a node is; "gone" is for good. */
-export type Standing = "up" | "down" | "paused" | "gone";
+export type NodeState = "up" | "down" | "paused" | "gone";
 
 /** The group that a world is about. */
 export interface Stage {
@@ -54,7 +54,7 @@ export class World {
   /** Addresses of clients. */
   readonly clients: string[] = [];
   readonly #random: () => number;
-  readonly #standings = new Map<string, Standing>();
+  readonly #states = new Map<string, NodeState>();
   /** Nodes that crash with their next write. */
   readonly #armed = new Set<string>();
   /** Nodes that may give up: their disk was broken. */
@@ -125,7 +125,7 @@ export class World {
         clockRate: () => 1 + (this.#random() * 2 - 1) * setup.drift,
         writing: (name) => this.#onWriting(name),
         booted: (name, life) => {
-          this.#standings.set(name, "up");
+          this.#states.set(name, "up");
           ledger.watchLife(name, life, this.isWitness(name));
         },
         fatal: (name, error) => this.#onFatal(name, error),
@@ -172,12 +172,12 @@ export class World {
     return items[this.below(items.length)];
   }
 
-  standing(name: string): Standing {
-    return this.#standings.get(name) ?? "down";
+  stateOf(name: string): NodeState {
+    return this.#states.get(name) ?? "down";
   }
 
-  namesOf(standing: Standing): readonly string[] {
-    return this.names.filter((name) => this.standing(name) === standing);
+  namesOf(state: NodeState): readonly string[] {
+    return this.names.filter((name) => this.stateOf(name) === state);
   }
 
   /** The groups of a hierarchical quorum; otherwise the one that there is. */
@@ -249,15 +249,15 @@ export class World {
 
   /** A process is there, stopped or not. */
   runs(name: string): boolean {
-    const standing = this.standing(name);
-    return standing === "up" || standing === "paused";
+    const state = this.stateOf(name);
+    return state === "up" || state === "paused";
   }
 
   /** A node never comes back. */
   bury(name: string): void {
     this.ledger.note(`${name} is gone for good`);
     if (this.runs(name)) this.#end(name, 1);
-    this.#standings.set(name, "gone");
+    this.#states.set(name, "gone");
   }
 
   /** The next write of a node is its last: it crashes before that is durable. */
@@ -272,7 +272,7 @@ export class World {
 
   /** Starts a node that is down. */
   async boot(name: string): Promise<void> {
-    if (this.standing(name) !== "down") return;
+    if (this.stateOf(name) !== "down") return;
     if (!this.group.isTroubled(name)) this.#excused.delete(name);
     this.group.fatal.delete(name);
     try {
@@ -293,9 +293,9 @@ export class World {
    * machine is suspended, and its monotonic clock stands still too.
    */
   pause(name: string, forMs: number, isAsleep = false): void {
-    if (this.standing(name) !== "up") return;
+    if (this.stateOf(name) !== "up") return;
     this.ledger.note(`${name} is ${isAsleep ? "asleep" : "paused"}`);
-    this.#standings.set(name, "paused");
+    this.#states.set(name, "paused");
     const { clock } = this.group.life(name);
     if (isAsleep) clock.sleep();
     else clock.pause();
@@ -304,22 +304,22 @@ export class World {
   }
 
   resume(name: string): void {
-    if (this.standing(name) !== "paused") return;
+    if (this.stateOf(name) !== "paused") return;
     this.ledger.note(`${name} goes on`);
-    this.#standings.set(name, "up");
+    this.#states.set(name, "up");
     this.group.life(name).clock.resume();
     // Its clients may be nearer than its peers: it must not take its word for the group's.
     const reason = `pause of ${name}`;
     this.links.mend(reason, (from, to) => !this.names.includes(from) || !this.names.includes(to));
     this.later(this.chance(0.5) ? 0 : this.below(400), () => {
-      if (this.standing(name) !== "paused") this.links.mend(reason);
+      if (this.stateOf(name) !== "paused") this.links.mend(reason);
     });
   }
 
   #end(name: string, keepUnsynced: number): CrashOutcome {
     this.damages.remember(name);
-    if (this.standing(name) === "paused") this.links.mend(`pause of ${name}`);
-    this.#standings.set(name, "down");
+    if (this.stateOf(name) === "paused") this.links.mend(`pause of ${name}`);
+    this.#states.set(name, "down");
     this.#armed.delete(name);
     return this.group.crash(name, keepUnsynced);
   }

@@ -7,7 +7,7 @@ import { EtcdClient } from "./etcd-client.ts";
 import { fanOut } from "./etcd-fan-out.ts";
 import type { EtcdPlan } from "./etcd-plan.ts";
 import { createKeys, requestsOf, senderOf } from "./etcd-senders.ts";
-import { Impatience } from "./impatience.ts";
+import { StallTimeout } from "./stall-timeout.ts";
 
 const plan = JSON.parse(await text(process.stdin)) as EtcdPlan;
 tell({ event: "result", ...(await run()) });
@@ -34,10 +34,10 @@ async function run(): Promise<LoadResult> {
     tally.succeeded(startedAtMs);
     return { ...tally.result(), operations: workload.keys };
   }
-  const impatience = new Impatience(clients);
-  const senders = clients.map((client) => senderOf(client, requests, impatience.onSuccess));
+  const stallTimeout = new StallTimeout(clients);
+  const senders = clients.map((client) => senderOf(client, requests, stallTimeout.onSuccess));
   const result = await drive(senders, workload, { onMeasuring });
-  impatience.stop();
+  stallTimeout.stop();
   return result;
 }
 

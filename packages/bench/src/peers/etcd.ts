@@ -11,7 +11,7 @@ import type { EtcdPlan } from "./etcd-plan.ts";
 import { etcdArguments, etcdPorts } from "./etcd-settings.ts";
 import { GrpcConnection } from "./grpc-connection.ts";
 import { leaderFirst } from "./leader-first.ts";
-import { until } from "./patience.ts";
+import { until } from "../waiting.ts";
 import { PeerServer } from "./peer-server.ts";
 
 const program = "/usr/bin/etcd";
@@ -87,12 +87,15 @@ class EtcdSystem implements System {
 
   async untilWritable(signal: AbortSignal): Promise<void> {
     const running = this.servers.filter(({ pid }) => pid !== undefined);
-    await until("all servers of etcd follow a leader", readyMs, signal, async () => {
-      const states = await Promise.all(running.map(({ address }) => statusAt(address)));
-      return states.every((state) => state?.isLed === true) ? true : undefined;
-    });
+    await until(
+      { what: "all servers of etcd follow a leader", deadlineMs: readyMs, signal },
+      async () => {
+        const states = await Promise.all(running.map(({ address }) => statusAt(address)));
+        return states.every((state) => state?.isLed === true) ? true : undefined;
+      },
+    );
     const request = putRequest("/writable", Buffer.alloc(1));
-    await until("etcd takes a write", readyMs, signal, async () => {
+    await until({ what: "etcd takes a write", deadlineMs: readyMs, signal }, async () => {
       for (const { address } of running) {
         if ((await ask(address, methods.put, request)) !== undefined) return true;
       }

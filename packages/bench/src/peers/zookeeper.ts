@@ -8,7 +8,7 @@ import type { LoadEvents, LoadResult, Workload } from "../workload.ts";
 import { askZookeeper, stateOf, type ZookeeperState } from "./four-letter-word.ts";
 import { LastingLoader } from "./lasting-loader.ts";
 import { leaderFirst } from "./leader-first.ts";
-import { until } from "./patience.ts";
+import { until } from "../waiting.ts";
 import { rehearse } from "./rehearsal.ts";
 import { findZookeeper, java } from "./zookeeper-programs.ts";
 import { ZookeeperServer } from "./zookeeper-server.ts";
@@ -108,11 +108,14 @@ class ZookeeperSystem implements System {
   async untilWritable(signal: AbortSignal): Promise<void> {
     const running = this.servers.filter(({ pid }) => pid !== undefined);
     // A server says so only once it has a quorum, and all that the leader has.
-    await until("all servers of ZooKeeper serve", readyMs, signal, async () => {
-      const states = await Promise.all(running.map(({ address }) => answerOf(address)));
-      const isLed = states.some((state) => state?.mode === "leader");
-      return isLed && !states.includes(undefined) ? true : undefined;
-    });
+    await until(
+      { what: "all servers of ZooKeeper serve", deadlineMs: readyMs, signal },
+      async () => {
+        const states = await Promise.all(running.map(({ address }) => answerOf(address)));
+        const isLed = states.some((state) => state?.mode === "leader");
+        return isLed && !states.includes(undefined) ? true : undefined;
+      },
+    );
     await this.#run(firstWrite, { signal }, rehearsalParent);
   }
 

@@ -5,7 +5,7 @@ import { byBound } from "../rows/goal.ts";
 import { LocalPlatform } from "./local-platform.ts";
 import { describe, type Distribution, distributionOf } from "./samples.ts";
 import { sizesOf } from "./sizes.ts";
-import { pause, until } from "./waiting.ts";
+import { pause, until } from "../waiting.ts";
 
 const region = "us-west";
 const directory = `/regions/${region}/bench-edge`;

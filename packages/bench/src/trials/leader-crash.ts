@@ -5,7 +5,7 @@ import { type ServerProcess, type System, systemNames } from "../system.ts";
 import { heldNodes } from "./held-nodes.ts";
 import { describe, type Distribution, distributionOf } from "./samples.ts";
 import { sizesOf } from "./sizes.ts";
-import { pause, until } from "./waiting.ts";
+import { pause, until } from "../waiting.ts";
 
 const goalMs = 1_000;
 /** Writes under way when the leader dies. */
@@ -91,8 +91,8 @@ async function crashOnce(stage: Stage, system: System): Promise<number> {
 }
 
 async function leaderOf(system: System, signal: AbortSignal): Promise<ServerProcess> {
-  const patience = { what: "a server leads", deadlineMs: leaderMsMax, signal };
-  return await until(patience, () => system.leader());
+  const wait = { what: "a server leads", deadlineMs: leaderMsMax, signal };
+  return await until(wait, () => system.leader());
 }
 
 /** The server takes part again, so that the next crash leaves a quorum. */

@@ -8,7 +8,7 @@ import { type Channel, openChannel } from "@meridian/transport";
 import { type IInspectResponse, type IStatusResponse, Tier } from "@meridian/wire";
 
 import type { Stage } from "../row.ts";
-import { until } from "./waiting.ts";
+import { until } from "../waiting.ts";
 
 /** Addresses by tier and region, without witnesses. */
 type Endpoints = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
@@ -120,8 +120,8 @@ export class LocalPlatform implements AsyncDisposable {
   /** Waits until every node serves, follows a leader and its mirrors, and knows of no partition. */
   async untilWhole(): Promise<void> {
     const count = Object.values(this.#endpoints).flatMap((tier) => Object.values(tier).flat());
-    const patience = { what: "all nodes serve and follow", deadlineMs: wholeMsMax };
-    await until({ ...patience, signal: this.#signal, periodMs: 250 }, async () => {
+    const wait = { what: "all nodes serve and follow", deadlineMs: wholeMsMax };
+    await until({ ...wait, signal: this.#signal, periodMs: 250 }, async () => {
       const nodes = await this.statuses();
       if (nodes.length < count.length) return undefined;
       return nodes.every(isWhole) ? true : undefined;
@@ -130,8 +130,8 @@ export class LocalPlatform implements AsyncDisposable {
 
   /** Makes a voter of this region lead the global tier. */
   async leadFrom(region: string): Promise<void> {
-    const patience = { what: `${region} leads the global tier`, deadlineMs: wholeMsMax };
-    await until({ ...patience, signal: this.#signal, periodMs: 250 }, async () => {
+    const wait = { what: `${region} leads the global tier`, deadlineMs: wholeMsMax };
+    await until({ ...wait, signal: this.#signal, periodMs: 250 }, async () => {
       const nodes = await this.statuses();
       const leader = nodes.find((node) => node.cluster === "global" && node.state === "leader");
       if (leader === undefined) return undefined;

@@ -5,7 +5,7 @@ import { heldNodes } from "./held-nodes.ts";
 import { residentBytes } from "./process-use.ts";
 import { round } from "./samples.ts";
 import { sizesOf } from "./sizes.ts";
-import { pause, until } from "./waiting.ts";
+import { pause, until } from "../waiting.ts";
 
 const valueBytes = 100;
 const create = { kind: "create", connections: 10, outstanding: 1_000, valueBytes } as const;

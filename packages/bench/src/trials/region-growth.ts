@@ -4,7 +4,7 @@ import type { Row, Stage } from "../row.ts";
 import { byBound } from "../rows/goal.ts";
 import { LocalPlatform } from "./local-platform.ts";
 import { round } from "./samples.ts";
-import { pause } from "./waiting.ts";
+import { pause } from "../waiting.ts";
 
 const home = "us-west";
 const directory = `/regions/${home}/bench-bytes`;

@@ -9,7 +9,7 @@ import type { System } from "../system.ts";
 import { processorMs } from "./process-use.ts";
 import type { HolderPlan } from "./session-holder.ts";
 import { sizesOf } from "./sizes.ts";
-import { pause } from "./waiting.ts";
+import { pause } from "../waiting.ts";
 
 const writers = {
   connections: 10,

@@ -36,7 +36,7 @@ export class WatchResume {
     if (from.length === 0) return new WatchResume(watch, undefined, begin);
     const seen = new Map(from.map((position) => [position.cluster, position]));
     const reached = resumePositions(watch, seen, tree, own);
-    const outcome = tree.standing(reached);
+    const outcome = tree.outcomeAt(reached);
     if (outcome !== "continue") return outcome;
     const here = [own, ...tree.cursors().values()];
     watch.seen = new ResumeFilter(from, here);

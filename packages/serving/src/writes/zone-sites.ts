@@ -35,9 +35,9 @@ export function faultOfSites(zone: Zone, { all, global, regional }: Sites): stri
     return "only strict zones take provisional writes: others go on in a cut-off region anyway";
   }
   const homes = consistency === "regional" ? [home] : [];
-  const stranger = [...homes, ...priority].find((name) => !isAmong(name, regional));
-  if (stranger !== undefined) {
-    return `there is no region ${stranger}; the regions are ${listOf(regional)}`;
+  const absent = [...homes, ...priority].find((name) => !isAmong(name, regional));
+  if (absent !== undefined) {
+    return `there is no region ${absent}; the regions are ${listOf(regional)}`;
   }
   if (residency.length === 0) return undefined;
   const unknown = residency.find((name) => !isAmong(name, all));

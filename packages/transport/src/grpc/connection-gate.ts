@@ -33,13 +33,13 @@ export class ConnectionGate {
     if (this.#open <= this.#connectionsMax) return;
     if (this.#onProbation >= probationMax) return session.destroy(undefined, refused);
     this.#onProbation += 1;
-    const impatience = setTimeout(() => session.destroy(undefined, refused), probationMs);
+    const timeout = setTimeout(() => session.destroy(undefined, refused), probationMs);
     session.once("stream", (_stream: unknown, { ":path": path = "" }: IncomingHttpHeaders) => {
-      clearTimeout(impatience);
+      clearTimeout(timeout);
       if (!this.#isPeers(path)) session.destroy(undefined, refused);
     });
     session.once("close", () => {
-      clearTimeout(impatience);
+      clearTimeout(timeout);
       this.#onProbation -= 1;
     });
   }

@@ -11,8 +11,8 @@ import { PeerInboxes } from "../peers/peer-inbox.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { PeerMember } from "../service.ts";
 import { SnapshotReceiver } from "../snapshots/snapshot-receiver.ts";
-import { StrangerError } from "../peers/stranger.ts";
-import { reportStranger } from "./admission/strangers.ts";
+import { ForeignPeerError } from "../peers/foreign-peer.ts";
+import { reportForeignPeer } from "./admission/foreign-peers.ts";
 import { identityOfCall } from "./guarded-handlers.ts";
 import { resetCall, serverInternals } from "./internals.ts";
 import { MessageStream } from "./message-stream.ts";
@@ -29,14 +29,14 @@ type Refuse = (call: object, error: unknown) => Partial<StatusObject>;
 
 /**
  * Handlers of the service Peer. They look up the member for every stream. `messageBytesMax` is the
- * longest message accepted, and `onRefusal` receives the strangers.
+ * longest message accepted, and `onRefusal` receives the foreign peers.
  */
 export function peerHandlers(
   members: ReadonlyMap<string, PeerMember>,
   { messageBytesMax, onRefusal }: Pick<Serving, "messageBytesMax" | "onRefusal">,
 ): UntypedServiceImplementation {
   const refuse = (call: object, error: unknown): Partial<StatusObject> => {
-    reportStranger(call, error, onRefusal);
+    reportForeignPeer(call, error, onRefusal);
     return refusal(error);
   };
   const inboxes = new PeerInboxes(members);
@@ -110,10 +110,10 @@ function connect(
 }
 
 /**
- * The status of a refusal. A stranger gets FAILED_PRECONDITION, because its configuration is wrong
+ * The status of a refusal. A foreign peer gets FAILED_PRECONDITION, as its configuration is wrong
  * and no permission is missing.
  */
 function refusal(error: unknown): Partial<StatusObject> {
   const found = statusOf(refusalOf(error) ?? internalError());
-  return error instanceof StrangerError ? { ...found, code: FAILED_PRECONDITION } : found;
+  return error instanceof ForeignPeerError ? { ...found, code: FAILED_PRECONDITION } : found;
 }

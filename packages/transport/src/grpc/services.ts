@@ -28,7 +28,7 @@ import type { CoordinationHandlers, Services } from "../service.ts";
 import type { Acceptor, FrameStream } from "../streams/stream.ts";
 import { peerCalls } from "../peers/peer-calls.ts";
 import type { UnaryCall } from "../calls/unary-call.ts";
-import { reportStranger } from "./admission/strangers.ts";
+import { reportForeignPeer } from "./admission/foreign-peers.ts";
 import { GrpcCaller } from "./caller.ts";
 import { definitionOf } from "./definition.ts";
 import { peerHandlers } from "./peers.ts";
@@ -119,7 +119,7 @@ async function answer(
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === undefined) onFault(error);
-    reportStranger(call, error, onRefusal);
+    reportForeignPeer(call, error, onRefusal);
     callback(statusOf(refusal ?? internalError()));
     return;
   }

@@ -34,8 +34,8 @@ export function methodRefusal(
     const why = "the certificate names no identity (meridian://PLATFORM/REGION/ROLE/NAME)";
     return new MeridianError("UNAUTHENTICATED", `${why}; issue one with \`meridian certs issue\``);
   }
-  const stranger = otherPlatform(caller, own);
-  if (stranger !== undefined) return denied(stranger);
+  const mismatch = otherPlatform(caller, own);
+  if (mismatch !== undefined) return denied(mismatch);
   const uri = identityUri(caller);
   if (internal.has(path) && caller.role !== "node") {
     return denied(`${path} is for nodes of the platform, not for ${uri}`);

@@ -1,15 +1,15 @@
 import { MeridianError, PeerService } from "@meridian/wire";
 import type { PeerMember } from "../service.ts";
-import { isFormer, memberFor } from "./stranger.ts";
+import { isFormer, memberFor } from "./foreign-peer.ts";
 import { unaryCall, type UnaryCall } from "../calls/unary-call.ts";
 
-/** The unary methods of the service Peer. Strangers are refused as on streams. */
+/** The unary methods of the service Peer. Foreign peers are refused as on streams. */
 export function peerCalls(members: ReadonlyMap<string, PeerMember>): readonly UnaryCall[] {
   return [
     unaryCall(PeerService.meet, (request, { identity }) => {
       const known = members.get(request.hello?.cluster ?? "");
       if (known?.meetFormer !== undefined && isFormer(request.hello, known.identity)) {
-        known.onStranger?.(`incarnation ${request.hello?.incarnation} was abandoned`);
+        known.onForeignPeer?.(`incarnation ${request.hello?.incarnation} was abandoned`);
         return known.meetFormer(request.hello?.from ?? "");
       }
       const member = memberFor(request.hello, members, identity);

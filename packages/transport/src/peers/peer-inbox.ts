@@ -3,7 +3,7 @@ import { peerFrameFromWire } from "./peer-codec.ts";
 import type { PeerFrame } from "./peer.ts";
 import type { Identity } from "../identity/identity.ts";
 import type { PeerMember } from "../service.ts";
-import { departed, memberFor } from "./stranger.ts";
+import { departed, memberFor } from "./foreign-peer.ts";
 
 /** The open streams from peers to the members on one server. */
 export class PeerInboxes {
@@ -53,7 +53,7 @@ export class PeerInbox {
 
   /**
    * Takes an encoded frame. The first one says who sends and which member is meant.
-   * @throws {StrangerError} if the first frame does not come from a peer.
+   * @throws {ForeignPeerError} if the first frame does not come from a peer.
    * @throws {WireError} if the frame cannot be decoded.
    * @throws {MeridianError} UNSUPPORTED if it is of a newer version; TOO_LARGE or CORRUPT if its
    * compressed entries are too long or damaged.
@@ -66,7 +66,7 @@ export class PeerInbox {
 
   /**
    * Finds the member that a sender means.
-   * @throws {StrangerError} if the sender is not a peer.
+   * @throws {ForeignPeerError} if the sender is not a peer.
    */
   greet(hello: IPeerHello | undefined): void {
     const member = memberFor(hello, this.#members, this.#attested);
@@ -83,7 +83,7 @@ export class PeerInbox {
 
   /**
    * Delivers a frame to the member that `greet` has found.
-   * @throws {StrangerError} if the sender was removed some time ago.
+   * @throws {ForeignPeerError} if the sender was removed some time ago.
    */
   deliver(frame: PeerFrame): void {
     if (this.#sender === undefined) return;

@@ -5,7 +5,7 @@ import { peerFrameToWire } from "./peer-codec.ts";
 import type { PeerConnection, PeerConnector } from "./peer-connector.ts";
 import { peerFrameBytes, splitPeerFrame } from "./peer-frame-size.ts";
 import type { PeerFrame } from "./peer.ts";
-import { saysDeparted, saysSuperseded } from "./stranger.ts";
+import { saysDeparted, saysSuperseded } from "./foreign-peer.ts";
 
 /** From this size on, avoiding copies is worth the additional writes. */
 const largeFrameBytes = 32 * 1024;

@@ -119,7 +119,7 @@ export interface PeerTransport {
   sendSnapshot(to: NodeId, snapshot: OutgoingSnapshot): Promise<boolean>;
   /**
    * Introduces this member to a peer by the birth of its data. Rejects with a MeridianError if the
-   * peer cannot be reached or treats this member as a stranger.
+   * peer cannot be reached or treats this member as a foreign peer.
    */
   meet(to: NodeId, birth: string): Promise<IMeetResponse>;
   /**

@@ -2,7 +2,7 @@ import { SnapshotInstalled } from "@meridian/wire";
 import type { TransportClock } from "../clock.ts";
 import type { Identity } from "../identity/identity.ts";
 import { decodeConfiguration } from "../peers/peer-codec.ts";
-import { memberFor } from "../peers/stranger.ts";
+import { memberFor } from "../peers/foreign-peer.ts";
 import type { PeerMember } from "../service.ts";
 import { nextChunk, SnapshotArrival, type SnapshotStream } from "./snapshot-arrival.ts";
 
@@ -23,7 +23,7 @@ export class SnapshotReceiver {
 
   /**
    * Receives one stream and returns its answer.
-   * @throws {MeridianError} if the sender is a stranger or the first chunk is invalid.
+   * @throws {MeridianError} if the sender is a foreign peer or the first chunk is invalid.
    */
   async receive(stream: AsyncIterable<Buffer>, attested?: Identity): Promise<Buffer> {
     const chunks = stream[Symbol.asyncIterator]();

@@ -169,7 +169,7 @@ export class History {
   }
 
   /** Whether all later transactions of each cluster are kept, or why a reader cannot resume. */
-  standing(positions: ReadonlyMap<string, Position>): HistoryRead["outcome"] {
+  outcomeAt(positions: ReadonlyMap<string, Position>): HistoryRead["outcome"] {
     this.#dropLost();
     for (const { cluster, incarnation, index } of positions.values()) {
       if (index === Infinity) continue;
@@ -192,7 +192,7 @@ export class History {
    */
   after(positions: ReadonlyMap<string, Position>, from = 0, path = "/"): HistoryRead {
     for (;;) {
-      const outcome = this.standing(positions);
+      const outcome = this.outcomeAt(positions);
       if (outcome !== "continue") return { outcome };
       const ends = new Map<string, Position>();
       const start = Math.max(from, this.#startOf(positions));

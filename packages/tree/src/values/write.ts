@@ -47,7 +47,7 @@ function apply(state: State, draft: Draft, operation: ValueOperation): Failure |
       return put(state, draft, operation);
     case "clear": {
       const node = valueAt(state, operation.path);
-      const refusal = node && refuseStranger(state, operation.path);
+      const refusal = node && refuseUnowned(state, operation.path);
       if (refusal === undefined && node !== undefined) clearValue(state, draft, node);
       return refusal;
     }
@@ -56,7 +56,7 @@ function apply(state: State, draft: Draft, operation: ValueOperation): Failure |
       let refusal: Failure | undefined;
       visitValues(state.nodes, operation.spans, (node) => {
         if (state.tends(node.path)) going.push(node);
-        else if (state.owns(node.path)) refusal = refuseStranger(state, node.path);
+        else if (state.owns(node.path)) refusal = refuseUnowned(state, node.path);
         return refusal === undefined && going.length < clearedMax;
       });
       if (refusal !== undefined) return refusal;
@@ -129,12 +129,12 @@ function refusePut(
 ): Failure | undefined {
   const fault = node === undefined ? validatePath(path) : undefined;
   if (fault !== undefined) return { code: "BAD_PATH", message: fault };
-  const refusal = refuseStranger(state, path) ?? refuseSizeOfData(data);
+  const refusal = refuseUnowned(state, path) ?? refuseSizeOfData(data);
   if (refusal !== undefined || node === undefined || state.nodes.quotas.isEmpty) return refusal;
   return state.nodes.quotas.refuseGrowth(node, data.byteLength - node.dataLength);
 }
 
-function refuseStranger(state: State, path: string): Failure | undefined {
+function refuseUnowned(state: State, path: string): Failure | undefined {
   const ownership = state.zones.ownership(path);
   if (ownership.cluster === undefined) {
     const message = `${quote(path)} lies in an eventual zone, which takes no key-value writes`;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** What is waited for, and for how long. */
-export interface Patience {
+export interface WaitOptions {
   /** For the message when it does not come. */
   readonly what: string;
   readonly deadlineMs: number;
@@ -16,7 +16,7 @@ export interface Patience {
  *   aborted.
  */
 export async function until<T>(
-  { what, deadlineMs, signal, periodMs = 25 }: Patience,
+  { what, deadlineMs, signal, periodMs = 25 }: WaitOptions,
   look: () => T | undefined | Promise<T | undefined>,
 ): Promise<T> {
   const startedAtMs = performance.now();

@@ -3,7 +3,7 @@ import { type Identity, identityUri } from "../identity/identity.ts";
 import type { PeerIdentity, PeerMember } from "../service.ts";
 
 /** A stream was refused because its sender is not a peer. */
-export class StrangerError extends MeridianError {
+export class ForeignPeerError extends MeridianError {
   constructor(reason: string, hint: string = "") {
     super("PERMISSION_DENIED", `refused as a stranger: ${reason}`, { hint });
   }
@@ -13,8 +13,8 @@ export class StrangerError extends MeridianError {
 const departedHint = "departed";
 
 /** The refusal of a node that was removed from the group. */
-export function departed(node: string): StrangerError {
-  return new StrangerError(`"${node}" was removed from the group`, departedHint);
+export function departed(node: string): ForeignPeerError {
+  return new ForeignPeerError(`"${node}" was removed from the group`, departedHint);
 }
 
 /** Hint in the refusal of a node whose incarnation of the cluster was abandoned. */
@@ -31,10 +31,10 @@ export function saysDeparted(error: Error): boolean {
 }
 
 /**
- * Finds the member that a new stream is for, from its first message. A refused stranger is reported
+ * Finds the member that a new stream is for, from its first message. A refused peer is reported
  * to the member that it named, or else to all. `attested` is the identity in the sender's
  * certificate, if it has one.
- * @throws {StrangerError} if the sender is not a peer.
+ * @throws {ForeignPeerError} if the sender is not a peer.
  */
 export function memberFor(
   hello: IPeerHello | undefined,
@@ -42,13 +42,12 @@ export function memberFor(
   attested?: Identity,
 ): PeerMember {
   const member = members.get(hello?.cluster ?? "");
-  const reason =
-    strangerReason(hello, member?.identity) ?? forgedReason(hello, attested, member) ?? "";
+  const reason = mismatchOf(hello, member?.identity) ?? forgedReason(hello, attested, member) ?? "";
   if (reason === "" && member !== undefined) return asKnown(member, hello);
   for (const known of member === undefined ? members.values() : [member])
-    known.onStranger?.(reason);
+    known.onForeignPeer?.(reason);
   const former = member !== undefined && isFormer(hello, member.identity);
-  throw new StrangerError(reason, former ? supersededHint : "");
+  throw new ForeignPeerError(reason, former ? supersededHint : "");
 }
 
 /**
@@ -59,13 +58,13 @@ function asKnown(member: PeerMember, hello: IPeerHello | undefined): PeerMember 
   if (birth === "" || member.birth === undefined || birth === member.birth) return member;
   member.onOtherBirth?.(from);
   const { node } = member.identity;
-  throw new StrangerError(`"${node}" is not the node that "${from}" knows by this name`);
+  throw new ForeignPeerError(`"${node}" is not the node that "${from}" knows by this name`);
 }
 
 /** Whether a hello comes from a peer of an earlier incarnation. */
 export function isFormer(hello: IPeerHello | undefined, own: PeerIdentity): boolean {
   if (hello === undefined || hello.incarnation >= own.incarnation) return false;
-  return strangerReason({ ...hello, incarnation: own.incarnation }, own) === undefined;
+  return mismatchOf({ ...hello, incarnation: own.incarnation }, own) === undefined;
 }
 
 /**
@@ -97,7 +96,7 @@ function isSuccessor(node: string, former: string): boolean {
 }
 
 /** The reason why a hello does not come from a peer, or undefined if it does. */
-function strangerReason(
+function mismatchOf(
   hello: IPeerHello | undefined,
   own: PeerIdentity | undefined,
 ): string | undefined {

@@ -14,7 +14,7 @@ interface Waiting {
  * their clients waiting for seven seconds, although others are served long before. While nothing is
  * answered, this gives up the oldest request again and again, so that one is sent all the time.
  */
-export class Impatience {
+export class StallTimeout {
   readonly #timer: NodeJS.Timeout;
   #successes = 0;
 
