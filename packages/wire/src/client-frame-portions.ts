@@ -3,6 +3,8 @@ import protobuf from "protobufjs/minimal.js";
 
 /** Requests that are decoded at once. */
 const portionRequests = 1_024;
+/** Most frames are this small, and not worth a scan. */
+const smallBytesMax = 8 * 1024;
 /** Field of the requests in ClientFrame. The hello comes before them, the goodbye after them. */
 const requestsField = 2;
 
@@ -14,8 +16,7 @@ const requestsField = 2;
  * of order, or a malformed one.
  */
 export function clientFramePortions(bytes: Buffer): Buffer[] | undefined {
-  // A request takes at least two bytes.
-  if (bytes.byteLength <= 2 * portionRequests) return undefined;
+  if (bytes.byteLength <= smallBytesMax) return undefined;
   const reader = protobuf.Reader.create(bytes);
   const portions: Buffer[] = [];
   let [from, requests, lastField] = [0, 0, 0];

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { ClientFrame, clientFramePortions } from "../src/index.ts";
 
-const requests = (length: number) => Array.from({ length }, (_, id) => ({ id }));
+const requests = (length: number) =>
+  Array.from({ length }, (_, id) => ({ id, get: { path: "/some/path" } }));
 const many = ClientFrame.encode({ requests: requests(1_025), goodbye: true });
 
 test("the goodbye stays behind the last request", () => {

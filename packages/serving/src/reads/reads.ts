@@ -349,8 +349,8 @@ export class Reads {
   }
 
   /** Deadline of a request, in monotonic milliseconds. */
-  deadlineAtMs(request: IRequest, defaultMs: number): number {
-    return this.#clock.nowMs() + (request.deadlineMs === 0 ? defaultMs : request.deadlineMs);
+  deadlineAtMs(request: IRequest, defaultMs: number, nowMs: number = this.#clock.nowMs()): number {
+    return nowMs + (request.deadlineMs === 0 ? defaultMs : request.deadlineMs);
   }
 }
 

@@ -6,7 +6,7 @@ export interface BacklogOwner {
   /** Whether there are answers that can be sent. */
   readonly hasAnswers: boolean;
   /** Starts a request. */
-  accept(request: IRequest): void;
+  accept(request: IRequest, nowMs: number): void;
   /** A step has started some requests of the backlog. */
   onBacklogStep(): void;
 }
@@ -44,7 +44,7 @@ export class RequestBacklog {
   /** Appends requests. If more than `sizeMax` wait then, the oldest start at once. */
   add(requests: readonly IRequest[], sizeMax: number): void {
     for (const request of requests) this.#requests.push(request);
-    this.#start(this.size - sizeMax);
+    this.#start(this.size - sizeMax, this.#bulk.nowMs());
     this.#bulk.add(this.#step);
   }
 
@@ -55,10 +55,11 @@ export class RequestBacklog {
   }
 
   #run(untilMs: number): void {
-    const answerAtMs = this.#bulk.nowMs() + answersMs;
+    let nowMs = this.#bulk.nowMs();
+    const answerAtMs = nowMs + answersMs;
     while (this.size > 0) {
-      this.#start(stepRequests);
-      const nowMs = this.#bulk.nowMs();
+      this.#start(stepRequests, nowMs);
+      nowMs = this.#bulk.nowMs();
       if (nowMs >= untilMs || (nowMs >= answerAtMs && this.#owner.hasAnswers)) break;
     }
     if (this.#first >= this.size) {
@@ -69,12 +70,12 @@ export class RequestBacklog {
     this.#owner.onBacklogStep();
   }
 
-  #start(count: number): void {
+  #start(count: number, nowMs: number): void {
     for (let started = 0; started < count; started += 1) {
       const next = this.#requests[this.#first];
       if (next === undefined) return;
       this.#first += 1;
-      this.#owner.accept(next);
+      this.#owner.accept(next, nowMs);
     }
   }
 }

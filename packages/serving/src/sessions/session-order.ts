@@ -30,9 +30,14 @@ export class SessionOrder {
     for (const { run } of this.#held.splice(0, ready)) run();
   }
 
+  /** Whether all writes so far have their answers. */
+  get isSettled(): boolean {
+    return this.#firstOpen > this.#lastTicket;
+  }
+
   /** Calls `run` once all writes so far have their answers, at once if they do. */
   afterWrites(run: () => void): void {
-    if (this.#firstOpen > this.#lastTicket) run();
+    if (this.isSettled) run();
     else this.#held.push({ behind: this.#lastTicket, run });
   }
 

@@ -86,6 +86,8 @@ const loadedBytesMin = 64 * 1024;
 const catchUpsMax = 4;
 /** Requests that start as they arrive, until answers leave. Further ones are bulk work. */
 const atOnceMax = 64;
+/** The same while no interactive client is served. */
+const aloneMax = 128;
 /** While so many requests wait to start, further frames are not decoded. */
 const waitingRequestsMax = 1_024;
 /** Frames of this size may wait in memory, then the rest waits in the client. */
@@ -478,8 +480,11 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     const first = requests.find(isWork);
     if (first !== undefined && writtenBytes(first) >= largeBytesMin) this.#load.noteBulk();
     else if (first !== undefined) this.#load.noteRequests(this.#open + requests.length);
-    if (this.#burst <= atOnceMax && (this.#backlog?.size ?? 0) === 0) {
-      for (const request of requests) this.accept(request);
+    const isSmall =
+      this.#burst <= atOnceMax || (this.#burst <= aloneMax && !this.#host.bulk.isContended);
+    if (isSmall && (this.#backlog?.size ?? 0) === 0) {
+      const nowMs = this.#host.clock.nowMs();
+      for (const request of requests) this.accept(request, nowMs);
       if (frame.goodbye) this.#host.endSession(this);
       return;
     }
@@ -499,7 +504,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     if (this.#isLeaving && this.#backlog?.size === 0) this.#host.endSession(this);
   }
 
-  accept(asked: IRequest): void {
+  accept(asked: IRequest, nowMs: number): void {
     const request =
       this.#host.traces === undefined ? asked : this.#record(asked, this.#host.traces);
     const write = isWrite(request);
@@ -519,7 +524,12 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     if (this.#host.largeWrites.busy.size > 0) this.#writes.noteArrival(request);
     if (write) return this.#writes.write(request);
     if (request.ping !== undefined) return this.#settle(request.id, {});
-    const deadlineAtMs = this.#host.reads.deadlineAtMs(request, defaultDeadlineMs);
+    const deadlineAtMs = this.#host.reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
+    if (this.#order.isSettled && !this.#paced.isHolding) this.#read(request, deadlineAtMs);
+    else this.#readLater(request, deadlineAtMs);
+  }
+
+  #readLater(request: IRequest, deadlineAtMs: number): void {
     this.#order.afterWrites(() => {
       // The end of a watch that is still catching up goes first, or it would wait for itself.
       const { unwatch } = request;

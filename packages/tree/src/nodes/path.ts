@@ -18,7 +18,8 @@ const dot = 0x2e;
 export function validatePath(path: string): string | undefined {
   if (path === "/") return undefined;
   if (path.charCodeAt(0) !== slash) return `a path must begin with "/": found ${quote(path)}`;
-  if (path.endsWith("/")) return `a path must not end with "/": found ${quote(path)}`;
+  if (path.charCodeAt(path.length - 1) === slash)
+    return `a path must not end with "/": found ${quote(path)}`;
   if (path.length > pathBytesMax) return tooLong(path);
   if (path.length <= componentBytesMax && plainPath.test(path)) return undefined;
   const fault = faultIn(path);
