@@ -9,9 +9,9 @@ export interface TurnClock extends TransportClock {
 export type BulkStep = (untilMs: number) => void;
 
 /** Time for bulk work in one turn of the event loop. */
-const sliceMsMax = 5;
+const sliceMs = 5;
 /** The same beside interactive clients. A write needs several turns, and waits in each. */
-const sliceMsMin = 0.5;
+const contendedSliceMs = 0.5;
 /** Beside interactive clients, bulk work gets one part in so many of the time. */
 const shareDivisor = 4;
 /** A pause of the process during a slice is no reason to rest for several times as long. */
@@ -22,6 +22,8 @@ const bytesPerMs = 100_000;
 const connectionBytes = 150_000;
 /** Bulk work yields for this long after an interactive request. */
 const contendedMs = 250;
+/** More waiting clients than this are the load of the node, as after a failover, and no flood. */
+const yieldingMax = 256;
 /** A client counts as interactive again this long after its last bulk work. */
 const bulkClientMs = 1_000;
 /** A client with more open requests than this is not interactive. */
@@ -49,9 +51,11 @@ export class BulkWork {
     this.#clock = clock;
   }
 
-  /** Whether interactive clients are being served. */
+  /** Whether bulk work has to yield to interactive clients. */
   get isContended(): boolean {
-    return this.#clock.nowMs() - this.#interactiveAtMs < contendedMs;
+    return (
+      this.#clock.nowMs() - this.#interactiveAtMs < contendedMs && this.#steps.size <= yieldingMax
+    );
   }
 
   /** Milliseconds on the clock that the `untilMs` of a step refers to. */
@@ -117,18 +121,15 @@ export class BulkWork {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     const restMs = this.#restMs;
-    const dueMs = this.#clock.nowMs() + restMs;
-    const run = (): void => this.#clock.defer(() => this.#slice(dueMs));
+    const run = (): void => this.#clock.defer(() => this.#slice());
     if (restMs === 0) run();
     else this.#clock.after(restMs, run);
   }
 
-  #slice(dueMs: number): void {
+  #slice(): void {
     const beganMs = this.#clock.nowMs();
     const { isContended } = this;
-    // When interactive clients fill whole turns, bulk work still gets its share of them.
-    const owedMs = isContended ? (beganMs - dueMs) / (shareDivisor - 1) : Infinity;
-    const untilMs = beganMs + Math.min(sliceMsMax, Math.max(sliceMsMin, owedMs));
+    const untilMs = beganMs + (isContended ? contendedSliceMs : sliceMs);
     // Steps that are added meanwhile run in a later turn.
     let left = this.#steps.size;
     try {

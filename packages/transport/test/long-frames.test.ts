@@ -125,17 +125,19 @@ test("a frame of very many requests arrives in portions, and none while it is he
   const { address } = track(await grpc!.serve({ coordination: { ...echo, session } }));
   const client = new Recorder<IServerFrame>();
   const stream = track(grpc!.channel(address)).session(client);
-  const requests = Array.from({ length: 2_500 }, (_, id) => ({ id }));
+  const requests = Array.from({ length: 600 }, (_, id) => ({ id, region: "r".repeat(20) }));
   stream.send({ hello: { region: "r" }, requests, acknowledged: 7 });
   stream.send({ goodbye: true });
   await client.closed;
   const seen = frames.map((each) => [each.hello?.region, each.requests.length, each.acknowledged]);
   expect(seen).toEqual([
-    ["r", 1_024, 0],
-    [undefined, 1_024, 0],
-    [undefined, 452, 7],
+    ["r", 256, 0],
+    [undefined, 256, 0],
+    [undefined, 88, 7],
     [undefined, 0, 0],
   ]);
-  expect(frames.flatMap((frame) => frame.requests.map(({ id }) => ({ id })))).toEqual(requests);
+  expect(
+    frames.flatMap((frame) => frame.requests.map(({ id, region }) => ({ id, region }))),
+  ).toEqual(requests);
   expect(whileHeld).toBe(0);
 });

@@ -67,7 +67,7 @@ test("however many senders stall, no large message waits for more than five seco
 });
 
 test("beside interactive clients, new connections are read in turn, and all of them soon", () => {
-  const { bulk, clock, all, read } = connected(1_000);
+  const { bulk, clock, all, read } = connected(250);
   bulk.noteInteractive({});
   for (const { turns } of all) turns.begin();
   clock.advance(0);

@@ -2,7 +2,7 @@ import type { Buffer } from "node:buffer";
 import protobuf from "protobufjs/minimal.js";
 
 /** Requests that are decoded at once. */
-const portionRequests = 1_024;
+const portionRequests = 256;
 /** Most frames are this small, and not worth a scan. */
 const smallBytesMax = 8 * 1024;
 /** Field of the requests in ClientFrame. The hello comes before them, the goodbye after them. */

@@ -76,6 +76,7 @@ export class ZookeeperConnection {
     refuse: ({ message }: Error): void => {
       this.end(message);
       this.#socket.destroy();
+      this.#packets.clear();
     },
   };
   readonly #step = (untilMs: number): void => this.#handleInput(untilMs);

@@ -1,3 +1,5 @@
+import { BegunMessage } from "@meridian/transport";
+
 /** What a client sent: a packet, or the beginning of one that is too long. */
 export type Received =
   | { readonly kind: "packet"; readonly bytes: Buffer }
@@ -5,8 +7,7 @@ export type Received =
 
 /** Kept of a packet that is too long: the header of a request. */
 const headBytes = 8;
-/** Chunks are joined as they arrive up to this size. */
-const smallBytesMax = 8 * 1024;
+const nothing = Buffer.alloc(0);
 
 /**
  * Cuts the bytes of a connection into packets, each with its length before it. One that is longer
@@ -14,8 +15,9 @@ const smallBytesMax = 8 * 1024;
  */
 export class PacketReader {
   readonly #bytesMax: number;
-  #chunks: Buffer[] = [];
-  #bytes = 0;
+  /** Bytes that were not cut yet. Empty while they are the beginning of one packet. */
+  #rest: Buffer = nothing;
+  readonly #begun = new BegunMessage();
   /** Bytes of a packet that is too long and have not come yet. */
   #skipped = 0;
 
@@ -25,21 +27,23 @@ export class PacketReader {
 
   /** Bytes of the packet that is not whole. */
   get unreadBytes(): number {
-    return this.#bytes;
+    return this.#bytes + this.#begun.bytes;
   }
 
   push(chunk: Buffer): void {
-    // A packet that arrives byte by byte must not keep a buffer for each.
-    const last = this.#chunks.at(-1);
-    if (last === undefined || last.byteLength + chunk.byteLength > smallBytesMax)
-      this.#chunks.push(chunk);
-    else this.#chunks[this.#chunks.length - 1] = Buffer.concat([last, chunk]);
-    this.#bytes += chunk.byteLength;
+    if (!this.#begun.isEmpty) this.#rest = this.#begun.add(chunk) ?? nothing;
+    else this.#rest = this.#bytes === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+  }
+
+  /** Drops what was not read. */
+  clear(): void {
+    this.#rest = nothing;
+    this.#begun.clear();
   }
 
   /** The next four bytes, which stay; undefined if fewer are here. */
   peek(): Buffer | undefined {
-    return this.#bytes < 4 ? undefined : this.#head(4).subarray(0, 4);
+    return this.#bytes < 4 ? undefined : this.#rest.subarray(0, 4);
   }
 
   /** All bytes that are here, for a reader of another protocol. */
@@ -57,9 +61,12 @@ export class PacketReader {
   next(): Received | undefined {
     this.#skip();
     if (this.#skipped > 0 || this.#bytes < 4) return undefined;
-    const length = this.#head(4).readInt32BE(0);
+    const length = this.#rest.readInt32BE(0);
     if (length < 0 || length > this.#bytesMax) return this.#refuse(length);
-    if (this.#bytes < length + 4) return undefined;
+    if (this.#bytes < length + 4) {
+      this.#begun.begin(this.#take(this.#bytes), length + 4);
+      return undefined;
+    }
     return { kind: "packet", bytes: this.#take(length + 4).subarray(4) };
   }
 
@@ -80,19 +87,12 @@ export class PacketReader {
   }
 
   #take(count: number): Buffer {
-    const joined = this.#head(count);
-    if (joined.byteLength === count) this.#chunks.shift();
-    else this.#chunks[0] = joined.subarray(count);
-    this.#bytes -= count;
-    return joined.subarray(0, count);
+    const rest = this.#rest;
+    this.#rest = count === rest.byteLength ? nothing : rest.subarray(count);
+    return rest.subarray(0, count);
   }
 
-  /** The first chunk, with at least `count` bytes. A large packet is joined only once. */
-  #head(count: number): Buffer {
-    const [first] = this.#chunks;
-    if (first !== undefined && first.byteLength >= count) return first;
-    const joined = Buffer.concat(this.#chunks);
-    this.#chunks = [joined];
-    return joined;
+  get #bytes(): number {
+    return this.#rest.byteLength;
   }
 }

@@ -13,6 +13,8 @@ export interface BacklogOwner {
 
 /** Requests between two readings of the clock. */
 const stepRequests = 16;
+/** Most work of a write or a strict read comes later. It counts as this many bytes. */
+const answerBytes = 1_000;
 /**
  * After this time, answers leave before the next requests start, so that the client can go on.
  * Writes have no answers yet: they use the whole slice, and are stored together.
@@ -59,8 +61,9 @@ export class RequestBacklog {
     const answerAtMs = nowMs + answersMs;
     while (this.size > 0) {
       this.#start(stepRequests, nowMs);
+      this.#bulk.charge(stepRequests * answerBytes);
       nowMs = this.#bulk.nowMs();
-      if (nowMs >= untilMs || (nowMs >= answerAtMs && this.#owner.hasAnswers)) break;
+      if (!this.#bulk.mayGoOn(untilMs) || (nowMs >= answerAtMs && this.#owner.hasAnswers)) break;
     }
     if (this.#first >= this.size) {
       this.#requests = this.#requests.slice(this.#first);

@@ -468,7 +468,9 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   /** Stops reading from the client while enough of its requests wait here, or goes on. */
   #paceInput(): void {
     const waiting = this.#earlyItems + (this.#backlog?.size ?? 0);
-    const isFull = waiting >= waitingRequestsMax || this.#earlyBytes > earlyBytesMax;
+    // Decoded requests that wait for long would be copied by every garbage collection.
+    const waitingMax = this.#host.bulk.isContended ? atOnceMax : waitingRequestsMax;
+    const isFull = waiting >= waitingMax || this.#earlyBytes > earlyBytesMax;
     this.#stream.hold?.(this.#isHeld || isFull);
   }
 

@@ -51,15 +51,20 @@ test("answers leave after each millisecond, and writes start together", () => {
   expect(run({ writes: 300 }).turnsMs).toEqual([3]);
 });
 
-test("beside interactive clients, a burst gets a quarter of the time in short slices", () => {
+test("beside interactive clients, a burst gets at most a quarter of the time", () => {
   const { doneAtMs, turnsMs } = run({ burst: 10_000 }, { othersMs: 0 });
   expect(Math.max(...turnsMs)).toBeLessThanOrEqual(1);
-  expect(doneAtMs["burst"]).toBeGreaterThan(300);
-  expect(doneAtMs["burst"]).toBeLessThan(420);
+  expect(doneAtMs["burst"]).toBeGreaterThan(380);
+  expect(doneAtMs["burst"]).toBeLessThan(520);
 });
 
-test("interactive clients that fill every turn do not starve a burst", () => {
-  expect(run({ burst: 10_000 }, { othersMs: 12 }).doneAtMs["burst"]).toBeLessThan(1_300);
+test("interactive clients that fill every turn leave a burst a thousand requests a second", () => {
+  expect(run({ burst: 10_000 }, { othersMs: 12 }).doneAtMs["burst"]).toBeLessThan(10_000);
+});
+
+test("the bursts of a thousand clients get half of the time beside interactive ones", () => {
+  const bursts = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [at, 100]));
+  expect(Math.max(...Object.values(run(bursts, { othersMs: 0 }).doneAtMs))).toBeLessThan(2_100);
 });
 
 test("a client's own small requests do not slow its bulk work down", () => {

@@ -58,6 +58,13 @@ export class BegunMessage {
   }
 
   #append(part: Buffer): void {
+    if (part.byteLength <= blockBytes) return this.#appendSmall(part);
+    for (let at = 0; at < part.byteLength; at += blockBytes) {
+      this.#appendSmall(part.subarray(at, at + blockBytes));
+    }
+  }
+
+  #appendSmall(part: Buffer): void {
     this.#bytes += part.byteLength;
     const last = this.#blocks.at(-1);
     const fitting = Math.min(this.#free, part.byteLength);
@@ -69,7 +76,7 @@ export class BegunMessage {
     if (left === 0) return;
     // The prefix alone does not say how much is to come.
     const missing = Math.max(0, this.#wantedBytes - this.#bytes);
-    const size = Math.max(left, Math.min(blockBytes, left + missing));
+    const size = Math.min(blockBytes, left + missing);
     const spare = size === blockBytes ? spareBlocks.pop() : undefined;
     const block = spare ?? Buffer.allocUnsafeSlow(size);
     block.set(part.subarray(fitting));
