@@ -509,26 +509,29 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   accept(asked: IRequest, nowMs: number): void {
     const request =
       this.#host.traces === undefined ? asked : this.#record(asked, this.#host.traces);
-    const write = isWrite(request);
     const timed = this.#host.meter?.begin(request);
     if (timed !== undefined) this.#timed.set(request.id, timed);
     const refused = this.#open >= openRequestsMax ? tooManyOpen : this.#account?.take(request);
     const { isOutdated, member } = this.#host;
     const denied = isOutdated ? refuseOutdated(member, this.identities) : undefined;
     const refusal = denied ?? refused;
-    if (refusal !== undefined) {
-      // A denied write does not come again, so no later one has to wait for it.
-      if (write && denied === undefined) this.#writes.noteRefused(request);
-      else if (write) this.#writes.letOthersPass(request);
-      return this.#answer(request.id, { error: encodeRefusal(refusal) });
-    }
+    if (refusal !== undefined) return this.#refuse(request, refusal, denied !== undefined);
     this.#open += 1;
     if (this.#host.largeWrites.busy.size > 0) this.#writes.noteArrival(request);
-    if (write) return this.#writes.write(request);
+    if (isWrite(request)) return this.#writes.write(request);
     if (request.ping !== undefined) return this.#settle(request.id, {});
     const deadlineAtMs = this.#host.reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
     if (this.#order.isSettled && !this.#paced.isHolding) this.#read(request, deadlineAtMs);
     else this.#readLater(request, deadlineAtMs);
+  }
+
+  #refuse(request: IRequest, refusal: Refusal, isDenied: boolean): void {
+    if (isWrite(request)) {
+      // A denied write does not come again, so no later one has to wait for it.
+      if (isDenied) this.#writes.letOthersPass(request);
+      else this.#writes.noteRefused(request);
+    }
+    this.#answer(request.id, { error: encodeRefusal(refusal) });
   }
 
   #readLater(request: IRequest, deadlineAtMs: number): void {
