@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import { relative, sep } from "node:path";
 import { DefaultReporter, type TestModule, type TestSpecification } from "vitest/node";
 
 type RunEnd = Parameters<DefaultReporter["onTestRunEnd"]>;
@@ -34,11 +35,12 @@ export default class Progress extends DefaultReporter {
   override onTestRunStart(specifications: readonly TestSpecification[]): void {
     super.onTestRunStart(specifications);
     this.#projects.clear();
-    for (const { project } of specifications) this.#of(project.name).left += 1;
+    for (const specification of specifications) this.#of(projectOf(specification)).left += 1;
   }
 
   override printTestModule(module: TestModule): void {
-    const project = this.#of(module.project.name);
+    const name = projectOf(module);
+    const project = this.#of(name);
     project.left -= 1;
     project.files += 1;
     project.ms += module.diagnostic().duration;
@@ -47,9 +49,9 @@ export default class Progress extends DefaultReporter {
       if (state !== "pending") project[state] += 1;
     }
     if (module.state() === "failed") {
-      this.log(`${module.project.name.padEnd(width)} FAILED ${module.relativeModuleId}`);
+      this.log(`${name.padEnd(width)} FAILED ${module.relativeModuleId}`);
     }
-    if (project.left === 0) this.log(lineOf(module.project.name, project));
+    if (project.left === 0) this.log(lineOf(name, project));
   }
 
   /** Tells `run.mjs` the files of errors outside of tests, which the JSON report leaves out. */
@@ -71,6 +73,13 @@ export default class Progress extends DefaultReporter {
     this.#projects.set(name, fresh);
     return fresh;
   }
+}
+
+/** The project of a file, as `--project` names it, also when all sources run as one. */
+export function projectOf({ project, moduleId }: TestSpecification | TestModule): string {
+  if (project.name !== "sources") return project.name;
+  const [, folder = "", below] = relative(project.config.root, moduleId).split(sep);
+  return below === undefined ? "repository" : folder;
 }
 
 const width = 16;

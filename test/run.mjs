@@ -35,6 +35,7 @@ async function main() {
   const chosen = args.some((word) => word.startsWith("--project"))
     ? []
     : projects.map((name) => `--project=${name}`);
+  if (args.length === 0) process.env.MERIDIAN_TEST_TOGETHER = "1";
   const first = await runVitest([...chosen, ...args], suite, process.stdout);
   if (interrupted !== "") process.exit(128 + constants.signals[interrupted]);
   if (first.report === undefined) {
