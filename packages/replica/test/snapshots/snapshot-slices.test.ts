@@ -84,6 +84,8 @@ test("taking and restoring a snapshot pause after a bounded number of nodes", as
   let breaths = 0;
   const clock = {
     ...systemClock,
+    // After a slow slice, as in a garbage collection, the next pauses would be timers.
+    nowMs: () => 0,
     defer: (callback: () => void) => {
       breaths += 1;
       systemClock.defer(callback);
