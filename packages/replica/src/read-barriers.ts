@@ -90,6 +90,8 @@ export class ReadBarriers {
     this.#onProof(read.index, askedAtMs);
     if (round.barriers.length === 0) return;
     this.#confirmed.push({ index: read.index, barriers: round.barriers });
+    // Former tables of the maps keep the round alive for long: see `OpenRequests`.
+    round.barriers = [];
   }
 
   /** Passes the reads whose index has been applied. */

@@ -32,7 +32,7 @@ interface Draft {
  * another region is sent to one of them, which passes it on to the others.
  */
 export class PeerOutbox {
-  readonly #drafts = new Map<NodeId, Draft>();
+  #drafts = new Map<NodeId, Draft>();
   readonly #relays: Relays;
   #isPressing = false;
 
@@ -122,7 +122,8 @@ export class PeerOutbox {
         if (draft.isFar === isFar && !isEmpty(draft)) peers.send(to, draft satisfies PeerFrame);
       }
     }
-    this.#drafts.clear();
+    // A cleared map would keep the entries in its former tables until a full garbage collection.
+    if (this.#drafts.size > 0) this.#drafts = new Map();
     this.#isPressing = false;
   }
 
