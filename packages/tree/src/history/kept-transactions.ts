@@ -26,6 +26,8 @@ export interface KeptPart {
   readonly next: number;
 }
 
+/** Large pages have multiples of this size, so that one can be reused for a similar value. */
+const stepBytes = 64 * 1024;
 /** Decoded pages to keep. */
 const openedMax = 4;
 
@@ -217,19 +219,17 @@ export class KeptTransactions {
   }
 
   #emptyPage(bytes: number): TransactionPage {
+    const capacityBytes = Math.max(pageBytes, Math.ceil(bytes / stepBytes) * stepBytes);
     const free = this.#free;
-    if (free === undefined || bytes > pageBytes) {
-      return new TransactionPage(new Uint8Array(Math.max(Math.ceil(bytes / 8) * 8, pageBytes)));
-    }
     this.#free = undefined;
-    return free;
+    if (free?.capacityBytes === capacityBytes) return free;
+    return new TransactionPage(new Uint8Array(capacityBytes));
   }
 
   /** Removes the first page, whose transactions have all been dropped, and keeps it for reuse. */
   #recycle(page: TransactionPage): void {
     this.#opened = this.#opened.filter((opened) => opened.page !== page);
     this.#pages.shift();
-    if (page.capacityBytes > pageBytes) return;
     page.clear();
     this.#free = page;
   }

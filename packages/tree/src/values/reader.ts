@@ -55,7 +55,8 @@ export class ValueReader {
 
   /** Starts to remember overwritten and deleted values below a path, within bounds. */
   remember(root: string, limits: FormerValueLimits): FormerValues {
-    const former = new FormerValues(root, this.#state.appliedIndex, limits);
+    const { appliedIndex, history } = this.#state;
+    const former = new FormerValues(root, appliedIndex, limits, history);
     this.#state.nodes.former = former;
     return former;
   }

@@ -156,6 +156,8 @@ export function readAt(store: Store, revision: number): ReadRange {
       const value = former.at(path, revision)?.value;
       if (value !== undefined) entries.push({ key, value });
     }
+    // A value on the disk may have turned out to be lost.
+    if (revision < former.floor) throw refusal("compacted");
     visitKeys(tree.values, root, range, (key, value) => {
       if (!changed.has(key)) entries.push({ key, value });
       return true;
