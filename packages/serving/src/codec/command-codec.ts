@@ -5,6 +5,7 @@ import {
   type Operation,
   readableBy,
   type Settlement,
+  type ValueOperation,
 } from "@meridian/tree";
 import {
   Command as CommandMessage,
@@ -29,7 +30,7 @@ import {
 import { encodeAccess } from "../reads/read-access.ts";
 import { encodeValueOperation, valuesOf } from "./value-codec.ts";
 
-/** From this size on, data is copied once rather than twice. */
+/** From this size on, data is copied once rather than up to four times. */
 const largeBytesMin = 16 * 1024;
 
 /** Encodes a command for the log, in a form that members without the `lacking` abilities read. */
@@ -37,12 +38,12 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const command = lacking === undefined ? given : readableBy(given, lacking);
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;
   const { identities } = command;
+  if (isLarge(operation)) {
+    const issued = { session, sequence, acknowledged, timeMs, attachment, identities };
+    return Buffer.concat(CommandMessage.encodeParts({ ...issued, ...encodeOperation(operation) }));
+  }
   // The most frequent command has its own branch, because spreading costs more than all the rest.
   if (operation.kind === "set") {
-    if (operation.data.byteLength >= largeBytesMin) {
-      const issued = { session, sequence, acknowledged, timeMs, attachment, identities };
-      return Buffer.concat(CommandMessage.encodeParts({ ...issued, set: operation }));
-    }
     return CommandMessage.encode({
       session,
       sequence,
@@ -86,6 +87,14 @@ export function operationOf(request: IRequest): Operation | undefined {
   if (request.delete !== undefined) return { kind: "delete", ...request.delete };
   if (request.setAccess !== undefined) return accessOf(request.setAccess);
   return request.multi === undefined ? undefined : multiOf(request.multi.operations, true);
+}
+
+/** Whether a client's write has a large value. */
+function isLarge(operation: Operation | NodeOperation | ValueOperation): boolean {
+  const { kind } = operation;
+  if (kind === "multi" || kind === "values") return operation.operations.some(isLarge);
+  const hasData = kind === "set" || kind === "create" || kind === "put";
+  return hasData && (operation.data?.byteLength ?? 0) >= largeBytesMin;
 }
 
 function encodeOperation(operation: Operation): Encodable<ICommand> {
