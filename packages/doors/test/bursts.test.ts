@@ -1,10 +1,12 @@
 /** Clients of the doors that ask for very much at once get all of it. */
 import { once } from "node:events";
+import http from "node:http";
 import http2 from "node:http2";
+import { createInterface } from "node:readline";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Shape } from "../src/zookeeper/jute/shape.ts";
 import { JuteWriter } from "../src/zookeeper/jute/writer.ts";
-import { opcode } from "../src/zookeeper/protocol/opcode.ts";
+import { opcode, xid } from "../src/zookeeper/protocol/opcode.ts";
 import {
   dataAndStat,
   pathWatch,
@@ -108,4 +110,62 @@ test("a ZooKeeper client gets a burst of small and large answers in order", asyn
     if (at >= sent - 3) values.push(dataAndStat.read(answer).data!);
   }
   expect(values.map((value) => valueOf(5).equals(value))).toEqual([true, true, true]);
+});
+
+test("a ZooKeeper client hears of the node while its large packet arrives slowly", async () => {
+  const live = await openZookeeperDoors();
+  const client = new ZookeeperClient(live.addresses);
+  onTestFinished(() => live.close());
+  onTestFinished(() => client.close());
+  client.timeoutMs = 3_000;
+  await client.greet();
+  const to = new JuteWriter();
+  setDataRequest.write(to, { path: "/", data: valueOf(1), version: -1 });
+  const packet = request(1, opcode.setData, to.packet().subarray(4));
+  client.send(packet.subarray(0, 100_000));
+  let sent = 100_000;
+  const trickle = setInterval(() => client.send(packet.subarray(sent, (sent += 10))), 50);
+  onTestFinished(() => clearInterval(trickle));
+  expect(replyHeader.read((await client.packet())!)).toMatchObject({ xid: xid.ping, error: 0 });
+  clearInterval(trickle);
+  client.send(packet.subarray(sent));
+  expect(replyHeader.read((await client.packet())!)).toMatchObject({ xid: 1, error: 0 });
+});
+
+test("the gateway takes and returns many large values at once", async () => {
+  const { address } = await etcd();
+  const post = async (method: string, asked: object): Promise<Record<string, unknown>> => {
+    const body = JSON.stringify(asked);
+    const answer = await fetch(`http://${address}/v3/kv/${method}`, { method: "POST", body });
+    return (await answer.json()) as Record<string, unknown>;
+  };
+  // Lengths with each kind of padding.
+  const kvs = upTo(30).map((at) => {
+    const value = valueOf(at).subarray(at).toString("base64");
+    return { key: btoa(`/${10 + at}`), value };
+  });
+  const puts = await Promise.all(kvs.map((kv) => post("put", kv)));
+  expect(puts.map(({ error }) => error)).toEqual(kvs.map(() => undefined));
+  const all = await post("range", { key: btoa("/10"), range_end: btoa("/15") });
+  const keys = await post("range", { key: btoa("/10"), range_end: btoa("/15"), keys_only: true });
+  const whole = (keys["kvs"] as object[]).map((kv, at) => ({ ...kv, value: kvs[at]?.value }));
+  expect(JSON.stringify(all) === JSON.stringify({ ...keys, kvs: whole })).toBe(true);
+});
+
+test("thousands of watches in one request to the gateway are created in order", async () => {
+  const { address } = await etcd();
+  const ids = upTo(3_000).map((at) => String(at + 1));
+  const lines = ids.map((id) =>
+    JSON.stringify({ create_request: { key: btoa(id), watch_id: id } }),
+  );
+  const asked = http.request(`http://${address}/v3/watch`, { method: "POST" });
+  onTestFinished(() => void asked.destroy());
+  asked.on("error", () => undefined).end(lines.join("\n"));
+  const [answer] = (await once(asked, "response")) as [http.IncomingMessage];
+  const created: string[] = [];
+  for await (const line of createInterface(answer).on("error", () => undefined)) {
+    const { result } = JSON.parse(line) as { result: { watch_id: string } };
+    if (created.push(result.watch_id) === ids.length) break;
+  }
+  expect(created).toEqual(ids);
 });

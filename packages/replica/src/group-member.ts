@@ -316,7 +316,7 @@ export class GroupMember implements ServingNode {
   }
 
   submit(write: OfferedWrite): boolean {
-    return this.replica.submit(this.awaiting(write));
+    return this.replica.submit(this.awaiting(this.sessions.largeWrites.paced(write)));
   }
 
   get retryAfterMs(): number {

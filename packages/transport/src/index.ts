@@ -85,6 +85,10 @@ export type {
   FrameHandler,
   FrameStream,
 } from "./streams/stream.ts";
-export { type BulkStep, BulkWork, ClientLoad } from "./bulk-work.ts";
+export { type BulkStep, BulkWork } from "./pace/bulk-work.ts";
+export { CallPace } from "./pace/call-pace.ts";
+export { framedParts } from "./grpc/message-stream.ts";
+export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";
+export { ClientLoad } from "./pace/client-load.ts";
 export { BegunMessage } from "./grpc/input/begun-message.ts";
-export type { UploadSlots } from "./upload-slots.ts";
+export type { UploadSlot, UploadSlots } from "./pace/upload-slots.ts";

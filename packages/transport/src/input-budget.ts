@@ -1,7 +1,5 @@
 import { MeridianError } from "@meridian/wire";
-import { machineClock } from "./clock.ts";
 import { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
-import { UploadSlots } from "./upload-slots.ts";
 
 /** A message of a client that has arrived in part. */
 export interface UnfinishedMessage {
@@ -37,8 +35,6 @@ const tooMuch = new MeridianError("OVERLOADED", "the client has sent too many in
  * most bytes is refused. Messages whose next piece does not come are refused as well.
  */
 export class InputBudget {
-  /** Keeps clients that finish their messages within the budget. */
-  readonly uploads: UploadSlots = new UploadSlots(machineClock);
   readonly #limits: InputLimits;
   readonly #accounts = new Set<Account>();
   #bytes = 0;

@@ -53,7 +53,7 @@ import type {
   IZonesResponse,
 } from "@meridian/wire";
 import type { PeerHandler } from "./peers/peer.ts";
-import type { BulkWork } from "./bulk-work.ts";
+import type { BulkWork } from "./pace/bulk-work.ts";
 import type { Acceptor, Caller, FrameStream } from "./streams/stream.ts";
 
 /** A value, or a promise of it. A rejection with a MeridianError reaches the caller unchanged. */

@@ -95,7 +95,7 @@ export class EtcdDoor {
     const gateway = new Gateway(
       methods,
       handlers,
-      input,
+      { input, bulk: member.sessions.bulk },
       pagesOf(store, () => port.connections),
     );
     const grpc = new GrpcServer(
@@ -109,7 +109,7 @@ export class EtcdDoor {
     const port: Port = new Port(
       {
         http2: (socket) => member.sessions.bulk.admit(admitMsMax, () => grpc.adopt(socket)),
-        http1: (socket) => gateway.adopt(socket),
+        http1: (socket) => member.sessions.bulk.admit(admitMsMax, () => gateway.adopt(socket)),
       },
       options.security,
     );

@@ -20,6 +20,8 @@ export interface SessionEvents {
   welcome(welcome: IWelcome): void;
   /** Events of watches between two answers, in their order. */
   events(events: readonly IWatchEvents[]): void;
+  /** The node keeps the session alive while its client waits. */
+  reassured?(): void;
   /** The stream has ended, perhaps with a reason. Nothing follows. */
   ended(reason: IError | undefined): void;
   /** A fault of the door itself. The stream has ended; no other session is disturbed. */
@@ -120,6 +122,11 @@ export class SessionLink {
     this.#stream.drained?.();
   }
 
+  /** A large request of the client is still arriving. The session must not expire meanwhile. */
+  noteArriving(): void {
+    this.#stream.noteArriving?.();
+  }
+
   /** Ends the session itself. `ended` follows. */
   goodbye(): void {
     this.flush();
@@ -135,7 +142,6 @@ export class SessionLink {
 
   /** Answers up to this write have arrived. */
   #acknowledged(): number {
-    while (this.#writes[0]?.isAnswered === true) this.#writes.shift();
     return (this.#writes[0]?.request.sequence ?? this.#lastSequence + 1) - 1;
   }
 
@@ -154,6 +160,8 @@ export class SessionLink {
       this.#lastSequence = welcome.appliedSequence + sequenceGap;
       this.#events.welcome(welcome);
     }
+    const isEmpty = (welcome ?? farewell) === undefined && responses.length + events.length === 0;
+    if (isEmpty) return this.#events.reassured?.();
     let next = 0;
     let between: IWatchEvents[] = [];
     for (const told of events) {
@@ -179,6 +187,8 @@ export class SessionLink {
     }
     this.#open.delete(response.id);
     open.isAnswered = true;
+    // An idle client must not keep the data of its last write in memory.
+    while (this.#writes[0]?.isAnswered === true) this.#writes.shift();
     if (!this.#redirect(open, response)) open.settle(response);
   }
 

@@ -4,6 +4,7 @@ import {
   type InputAccount,
   type InputBudget,
   ownerOfSocket,
+  type UploadSlot,
 } from "@meridian/transport";
 import type { NodeAccess } from "../node/access.ts";
 import { ClientIdentities } from "./client-identities.ts";
@@ -65,9 +66,9 @@ export class ZookeeperConnection {
   #isBegun = false;
   #isOver = false;
   #isCorked = false;
+  #writtenAtMs = 0;
   /** Undefined while no packet has a slot or waits for one. */
-  #releaseSlot: (() => void) | undefined;
-  #awaitsSlot = false;
+  #slot: UploadSlot | undefined;
   readonly #account: InputAccount;
   readonly #unread = {
     bytes: 0,
@@ -121,7 +122,7 @@ export class ZookeeperConnection {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#account.set(this.#unread, 0);
-    this.#releaseSlot?.();
+    this.#releaseSlot();
     this.session?.close();
     this.#options.onEnd(reason);
   }
@@ -227,6 +228,7 @@ export class ZookeeperConnection {
       },
       outlet: {
         write: (packet) => this.#write(packet),
+        silenceMs: () => this.#options.bulk.nowMs() - this.#writtenAtMs,
         end: (reason) => this.end(reason),
         fail: (error) => this.fail(error),
       },
@@ -243,8 +245,7 @@ export class ZookeeperConnection {
       const next = this.#packets.next();
       hasMore = next !== undefined;
       if (next === undefined) break;
-      this.#releaseSlot?.();
-      this.#releaseSlot = undefined;
+      this.#releaseSlot();
       this.received += 1;
       traffic.received += 1;
       if (next.kind === "packet") session.take(next.bytes);
@@ -255,18 +256,22 @@ export class ZookeeperConnection {
     }
     session.flush();
     if (!hasMore && this.#packets.unreadBytes >= slotBytesMin) this.#awaitSlot();
-    this.#hold(hasMore || this.#awaitsSlot);
+    this.#hold(hasMore || this.#slot?.isAwaited === true);
     if (hasMore && !this.#isFull) bulk.add(this.#step);
   }
 
   #awaitSlot(): void {
-    if (this.#releaseSlot !== undefined) return;
-    const { input, bulk } = this.#options;
-    this.#awaitsSlot = true;
-    this.#releaseSlot = input.uploads.take(() => {
-      this.#awaitsSlot = false;
-      bulk.add(this.#step);
+    const { bulk } = this.#options;
+    this.session?.noteArriving();
+    this.#slot ??= bulk.uploads.take({
+      begin: () => bulk.add(this.#step),
+      reassure: () => this.session?.noteArriving(),
     });
+  }
+
+  #releaseSlot(): void {
+    this.#slot?.release();
+    this.#slot = undefined;
   }
 
   /** Packets of one turn leave together. */
@@ -275,6 +280,7 @@ export class ZookeeperConnection {
     this.#options.traffic.sent += 1;
     if (!this.#isCorked) {
       this.#isCorked = true;
+      this.#writtenAtMs = this.#options.bulk.nowMs();
       this.#socket.cork();
       process.nextTick(() => {
         this.#isCorked = false;

@@ -34,6 +34,8 @@ const quorumMs = 1_000;
 /** The connection that a session is on. */
 export interface SessionOutlet {
   write(packet: Packet): void;
+  /** Time since the last packet was written. */
+  silenceMs(): number;
   /** Ends the connection, after what was written. The client comes back by itself. */
   end(reason: string): void;
   /** Ends the session after a fault of the door. */
@@ -84,6 +86,7 @@ export class ZookeeperSession {
       new SessionLink(node, visitor, hello, {
         welcome: (welcome) => this.#open(welcome),
         events: (events) => this.#tell(events),
+        reassured: () => this.#reassure(),
         ended: (reason) => this.#end(reason),
         failed: (error) => outlet.fail(error),
       });
@@ -139,6 +142,11 @@ export class ZookeeperSession {
     this.#link.drained();
   }
 
+  /** A large packet of the client is still arriving. */
+  noteArriving(): void {
+    this.#link.noteArriving();
+  }
+
   /** The connection is gone. The session goes on until its timeout. */
   close(): void {
     this.#link.close();
@@ -163,6 +171,17 @@ export class ZookeeperSession {
     this.#outlet.write(accepted(this.#greeting, welcome, this.#isReadOnly));
     this.#isAccepted = true;
     this.#goOn();
+  }
+
+  /**
+   * Answers the ping that waits behind a large packet. A client sends it after a third of its
+   * timeout, and leaves after two thirds.
+   */
+  #reassure(): void {
+    if (!this.#isAccepted || this.#outlet.silenceMs() < (this.#welcome?.timeoutMs ?? 0) / 3) return;
+    const to = new JuteWriter();
+    replyHeader.write(to, { xid: xid.ping, zxid: this.lastZxid, error: 0 });
+    this.#outlet.write(to.packet());
   }
 
   #goOn(): void {

@@ -6,6 +6,8 @@ import { connectRequest, connectResponse } from "../../src/zookeeper/protocol/re
 
 /** Bytes of a client that knows no rules, and the packets that it gets. */
 export class RawClient {
+  /** The session timeout that it asks for. */
+  timeoutMs = 20_000;
   readonly #socket: Socket;
   #bytes = Buffer.alloc(0);
 
@@ -42,7 +44,7 @@ export class RawClient {
   /** `takesReadOnly` undefined: it greets in the old form of 44 bytes, which does not tell. */
   async greet(sessionId = 0, password = Buffer.alloc(16), takesReadOnly?: boolean) {
     const to = new JuteWriter();
-    const common = { protocolVersion: 0, lastZxidSeen: 0, timeoutMs: 20_000 };
+    const common = { protocolVersion: 0, lastZxidSeen: 0, timeoutMs: this.timeoutMs };
     connectRequest.write(to, { ...common, sessionId, password });
     if (takesReadOnly !== undefined) to.bool(takesReadOnly);
     this.send(to.packet());

@@ -1,6 +1,7 @@
 import type { FrameStream } from "@meridian/transport";
 import type { Position } from "@meridian/tree";
 import {
+  Consistency,
   type Encodable,
   errorCodeName,
   type IClientFrame,
@@ -186,6 +187,22 @@ test("reads behind a resuming watch are answered after all its missed events", a
   await scene.run(1_000);
   expect(next.values).toEqual(range(1, 5_001));
   expect(next.told.at(-1)).toBe("answer 9 5000");
+});
+
+test("a strict read in front of a resuming watch waits for the missed events too", async () => {
+  const all = await started(3);
+  const { scene, leader } = all;
+  const client = new SessionClient(scene, "client", 0);
+  await client.open(leader.place.node);
+  await write(all, 1, 5_001);
+  const from = [{ cluster: "us-west", incarnation: 1, index: leader.tree.appliedIndex - 5_000 }];
+  scene.network.setLink(leader.place.node, "client", { cut: true });
+  const read = client.ask({ get: { path }, consistency: Consistency.STRICT });
+  client.ask({ watch: { path, kind, withData: true, from } });
+  await scene.run(50);
+  scene.network.setLink(leader.place.node, "client", { cut: false });
+  await scene.answered(read);
+  expect(client.events.flatMap(({ events }) => events)).toHaveLength(5_000);
 });
 
 test("a client can end a watch that is still catching up", async () => {

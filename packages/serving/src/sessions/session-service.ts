@@ -123,7 +123,7 @@ export class SessionService implements StreamHost {
     this.scheduler = new StreamScheduler(clock);
     this.bulk = new BulkWork(clock);
     this.clock = clock;
-    this.largeWrites = new LargeWrites(clock);
+    this.largeWrites = new LargeWrites(clock, this.bulk.uploads);
     this.#limits = limits;
     const { callers } = limits;
     this.accounts =
@@ -163,6 +163,7 @@ export class SessionService implements StreamHost {
     const { tree } = this.member;
     if (tree.rules !== this.#rules) this.#revoke(tree.rules);
     for (const transaction of applied.transactions) this.watches.notify(transaction, tree);
+    if (this.largeWrites.busy.size > 0) this.largeWrites.onApplied(applied, tree.cluster);
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
     for (const session of applied.endedSessions) {
       const message = `session ${session} has ended`;

@@ -140,9 +140,9 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   /** Spans of the operations that are recorded, by request; undefined until there is one. */
   #spans: Map<number, TraceSpan> | undefined;
   /** Reads that wait until the client has taken what was sent before. */
-  readonly #paced = new PacedReads(() => this.#watches.isCatchingUp || this.#isFull);
-  /** Reads that have waited for a read index or a position, and then found no room. */
-  readonly #ready = new PacedReads(() => this.#isFull);
+  readonly #paced = new PacedReads(() => this.#holdsReads);
+  /** Reads that have waited for a read index or a position, and then had to wait too. */
+  readonly #ready = new PacedReads(() => this.#holdsReads);
   /** Large answers wait for their turn as bulk work. */
   #awaitsTurn = false;
   #closed = false;
@@ -292,6 +292,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   /** Heartbeats of a client that is held are not read, but that is no silence of either side. */
   reassure(): void {
+    if (!this.#mayAnswer) return;
     if (this.session !== 0) this.#host.member.touch(this.session);
     this.hold();
   }
@@ -482,9 +483,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     const first = requests.find(isWork);
     if (first !== undefined && writtenBytes(first) >= largeBytesMin) this.#load.noteBulk();
     else if (first !== undefined) this.#load.noteRequests(this.#open + requests.length);
-    const isSmall =
-      this.#burst <= atOnceMax || (this.#burst <= aloneMax && !this.#host.bulk.isContended);
-    if (isSmall && (this.#backlog?.size ?? 0) === 0) {
+    if (this.#startsAtOnce) {
       const nowMs = this.#host.clock.nowMs();
       for (const request of requests) this.accept(request, nowMs);
       if (frame.goodbye) this.#host.endSession(this);
@@ -495,6 +494,13 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     // What no stream may have open is refused at once, and does not pile up here.
     this.#backlog.add(requests, openRequestsMax);
     this.#paceInput();
+  }
+
+  /** Whether the requests that have just arrived are few enough to be no bulk work. */
+  get #startsAtOnce(): boolean {
+    if (this.#burst > aloneMax || (this.#backlog?.size ?? 0) > 0) return false;
+    const isFew = this.#burst <= atOnceMax && !this.#load.isNewBurst(this.#burst);
+    return isFew || !this.#host.bulk.isContended;
   }
 
   onBacklogStep(): void {
@@ -556,8 +562,9 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     return { ...request, traceparent: span.traceparent };
   }
 
-  /** The client takes its answers slowly, so further reads wait. */
-  get #isFull(): boolean {
+  /** Whether missed events have to leave first, or the client takes its answers slowly. */
+  get #holdsReads(): boolean {
+    if (this.#watches.isCatchingUp) return true;
     return this.#packer.bytes + this.#stream.bufferedBytes > pacedBytesMin;
   }
 

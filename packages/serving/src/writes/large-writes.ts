@@ -1,5 +1,8 @@
+import type { UploadSlot, UploadSlots } from "@meridian/transport";
+import type { Applied } from "@meridian/tree";
 import type { IRequest } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
+import type { OfferedWrite, WriteOutcome } from "./offered-write.ts";
 
 /** Smaller writes are not counted: their number is limited elsewhere. */
 export const largeBytesMin: number = 16 * 1024;
@@ -13,15 +16,8 @@ const shareBytesMin = 1024 * 1024;
 const sharedBytesMax = 256 * 1024;
 /** Time between two signs of life to a client that is held. Clients ask after longer silence. */
 const reassuredMs = 500;
-/** Others are being served until they have asked for nothing for this long. */
-const othersMs = 1_000;
-/**
- * After a large write its client waits this many times as long as the write took, while others are
- * being served.
- */
-const pauseFactor = 3;
-/** A disk that stood still for a while is no reason to wait as long again. */
-const pauseMsMax = 500;
+/** Small writes in the log may be those of a client with large ones for this long. */
+const mixedMs = 1_000;
 
 /** A client with large writes. */
 export interface HeldClient {
@@ -33,12 +29,13 @@ export interface HeldClient {
 
 /** What the streams of a node have in common. */
 interface Shared {
-  readonly clock: Pick<Clock, "nowMs" | "after">;
+  readonly clock: Pick<Clock, "nowMs" | "defer">;
+  readonly uploads: UploadSlots;
   /** Streams with large writes on their way, or whose clients are held. */
   readonly busy: Set<StreamWrites>;
   readonly held: Set<HeldClient>;
-  /** When a client without large writes last asked for something. */
-  othersAtMs: number;
+  /** When a client with large writes last asked for something small. */
+  mixedAtMs: number;
 }
 
 /**
@@ -46,9 +43,8 @@ interface Shared {
  * node reads nothing more from it until some are answered, so that the rest waits in the client
  * instead of the node's memory, and small writes of other clients pass.
  *
- * All that is written meanwhile waits behind a large write, on the way to the disks of a quorum. So
- * while a node serves other clients as well, it takes one at a time, and leaves them most of the
- * time between two.
+ * While the cluster serves other clients as well, the share is smaller, and a client that has used
+ * it up waits for its turn among the node's `UploadSlots`.
  */
 export class LargeWrites {
   /** Streams with large writes on their way, or that wait for their turn. */
@@ -56,15 +52,43 @@ export class LargeWrites {
   readonly #shared: Shared;
   #reassuredAtMs = -Infinity;
 
-  constructor(clock: Pick<Clock, "nowMs" | "after">) {
+  constructor(clock: Pick<Clock, "nowMs" | "defer">, uploads: UploadSlots) {
     const busy = new Set<StreamWrites>();
     this.busy = busy;
-    this.#shared = { clock, busy, held: new Set(), othersAtMs: -Infinity };
+    this.#shared = { clock, uploads, busy, held: new Set(), mixedAtMs: -Infinity };
   }
 
   /** Begins to count those of a client. */
   of(client: HeldClient): StreamWrites {
     return new StreamWrites(this.#shared, client);
+  }
+
+  /** A write of any protocol on its way into the log. After a large one, uploads pause. */
+  paced(write: OfferedWrite): OfferedWrite {
+    const { byteLength } = write.bytes;
+    const end = byteLength < largeBytesMin ? undefined : this.#shared.uploads.noteWrite(byteLength);
+    if (end === undefined) return write;
+    const { done: answer } = write;
+    const done = (outcome: WriteOutcome): void => {
+      end();
+      answer(outcome);
+    };
+    return { ...write, done };
+  }
+
+  /**
+   * Notices small writes of clients at other members: these wait behind large ones, too. Call it
+   * while large writes are on their way.
+   */
+  onApplied({ transactions }: Applied, cluster: string): void {
+    const { clock, uploads, mixedAtMs } = this.#shared;
+    if (clock.nowMs() - mixedAtMs < mixedMs) return;
+    for (const { origin, changes } of transactions) {
+      const bytes = changes.reduce((sum, { data }) => sum + data.byteLength, 0);
+      if (origin === cluster && changes.length > 0 && bytes < largeBytesMin / 2) {
+        uploads.noteOthers();
+      }
+    }
   }
 
   /** Whether any client is held. */
@@ -86,9 +110,8 @@ export class StreamWrites {
   readonly #shared: Shared;
   readonly #client: HeldClient;
   #bytes = 0;
-  /** When the first of those on their way came. */
-  #sinceMs = 0;
-  #cancelPause: (() => void) | undefined;
+  /** The turn that the client waits for while it is held. */
+  #turn: UploadSlot | undefined;
 
   /** `shared` is that of the node. */
   constructor(shared: Shared, client: HeldClient) {
@@ -98,13 +121,13 @@ export class StreamWrites {
 
   /** The client asks for something else. Call it while large writes are on their way. */
   noteSmall(): void {
-    if (this.#bytes === 0 && !this.#isHeld) this.#shared.othersAtMs = this.#shared.clock.nowMs();
+    if (this.#bytes === 0 && !this.#isHeld) this.#shared.uploads.noteOthers();
+    else this.#shared.mixedAtMs = this.#shared.clock.nowMs();
   }
 
   /** A write has come. */
   begin(bytes: number): void {
     if (bytes < largeBytesMin) return;
-    if (this.#bytes === 0) this.#sinceMs = this.#shared.clock.nowMs();
     this.#bytes += bytes;
     this.#shared.busy.add(this);
     if (!this.#isHeld && this.#bytes >= this.#share) this.#setHeld(true);
@@ -115,40 +138,39 @@ export class StreamWrites {
     if (bytes < largeBytesMin) return;
     this.#bytes -= bytes;
     if (!this.#isHeld) this.#rest();
-    else if (this.#cancelPause !== undefined) return;
-    else if (!this.#servesOthers) {
+    else if (this.#turn !== undefined) return;
+    else if (!this.#shared.uploads.isShared) {
       if (this.#bytes <= this.#share / 2) this.#setHeld(false);
-    } else if (this.#bytes === 0) this.#pause();
+    } else if (this.#bytes === 0) this.#awaitTurn();
   }
 
   /** The stream has ended. */
   close(): void {
-    this.#cancelPause?.();
+    this.#turn?.release();
+    this.#turn = undefined;
     this.#shared.busy.delete(this);
     this.#shared.held.delete(this.#client);
   }
 
-  /** Leaves time to others. Clients with large writes take turns in what remains. */
-  #pause(): void {
-    const { clock, held } = this.#shared;
-    const tookMs = clock.nowMs() - this.#sinceMs;
-    const pauseMs = Math.min(pauseMsMax, pauseFactor * tookMs * held.size);
-    this.#cancelPause = clock.after(pauseMs, () => {
-      this.#cancelPause = undefined;
+  #awaitTurn(): void {
+    const { clock, uploads } = this.#shared;
+    const goOn = (): void => {
+      if (this.#turn !== turn) return;
+      this.#turn = undefined;
       this.#setHeld(false);
-    });
+      // Behind the writes that have arrived already, which start a pause for the next client.
+      turn.release();
+    };
+    const turn = uploads.take({ begin: () => clock.defer(goOn) });
+    this.#turn = turn;
   }
 
   get #isHeld(): boolean {
     return this.#shared.held.has(this.#client);
   }
 
-  get #servesOthers(): boolean {
-    return this.#shared.clock.nowMs() - this.#shared.othersAtMs < othersMs;
-  }
-
   get #share(): number {
-    if (this.#servesOthers) return sharedBytesMax;
+    if (this.#shared.uploads.isShared) return sharedBytesMax;
     const share = nodeBytesMax / Math.max(1, this.#shared.busy.size);
     return Math.min(shareBytesMax, Math.max(shareBytesMin, share));
   }

@@ -19,10 +19,11 @@ function scene() {
     vouches: true,
     touch: (id: number) => void (id === session && touchedAtMs.push(clock.nowMs())),
   };
+  const bulk = new BulkWork(clock);
   const host = {
     member,
     clock,
-    largeWrites: new LargeWrites(clock),
+    largeWrites: new LargeWrites(clock, bulk.uploads),
     writes: { gate: () => ({ clear: () => undefined }) },
     scheduler: {
       windowBytes: 1_000,
@@ -30,7 +31,7 @@ function scene() {
       sent: () => undefined,
       block: () => undefined,
     },
-    bulk: new BulkWork(clock),
+    bulk,
     open: () => undefined,
     forget: () => undefined,
   } as unknown as StreamHost;

@@ -20,14 +20,16 @@ export function coordinationCalls(handlers: CoordinationHandlers): readonly Unar
   const run = (request: IRequest | undefined, caller: Caller): Promise<Answer> =>
     answer(handlers, request, caller);
   return [
-    unaryCall(execute, ({ request }, caller) => run(request, caller)),
+    unaryCall(execute, ({ request }, caller) => run(request, caller), hasLargeValue),
     unaryCall(create, (message, caller) => run(requestOf({ create: message.create }), caller)),
     unaryCall(set, (message, caller) => run(requestOf({ set: message.set }), caller)),
     unaryCall(remove, (message, caller) => run(requestOf({ delete: message.delete }), caller)),
     unaryCall(multi, (message, caller) => run(requestOf({ multi: message.multi }), caller)),
     unaryCall(sync, (message, caller) => run(requestOf({ sync: message.sync }), caller)),
-    unaryCall(get, (message, caller) =>
-      run(requestOf({ get: message.get }, message.options), caller),
+    unaryCall(
+      get,
+      (message, caller) => run(requestOf({ get: message.get }, message.options), caller),
+      hasLargeValue,
     ),
     unaryCall(exists, (message, caller) =>
       run(requestOf({ exists: message.exists }, message.options), caller),
@@ -40,6 +42,8 @@ export function coordinationCalls(handlers: CoordinationHandlers): readonly Unar
 
 type Answer = Encodable<IExecuteResponse>;
 
+/** Values of this size are sent as bulk work. */
+const largeBytesMin = 32 * 1024;
 const DEADLINE_MS_MAX = 0xffff_ffff;
 const NO_OPERATION = Request.decode(new Uint8Array(0));
 
@@ -60,6 +64,10 @@ async function answer(
   const { response, servedBy } = await handlers.execute(numbered, caller);
   if (response.error !== undefined) throw MeridianError.fromWire(response.error);
   return { response, servedBy };
+}
+
+function hasLargeValue({ response }: Answer): boolean {
+  return (response?.node?.data?.byteLength ?? 0) >= largeBytesMin;
 }
 
 /** Whether a request contains an operation with a single answer. */

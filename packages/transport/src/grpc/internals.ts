@@ -8,6 +8,7 @@ import type {
   Settings,
 } from "node:http2";
 import type { Socket } from "node:net";
+import { types } from "node:util";
 import type { Server } from "@grpc/grpc-js";
 
 /**
@@ -120,6 +121,20 @@ export function trafficOf(session: Http2Session): {
 
 function handleOf({ socket }: Http2Session): SocketHandle | undefined {
   return (socket as Socket & { readonly _handle?: SocketHandle | null })._handle ?? undefined;
+}
+
+/**
+ * Replaces the `Map` in which a session of Node keeps its streams. As `OpenRequests` explains, a
+ * long-lived one keeps every stream that it ever held until the next full garbage collection.
+ * Returns false, and does nothing, if this version of Node has no such map.
+ */
+export function renewStreamTable(session: Http2Session): boolean {
+  const key = Object.getOwnPropertySymbols(session).find((each) => each.description === "state");
+  const state = key && (Reflect.get(session, key) as { streams?: unknown } | undefined);
+  if (!state || !types.isMap(state.streams)) return false;
+  // Node has a class of its own for maps, which programs cannot change.
+  state.streams = new (state.streams.constructor as MapConstructor)(state.streams);
+  return true;
 }
 
 /** The socket below an encrypted one, or the socket itself. */

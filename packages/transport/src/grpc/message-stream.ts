@@ -74,11 +74,8 @@ export class MessageStream {
 
   /** Writes a message in several parts without copying them. */
   writeParts(parts: readonly Buffer[]): void {
-    const byteLength = parts.reduce((sum, part) => sum + part.byteLength, 0);
-    const prefix = Buffer.alloc(prefixBytes);
-    prefix.writeUInt32BE(byteLength, 1);
     this.#stream.cork();
-    for (const part of [prefix, ...parts]) this.#put(part);
+    for (const part of framedParts(parts)) this.#put(part);
     this.#stream.uncork();
   }
 
@@ -130,4 +127,12 @@ export class MessageStream {
     this.#isReading = false;
     this.#events.refused(why);
   }
+}
+
+/** The parts of a gRPC message behind their prefix. They are not copied. */
+export function framedParts(parts: readonly Buffer[]): readonly Buffer[] {
+  const byteLength = parts.reduce((sum, part) => sum + part.byteLength, 0);
+  const prefix = Buffer.alloc(prefixBytes);
+  prefix.writeUInt32BE(byteLength, 1);
+  return [prefix, ...parts];
 }

@@ -3,7 +3,7 @@ import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
 import { MeridianError } from "@meridian/wire";
 import type { ByteStream, ByteStreamEvents } from "../streams/byte-stream.ts";
 import { resetCall, serverInternals, type ServerCallInternals } from "./internals.ts";
-import { holdInput } from "./input/held-input.ts";
+import { holdInput, onDelayed } from "./input/held-input.ts";
 import { MessageStream } from "./message-stream.ts";
 import { faultStatus, statusOf } from "./status.ts";
 
@@ -29,9 +29,7 @@ export class ServerBytes implements ByteStream {
       received: (bytes) => {
         if (!this.#over) this.#events?.received(bytes);
       },
-      moved: () => {
-        if (!this.#over) this.#events?.moved?.();
-      },
+      moved: () => this.#moved(),
       refused: (why) => {
         this.#internals.sendStatus({ ...faultStatus(why, messageBytesMax), metadata: null });
       },
@@ -54,6 +52,7 @@ export class ServerBytes implements ByteStream {
     const call = this.#call;
     if (!("read" in call)) return;
     const { stream, incomingEncoding } = this.#internals;
+    onDelayed(stream, () => this.#moved());
     // A client that cancels first reports the end of its messages, as if it ended successfully.
     if (incomingEncoding === "identity") {
       stream.once("end", () => this.#end(undefined));
@@ -116,6 +115,10 @@ export class ServerBytes implements ByteStream {
 
   defer(task: () => void): void {
     process.nextTick(task);
+  }
+
+  #moved(): void {
+    if (!this.#over) this.#events?.moved?.();
   }
 
   #end(error: MeridianError | undefined): void {

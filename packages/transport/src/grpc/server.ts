@@ -15,10 +15,13 @@ import type { TokenVerifier } from "../identity/token-verifier.ts";
 import { Admission } from "./admission/admission.ts";
 import type { OnRefusal } from "./admission/refusal.ts";
 import { type RenewedTls, serverCredentials, type Tls } from "./credentials/certificates.ts";
+import { ClientCalls } from "./client-calls.ts";
 import { FAR_WINDOW_BYTES } from "./client-options.ts";
 import { ConnectionGate } from "./connection-gate.ts";
 import { Health } from "./health.ts";
 import { Connections, addSettings } from "./internals.ts";
+import { narrowWindowBytes } from "./input/stream-window.ts";
+import { streamsAtFirst } from "./open-streams.ts";
 import { openFilesMax } from "./open-files.ts";
 import { addReflection } from "./reflection.ts";
 import { servedServices } from "./services.ts";
@@ -75,12 +78,13 @@ export async function serve(options: ServeOptions): Promise<Server> {
   const limits = { ...SERVER_LIMITS, ...options.limits };
   const server = new grpc.Server(serverOptions(limits));
   addSettings(server, {
-    initialWindowSize: FAR_WINDOW_BYTES,
+    initialWindowSize: narrowWindowBytes,
     maxHeaderListSize: limits.metadataBytesMax,
   });
   const { onFault = warn, onRefusal = () => undefined } = options;
   const serving = { messageBytesMax: limits.messageBytesMax, onFault, onRefusal };
-  const services = servedServices(options, serving);
+  const calls = new ClientCalls(options.coordination?.bulk);
+  const services = servedServices(options, serving, calls);
   const health = new Health(services.map(({ name }) => name));
   const admission = new Admission(options.tls, options.tokens, onRefusal);
   const add = (definition: ServiceDefinition, handlers: Handlers, isForAll: boolean): void => {
@@ -110,7 +114,10 @@ export async function serve(options: ServeOptions): Promise<Server> {
     if (session.destroyed) return;
     admission.admit(session);
     const signs = new SignsOfLife(session, limits, FAR_WINDOW_BYTES).begin();
-    unfinished.watch(session, (bytes) => signs.arrived(bytes));
+    const unread = unfinished.watch(session, (bytes) => signs.arrived(bytes));
+    // Each further stream of a client with large requests would hold a window in memory.
+    const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
+    calls.watch(session, { streamsMax: limits.streamsPerConnectionMax, mayGrow });
   });
   const leave = options.peers && options.neighbours?.serve(`${host}:${port}`, options.peers);
   let closing: Promise<void> | undefined;
@@ -161,7 +168,7 @@ function serverOptions(limits: ServerLimits): ServerOptions {
     // slightly.
     "grpc.max_receive_message_length": 2 * limits.messageBytesMax,
     "grpc.max_send_message_length": -1,
-    "grpc.max_concurrent_streams": limits.streamsPerConnectionMax,
+    "grpc.max_concurrent_streams": Math.min(streamsAtFirst, limits.streamsPerConnectionMax),
     "grpc.enable_channelz": 0,
     "grpc-node.max_session_memory": limits.connectionMemoryMiB,
   };

@@ -27,8 +27,11 @@ import { internalError, refusalOf } from "../refusal.ts";
 import type { CoordinationHandlers, Services } from "../service.ts";
 import type { Acceptor, FrameStream } from "../streams/stream.ts";
 import { peerCalls } from "../peers/peer-calls.ts";
-import type { UnaryCall } from "../calls/unary-call.ts";
+import type { Answer, UnaryCall } from "../calls/unary-call.ts";
 import { reportForeignPeer } from "./admission/foreign-peers.ts";
+import type { ClientCalls } from "./client-calls.ts";
+import { serverInternals } from "./internals.ts";
+import { framedParts } from "./message-stream.ts";
 import { GrpcCaller } from "./caller.ts";
 import { definitionOf } from "./definition.ts";
 import { peerHandlers } from "./peers.ts";
@@ -48,7 +51,11 @@ type Methods = Readonly<Record<string, Pick<Method<unknown, unknown>, Shape>>>;
 type Shape = "path" | "requestStream" | "responseStream";
 
 /** The services that have handlers. */
-export function servedServices(services: Services, serving: Serving): readonly ServedService[] {
+export function servedServices(
+  services: Services,
+  serving: Serving,
+  clientCalls: ClientCalls,
+): readonly ServedService[] {
   const { coordination, changes, peers, admin, platform } = services;
   const found: ServedService[] = [];
   const add = (
@@ -56,7 +63,7 @@ export function servedServices(services: Services, serving: Serving): readonly S
     calls: readonly UnaryCall[],
     streams: UntypedServiceImplementation,
   ): void => {
-    found.push(service(methods, calls, streams, serving));
+    found.push(service(methods, calls, streams, serving, clientCalls));
   };
   if (coordination !== undefined) {
     add(CoordinationService, coordinationCalls(coordination), {
@@ -83,12 +90,15 @@ export function servedServices(services: Services, serving: Serving): readonly S
   return found;
 }
 
-/** Builds one service from unary calls (by path) and streams (by name). */
+/**
+ * Builds one service from unary calls (by path) and streams (by name). `paced` sends large answers.
+ */
 export function service(
   methods: Methods,
   calls: readonly UnaryCall[],
   streams: UntypedServiceImplementation,
   serving: Serving,
+  paced?: ClientCalls,
 ): ServedService {
   const handlers: Record<string, UntypedHandleCall> = { ...streams };
   let path = "";
@@ -100,7 +110,7 @@ export function service(
       call: ServerUnaryCall<Buffer, Buffer>,
       callback: sendUnaryData<Buffer>,
     ): void => {
-      void answer(unary, call, callback, serving);
+      void answer(unary, call, callback, serving, paced);
     };
   }
   return { name: path.split("/")[1] ?? "", definition: definitionOf(methods), handlers };
@@ -112,8 +122,9 @@ async function answer(
   call: ServerUnaryCall<Buffer, Buffer>,
   callback: sendUnaryData<Buffer>,
   { messageBytesMax, onFault, onRefusal }: Serving,
+  paced: ClientCalls | undefined,
 ): Promise<void> {
-  let bytes: Buffer;
+  let bytes: Answer;
   try {
     bytes = await unary.answer(call.request, messageBytesMax, new GrpcCaller(call));
   } catch (error) {
@@ -123,7 +134,21 @@ async function answer(
     callback(statusOf(refusal ?? internalError()));
     return;
   }
-  callback(null, bytes);
+  if (Buffer.isBuffer(bytes)) return callback(null, bytes);
+  const parts = framedParts(bytes);
+  const length = parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
+  if (paced === undefined) sendParts(call, parts);
+  else paced.later(call, () => sendParts(call, parts), length);
+}
+
+/** Ends a call with a framed message. grpc-js would copy it twice for each reader of a value. */
+function sendParts(call: ServerUnaryCall<Buffer, Buffer>, parts: readonly Buffer[]): void {
+  const internals = serverInternals(call);
+  const { stream } = internals;
+  if (call.cancelled || stream.destroyed || stream.closed || stream.writableEnded) return;
+  internals.maybeSendMetadata();
+  for (const part of parts) stream.write(part);
+  internals.sendStatus({ code: 0, details: "OK", metadata: null });
 }
 
 function accepting<In, Out>(

@@ -17,7 +17,7 @@ import { internalError, refusalOf } from "../refusal.ts";
 import type { PeerMember, Services } from "../service.ts";
 import { SnapshotReceiver } from "../snapshots/snapshot-receiver.ts";
 import type { Acceptor } from "../streams/stream.ts";
-import type { UnaryCall } from "../calls/unary-call.ts";
+import type { Answer, UnaryCall } from "../calls/unary-call.ts";
 import { ByteQueue } from "./byte-queue.ts";
 import { MemoryCaller } from "./caller.ts";
 import type { ConnectionEnd } from "./connection.ts";
@@ -123,10 +123,10 @@ function stream<In, Out>(
 }
 
 function answer(end: ConnectionEnd, call: UnaryCall, caller: MemoryCaller): void {
-  const reply = (run: Promise<Buffer>): void => {
+  const reply = (run: Promise<Answer>): void => {
     run.then(
       (bytes) => {
-        end.write(bytes);
+        end.write(Buffer.isBuffer(bytes) ? bytes : Buffer.concat(bytes));
         end.end();
       },
       (error: unknown) => end.abort(refusalOf(error) ?? internalError()),

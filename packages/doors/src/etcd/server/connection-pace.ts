@@ -1,5 +1,5 @@
 import type { HeldClient, LargeWrites, StreamWrites } from "@meridian/serving";
-import { type BulkWork, ClientLoad, type UploadSlots } from "@meridian/transport";
+import { type BulkWork, CallPace, type UploadSlot } from "@meridian/transport";
 
 /** How a node divides its time between the clients of all its ports. */
 export interface NodePace {
@@ -11,54 +11,37 @@ export interface NodePace {
 interface Upload {
   readonly bytes: number;
   readonly begin: () => void;
-  releaseSlot?: () => void;
+  slot?: UploadSlot;
 }
 
-/** While a connection has no more calls open than this, they start as they arrive. */
-const atOnceMax = 32;
 /** Smaller requests need no slot: a stream's window lets half of them in anyway. */
 const slotBytesMin = 128 * 1024;
 
-/**
- * Decides when the work of one connection runs. etcd's clients open a stream for each call, so a
- * burst looks like thousands of independent requests.
- */
+/** Decides when the calls of one connection run, and when its large requests are read. */
 export class ConnectionPace implements HeldClient {
   readonly #bulk: BulkWork;
-  readonly #slots: UploadSlots;
-  readonly #load: ClientLoad;
+  readonly #calls: CallPace;
   readonly #large: StreamWrites;
-  /** Bulk work in order. The streams that may be open bound its length. */
-  readonly #tasks: (() => void)[] = [];
   readonly #uploads = new Set<Upload>();
-  readonly #step = (untilMs: number): void => this.#runTasks(untilMs);
   #isHeld = false;
   #isClosed = false;
 
-  constructor({ bulk, largeWrites }: NodePace, slots: UploadSlots) {
-    this.#slots = slots;
+  constructor({ bulk, largeWrites }: NodePace) {
     this.#bulk = bulk;
-    this.#load = new ClientLoad(bulk);
+    this.#calls = new CallPace(bulk);
     this.#large = largeWrites.of(this);
   }
 
   /** Starts a call: at once, unless it is one of many `open` ones beside interactive clients. */
-  start(open: number, call: () => void): void {
-    this.#load.noteRequests(open);
-    this.#large.noteSmall();
-    const isAtOnce = open <= atOnceMax || !this.#bulk.isContended;
-    if (isAtOnce && this.#tasks.length === 0) call();
-    else this.later(call);
+  start(open: number, call: () => void, isLarge = false): void {
+    if (isLarge) this.#calls.load.noteBulk();
+    else this.#large.noteSmall();
+    this.#calls.start(open, call);
   }
 
   /** Runs a task as bulk work. `bytes` is what it moves over the network. */
   later(task: () => void, bytes = 0): void {
-    this.#load.noteBulk();
-    this.#tasks.push(() => {
-      task();
-      this.#bulk.charge(bytes);
-    });
-    this.#bulk.add(this.#step);
+    this.#calls.later(task, bytes);
   }
 
   /**
@@ -68,11 +51,11 @@ export class ConnectionPace implements HeldClient {
    */
   upload(bytes: number, begin: () => void): () => void {
     const upload: Upload = { bytes, begin };
-    this.#load.noteBulk();
+    this.#calls.load.noteBulk();
     this.#uploads.add(upload);
     this.#admit();
     return () => {
-      upload.releaseSlot?.();
+      upload.slot?.release();
       if (!this.#uploads.delete(upload) && !this.#isClosed) this.#large.end(bytes);
     };
   }
@@ -85,7 +68,7 @@ export class ConnectionPace implements HeldClient {
   /** The connection has ended. */
   close(): void {
     this.#isClosed = true;
-    this.#tasks.length = 0;
+    this.#calls.clear();
     this.#uploads.clear();
     this.#large.close();
   }
@@ -97,13 +80,7 @@ export class ConnectionPace implements HeldClient {
       this.#large.begin(upload.bytes);
       const begin = (): void => this.later(upload.begin, upload.bytes);
       if (upload.bytes < slotBytesMin) begin();
-      else upload.releaseSlot = this.#slots.take(begin);
+      else upload.slot = this.#bulk.uploads.take({ begin });
     }
-  }
-
-  #runTasks(untilMs: number): void {
-    do this.#tasks.shift()?.();
-    while (this.#tasks.length > 0 && this.#bulk.mayGoOn(untilMs));
-    if (this.#tasks.length > 0) this.#bulk.add(this.#step);
   }
 }

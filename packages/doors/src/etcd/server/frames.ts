@@ -60,16 +60,6 @@ export function frameOf(message: Uint8Array): Buffer {
   return frame;
 }
 
-/** The same for a message in parts, which are not copied. */
-export function framedParts(parts: readonly Buffer[]): readonly Buffer[] {
-  const head = Buffer.alloc(headBytes);
-  head.writeUInt32BE(
-    parts.reduce((bytes, part) => bytes + part.byteLength, 0),
-    1,
-  );
-  return [head, ...parts];
-}
-
 function compressed(encoding: string): EtcdError {
   if (encoding === "identity") {
     const message = "grpc: compressed flag set with identity or empty encoding";

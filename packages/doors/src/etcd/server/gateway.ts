@@ -1,12 +1,15 @@
 import http from "node:http";
 import http2 from "node:http2";
-import { type InputBudget, ownerOfSocket } from "@meridian/transport";
+import type { Socket } from "node:net";
+import { type BulkWork, CallPace, type InputBudget, ownerOfSocket } from "@meridian/transport";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
+import type { Caller, Handlers, StreamCall, StreamListener } from "./call.ts";
 import { certifiedName } from "./certified-name.ts";
-import { requestBytesMax, statusOf } from "./grpc.ts";
-import { allFromJson, fromJson, toJson } from "./json.ts";
+import { GatewayClients } from "./gateway-clients.ts";
+import { requestBytesMax, statusOf, waitingMethods } from "./grpc.ts";
+import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
+import { largeBytesMin, largeBytesOf } from "./large-values.ts";
 import { UnreadInput } from "./unread-input.ts";
 
 /** Pages that are answered to GET, by their paths. */
@@ -41,6 +44,8 @@ export class Gateway {
   readonly #pages: Pages;
   readonly #server: http.Server;
   readonly #input: InputBudget;
+  readonly #bulk: BulkWork;
+  readonly #clients: GatewayClients;
   /** Only for the streams that `adoptStream` takes over. */
   readonly #streams: http2.Http2Server;
 
@@ -48,10 +53,12 @@ export class Gateway {
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    input: InputBudget,
+    { input, bulk }: { readonly input: InputBudget; readonly bulk: BulkWork },
     pages: Pages,
   ) {
     this.#input = input;
+    this.#bulk = bulk;
+    this.#clients = new GatewayClients(bulk);
     const byPath = [...methods.values()].map((method) => [method.httpPath, method] as const);
     this.#methods = new Map(byPath);
     this.#handlers = handlers;
@@ -72,8 +79,8 @@ export class Gateway {
   }
 
   /** Serves a connection whose first bytes are still to be read. */
-  adopt(socket: NodeJS.Socket): void {
-    this.#server.emit("connection", socket);
+  adopt(socket: Socket): void {
+    if (!socket.destroyed) this.#server.emit("connection", socket);
   }
 
   /** Ends all connections. */
@@ -91,42 +98,53 @@ export class Gateway {
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
     if (method === undefined) return send(response, 404, text, "404 page not found\n");
     if (request.method !== "POST") return send(response, 405, text, "Method Not Allowed\n");
-    const unary = this.#handlers.unary.get(method.path);
     const stream = this.#handlers.streams.get(method.path);
     const unread = new UnreadInput(request, this.#input.account());
     if (stream !== undefined) {
-      return stream(new HttpStream(request, response, method, unread) as never);
+      const pace = new CallPace(this.#bulk);
+      return stream(new HttpStream(request, response, { method, unread, pace }) as never);
     }
-    this.#answer(request, callerOf(request, response), method, { handler: unary, unread })
-      .then((answer) => send(response, 200, json, toJson(method.response, answer)))
-      .catch((error: unknown) => fail(response, error));
+    this.#answer(request, response, method, unread).catch((error) => fail(response, error));
   }
 
   async #answer(
     request: http.IncomingMessage,
-    caller: Caller,
+    response: http.ServerResponse,
     method: Method,
-    {
-      handler,
-      unread,
-    }: { readonly handler: UnaryHandler | undefined; readonly unread: UnreadInput },
-  ): Promise<object> {
+    unread: UnreadInput,
+  ): Promise<void> {
+    const handler = this.#handlers.unary.get(method.path);
     if (handler === undefined) {
       throw new EtcdError(StatusCode.UNIMPLEMENTED, `${method.path} is not offered by this door`);
     }
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    for await (const chunk of request) {
-      bytes += (chunk as Buffer).byteLength;
-      if (bytes > requestBytesMax * 2) throw refusal("requestTooLarge");
-      chunks.push(chunk as Buffer);
-      unread.bytes = bytes;
+    const caller = new HttpCaller(request, response);
+    const paced = waitingMethods.has(method.path)
+      ? undefined
+      : this.#clients.begin(request.socket.remoteAddress ?? "", response);
+    const bytes = Number(request.headers["content-length"]);
+    await (bytes >= largeBytesMin ? paced?.upload(bytes) : paced?.turn());
+    const message = fromJson(method.request, (await bodyOf(request, unread)) || "{}");
+    const answer = (await handler(message as never, caller)) as object;
+    if (paced === undefined || largeBytesOf(answer) === 0) {
+      return send(response, 200, json, toJson(method.response, answer));
     }
-    unread.bytes = 0;
-    const body = Buffer.concat(chunks).toString();
-    const message = fromJson(method.request, body === "" ? "{}" : body);
-    return (await handler(message as never, caller)) as object;
+    if (response.destroyed) return;
+    response.writeHead(200, { "content-type": json });
+    paced.download(toJsonPieces(method.response, answer));
   }
+}
+
+async function bodyOf(request: http.IncomingMessage, unread: UnreadInput): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of request) {
+    bytes += (chunk as Buffer).byteLength;
+    if (bytes > requestBytesMax * 2) throw refusal("requestTooLarge");
+    chunks.push(chunk as Buffer);
+    unread.keep(bytes);
+  }
+  unread.keep(0);
+  return Buffer.concat(chunks).toString();
 }
 
 /** A stream over HTTP/1.1: answers are lines of JSON. */
@@ -136,19 +154,20 @@ class HttpStream implements StreamCall<object, object> {
   readonly #response: http.ServerResponse;
   readonly #method: Method;
   readonly #counted: UnreadInput;
+  readonly #pace: CallPace;
   #unread = "";
 
   constructor(
     request: http.IncomingMessage,
     response: http.ServerResponse,
-    method: Method,
-    counted: UnreadInput,
+    { method, unread, pace }: { method: Method; unread: UnreadInput; pace: CallPace },
   ) {
-    this.#counted = counted;
+    this.#counted = unread;
+    this.#pace = pace;
     this.#request = request;
     this.#response = response;
     this.#method = method;
-    this.caller = callerOf(request, response);
+    this.caller = new HttpCaller(request, response);
   }
 
   listen(listener: StreamListener<object>): void {
@@ -157,22 +176,32 @@ class HttpStream implements StreamCall<object, object> {
     request.on("data", (chunk: string) => {
       this.#unread += chunk;
       this.#take(listener, false);
-      this.#counted.bytes = this.#unread.length;
+      this.#counted.keep(this.#unread.length);
     });
     request.on("end", () => {
       this.#take(listener, true);
-      listener.onEnd();
+      // Behind the requests that wait for their turn.
+      this.#pace.start(0, () => listener.onEnd());
     });
     this.#response.on("drain", () => listener.onDrain?.());
-    this.#response.on("close", () => listener.onClose());
+    this.#response.on("close", () => {
+      this.#pace.clear();
+      listener.onClose();
+    });
   }
 
   send(message: object): boolean {
     this.#begin();
-    return this.#response.write(`{"result":${toJson(this.#method.response, message)}}\n`);
+    const { response } = this.#method;
+    const isLarge = largeBytesOf(message) > 0;
+    const result = isLarge
+      ? [...toJsonPieces(response, message)].join("")
+      : toJson(response, message);
+    return this.#response.write(`{"result":${result}}\n`);
   }
 
   end(error?: Error): void {
+    if (this.#response.writableEnded) return;
     if (error !== undefined && !this.#response.headersSent) return fail(this.#response, error);
     this.#begin();
     if (error === undefined) return void this.#response.end();
@@ -188,35 +217,80 @@ class HttpStream implements StreamCall<object, object> {
 
   /** Takes the requests that are whole. */
   #take(listener: StreamListener<object>, isAll: boolean): void {
-    if (this.#unread.trim() === "") return;
-    try {
-      const messages = allFromJson(this.#method.request, this.#unread);
-      this.#unread = "";
-      for (const message of messages) listener.onMessage(message);
-    } catch (error) {
-      if (!isAll && this.#unread.length <= requestBytesMax * 2) return;
-      // On streams etcd does not say whose fault it is.
-      this.end(new EtcdError(StatusCode.UNKNOWN, (error as Error).message, { cause: error }));
+    const requests =
+      this.#whole(this.#unread.length, isAll) ??
+      this.#whole(this.#unread.lastIndexOf("\n") + 1, false) ??
+      [];
+    for (const request of requests) {
+      this.#pace.start(requests.length, () => this.#deliver(listener, request));
     }
+    if (!this.#pace.hasWaiting) return;
+    this.#request.pause();
+    this.#pace.later(() => this.#request.resume());
+  }
+
+  /** Removes the requests in the first characters; undefined if the last of them is not whole. */
+  #whole(length: number, isAll: boolean): readonly (() => object)[] | undefined {
+    const head = this.#unread.slice(0, length);
+    try {
+      const requests = head.trim() === "" ? [] : allFromJson(this.#method.request, head);
+      this.#unread = this.#unread.slice(length);
+      return requests;
+    } catch (error) {
+      if (!isAll && length <= requestBytesMax * 2) return undefined;
+      this.#fail(error);
+      return [];
+    }
+  }
+
+  #deliver(listener: StreamListener<object>, request: () => object): void {
+    if (this.#response.writableEnded) return;
+    try {
+      listener.onMessage(request());
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** On streams etcd does not say whose fault it is. */
+  #fail(error: unknown): void {
+    this.end(new EtcdError(StatusCode.UNKNOWN, (error as Error).message, { cause: error }));
   }
 }
 
-function callerOf(request: http.IncomingMessage, response: http.ServerResponse): Caller {
-  const { headers, socket } = request;
-  const gone = new AbortController();
-  response.once("close", () => gone.abort());
-  return {
-    address: `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`,
-    token: String(headers.authorization ?? headers["grpc-metadata-token"] ?? ""),
-    get certified() {
-      return certifiedName(socket);
-    },
-    get identities() {
-      return ownerOfSocket(socket)?.identities ?? [];
-    },
-    agent: headers["user-agent"] ?? "",
-    signal: gone.signal,
-  };
+/** A class for the same reason as `UnreadInput`. */
+class HttpCaller implements Caller {
+  readonly address: string;
+  readonly token: string;
+  readonly agent: string;
+  readonly #socket: http.IncomingMessage["socket"];
+  #gone: AbortController | undefined;
+  #isGone = false;
+
+  constructor({ headers, socket }: http.IncomingMessage, response: http.ServerResponse) {
+    this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
+    this.token = String(headers.authorization ?? headers["grpc-metadata-token"] ?? "");
+    this.agent = headers["user-agent"] ?? "";
+    this.#socket = socket;
+    response.once("close", () => {
+      this.#isGone = true;
+      this.#gone?.abort();
+    });
+  }
+
+  get certified(): string {
+    return certifiedName(this.#socket);
+  }
+
+  get identities(): readonly string[] {
+    return ownerOfSocket(this.#socket)?.identities ?? [];
+  }
+
+  get signal(): AbortSignal {
+    this.#gone ??= new AbortController();
+    if (this.#isGone) this.#gone.abort();
+    return this.#gone.signal;
+  }
 }
 
 function fail(response: http.ServerResponse, error: unknown): void {

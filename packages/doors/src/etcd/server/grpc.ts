@@ -1,28 +1,29 @@
 import http2 from "node:http2";
 import type { Socket } from "node:net";
-import { type InputBudget, ownerOfSocket } from "@meridian/transport";
+import { framedParts, type InputBudget, ownerOfSocket, streamsAtFirst } from "@meridian/transport";
 import { encode, encodeParts } from "../protocol/encode.ts";
-import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
 import { certifiedName } from "./certified-name.ts";
-import { ClientConnection, streamsMin } from "./client-connection.ts";
+import { ClientConnection } from "./client-connection.ts";
 import type { ConnectionPace, NodePace } from "./connection-pace.ts";
-import { framedParts, frameOf, FrameReader } from "./frames.ts";
+import { frameOf, FrameReader } from "./frames.ts";
+import { largeBytesMin, largeBytesOf } from "./large-values.ts";
 import { UnreadInput } from "./unread-input.ts";
 
 /** Largest request; etcd takes as much. */
 export const requestBytesMax: number = 2 * 1024 * 1024;
 
-/** Requests and values of this size move as bulk work. */
-const largeBytesMin = 32 * 1024;
 /** Messages of a stream that are handled as they arrive. */
 const atOnceMax = 16;
 /** While so many bytes wait for a client, its stream is not read. */
 const unsentBytesMax = 4 * 1024 * 1024;
 /** Unary methods that wait for another client. */
-const waitingMethods = new Set(["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"]);
+export const waitingMethods: ReadonlySet<string> = new Set([
+  "/v3lockpb.Lock/Lock",
+  "/v3electionpb.Election/Campaign",
+]);
 
 const headers = { ":status": 200, "content-type": "application/grpc" };
 /** Without a date, as gRPC's servers answer. */
@@ -63,7 +64,7 @@ export class GrpcServer {
     this.#methods = methods;
     this.#handlers = handlers;
     this.#server = http2.createServer({
-      settings: { maxConcurrentStreams: streamsMin },
+      settings: { maxConcurrentStreams: streamsAtFirst },
       maxSessionMemory: 1_000,
     });
     this.#server.on("stream", (stream, head) => this.#accept(stream, head));
@@ -90,7 +91,7 @@ export class GrpcServer {
     const connection = stream.session && this.#sessions.get(stream.session);
     if (connection === undefined) return;
     const unary = this.#handlers.unary.get(path);
-    connection.count(stream, unary === undefined || waitingMethods.has(path));
+    connection.streams.count(stream, unary === undefined || waitingMethods.has(path));
     if (!type.startsWith("application/grpc")) return this.#others(stream, head);
     const method = this.#methods.get(path);
     if (method === undefined) return fail(stream, this.#unknown(path));
@@ -126,10 +127,14 @@ function receive(call: Call, handler: UnaryHandler): void {
     if (isReceived) return;
     try {
       const [message] = reader.add(chunk);
-      unread.bytes = message === undefined ? reader.unreadBytes : 0;
+      unread.keep(message === undefined ? reader.unreadBytes : 0);
       if (message !== undefined) {
         isReceived = true;
-        connection.pace.start(connection.briefCalls, () => answer(call, handler, message));
+        connection.pace.start(
+          connection.streams.brief,
+          () => answer(call, handler, message),
+          isLarge,
+        );
       } else if (
         !isLarge &&
         reader.announcedBytes >= largeBytesMin &&
@@ -221,7 +226,7 @@ class GrpcStream implements StreamCall<object, object> {
     if (this.#isOver) return;
     try {
       const messages = this.#reader.add(chunk);
-      this.#unread.bytes = this.#reader.unreadBytes;
+      this.#unread.keep(this.#reader.unreadBytes);
       if (messages.length <= atOnceMax && !this.#isFull) {
         for (const message of messages) this.#deliver(message);
         return;
@@ -281,23 +286,6 @@ function reply({ stream, method, connection }: Call, value: object): void {
     for (const part of parts) stream.write(part);
     finish(stream, okay);
   }, largeBytes);
-}
-
-/** The fields of answers that hold values. */
-interface Valued {
-  readonly kvs?: readonly KeyValue[];
-  readonly events?: readonly WatchEvent[];
-  readonly responses?: readonly { readonly response_range?: Valued }[];
-}
-
-/** Size of the large values in an answer. Slow readers of the same value share its memory. */
-function largeBytesOf({ kvs, events, responses = [] }: Valued): number {
-  let bytes = 0;
-  for (const { value } of kvs ?? events?.map(({ kv }) => kv) ?? []) {
-    if (value !== undefined && value.byteLength >= largeBytesMin) bytes += value.byteLength;
-  }
-  for (const { response_range: range = {} } of responses) bytes += largeBytesOf(range);
-  return bytes;
 }
 
 const okay = { code: StatusCode.OK as number, message: "" };

@@ -72,12 +72,12 @@ function fits(value: bigint, type: string): boolean {
 }
 
 const alphabet = "A-Za-z0-9+/";
-const whole = new RegExp(`^(?:[${alphabet}]{4})*(?:[${alphabet}]{2}==|[${alphabet}]{3}=)?$`, "u");
+const padded = new RegExp(`^[${alphabet}]*={0,2}$`);
 
 function readBytes(value: unknown): Buffer {
   if (typeof value !== "string") throw misfit(value, "[]uint8");
   const text = value.replaceAll(/[\r\n]/g, "");
-  if (whole.test(text)) return Buffer.from(text, "base64");
+  if (text.length % 4 === 0 && padded.test(text)) return Buffer.from(text, "base64");
   const strange = text.search(new RegExp(`[^${alphabet}=]`, "u"));
   const rest = text.includes("=") ? text.length : text.length - (text.length % 4);
   throw refused(`illegal base64 data at input byte ${strange === -1 ? rest : strange}`);

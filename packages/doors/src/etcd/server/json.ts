@@ -1,12 +1,58 @@
 import type { Type } from "protobufjs";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import { readMessage } from "./json-fields.ts";
+import { largeBytesMin } from "./large-values.ts";
 
 const form = { longs: String, enums: String, bytes: String, defaults: false };
+/** Bytes of a large value in one piece. Base64 needs a multiple of three. */
+const pieceBytes = 48 * 1024;
+/** Stands for a large value until it is written. An empty one would be left out. */
+const standIn = new Uint8Array(1);
 
 /** An answer in the JSON of etcd's gateway: 64-bit integers and bytes are texts. */
 export function toJson(type: Type, value: object): string {
-  return JSON.stringify(type.toObject(type.decode(type.encode(value).finish()), form));
+  return JSON.stringify(shown(type, value));
+}
+
+/** The same text in pieces. Large values are converted only as their pieces are taken. */
+export function toJsonPieces(type: Type, value: object): Generator<string, undefined> {
+  return piecesOf(shown(type, withoutLarge(value) as object), value);
+}
+
+function shown(type: Type, value: object): object {
+  return type.toObject(type.decode(type.encode(value).finish()), form);
+}
+
+function isLarge(value: unknown): value is Uint8Array {
+  return value instanceof Uint8Array && value.byteLength >= largeBytesMin;
+}
+
+function withoutLarge(value: unknown): unknown {
+  if (isLarge(value)) return standIn;
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+  if (Array.isArray(value)) return value.map(withoutLarge);
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withoutLarge(one)]));
+}
+
+/** Writes `json`, with the large values that `source` has in the same places. */
+function* piecesOf(json: unknown, source: unknown): Generator<string, undefined> {
+  if (isLarge(source)) {
+    const bytes = Buffer.from(source.buffer, source.byteOffset, source.byteLength);
+    yield '"';
+    for (let at = 0; at < bytes.byteLength; at += pieceBytes) {
+      yield bytes.toString("base64", at, at + pieceBytes);
+    }
+    yield '"';
+  } else if (typeof json === "object" && json !== null) {
+    const isList = Array.isArray(json);
+    yield isList ? "[" : "{";
+    for (const [at, [name, member]] of Object.entries(json).entries()) {
+      yield (at === 0 ? "" : ",") + (isList ? "" : `${JSON.stringify(name)}:`);
+      yield* piecesOf(member, (source as Record<string, unknown> | undefined)?.[name]);
+    }
+    yield isList ? "]" : "}";
+  } else yield JSON.stringify(json);
+  return undefined;
 }
 
 /**
@@ -18,9 +64,12 @@ export function fromJson(type: Type, text: string): object {
   return type.fromObject(readMessage(type, parseFirst(text)));
 }
 
-/** The requests in the text of a stream, one or each on a line of its own. @throws {EtcdError} */
-export function allFromJson(type: Type, text: string): readonly object[] {
-  return parseAll(text).map((one) => type.fromObject(readMessage(type, one)));
+/**
+ * The requests in the text of a stream, one or each on a line of its own. Each is converted when it
+ * is called, which takes longer than parsing. @throws {EtcdError}, as the conversions do.
+ */
+export function allFromJson(type: Type, text: string): readonly (() => object)[] {
+  return parseAll(text).map((one) => () => type.fromObject(readMessage(type, one)));
 }
 
 function parseFirst(text: string): unknown {

@@ -1,30 +1,36 @@
 import type { Readable } from "node:stream";
-import type { InputAccount } from "@meridian/transport";
+import type { InputAccount, UnfinishedMessage } from "@meridian/transport";
 
-/** Counts the part of a request that has come. If it is too much, its stream ends. */
-export class UnreadInput {
-  readonly #account: InputAccount | undefined;
-  readonly #message: Parameters<InputAccount["set"]>[0];
+/**
+ * Counts the part of a request that has come. If it is too much, its stream ends.
+ *
+ * This is a class because V8 puts the getter of an object literal among its old objects. From there
+ * it would keep every call in memory until the next full garbage collection.
+ */
+export class UnreadInput implements UnfinishedMessage {
+  bytes = 0;
+  atMs = 0;
+  readonly refuse: () => void;
+  readonly #stream: Readable;
+  readonly #account: InputAccount;
 
   constructor(
     stream: Readable,
-    account: InputAccount | undefined,
+    account: InputAccount,
     refuse: () => void = () => stream.destroy(),
   ) {
+    this.#stream = stream;
     this.#account = account;
-    this.#message = {
-      bytes: 0,
-      atMs: 0,
-      refuse,
-      get isHeld() {
-        return stream.isPaused();
-      },
-    };
-    stream.once("close", () => (this.bytes = 0));
+    this.refuse = refuse;
+    stream.once("close", () => this.keep(0));
   }
 
-  /** Bytes that are kept until the request is whole. */
-  set bytes(bytes: number) {
-    this.#account?.set(this.#message, bytes);
+  get isHeld(): boolean {
+    return this.#stream.isPaused();
+  }
+
+  /** So many bytes are kept until the request is whole. */
+  keep(bytes: number): void {
+    this.#account.set(this, bytes);
   }
 }

@@ -1,5 +1,6 @@
 import type { Http2Stream } from "node:http2";
 
+const delayed = Symbol("delayed");
 const held = new WeakSet<Http2Stream>();
 
 /** Stops reading a stream, or goes on. The sender's flow-control window then stays used up. */
@@ -13,4 +14,14 @@ export function holdInput(stream: Http2Stream, isHeld: boolean): void {
 /** Whether this node, and not the sender, is the reason that nothing arrives. */
 export function isInputHeld(stream: Http2Stream): boolean {
   return held.has(stream);
+}
+
+/** Tells the reader of a stream that its input waits, because the node does not read the socket. */
+export function tellDelayed(stream: Http2Stream): void {
+  stream.emit(delayed);
+}
+
+/** Calls `listener` for each `tellDelayed`. */
+export function onDelayed(stream: Http2Stream, listener: () => void): void {
+  stream.on(delayed, listener);
 }

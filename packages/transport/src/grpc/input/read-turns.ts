@@ -1,6 +1,6 @@
-import type { BulkWork } from "../../bulk-work.ts";
+import type { BulkWork } from "../../pace/bulk-work.ts";
 import { machineClock, type TransportClock } from "../../clock.ts";
-import type { UploadSlots } from "../../upload-slots.ts";
+import type { Uploader, UploadSlot } from "../../pace/upload-slots.ts";
 import type { SocketReading } from "../internals.ts";
 
 /**
@@ -17,27 +17,27 @@ const firstTurnMsMax = 300;
 export class ReadTurns {
   readonly #reading: SocketReading;
   readonly #bulk: BulkWork;
-  readonly #uploads: UploadSlots;
+  readonly #uploader: Uploader;
   readonly #clock: TransportClock;
   /** Bytes that have arrived in this turn. */
   #bytes = 0;
   /** Undefined while the connection neither has a slot nor waits for one. */
-  #releaseSlot: (() => void) | undefined;
-  #awaitsSlot = false;
+  #slot: UploadSlot | undefined;
   readonly #step = (): void => {
     this.#bulk.charge(turnBytes);
     this.#resume();
   };
 
+  /** `reassure` tells the streams of the connection that the node is the one that waits. */
   constructor(
     reading: SocketReading,
     bulk: BulkWork,
-    uploads: UploadSlots,
+    reassure: () => void,
     clock: TransportClock = machineClock,
   ) {
     this.#reading = reading;
     this.#bulk = bulk;
-    this.#uploads = uploads;
+    this.#uploader = { begin: () => bulk.add(this.#step), reassure };
     this.#clock = clock;
   }
 
@@ -55,22 +55,15 @@ export class ReadTurns {
     if (this.#bytes < turnBytes) return;
     this.#bytes = 0;
     this.#reading.stop();
-    if (this.#awaitsSlot) return;
-    if (this.#releaseSlot !== undefined) return this.#queue();
-    this.#awaitsSlot = true;
-    this.#releaseSlot = this.#uploads.take(() => this.#queue());
+    if (this.#slot === undefined) this.#slot = this.#bulk.uploads.take(this.#uploader);
+    else if (!this.#slot.isAwaited) this.#bulk.add(this.#step);
   }
 
   #finish(): void {
-    if (this.#releaseSlot === undefined) return;
-    this.#releaseSlot();
-    this.#releaseSlot = undefined;
-    if (this.#awaitsSlot) this.#queue();
-  }
-
-  #queue(): void {
-    this.#awaitsSlot = false;
-    this.#bulk.add(this.#step);
+    if (this.#slot === undefined) return;
+    if (this.#slot.isAwaited) this.#bulk.add(this.#step);
+    this.#slot.release();
+    this.#slot = undefined;
   }
 
   /** Reads again, unless the client does not take its answers: then Node does not read either. */

@@ -1,9 +1,5 @@
-import type { TransportClock } from "./clock.ts";
-
-/** A clock that can also run work after the input that has already arrived. */
-export interface TurnClock extends TransportClock {
-  defer(callback: () => void): void;
-}
+import type { TurnClock } from "../clock.ts";
+import { UploadSlots } from "./upload-slots.ts";
 
 /** A step of bulk work. It does at least something, and stops at `untilMs`. */
 export type BulkStep = (untilMs: number) => void;
@@ -24,10 +20,6 @@ const connectionBytes = 150_000;
 const contendedMs = 250;
 /** More waiting clients than this are the load of the node, as after a failover, and no flood. */
 const yieldingMax = 256;
-/** A client counts as interactive again this long after its last bulk work. */
-const bulkClientMs = 1_000;
-/** A client with more open requests than this is not interactive. */
-const interactiveRequestsMax = 32;
 
 /**
  * Divides a node's time between interactive clients, which wait for a few small requests, and bulk
@@ -38,6 +30,8 @@ const interactiveRequestsMax = 32;
  * other members.
  */
 export class BulkWork {
+  /** The turns of large messages. */
+  readonly uploads: UploadSlots;
   readonly #clock: TurnClock;
   readonly #steps = new Set<BulkStep>();
   #isScheduled = false;
@@ -49,6 +43,7 @@ export class BulkWork {
 
   constructor(clock: TurnClock) {
     this.#clock = clock;
+    this.uploads = new UploadSlots(clock, () => this.isContended);
   }
 
   /** Whether bulk work has to yield to interactive clients. */
@@ -150,27 +145,5 @@ export class BulkWork {
     this.#rest(contendedForMs * (shareDivisor - 1));
     this.#isScheduled = false;
     if (this.#steps.size > 0) this.#schedule();
-  }
-}
-
-/** Tells whether one client is interactive, so that its own bulk work never yields to it. */
-export class ClientLoad {
-  readonly #bulk: BulkWork;
-  #bulkAtMs = -Infinity;
-
-  constructor(bulk: BulkWork) {
-    this.#bulk = bulk;
-  }
-
-  /** Requests other than heartbeats have arrived. With them, `open` have no answer yet. */
-  noteRequests(open: number): void {
-    if (open > interactiveRequestsMax) this.noteBulk();
-    else if (this.#bulk.nowMs() - this.#bulkAtMs >= bulkClientMs) this.#bulk.noteInteractive(this);
-  }
-
-  /** The client causes bulk work. */
-  noteBulk(): void {
-    this.#bulkAtMs = this.#bulk.nowMs();
-    this.#bulk.retract(this);
   }
 }

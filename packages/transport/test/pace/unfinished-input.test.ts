@@ -1,8 +1,8 @@
 import http2 from "node:http2";
 import { CoordinationService, type IServerFrame } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
-import { openChannel, type ServerLimits, serve } from "../src/index.ts";
-import { Recorder, echo } from "./networks.ts";
+import { openChannel, type ServerLimits, serve } from "../../src/index.ts";
+import { Recorder, echo } from "../networks.ts";
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {

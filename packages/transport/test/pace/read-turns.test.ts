@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { BulkWork } from "../src/bulk-work.ts";
-import { ReadTurns } from "../src/grpc/input/read-turns.ts";
-import { UploadSlots } from "../src/upload-slots.ts";
-import { VirtualClock } from "./virtual-clock.ts";
+import { BulkWork } from "../../src/pace/bulk-work.ts";
+import { ReadTurns } from "../../src/grpc/input/read-turns.ts";
+import { VirtualClock } from "../virtual-clock.ts";
 
 /** A connection whose reading is switched on and off. */
 class Connection {
   isRead = true;
   isWriting = false;
+  signs = 0;
   stop = (): void => void (this.isRead = false);
   start = (): void => void (this.isRead = true);
 }
@@ -15,28 +15,35 @@ class Connection {
 function connected(count: number) {
   const clock = new VirtualClock();
   const bulk = new BulkWork(clock);
-  const uploads = new UploadSlots(clock);
   const all = Array.from({ length: count }, () => {
     const connection = new Connection();
-    const turns = new ReadTurns(connection, bulk, uploads, clock);
+    const turns = new ReadTurns(connection, bulk, () => (connection.signs += 1), clock);
     return { connection, turns, arrived: (bytes: number) => turns.arrived(bytes, 200_000) };
   });
   const read = (): readonly boolean[] => all.map(({ connection }) => connection.isRead);
   return { bulk, clock, all, read };
 }
 
-test("beside interactive clients, large messages take turns, and none waits for ever", () => {
-  const { bulk, clock, all, read } = connected(4);
+test("beside interactive clients, large messages are read one at a time, in parts", () => {
+  const { bulk, clock, all, read } = connected(3);
   bulk.noteInteractive({});
   for (const { arrived } of all) arrived(100_000);
-  expect(read()).toEqual([false, false, false, false]);
-  clock.advance(0);
-  expect(read()).toEqual([true, true, false, false]);
+  expect(read()).toEqual([false, false, false]);
+  clock.advance(10);
+  expect(read()).toEqual([true, false, false]);
   all[0]?.arrived(100_000);
-  clock.advance(1);
-  expect(read()).toEqual([false, true, true, true]);
+  expect(read()).toEqual([false, false, false]);
   clock.advance(2);
-  expect(read()).toEqual([true, true, true, true]);
+  all[0]?.turns.arrived(100, 0);
+  clock.advance(2);
+  expect(read()).toEqual([true, true, false]);
+});
+
+test("a connection that waits for a slot reassures its streams twice a second", () => {
+  const { clock, all } = connected(200);
+  for (const { arrived } of all) arrived(100_000);
+  clock.advance(3_000);
+  expect([0, 199].map((at) => all[at]?.connection.signs)).toEqual([0, 6]);
 });
 
 test("a fifth large message waits until one is whole, or has a slow sender", () => {

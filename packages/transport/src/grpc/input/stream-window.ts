@@ -1,0 +1,96 @@
+import type { Http2Session } from "node:http2";
+import { machineClock, type TransportClock } from "../../clock.ts";
+import { FAR_WINDOW_BYTES, WINDOW_BYTES } from "../client-options.ts";
+
+/** Flow-control window of a client's streams while it sends little. */
+export const narrowWindowBytes: number = 64 * 1024;
+/** The connections that send much divide this among them. */
+const sharedBytes = 8 * 1024 * 1024;
+/** A connection that has sent so many bytes sends much, until fewer arrive in a period. */
+const much = { bytes: narrowWindowBytes, periodMs: 2_000 };
+
+/** The part of an HTTP/2 session that announces windows. */
+type Announcer = Pick<Http2Session, "destroyed" | "pendingSettingsAck" | "settings">;
+
+/**
+ * The flow-control window of one connection's streams. A stream that the node holds still receives
+ * a whole window into memory, so windows start narrow. A distant client needs a wide one to fill
+ * its round trip, and gets its share while it sends much.
+ */
+export class StreamWindow {
+  readonly #session: Announcer;
+  readonly #senders: Set<StreamWindow>;
+  readonly #clock: TransportClock;
+  #windowBytes = narrowWindowBytes;
+  /** Bytes that have arrived in this period. */
+  #bytes = 0;
+  /** Undefined between periods: an idle connection has no timer. */
+  #cancelPeriod: (() => void) | undefined;
+  #isFixed = false;
+
+  /**
+   * The session must have announced the narrow window. `senders` belongs to all connections of the
+   * server, and holds those that send much.
+   */
+  constructor(
+    session: Announcer,
+    senders: Set<StreamWindow>,
+    clock: TransportClock = machineClock,
+  ) {
+    this.#session = session;
+    this.#senders = senders;
+    this.#clock = clock;
+  }
+
+  /** Whether a stream that is held now receives no more than the narrow window. */
+  get isNarrow(): boolean {
+    return this.#windowBytes === narrowWindowBytes;
+  }
+
+  /** Counts bytes that have arrived. */
+  arrived(bytes: number): void {
+    if (this.#isFixed) return;
+    this.#bytes += bytes;
+    if (this.#bytes < much.bytes) return;
+    this.#senders.add(this);
+    this.#adapt();
+  }
+
+  /** The connection is that of a member, whose messages are never held. */
+  widenForGood(): void {
+    this.close();
+    this.#announce(FAR_WINDOW_BYTES);
+  }
+
+  /** Ends all changes of the window. */
+  close(): void {
+    this.#isFixed = true;
+    this.#cancelPeriod?.();
+    this.#senders.delete(this);
+  }
+
+  #adapt(): void {
+    const isSender = this.#senders.has(this);
+    // A power of two, so that it changes rarely.
+    const share = isSender ? 2 ** Math.floor(Math.log2(sharedBytes / this.#senders.size)) : 0;
+    // Node ends a session that has too many settings without an acknowledgement.
+    if (!this.#session.pendingSettingsAck) {
+      this.#announce(Math.min(WINDOW_BYTES, Math.max(narrowWindowBytes, share)));
+    }
+    if (!isSender && this.#windowBytes === narrowWindowBytes) return;
+    this.#cancelPeriod ??= this.#clock.after(much.periodMs, () => this.#endPeriod());
+  }
+
+  #endPeriod(): void {
+    this.#cancelPeriod = undefined;
+    if (this.#bytes < much.bytes) this.#senders.delete(this);
+    this.#bytes = 0;
+    this.#adapt();
+  }
+
+  #announce(windowBytes: number): void {
+    if (windowBytes === this.#windowBytes || this.#session.destroyed) return;
+    this.#windowBytes = windowBytes;
+    this.#session.settings({ initialWindowSize: windowBytes });
+  }
+}

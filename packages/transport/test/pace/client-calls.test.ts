@@ -1,0 +1,121 @@
+import { once, setMaxListeners } from "node:events";
+import http2 from "node:http2";
+import type { AddressInfo } from "node:net";
+import { ClientFrame, CoordinationService } from "@meridian/wire";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { machineClock } from "../../src/clock.ts";
+import { renewStreamTable } from "../../src/grpc/internals.ts";
+import {
+  BulkWork,
+  type CoordinationHandlers,
+  framedParts,
+  openChannel,
+  serve,
+} from "../../src/index.ts";
+import { echo, Recorder } from "../networks.ts";
+
+const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
+const valueOf = (at: number): Buffer => Buffer.alloc(1_000_000, at);
+
+/** A server whose node always has an interactive client. */
+async function contended(handlers: Partial<CoordinationHandlers>) {
+  const bulk = new BulkWork({ ...machineClock, defer: (step) => void setImmediate(step) });
+  vi.spyOn(bulk, "isContended", "get").mockReturnValue(true);
+  const coordination = { ...echo, ...handlers, bulk };
+  const server = await serve({ listen: "127.0.0.1:0", coordination, limits: { graceMs: 20 } });
+  const channel = openChannel(server.address);
+  onTestFinished(() => server.close());
+  onTestFinished(() => channel.close());
+  return { bulk, channel, address: server.address };
+}
+
+test("a burst of calls starts as bulk work, in order", async () => {
+  const started: string[] = [];
+  const { bulk, channel } = await contended({
+    execute: ({ exists }) => {
+      started.push(exists?.path ?? "");
+      return { response: {}, servedBy: {} };
+    },
+  });
+  const add = vi.spyOn(bulk, "add");
+  const paths = upTo(600).map((at) => `/${at}`);
+  await Promise.all(paths.map((path) => channel.execute({ exists: { path } })));
+  expect(started).toEqual(paths);
+  expect(add.mock.calls.length).toBeGreaterThan(100);
+});
+
+test("a client writes and reads more large values at once than its connection holds", async () => {
+  const values = new Map<string, Uint8Array>();
+  const { channel } = await contended({
+    execute: ({ set, get }) => {
+      if (set !== undefined) values.set(set.path, set.data);
+      return { response: { node: get && { data: values.get(get.path) } }, servedBy: {} };
+    },
+  });
+  const all = upTo(30);
+  await Promise.all(
+    all.map((at) => channel.execute({ set: { path: `/${at}`, data: valueOf(at) } })),
+  );
+  const answers = await Promise.all(all.map((at) => channel.execute({ get: { path: `/${at}` } })));
+  const read = answers.map(({ response }) => response?.node?.data ?? new Uint8Array(0));
+  expect(read.findIndex((data, at) => !valueOf(at).equals(data))).toBe(-1);
+});
+
+test("large calls that a client cancels leave their turn to the next", async () => {
+  const { channel } = await contended({});
+  const set = { path: "/a", data: valueOf(1) };
+  await channel.execute({ exists: { path: "/a" } });
+  const cancel = new AbortController();
+  setMaxListeners(20, cancel.signal);
+  const cancelled = upTo(20).map(() => channel.execute({ set }, { signal: cancel.signal }));
+  await Promise.race(cancelled);
+  cancel.abort();
+  await Promise.allSettled(cancelled);
+  expect((await channel.execute({ set })).response?.index).toBe(9);
+});
+
+test("hundreds of sessions share a connection, and leave it streams for calls", async () => {
+  const { channel } = await contended({});
+  const all = upTo(600).map(async () => {
+    const recorder = new Recorder();
+    channel.session(recorder).send({ requests: [{ id: 1, ping: {} }] });
+    await recorder.received(1);
+  });
+  await Promise.all(all);
+  expect((await channel.execute({ exists: { path: "/a" } })).response?.index).toBe(9);
+});
+
+test("a stream that the node holds takes a narrow window from its client", async () => {
+  const { address } = await contended({
+    session: (stream) => {
+      stream.send({});
+      return { onFrame: () => stream.hold?.(true), onClose: () => undefined };
+    },
+  });
+  const session = http2.connect(`http://${address}`).on("error", () => undefined);
+  const stream = session.request({
+    ":method": "POST",
+    ":path": CoordinationService.session.path,
+    "content-type": "application/grpc",
+  });
+  stream.on("error", () => undefined).resume();
+  const framed = (frame: object): Buffer => Buffer.concat(framedParts([ClientFrame.encode(frame)]));
+  stream.write(framed({ acknowledged: 1 }));
+  await once(stream, "response");
+  stream.write(framed({ requests: [{ set: { data: valueOf(1) } }] }));
+  for (const _ of upTo(20)) await new Promise((answered) => session.ping(answered));
+  expect(session.socket.bytesWritten).toBeLessThan(200_000);
+});
+
+test("the table of a session's streams can be renewed while they are open", async () => {
+  const server = http2.createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const session = http2.connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  onTestFinished(() => void server.close());
+  session.request().on("error", () => undefined);
+  const [stream] = (await once(server, "stream")) as [http2.ServerHttp2Stream];
+  expect(renewStreamTable(stream.session!)).toBe(true);
+  stream.session?.destroy();
+  expect(stream.destroyed).toBe(true);
+  session.destroy();
+});
