@@ -9,10 +9,11 @@ export const floodSizes = {
   "large-reads": 200,
   "large-writes": 200,
   "large-writers": 50,
+  "large-queues": 20,
 } as const;
 
 /** The protocols in which a flood can arrive. */
-export const protocols = ["meridian", "zookeeper", "etcd"] as const;
+export const protocols = ["meridian", "unary", "zookeeper", "etcd", "gateway"] as const;
 
 /** The name of a protocol. */
 export type Protocol = (typeof protocols)[number];
@@ -45,12 +46,33 @@ export const root = "/regions/local/flood";
 export const largeKey = "/large";
 /** Size of that value. */
 export const largeBytes = 1_000_000;
+/** Large values that each client of `large-queues` writes at once. */
+export const queuedWrites = 10;
 /** Large values that each connection requests and never reads. */
 export const unreadAnswers = 20;
 
 /** Calls `make` for each index below `count`. */
 export function times<T>(count: number, make: (at: number) => T): T[] {
   return Array.from({ length: count }, (_, at) => make(at));
+}
+
+/** Makes `count` calls, `lanes` of them at a time. */
+export function inLanes(
+  lanes: number,
+  count: number,
+  call: () => Promise<unknown>,
+): Promise<readonly Promise<unknown>[]> {
+  const all: Promise<unknown>[] = [];
+  for (let at = 0; at < count; at += 1) all.push(all[at - lanes]?.then(call, call) ?? call());
+  return Promise.resolve(all);
+}
+
+/** Sends a flood from each of `count` clients. */
+export async function fromEach(
+  count: number,
+  flood: () => Promise<readonly Promise<unknown>[]>,
+): Promise<readonly Promise<unknown>[]> {
+  return (await Promise.all(times(count, flood))).flat();
 }
 
 /** Keeps the connections of a flood without answers open for a while. */

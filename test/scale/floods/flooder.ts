@@ -1,10 +1,18 @@
 /** The process that sends one flood, and reports how it ended. */
 import { etcdFloods } from "./etcd.ts";
 import { type FloodEnd, type FloodOrder, floodSizes } from "./flood.ts";
+import { gatewayFloods } from "./gateway.ts";
 import { meridianFloods } from "./meridian.ts";
+import { unaryFloods } from "./unary.ts";
 import { zookeeperFloods } from "./zookeeper.ts";
 
-const floods = { meridian: meridianFloods, zookeeper: zookeeperFloods, etcd: etcdFloods };
+const floods = {
+  meridian: meridianFloods,
+  unary: unaryFloods,
+  zookeeper: zookeeperFloods,
+  etcd: etcdFloods,
+  gateway: gatewayFloods,
+};
 
 async function send({ protocol, kind, address }: FloodOrder): Promise<FloodEnd> {
   const startedMs = performance.now();

@@ -1,7 +1,39 @@
 import { GrpcConnection, type GrpcStream } from "../grpc-connection.ts";
-import { times } from "./flood.ts";
+import { inLanes, linger, times, unreadAnswers } from "./flood.ts";
 
 const streamsPerConnection = 25;
+/** Calls that are open at once. Node's HTTP/2 client takes minutes to queue 40,000. */
+const openCallsMax = 2_000;
+
+/** Makes the same unary call `count` times on one connection. */
+export function unaryCalls(address: string, path: string, message: Buffer, count: number) {
+  const connection = new GrpcConnection(address);
+  const call = (): Promise<unknown> =>
+    new Promise<void>((resolve, reject) => {
+      const onEnd = (): void => reject(new Error("refused"));
+      const stream = connection.open(path, { onMessage: () => resolve(), onEnd });
+      stream.send(message);
+      stream.endSending();
+    });
+  return inLanes(openCallsMax, count, call);
+}
+
+/** Begins `count` messages of this size, and ends none. */
+export function sendHalves(address: string, path: string, bytes: number, count: number) {
+  const message = unfinishedMessage(bytes);
+  for (const stream of openStreams(address, path, count)) stream.sendPart(message);
+  return linger();
+}
+
+/** Makes unary calls on `count` connections, and reads no answer. */
+export function sendUnread(address: string, path: string, message: Buffer, count: number) {
+  for (const stream of times(count, () => openStreams(address, path, unreadAnswers)).flat()) {
+    stream.pause();
+    stream.send(message);
+    stream.endSending();
+  }
+  return linger();
+}
 
 /** Opens streams whose answers are ignored, on as few new connections as take them. */
 export function openStreams(address: string, path: string, count: number): readonly GrpcStream[] {

@@ -39,6 +39,12 @@ export interface FloodReport {
   readonly end: FloodEnd;
 }
 
+/** The door that speaks a protocol. */
+const doors: Partial<Record<Protocol, string>> = {
+  zookeeper: "zookeeper",
+  etcd: "etcd",
+  gateway: "etcd",
+};
 const quietMs = 3_000;
 const afterMs = 2_000;
 const paceMs = 10;
@@ -74,9 +80,10 @@ async function measureFlood(
 ): Promise<FloodReport> {
   await using scratch = new Scratch("flood");
   const base = await claimPorts("servers");
+  const door = doors[protocol];
   const doorOf = (name: string): string => `127.0.0.1:${base + Number(name.slice(-1))}`;
   await using cluster = await Cluster.start(scratch, 3, (name: string) =>
-    protocol === "meridian" ? {} : { doors: { [protocol]: { listen: doorOf(name), root } } },
+    door === undefined ? {} : { doors: { [door]: { listen: doorOf(name), root } } },
   );
   const leader = await until("a server leads", 30_000, () => leaderOf(cluster));
   await using client = await connect({ endpoints: [leader.address], region: "local" });
@@ -90,7 +97,7 @@ async function measureFlood(
   using memory = watchMemory(cluster);
   const quiet = await latenciesUntil(client, sleep(quietMs));
   const end = messageOf<FloodEnd>(flooder);
-  const address = protocol === "meridian" ? leader.address : doorOf(leader.name);
+  const address = door === undefined ? leader.address : doorOf(leader.name);
   flooder.send({ protocol, kind, address } satisfies FloodOrder);
   const over = end.then(() => sleep(afterMs));
   const during = await latenciesUntil(client, over);

@@ -1,7 +1,16 @@
 import { connect, type Meridian } from "@meridian/client";
 import { openChannel } from "@meridian/transport";
 import { ClientFrame, CoordinationService } from "@meridian/wire";
-import { type Floods, largeBytes, largeKey, linger, root, times, unreadAnswers } from "./flood.ts";
+import {
+  type Floods,
+  largeBytes,
+  largeKey,
+  linger,
+  queuedWrites,
+  root,
+  times,
+  unreadAnswers,
+} from "./flood.ts";
 import { openStreams, unfinishedMessage } from "./grpc-streams.ts";
 
 const region = "local";
@@ -58,6 +67,12 @@ export const meridianFloods: Floods = {
     const clients = await Promise.all(times(count, () => clientOf(address)));
     const data = new Uint8Array(largeBytes).fill(1);
     return clients.map((client) => client.set(path, data));
+  },
+
+  async "large-queues"(address, count) {
+    const clients = await Promise.all(times(count, () => clientOf(address)));
+    const data = new Uint8Array(largeBytes).fill(1);
+    return clients.flatMap((client) => times(queuedWrites, () => client.set(path, data)));
   },
 };
 

@@ -1,5 +1,13 @@
 import { ZookeeperFrames, zookeeperRequest } from "../../system/support/zookeeper-frames.ts";
-import { type Floods, largeBytes, largeKey, linger, times, unreadAnswers } from "./flood.ts";
+import {
+  type Floods,
+  largeBytes,
+  largeKey,
+  linger,
+  queuedWrites,
+  times,
+  unreadAnswers,
+} from "./flood.ts";
 
 const { exists, getData, setData } = zookeeperRequest;
 const noNode = -101;
@@ -42,6 +50,11 @@ export const zookeeperFloods: Floods = {
   },
 
   "large-writers": async (address, count) => (await clientsOf(address, count)).map(writeLarge),
+
+  async "large-queues"(address, count) {
+    const clients = await clientsOf(address, count);
+    return clients.flatMap((client) => times(queuedWrites, () => writeLarge(client)));
+  },
 };
 
 function writeLarge(client: ZookeeperFrames): Promise<void> {
