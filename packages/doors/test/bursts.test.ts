@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import http from "node:http";
 import http2 from "node:http2";
+import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Shape } from "../src/zookeeper/jute/shape.ts";
@@ -168,4 +169,22 @@ test("thousands of watches in one request to the gateway are created in order", 
     if (created.push(result.watch_id) === ids.length) break;
   }
   expect(created).toEqual(ids);
+});
+
+test("the gateway answers pipelined requests in order, and refuses too many", async () => {
+  const { address } = await etcd();
+  const { hostname, port } = new URL(`http://${address}`);
+  const socket = connect(Number(port), hostname);
+  onTestFinished(() => void socket.destroy());
+  const requests = upTo(100).map((at) => {
+    const body = JSON.stringify({ key: btoa("/a"), value: btoa(`${at}`), prev_kv: true });
+    return `POST /v3/kv/put HTTP/1.1\r\nhost: a\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
+  });
+  let answers = "";
+  socket.on("data", (bytes) => (answers += bytes.toString())).write(requests.join(""));
+  const statuses = (): string[] => answers.match(/(?<=HTTP\/1.1 )\d+/g) ?? [];
+  await vi.waitFor(() => expect(statuses()).toHaveLength(100), 60_000);
+  expect(statuses()).toEqual(upTo(100).map((at) => (at < 65 ? "200" : "429")));
+  const before = answers.match(/(?<="value":")[^"]+/g)?.map(atob);
+  expect(before).toEqual(upTo(64).map(String));
 });

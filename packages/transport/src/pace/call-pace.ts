@@ -1,6 +1,9 @@
 import type { BulkWork } from "./bulk-work.ts";
 import { ClientLoad } from "./client-load.ts";
 
+/** Most work of a call comes later, outside of its slice. It counts as this many bytes. */
+const callBytes = 10_000;
+
 /**
  * Decides when the calls of one connection run. Some clients open a stream for each call, so a
  * burst looks like thousands of independent requests.
@@ -27,7 +30,7 @@ export class CallPace {
   start(open: number, call: () => void): void {
     const isAtOnce = !this.load.noteRequests(open) || !this.#bulk.isContended;
     if (isAtOnce && this.#tasks.length === 0) call();
-    else this.later(call);
+    else this.later(call, callBytes);
   }
 
   /** Runs a task as bulk work. `bytes` is what it moves over the network. */

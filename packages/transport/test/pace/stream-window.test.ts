@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { once } from "node:events";
+import http2 from "node:http2";
+import type { AddressInfo } from "node:net";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { StreamWindow } from "../../src/grpc/input/stream-window.ts";
 import { VirtualClock } from "../virtual-clock.ts";
 
@@ -57,4 +60,32 @@ test("a member keeps the widest window, and takes nothing from clients", () => {
   clock.advance(60_000);
   expect(first.announced).toEqual([16_384]);
   expect(senders.size).toBe(0);
+});
+
+test("a stream goes on after its window has shrunk below what it had received", async () => {
+  const server = http2.createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const client = http2.connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  onTestFinished(() => void server.close());
+  const sent = client.request({ ":method": "POST" }).on("error", () => undefined);
+  const [stream] = (await once(server, "stream")) as [http2.ServerHttp2Stream];
+  const session = stream.session!;
+  const clock = new VirtualClock();
+  const window = new StreamWindow(session, new Set(), clock);
+  let received = 0;
+  stream.on("data", ({ length }) => {
+    received += length;
+    window.arrived(length);
+  });
+  for (const round of [1, 2, 3]) {
+    sent.write(Buffer.alloc(1_000_000));
+    await vi.waitFor(() => expect(received).toBe(round * 1_000_000), 60_000);
+    await vi.waitFor(() => expect(session.pendingSettingsAck).toBe(false), 60_000);
+    expect(client.remoteSettings.initialWindowSize).toBe(4_096 * kibibyte);
+    clock.advance(4_000);
+    await once(session, "localSettings");
+    expect(client.remoteSettings.initialWindowSize).toBe(64 * kibibyte);
+  }
+  session.destroy();
+  client.destroy();
 });

@@ -1,9 +1,9 @@
-import type { ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { type BulkWork, CallPace } from "@meridian/transport";
 import { refusal } from "../protocol/status.ts";
 
-/** Requests of one host that may be open. HTTP/1.1 cannot make a client wait with further ones. */
-const openMax = 4_096;
+/** Requests that may wait behind another on one connection. Node reads all that are sent. */
+const pipelinedMax = 64;
 /** Text that is written in one step of bulk work. */
 const stepLength = 64 * 1024;
 
@@ -21,18 +21,29 @@ export class GatewayClients {
   readonly #bulk: BulkWork;
   /** Hosts with open requests. */
   readonly #hosts = new Map<string, Host>();
+  /** Number of requests that wait behind another, by connection. */
+  readonly #pipelined = new WeakMap<object, number>();
 
   constructor(bulk: BulkWork) {
     this.#bulk = bulk;
   }
 
   /**
-   * Counts a request until its response closes.
-   * @throws {EtcdError} when its host has too many open.
+   * Resolves when the requests before this one on its connection are answered, as at etcd. Never
+   * settles if the connection ends before.
+   * @throws {EtcdError} when too many wait.
    */
+  async behindOthers({ socket }: IncomingMessage, response: ServerResponse): Promise<void> {
+    const waiting = (): number => this.#pipelined.get(socket) ?? 0;
+    if (waiting() >= pipelinedMax) throw refusal("tooManyRequests");
+    this.#pipelined.set(socket, waiting() + 1);
+    await new Promise((resolve) => response.once("socket", resolve));
+    this.#pipelined.set(socket, waiting() - 1);
+  }
+
+  /** Counts a request until its response closes. */
   begin(address: string, response: ServerResponse): PacedRequest {
     const host = this.#hosts.get(address) ?? { pace: new CallPace(this.#bulk), open: 0 };
-    if (host.open >= openMax) throw refusal("tooManyRequests");
     this.#hosts.set(address, host);
     host.open += 1;
     response.once("close", () => {
@@ -85,8 +96,6 @@ export class PacedRequest {
       else response.once("drain", next);
     };
     const next = (): void => this.#host.pace.later(step, stepLength);
-    // The response to a pipelined request gets the socket when those before it are sent.
-    if (response.socket === null) response.once("socket", next);
-    else next();
+    next();
   }
 }

@@ -117,6 +117,7 @@ export class Gateway {
     if (handler === undefined) {
       throw new EtcdError(StatusCode.UNIMPLEMENTED, `${method.path} is not offered by this door`);
     }
+    if (response.socket === null) await this.#clients.behindOthers(request, response);
     const caller = new HttpCaller(request, response);
     const paced = waitingMethods.has(method.path)
       ? undefined

@@ -16,6 +16,8 @@ import { refuseStream } from "../admission/refuse-stream.ts";
 const prefixBytes = 5;
 /** Memory of a part besides its bytes, so that many small parts count with their real size. */
 const pieceBytes = 200;
+/** Requests of unary calls up to this size are not counted. */
+const smallBytesMax = 1_024;
 /** Smaller requests of unary calls need no turn: the window lets half of them in anyway. */
 const uploadBytesMin = 2 * narrowWindowBytes;
 
@@ -115,6 +117,9 @@ class ConnectionInput {
       const isFirst = receivedBytes === 0 && piece.byteLength >= prefixBytes;
       const announcedBytes = isFirst ? piece.readUInt32BE(1) : 0;
       receivedBytes += piece.byteLength + pieceBytes;
+      // Most requests are small and whole at once, and take far less memory than their stream.
+      if (receivedBytes <= smallBytesMax && announcedBytes + prefixBytes === piece.byteLength)
+        return;
       // Parallel requests could each fill a wide window while they wait.
       if (this.#calls === 1) this.window.arrived(piece.byteLength);
       const waits = announcedBytes > uploadBytesMin && this.window.isNarrow;
