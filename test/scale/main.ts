@@ -22,7 +22,7 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
   npm run scale -- saturate [--seconds N] [--factor N] [--writers N] [--processes N] [--value N]
   npm run scale -- shapes [--seconds N] [--large N] [--multi N] [--depth N] [--children N]
   npm run scale -- backlog [--keys N] [--conflict POLICY] [--value N] [--rate N] [--seconds N]
-  npm run scale -- floods [--nice N] [--only PATTERN]
+  npm run scale -- floods [--nice N] [--only PATTERN] [--rounds N] [--follower]
   npm run scale -- backup [--seconds N] [--turns N] [--rate N] [--value N]
   npm run scale -- observation [--sessions N] [--rate N] [--turns N] [--seconds N] [--only NAME]
 
@@ -69,6 +69,8 @@ const { values, positionals } = parseArgs({
     conflict: { type: "string", default: "lww" },
     rate: { type: "string" },
     only: { type: "string" },
+    rounds: { type: "string", default: "1" },
+    follower: { type: "boolean", default: false },
     help: { type: "boolean", short: "h" },
   },
 });
@@ -214,7 +216,13 @@ function runSaturate(cluster: Cluster, { say }: Surroundings): Promise<object> {
 }
 
 async function runFloods(): Promise<number> {
-  const options = { niceness: Number(values.nice), only: values.only, say: sayer() };
+  const options = {
+    niceness: Number(values.nice),
+    only: values.only,
+    rounds: Number(values.rounds),
+    isAtFollower: values.follower,
+    say: sayer(),
+  };
   console.info(JSON.stringify(await measureFloods(options), undefined, 2));
   return 0;
 }

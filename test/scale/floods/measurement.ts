@@ -26,11 +26,15 @@ export interface FloodsOptions {
   readonly niceness: number;
   /** Only floods whose `PROTOCOL/KIND` matches this pattern; all without it. */
   readonly only: string | undefined;
+  /** Floods go to a follower, while the other client stays at the leader. */
+  readonly isAtFollower: boolean;
+  /** Runs of each flood. */
+  readonly rounds: number;
   readonly say: (line: string) => void;
 }
 
 /** What a flood did to another client, and to the memory of the servers. */
-export interface FloodReport {
+interface FloodReport {
   readonly flood: string;
   readonly quiet: LatencySummary;
   readonly during: LatencySummary;
@@ -39,6 +43,17 @@ export interface FloodReport {
   readonly end: FloodEnd;
 }
 
+/** The medians of all rounds of a flood. */
+export interface FloodMedians {
+  readonly flood: string;
+  readonly quietP99Ms: number;
+  readonly p99Ms: number;
+  readonly longestMs: number;
+  readonly grownMB: number;
+  readonly tookMs: number;
+}
+
+const kinds = Object.keys(floodSizes) as FloodKind[];
 /** The door that speaks a protocol. */
 const doors: Partial<Record<Protocol, string>> = {
   zookeeper: "zookeeper",
@@ -52,16 +67,19 @@ const sampleMs = 100;
 const program = fileURLToPath(new URL("flooder.ts", import.meta.url));
 
 /**
- * Sends floods to the leader of three servers, and measures another client beside each. Every flood
+ * Sends floods to one of three servers, and measures another client beside each. Every flood
  * gets new servers: memory that an earlier one left behind would hide their growth.
  */
-export async function measureFloods(options: FloodsOptions): Promise<readonly FloodReport[]> {
-  const reports: FloodReport[] = [];
+export async function measureFloods(options: FloodsOptions): Promise<readonly FloodMedians[]> {
   const only = new RegExp(options.only ?? "");
-  for (const protocol of protocols) {
-    for (const kind of Object.keys(floodSizes) as FloodKind[]) {
-      if (!only.test(`${protocol}/${kind}`)) continue;
-      const report = await measureFlood(protocol, kind, options.niceness);
+  const floods = protocols
+    .flatMap((protocol) => kinds.map((kind) => [protocol, kind] as const))
+    .filter((flood) => only.test(flood.join("/")));
+  const reports: FloodReport[] = [];
+  // One round after the other, so that a slow minute of the machine does not hit one flood only.
+  for (let round = 0; round < options.rounds; round += 1) {
+    for (const [protocol, kind] of floods) {
+      const report = await measureFlood(protocol, kind, options);
       const { flood, quiet, during, grownMB, end } = report;
       options.say(
         `${flood}: p99 ${quiet.p99Ms} -> ${during.p99Ms} ms, longest ${during.maxMs} ms, ` +
@@ -70,13 +88,27 @@ export async function measureFloods(options: FloodsOptions): Promise<readonly Fl
       reports.push(report);
     }
   }
-  return reports;
+  return floods.map((flood) => mediansOf(flood.join("/"), reports));
+}
+
+function mediansOf(flood: string, reports: readonly FloodReport[]): FloodMedians {
+  const own = reports.filter((report) => report.flood === flood);
+  const median = (figureOf: (report: FloodReport) => number): number =>
+    own.map(figureOf).toSorted((a, b) => a - b)[Math.floor(own.length / 2)] ?? 0;
+  return {
+    flood,
+    quietP99Ms: median(({ quiet }) => quiet.p99Ms),
+    p99Ms: median(({ during }) => during.p99Ms),
+    longestMs: median(({ during }) => during.maxMs),
+    grownMB: median(({ grownMB }) => grownMB),
+    tookMs: median(({ end }) => end.tookMs),
+  };
 }
 
 async function measureFlood(
   protocol: Protocol,
   kind: FloodKind,
-  niceness: number,
+  { niceness, isAtFollower }: FloodsOptions,
 ): Promise<FloodReport> {
   await using scratch = new Scratch("flood");
   const base = await claimPorts("servers");
@@ -97,7 +129,9 @@ async function measureFlood(
   using memory = watchMemory(cluster);
   const quiet = await latenciesUntil(client, sleep(quietMs));
   const end = messageOf<FloodEnd>(flooder);
-  const address = door === undefined ? leader.address : doorOf(leader.name);
+  const target =
+    cluster.nodes.find(({ name }) => (name !== leader.name) === isAtFollower) ?? leader;
+  const address = door === undefined ? target.address : doorOf(target.name);
   flooder.send({ protocol, kind, address } satisfies FloodOrder);
   const over = end.then(() => sleep(afterMs));
   const during = await latenciesUntil(client, over);
