@@ -61,6 +61,13 @@ test("a client writes and reads more large values at once than its connection ho
   expect(read.findIndex((data, at) => !valueOf(at).equals(data))).toBe(-1);
 });
 
+test("large calls wait for a slot also when their client has earned a wide window", async () => {
+  const { bulk, channel } = await contended({});
+  const take = vi.spyOn(bulk.uploads, "take");
+  for (const at of upTo(3)) await channel.execute({ set: { path: "/a", data: valueOf(at) } });
+  expect(take).toHaveBeenCalledTimes(3);
+});
+
 test("large calls that a client cancels leave their turn to the next", async () => {
   const { channel } = await contended({});
   const set = { path: "/a", data: valueOf(1) };

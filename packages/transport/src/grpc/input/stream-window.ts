@@ -42,9 +42,9 @@ export class StreamWindow {
     this.#clock = clock;
   }
 
-  /** Whether a stream that is held now receives no more than the narrow window. */
-  get isNarrow(): boolean {
-    return this.#windowBytes === narrowWindowBytes;
+  /** Most bytes that a stream receives while it is held. */
+  get bytes(): number {
+    return this.#windowBytes;
   }
 
   /** Counts bytes that have arrived. */

@@ -1,0 +1,62 @@
+import type { ServerHttp2Stream } from "node:http2";
+import type { MeridianError } from "@meridian/wire";
+import type { UnfinishedMessage } from "../../input-budget.ts";
+import { refuseStream } from "../admission/refuse-stream.ts";
+import { isInputHeld } from "./held-input.ts";
+
+/**
+ * Length of the prefix of a gRPC message: a flag for compression, and the length of the message.
+ */
+export const prefixBytes = 5;
+/** Memory of a part besides its bytes, so that many small parts count with their real size. */
+export const pieceBytes = 200;
+
+/** The received part of a stream's current message. */
+export class Intake implements UnfinishedMessage {
+  bytes = 0;
+  atMs = 0;
+  isRefused = false;
+  readonly #stream: ServerHttp2Stream;
+  readonly #prefix = Buffer.alloc(prefixBytes);
+  #prefixed = 0;
+  /** Bytes of the message that have not arrived yet. */
+  #missing = 0;
+
+  constructor(stream: ServerHttp2Stream) {
+    this.#stream = stream;
+  }
+
+  get isHeld(): boolean {
+    return isInputHeld(this.#stream);
+  }
+
+  /** Processes a part of a stream of many messages, and returns the change of the count. */
+  take(piece: Buffer): number {
+    if (this.isRefused) return 0;
+    let at = 0;
+    let begunAt = this.#prefixed > 0 ? -1 : 0;
+    while (at < piece.byteLength) {
+      if (this.#prefixed < prefixBytes) {
+        const end = Math.min(piece.byteLength, at + prefixBytes - this.#prefixed);
+        this.#prefixed += piece.copy(this.#prefix, this.#prefixed, at, end);
+        at = end;
+        if (this.#prefixed === prefixBytes) this.#missing = this.#prefix.readUInt32BE(1);
+      }
+      const taken = Math.min(this.#missing, piece.byteLength - at);
+      at += taken;
+      this.#missing -= taken;
+      if (this.#prefixed < prefixBytes || this.#missing > 0) break;
+      this.#prefixed = 0;
+      begunAt = at;
+    }
+    if (begunAt === -1) return piece.byteLength + pieceBytes;
+    const begun = piece.byteLength - begunAt;
+    return (begun === 0 ? 0 : begun + pieceBytes) - this.bytes;
+  }
+
+  /** Ends the stream, with a status if the answer has not begun. */
+  refuse(error: MeridianError): void {
+    this.isRefused = true;
+    refuseStream(this.#stream, error);
+  }
+}
