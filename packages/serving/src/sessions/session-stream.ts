@@ -125,6 +125,9 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   #isHeld = false;
   /** When the client last heard that a part of a frame has arrived. */
   #noticedAtMs = -Infinity;
+  /** When a request last started, and how long the next may wait without risk for the session. */
+  #startedAtMs = 0;
+  #patienceMs = Infinity;
   #welcomed = false;
   #admitted = false;
   #open = 0;
@@ -234,6 +237,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.#noticedAtMs = nowMs;
     // Only a client that was admitted has proved that the session is its own.
     if (this.#admitted && this.session !== 0) member.touch(this.session);
+    this.#hurryIfLate(nowMs);
     if (!this.#isBlocked) this.hold();
   }
 
@@ -271,6 +275,8 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     if (this.#closed) return;
     this.#packer.welcome(welcome);
     this.#welcomed = true;
+    this.#startedAtMs = this.#host.clock.nowMs();
+    this.#patienceMs = (welcome.timeoutMs || Infinity) / 3;
     // Sent with the stream's next slice, as one turn may open a thousand sessions.
     this.#flushSoon();
   }
@@ -294,7 +300,13 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   reassure(): void {
     if (!this.#mayAnswer) return;
     if (this.session !== 0) this.#host.member.touch(this.session);
+    this.#hurryIfLate(this.#host.clock.nowMs());
     this.hold();
+  }
+
+  /** Only answers extend the lease that the client counts for itself. */
+  #hurryIfLate(nowMs: number): void {
+    if (nowMs - this.#startedAtMs > this.#patienceMs) this.#host.bulk.uploads.hurry();
   }
 
   /** Tells the client that the zone table has a new version. A busy one hears of it by itself. */
@@ -513,6 +525,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   }
 
   accept(asked: IRequest, nowMs: number): void {
+    this.#startedAtMs = nowMs;
     const request =
       this.#host.traces === undefined ? asked : this.#record(asked, this.#host.traces);
     const timed = this.#host.meter?.begin(request);

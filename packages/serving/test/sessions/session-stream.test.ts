@@ -1,6 +1,6 @@
 import { type AcceptedStream, BulkWork } from "@meridian/transport";
 import type { Encodable, IClientFrame, IServerFrame } from "@meridian/wire";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { SessionStream, type StreamHost } from "../../src/sessions/session-stream.ts";
 import { LargeWrites } from "../../src/writes/large-writes.ts";
 import { VirtualClock } from "../harness/index.ts";
@@ -42,10 +42,10 @@ function scene() {
     close: () => void (isClosed = true),
   } satisfies AcceptedStream<Encodable<IServerFrame>>;
   const own = new SessionStream(host, stream, {});
-  const admit = (): void => {
+  const admit = (timeoutMs = 0): void => {
     const first = { hello, requests: [], acknowledged: 0, goodbye: false };
     own.onFrame(first as unknown as IClientFrame);
-    own.welcome({});
+    own.welcome({ timeoutMs });
     own.flush();
     touchedAtMs.length = 0;
   };
@@ -66,7 +66,7 @@ function scene() {
     }
     return clock.nowMs() - sinceMs;
   };
-  return { member, sent, touchedAtMs, admit, receive, noticeStuck };
+  return { bulk, member, sent, touchedAtMs, admit, receive, noticeStuck };
 }
 
 test("a session lives while a large frame arrives, and its client hears of it", () => {
@@ -82,6 +82,16 @@ test("before its hello, a client hears that its frame arrives, and no session li
   receive(1_000);
   expect(touchedAtMs).toEqual([]);
   expect(sent).toEqual([{}, {}]);
+});
+
+test("large messages stop yielding when a client has waited for a third of its timeout", () => {
+  const { bulk, admit, receive } = scene();
+  const hurry = vi.spyOn(bulk.uploads, "hurry");
+  admit(4_500);
+  receive(1_500);
+  expect(hurry).not.toHaveBeenCalled();
+  receive(600);
+  expect(hurry).toHaveBeenCalled();
 });
 
 test("a node without a leader lets clients with large frames leave", () => {

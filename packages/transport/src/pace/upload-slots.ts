@@ -58,6 +58,7 @@ export class UploadSlots {
   readonly #waiting = new Set<Slot>();
   readonly #taken = new Set<Slot>();
   #othersAtMs = -Infinity;
+  #hurriedUntilMs = -Infinity;
   /** End of the pause for the bytes of all large writes. */
   #paidAtMs = -Infinity;
   /** The latest exclusive write, with the end of its pause. */
@@ -78,6 +79,13 @@ export class UploadSlots {
   /** A client without large writes has asked for something, here or at another member. */
   noteOthers(): void {
     this.#othersAtMs = this.#clock.nowMs();
+  }
+
+  /** A client that waits is about to lose its session: nothing yields until its next sign. */
+  hurry(): void {
+    if (this.#waiting.size === 0) return;
+    this.#hurriedUntilMs = this.#clock.nowMs() + 2 * signMs;
+    this.#clock.defer(() => this.#advance());
   }
 
   /** A large write enters the log. Call the result when it is answered, if ever. */
@@ -124,8 +132,9 @@ export class UploadSlots {
   /** Starts the messages whose turn has come. */
   #advance(): void {
     this.#cancelPause?.();
+    const isHurried = this.#clock.nowMs() < this.#hurriedUntilMs;
     for (const slot of this.#waiting) {
-      const yields = slot.waitedMs < overdueMs && this.isShared;
+      const yields = slot.waitedMs < overdueMs && !isHurried && this.isShared;
       if (this.#taken.size >= (yields ? 1 : slotsMax)) return;
       const pauseMs = Math.max(this.#paidAtMs, this.#exclusive.untilMs) - this.#clock.nowMs();
       if (yields && pauseMs >= 1) {

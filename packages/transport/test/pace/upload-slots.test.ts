@@ -45,3 +45,15 @@ test("a long queue stops yielding before the deadlines of its clients", () => {
   expect(atMs.filter((ms) => ms < 3_500)).toHaveLength(58);
   expect(atMs.at(-1)).toBeLessThan(4_000);
 });
+
+test("a client whose session is at risk ends the pause for all", () => {
+  const clock = new VirtualClock();
+  const slots = new UploadSlots(clock, () => true);
+  slots.noteWrite(1e6);
+  const all = [0, 1, 2].map(() => slots.take({ begin: () => undefined }));
+  clock.advance(100);
+  expect(all.map(({ isAwaited }) => isAwaited)).toEqual([true, true, true]);
+  slots.hurry();
+  clock.advance(0);
+  expect(all.map(({ isAwaited }) => isAwaited)).toEqual([false, false, false]);
+});
