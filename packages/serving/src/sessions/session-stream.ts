@@ -38,7 +38,12 @@ import { endSpan, type Traces, type TraceSpan } from "../traces/traces.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { WatchRegistry } from "../watches/watch-registry.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
-import { largeBytesMin, type LargeWrites, writtenBytes } from "../writes/large-writes.ts";
+import {
+  largeBytesMin,
+  type LargeWrites,
+  patienceMs,
+  writtenBytes,
+} from "../writes/large-writes.ts";
 import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
 import { type BacklogOwner, RequestBacklog } from "./request-backlog.ts";
 import { SessionOrder } from "./session-order.ts";
@@ -276,7 +281,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.#packer.welcome(welcome);
     this.#welcomed = true;
     this.#startedAtMs = this.#host.clock.nowMs();
-    this.#patienceMs = (welcome.timeoutMs || Infinity) / 3;
+    this.#patienceMs = patienceMs(welcome.timeoutMs || Infinity);
     // Sent with the stream's next slice, as one turn may open a thousand sessions.
     this.#flushSoon();
   }

@@ -16,6 +16,8 @@ const shareBytesMin = 1024 * 1024;
 const sharedBytesMax = 256 * 1024;
 /** Time between two signs of life to a client that is held. Clients ask after longer silence. */
 const reassuredMs = 500;
+/** Part of a session timeout that is kept for the writes of other clients. */
+const queueMs = 4_000;
 /** Small writes in the log may be those of a client with large ones for this long. */
 const mixedMs = 1_000;
 
@@ -187,6 +189,14 @@ export class StreamWrites {
   #rest(): void {
     if (this.#bytes === 0) this.#shared.busy.delete(this);
   }
+}
+
+/**
+ * How long a client with this session timeout may wait for its turn. It may have several large
+ * writes on their way, and a long queue takes some seconds even at full speed.
+ */
+export function patienceMs(timeoutMs: number): number {
+  return Math.max(reassuredMs, (timeoutMs - queueMs) / 3);
 }
 
 /** Data that a request writes. */

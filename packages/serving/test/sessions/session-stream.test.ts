@@ -84,10 +84,10 @@ test("before its hello, a client hears that its frame arrives, and no session li
   expect(sent).toEqual([{}, {}]);
 });
 
-test("large messages stop yielding when a client has waited for a third of its timeout", () => {
+test("large messages stop yielding long before the session of a waiting client ends", () => {
   const { bulk, admit, receive } = scene();
   const hurry = vi.spyOn(bulk.uploads, "hurry");
-  admit(4_500);
+  admit(8_500);
   receive(1_500);
   expect(hurry).not.toHaveBeenCalled();
   receive(600);
