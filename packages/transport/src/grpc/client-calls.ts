@@ -42,17 +42,15 @@ export class ClientCalls {
     session.removeAllListeners("stream").on("stream", (...event: StreamEvent) => {
       const [stream, { ":path": path = "" }] = event;
       const isBrief = briefPaths.has(path);
-      if (isBrief) streams.count(stream, false);
+      const isWatch = path === CoordinationService.watch.path;
+      if (!isWatch) streams.count(stream, !isBrief);
       const begin = (): void => {
         if (stream.destroyed || stream.closed) return void stream.destroy();
-        // Counted only now, so that the client gets further streams as these are served.
-        if (!isBrief) streams.count(stream, true);
+        if (isWatch) streams.countGradually(stream);
         for (const listener of listeners) listener.apply(session, event);
       };
-      if (pace === undefined || !(isBrief || path === CoordinationService.watch.path)) {
-        return begin();
-      }
-      if (!isBrief) {
+      if (pace === undefined || !(isBrief || isWatch)) return begin();
+      if (isWatch) {
         const nowMs = machineClock.nowMs();
         burst.watches = nowMs - burst.atMs < burstMs ? burst.watches + 1 : 1;
         burst.atMs = nowMs;

@@ -8,6 +8,8 @@ import { renewStreamTable } from "./internals.ts";
 export const streamsAtFirst = 128;
 /** A distant client that uses all its streams gets this many more, but only so often. */
 const growth = { streams: 64, everyMs: 250 };
+/** Lasting calls that come in turns get further streams in such steps, while few are free. */
+const gradual = { streams: 32, freeMin: 64 };
 /** Calls between two renewals of the session's table of streams. */
 const renewalCalls = 256;
 
@@ -49,14 +51,12 @@ export class OpenStreams {
    * further streams: otherwise they could leave none for the call that releases the lock.
    */
   count(stream: Http2Stream, isLasting: boolean): void {
-    this.#calls += 1;
-    if (this.#calls % renewalCalls === 0) renewStreamTable(this.#session);
     if (isLasting) {
-      this.#lasting += 1;
-      stream.on("close", () => (this.#lasting -= 1));
+      this.#addLasting(stream);
       if (2 * this.#lasting > this.#limit) this.#raise(2 * this.#limit);
       return;
     }
+    this.#addCall();
     this.#hasDrained ||= this.brief === 0 && this.#wasFull;
     this.brief += 1;
     stream.on("close", this.#onBriefClose);
@@ -66,6 +66,23 @@ export class OpenStreams {
     if (!isDue || this.#session.pendingSettingsAck || !this.#bounds.mayGrow()) return;
     this.#hasDrained = false;
     this.#raise(this.#limit + growth.streams);
+  }
+
+  /** Counts a lasting call that has had its turn. Its client may then open only a few more. */
+  countGradually(stream: Http2Stream): void {
+    this.#addLasting(stream);
+    if (this.#limit - this.#lasting < gradual.freeMin) this.#raise(this.#limit + gradual.streams);
+  }
+
+  #addLasting(stream: Http2Stream): void {
+    this.#addCall();
+    this.#lasting += 1;
+    stream.on("close", () => (this.#lasting -= 1));
+  }
+
+  #addCall(): void {
+    this.#calls += 1;
+    if (this.#calls % renewalCalls === 0) renewStreamTable(this.#session);
   }
 
   #raise(wanted: number): void {

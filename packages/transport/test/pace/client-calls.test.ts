@@ -92,6 +92,17 @@ test("hundreds of sessions share a connection, and leave it streams for calls", 
   expect((await channel.execute({ exists: { path: "/a" } })).response?.index).toBe(9);
 });
 
+test("hundreds of watches without a session share a connection", async () => {
+  const { address } = await contended({});
+  const session = http2.connect(`http://${address}`).on("error", () => undefined);
+  const { path, request } = CoordinationService.watch;
+  const message = Buffer.concat(framedParts([request.encode({ watch: { path: "/a" } })]));
+  const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  const streams = upTo(900).map(() => session.request(head).on("error", () => undefined));
+  await Promise.all(streams.map((stream) => once(stream.end(message), "data")));
+  expect(session.remoteSettings.maxConcurrentStreams).toBeGreaterThan(900);
+});
+
 test("a stream that the node holds takes a narrow window from its client", async () => {
   const { address } = await contended({
     session: (stream) => {
