@@ -5,7 +5,7 @@ import { connect, type Meridian } from "@meridian/client";
 import { Cluster } from "../../system/support/cluster.ts";
 import { until } from "../../system/support/condition.ts";
 import { processesNaming, residentBytes } from "../../system/support/process-table.ts";
-import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import { claimPorts, releasePorts, Scratch } from "../../system/support/scratch.ts";
 import { Latencies, type LatencySummary } from "../latencies.ts";
 import { leaderOf } from "../servers.ts";
 import {
@@ -80,6 +80,7 @@ export async function measureFloods(options: FloodsOptions): Promise<readonly Fl
   for (let round = 0; round < options.rounds; round += 1) {
     for (const [protocol, kind] of floods) {
       const report = await measureFlood(protocol, kind, options);
+      await releasePorts();
       const { flood, quiet, during, grownMB, end } = report;
       options.say(
         `${flood}: p99 ${quiet.p99Ms} -> ${during.p99Ms} ms, longest ${during.maxMs} ms, ` +

@@ -90,10 +90,18 @@ export async function claimPorts(purpose: keyof typeof blocks): Promise<number> 
 
 /** Blocks looked at so far: the next platform of this process takes others. */
 let taken = 0;
+const claims: Server[] = [];
 
 /** Listens on a port as long as this process lives; false: another does. */
 async function isClaimed(port: number): Promise<boolean> {
-  return (await listener(port)) !== undefined;
+  const claim = await listener(port);
+  if (claim !== undefined) claims.push(claim);
+  return claim !== undefined;
+}
+
+/** Gives up all blocks of this process, for a long run that starts many clusters one by one. */
+export async function releasePorts(): Promise<void> {
+  await Promise.all(claims.splice(0).map((claim) => new Promise((done) => claim.close(done))));
 }
 
 async function isFree(port: number): Promise<boolean> {
