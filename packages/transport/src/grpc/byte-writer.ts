@@ -1,7 +1,5 @@
 import type { Writable } from "node:stream";
-
-/** Length of the prefix that gRPC puts before every message. */
-const PREFIX_BYTES = 5;
+import { prefixBytes } from "./message-stream.ts";
 
 /** Passes messages to a gRPC call and counts bytes not yet accepted by the operating system. */
 export class ByteWriter {
@@ -25,9 +23,9 @@ export class ByteWriter {
    */
   write(bytes: Buffer, taken?: () => void): void {
     const { byteLength } = bytes;
-    this.#bufferedBytes += byteLength + PREFIX_BYTES;
+    this.#bufferedBytes += byteLength + prefixBytes;
     this.#target.write(bytes, (error) => {
-      this.#bufferedBytes -= byteLength + PREFIX_BYTES;
+      this.#bufferedBytes -= byteLength + prefixBytes;
       if (error !== undefined && error !== null) return;
       taken?.();
       if (this.#bufferedBytes === 0) this.#drained();

@@ -5,7 +5,7 @@ import { removeReader } from "./internals.ts";
 /**
  * Length of the prefix of a gRPC message: a flag for compression, and the length of the message.
  */
-const prefixBytes = 5;
+export const prefixBytes = 5;
 /** From this size on, a message is kept in several parts rather than copied where possible. */
 const largeBytes = 16 * 1024;
 

@@ -2,9 +2,10 @@ import type { Http2Session, ServerHttp2Stream } from "node:http2";
 import type { InputAccount } from "../../input-budget.ts";
 import type { BulkWork } from "../../pace/bulk-work.ts";
 import { keepListener, readingOf } from "../internals.ts";
+import { prefixBytes } from "../message-stream.ts";
 import { CallUploads } from "./call-uploads.ts";
 import { tellDelayed } from "./held-input.ts";
-import { Intake, pieceBytes, prefixBytes } from "./intake.ts";
+import { Intake, pieceBytes } from "./intake.ts";
 import { ReadTurns } from "./read-turns.ts";
 import { narrowWindowBytes, StreamWindow } from "./stream-window.ts";
 

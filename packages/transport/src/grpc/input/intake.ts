@@ -2,12 +2,9 @@ import type { ServerHttp2Stream } from "node:http2";
 import type { MeridianError } from "@meridian/wire";
 import type { UnfinishedMessage } from "../../input-budget.ts";
 import { refuseStream } from "../admission/refuse-stream.ts";
+import { prefixBytes } from "../message-stream.ts";
 import { isInputHeld } from "./held-input.ts";
 
-/**
- * Length of the prefix of a gRPC message: a flag for compression, and the length of the message.
- */
-export const prefixBytes = 5;
 /** Memory of a part besides its bytes, so that many small parts count with their real size. */
 export const pieceBytes = 200;
 
