@@ -1,3 +1,5 @@
+import { connect } from "node:net";
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { openDoors } from "./support/live-door.ts";
 
@@ -55,5 +57,24 @@ test("values of other types are refused in the words of etcd's gateway", async (
   for (const [place, [method, body, status, text]] of cases.entries()) {
     expect(answers[place], `${method} ${body}`).toEqual([status, expect.stringContaining(text)]);
   }
+  await live.close();
+});
+
+test("a stream that ends for a wrong request drops the answers to those before it", async () => {
+  const live = await openDoors();
+  const { hostname, port } = new URL(`http://${live.doors[0]?.address ?? ""}`);
+  const post = (path: string, body: string, connection = "keep-alive"): string =>
+    `POST /v3/${path} HTTP/1.1\r\nhost: a\r\nconnection: ${connection}\r\n` +
+    `content-length: ${body.length}\r\n\r\n${body}`;
+  await fetch(`http://${hostname}:${port}/v3/lease/grant`, {
+    method: "POST",
+    body: '{"ID":"7","TTL":"60"}',
+  });
+  const socket = connect(Number(port), hostname);
+  // Behind the put, the stream's response is ended but not yet sent when the renewal is answered.
+  socket.write(
+    post("kv/put", '{"key":"YQ=="}') + post("lease/keepalive", '{"ID":"7"}\n{"ID":"x"}\n', "close"),
+  );
+  expect(await text(socket)).toContain("invalid character 'x'");
   await live.close();
 });

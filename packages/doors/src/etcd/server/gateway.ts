@@ -192,6 +192,8 @@ class HttpStream implements StreamCall<object, object> {
   }
 
   send(message: object): boolean {
+    // A write behind the end would be an uncaught error of the response.
+    if (this.#response.writableEnded) return true;
     this.#begin();
     const { response } = this.#method;
     const isLarge = largeBytesOf(message) > 0;
