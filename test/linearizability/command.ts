@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
 import { parseArgs } from "node:util";
 
-import { decodedLines, EncodingError } from "@meridian/cli/text";
+import { decodedLines, EncodingError } from "@meridian/input";
 
 import { parseExact } from "./exact-json.ts";
 import { type HistoryEvent, HistoryError } from "./history.ts";

@@ -1,4 +1,4 @@
-import { parseJson } from "@meridian/cli/text";
+import { parseJson } from "@meridian/input";
 
 /**
  * Reads JSON without rounding a number: two values that differ in the file differ here. A whole

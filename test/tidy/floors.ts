@@ -24,23 +24,49 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   admin: ["client", "tree", "wire"],
   backup: ["client"],
   dashboard: ["admin"],
-  doors: ["tree", "serving", "replica", "region", "client", "transport", "wire"],
+  doors: ["replica", "serving", "transport", "tree", "wire"],
   bench: ["client", "transport", "tree", "wire"],
-  cli: [
-    ...ground,
-    "serving",
-    "replica",
-    "global",
-    "region",
-    "edge",
-    "client",
+  input: [],
+  connectors: ["doors", "input", "region", "wire"],
+  server: [
     "admin",
-    "bench",
-    "doors",
-    "security",
-    "metrics",
-    "dashboard",
     "backup",
+    "client",
+    "connectors",
+    "consensus",
+    "doors",
+    "edge",
+    "global",
+    "input",
+    "merge",
+    "metrics",
+    "region",
+    "replica",
+    "security",
+    "serving",
+    "storage",
+    "transport",
+    "tree",
+    "wire",
+  ],
+  cli: [
+    "admin",
+    "backup",
+    "bench",
+    "client",
+    "connectors",
+    "consensus",
+    "dashboard",
+    "global",
+    "input",
+    "merge",
+    "metrics",
+    "region",
+    "security",
+    "server",
+    "transport",
+    "tree",
+    "wire",
   ],
 };
 
@@ -81,6 +107,8 @@ function strayPath(path: string, target: string): string | undefined {
   if (path.startsWith(home) && !target.startsWith(home)) {
     return `${target} lies outside of ${home}`;
   }
+  // The installed program has no `node_modules`, so its unbundled files load each other by path.
+  if ([path, target].every((each) => /^packages\/[^/]+\/bin\//.test(each))) return undefined;
   const other = packageOf(target);
   const isStray = other !== undefined && other !== name;
   return isStray ? `import @meridian/${other} by its name, not by its path` : undefined;

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 
 import { java, zookeeperClassPath, zookeeperInstallation } from "@meridian/bench";
-import { readZookeeper } from "@meridian/doors";
+import { readZookeeper } from "@meridian/connectors";
 import { expect, test } from "vitest";
 
 import { until } from "../system/support/condition.ts";

@@ -2,16 +2,14 @@
 import { existsSync } from "node:fs";
 import module from "node:module";
 import { fileURLToPath } from "node:url";
-import { setFlagsFromString } from "node:v8";
 
-const { run, isFresh } = module.createRequire(import.meta.url)("./bundled.cjs");
+const require = module.createRequire(import.meta.url);
+const { run, isFresh } = require("./bundled.cjs");
 const built = new URL("../dist/main.js", import.meta.url);
 const bundle = fileURLToPath(new URL("../dist/bundle/meridian.cjs", import.meta.url));
 const args = process.argv.slice(2);
 
-// Almost everything that a server allocates is dead at the next young collection, which then takes
-// less time than waking other threads to help: a read costs a fifth more processor time with them.
-if (args[0] === "server") setFlagsFromString("--no-parallel-scavenge");
+if (args[0] === "server") require("../../server/bin/v8-flags.cjs");
 
 // The bundle starts twice as fast. In a checkout, what was built after it counts.
 if (isFresh(bundle)) await run(bundle, args);

@@ -1,39 +1,39 @@
+import { version } from "@meridian/server/version";
 import { Command } from "commander";
 
-import { addAccessCommands, addAuditCommand } from "./command/security/access.ts";
 import { addBackendsCommands } from "./command/backends.ts";
 import { addBackupCommands } from "./command/backup.ts";
 import { addBenchCommands } from "./command/bench.ts";
 import { addChaosCommands } from "./command/chaos.ts";
 import { addCompletionCommands } from "./command/completion.ts";
+import { addConflictCommands } from "./command/conflict.ts";
 import { addDataCommands } from "./command/data.ts";
-import { addEventCommands } from "./command/events.ts";
 import { addDeploymentCommands } from "./command/deployment.ts";
 import { addDnsCommand } from "./command/dns.ts";
+import { addEventCommands } from "./command/events.ts";
 import { addFleetCommands } from "./command/fleet.ts";
 import { addGamedayCommands } from "./command/gameday.ts";
 import { fitHelp } from "./command/help-layout.ts";
 import { addHomesCommands } from "./command/homes.ts";
 import { addImportCommand } from "./command/import.ts";
 import { addMigrateCommands } from "./command/migrate.ts";
-import { takeOtherNames } from "./command/other-names.ts";
 import { checkOptionPaths } from "./command/option-paths.ts";
+import type { Output } from "./command/options.ts";
+import { takeOtherNames } from "./command/other-names.ts";
 import { checkPath } from "./command/path-check.ts";
 import { addPlanCommands } from "./command/plan.ts";
 import { addPlatformCommands } from "./command/platform.ts";
 import { addQuotaCommands } from "./command/quota.ts";
 import { addRecipeCommands } from "./command/recipe.ts";
 import { addScaleCommand } from "./command/scale.ts";
+import { addAccessCommands, addAuditCommand } from "./command/security/access.ts";
 import { addSecurityCommands } from "./command/security/certificates.ts";
-import { addSharedValueCommands } from "./command/shared-value.ts";
 import { addTokenCommands } from "./command/security/token.ts";
-import { addConflictCommands } from "./command/conflict.ts";
+import { addSharedValueCommands } from "./command/shared-value.ts";
 import { addZoneCommands } from "./command/zone.ts";
 import { takeDefaultNode } from "./connection/default-node.ts";
 import { takeContext } from "./context/chosen-context.ts";
-import type { Output } from "./command/options.ts";
 import { terminalWidth } from "./output/fitting-table.ts";
-import { version } from "./version.ts";
 
 /**
  * Builds the `meridian` command tree. Implementations load lazily, so a simple read does not pay

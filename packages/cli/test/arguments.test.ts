@@ -3,10 +3,10 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import { parseTopology } from "@meridian/server/topology";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 
 import { entryPoints, findPlatform } from "../src/connection/whereabouts.ts";
-import { parseTopology } from "../src/config/topology.ts";
 import { main } from "../src/main.ts";
 import { collectOutput, type Printed } from "./support/printed.ts";
 

@@ -1,7 +1,7 @@
+import { ConfigError } from "@meridian/input";
 import { ErrorCode, MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import { expect, test } from "vitest";
 
-import { ConfigError } from "../src/config/problem.ts";
 import { usageError } from "../src/failure/command-error.ts";
 import { failureOf } from "../src/failure/report.ts";
 import { waiting } from "../src/recipe/waiting.ts";

@@ -1,10 +1,10 @@
 /** What programs write is read without the library for YAML, as it would be read with it. */
+import { plainText, plainValue } from "@meridian/input";
+import { parseNodeConfig } from "@meridian/server/config";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 
-import { parseNodeConfig } from "../src/config/node-config.ts";
-import { plainText, plainValue } from "../src/config/plain.ts";
 import { PlatformDirectory } from "../src/dev/directory.ts";
 import { ConfigWriter, type PlacedNode } from "../src/dev/layout.ts";
 import { plannedNodes } from "../src/dev/picture.ts";

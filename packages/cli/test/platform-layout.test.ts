@@ -2,11 +2,10 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import { parseNodeConfig } from "@meridian/server/config";
+import { addressOf, formatTopology, parseTopology, regionsOf } from "@meridian/server/topology";
 import { expect, test } from "vitest";
 
-import { parseNodeConfig } from "../src/config/node-config.ts";
-import { addressOf, parseTopology, regionsOf } from "../src/config/topology.ts";
-import { formatTopology } from "../src/config/topology.ts";
 import { PlatformDirectory } from "../src/dev/directory.ts";
 import { ConfigWriter, topologyOf, type PlacedNode } from "../src/dev/layout.ts";
 import { pictureOf, plannedNodes, plannedProcesses, regions } from "../src/dev/picture.ts";

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
+import { readTopology } from "@meridian/server/topology";
 import type { IStatusResponse } from "@meridian/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { readTopology } from "../src/config/topology.ts";
 import type { DevEvent } from "../src/dev/event.ts";
 import { NodeProcess } from "../src/dev/node-process.ts";
 import { pictureOf } from "../src/dev/picture.ts";

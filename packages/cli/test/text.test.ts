@@ -1,17 +1,22 @@
 /** Text as people type and save it: read exactly, or refused with its place; never changed. */
 import type { Written } from "@meridian/client";
+import {
+  decodeBase64,
+  decodeText,
+  EncodingError,
+  escapeJson,
+  line,
+  parseJson,
+  visible,
+} from "@meridian/input";
+import { parseNodeConfig } from "@meridian/server/config";
 import { expect, test } from "vitest";
 
-import { parseNodeConfig } from "../src/config/node-config.ts";
+import { dataText } from "../src/data/format.ts";
 import { operationsOf } from "../src/data/multi.ts";
 import { versionText } from "../src/data/write.ts";
-import { dataText } from "../src/data/format.ts";
 import { table } from "../src/output/table.ts";
 import { changedArgument } from "../src/text/arguments.ts";
-import { decodeBase64 } from "../src/text/base64.ts";
-import { decodeText, EncodingError } from "../src/text/encoding.ts";
-import { parseJson } from "../src/text/json.ts";
-import { escapeJson, line, visible } from "../src/text/visible.ts";
 
 const text = "data: Müller\nnode: 三\n";
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import { parseNodeConfig } from "@meridian/server/config";
 import { afterEach, expect, test, vi } from "vitest";
 
-import { parseNodeConfig } from "../src/config/node-config.ts";
 import { create, remove } from "../src/tokens/tokens.ts";
 import { collectOutput } from "./support/printed.ts";
 

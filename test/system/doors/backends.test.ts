@@ -3,15 +3,15 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { connect } from "@meridian/client";
-import { consulBackend, etcdBackend, zookeeperBackend } from "@meridian/doors";
+import { consulBackend, etcdBackend, zookeeperBackend } from "@meridian/connectors";
 import { expect, test } from "vitest";
 
 import { hasZookeeper, ZookeeperServer } from "../../zookeeper/zookeeper-server.ts";
 import { until } from "../support/condition.ts";
 import { succeeds } from "../support/installed.ts";
+import { killNow, processesNaming } from "../support/process-table.ts";
 import { meridian } from "../support/program.ts";
 import { RunningCommand } from "../support/running-command.ts";
-import { killNow, processesNaming } from "../support/process-table.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { startConsul } from "./real-consul.ts";
 import { callEtcd, EtcdWriters, startEtcd } from "./real-etcd.ts";

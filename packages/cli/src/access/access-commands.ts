@@ -1,3 +1,4 @@
+import { line, listOf } from "@meridian/input";
 import type { AccessTable, Permit, Verb } from "@meridian/tree";
 
 import type { Output } from "../command/options.ts";
@@ -5,10 +6,8 @@ import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { note, print, printJson } from "../output/print.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
-import { line } from "../text/visible.ts";
-import { listOf } from "../text/list.ts";
+import { note, print, printJson } from "../output/print.ts";
 import { noteWildcard } from "../output/wildcard.ts";
 
 /** Options of `access grant` and `access revoke`. */

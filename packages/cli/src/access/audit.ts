@@ -1,19 +1,19 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { AuditCheck, AuditReader, AuditRecord } from "@meridian/admin";
+import { listOf } from "@meridian/input";
 
 import { channelOpener } from "../connection/certificates.ts";
 import { interruption } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
-import { failureOf } from "../failure/report.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { failureOf } from "../failure/report.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
-import { note, print, printJson } from "../output/print.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
+import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { listOf } from "../text/list.ts";
 
 /** Options of `audit`. */
 export interface AuditOptions extends DataOptions {

@@ -1,3 +1,6 @@
+import { systemAt } from "@meridian/connectors";
+import type { SourceOptions } from "@meridian/connectors/address";
+import { counted } from "@meridian/input";
 import type { Backend, BackendConnection } from "@meridian/region";
 import type { IBackendStatus } from "@meridian/wire";
 
@@ -6,11 +9,8 @@ import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
-import type { SourceOptions } from "../import/source.ts";
 import { fittingTable, terminalWidth, type Column } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { counted } from "../text/counted.ts";
-import { systemAt } from "./system.ts";
 
 interface Row extends IBackendStatus {
   readonly region: string;
@@ -59,7 +59,7 @@ export async function checkBackend(
   options: SourceOptions,
   output: Output,
 ): Promise<ExitCode> {
-  const system = await systemAt(address, "/", () => Promise.resolve(options));
+  const system = systemAt(address, "/", () => Promise.resolve(options));
   const found = await survey(system).catch((cause: unknown) => {
     const message = `${address}: ${(cause as Error).message}`;
     throw new CommandError(exitCodes.unavailable, "IO", message, { cause });

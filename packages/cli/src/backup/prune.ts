@@ -1,9 +1,9 @@
 import type { Manifest, PruneRules } from "@meridian/backup";
+import { counted } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
-import { counted } from "../text/counted.ts";
 import { jsonOf, type StoreChoice } from "./backup.ts";
 import { backupsIn, openLocation } from "./source.ts";
 

@@ -1,11 +1,10 @@
 import { readFileSync } from "node:fs";
 
 import type { BackupStore, Manifest, Moment } from "@meridian/backup";
+import { decodeText, timeOf } from "@meridian/input";
+import type { RestoreSource } from "@meridian/server";
 
 import { usageError } from "../failure/command-error.ts";
-import type { RestoreSource } from "../server/restored-data.ts";
-import { decodeText } from "../text/encoding.ts";
-import { timeOf } from "../text/time.ts";
 
 /** Options that select the backup a server restores at startup. */
 export interface RestoreOptions {

@@ -16,15 +16,14 @@ import {
   type Starter,
   startersOf,
 } from "@meridian/bench";
+import { listOf, readText } from "@meridian/input";
+import { version } from "@meridian/server/version";
 
-import { readText } from "../config/text.ts";
 import { interruption } from "../data/interruption.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { listOf } from "../text/list.ts";
-import { version } from "../version.ts";
 import type { CompareOptions } from "./options.ts";
 import { readReport } from "./report-file.ts";
 

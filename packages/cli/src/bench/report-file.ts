@@ -1,8 +1,7 @@
 import type { Report } from "@meridian/bench";
+import { readText } from "@meridian/input";
+import { readDocument } from "@meridian/input/document";
 import { z } from "zod";
-
-import { readDocument } from "../config/document.ts";
-import { readText } from "../config/text.ts";
 
 const figure = z.number().nullable();
 

@@ -2,11 +2,10 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
+import { makeDirectory, replaceFile } from "@meridian/input";
 import type { KeyPair, TlsFiles } from "@meridian/security";
 import { identityOfNames, type Identity } from "@meridian/transport";
 
-import { replaceFile } from "../config/durable-file.ts";
-import { makeDirectory } from "../config/new-directory.ts";
 import { usageError } from "../failure/command-error.ts";
 
 /** A summary of a certificate, for text and JSON output. */

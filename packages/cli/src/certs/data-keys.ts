@@ -1,13 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 
 import { newKey, parseKeys } from "@meridian/backup";
+import { decodeText, replaceFile } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
-import { replaceFile } from "../config/durable-file.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { decodeText } from "../text/encoding.ts";
 
 /** `meridian certs key`: prepends a new key to a key file, creating the file if needed. */
 export async function addDataKey(

@@ -1,7 +1,7 @@
+import type { SourceOptions } from "@meridian/connectors/address";
 import type { Command } from "commander";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
-import type { SourceOptions } from "../import/source.ts";
 import { outputOption, platformOptions, sourceOptions, type Output } from "./options.ts";
 
 type Options = PlatformChoice & SourceOptions & { readonly output: Output };

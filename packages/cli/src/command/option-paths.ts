@@ -1,6 +1,6 @@
+import { faultOfPath } from "@meridian/input";
 import type { Command, Option } from "commander";
 
-import { faultOfPath } from "../config/file-path.ts";
 import { usageError } from "../failure/command-error.ts";
 
 /** Placeholders of options that name a file or a directory. */

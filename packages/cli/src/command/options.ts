@@ -1,6 +1,5 @@
+import { limitText, millisecondsOf } from "@meridian/input";
 import { InvalidArgumentError, Option, type Command } from "commander";
-
-import { limitText, millisecondsOf } from "../text/duration.ts";
 
 /** Returns a parser for an integer option from `min` to `max` inclusive. */
 export function wholeNumber(min: number, max: number): (text: string) => number {

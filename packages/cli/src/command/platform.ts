@@ -1,10 +1,10 @@
+import type { SingleNodeOptions } from "@meridian/server/config";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import { collect, wholeNumber } from "./options.ts";
-import type { DevOptions } from "../dev/dev.ts";
 import type { RestoreOptions } from "../backup/source.ts";
+import type { DevOptions } from "../dev/dev.ts";
 import { usageError } from "../failure/command-error.ts";
-import type { SingleNodeOptions } from "../server/single-node.ts";
+import { collect, wholeNumber } from "./options.ts";
 
 interface ServerOptions extends SingleNodeOptions, Partial<RestoreOptions> {
   readonly config?: readonly string[];

@@ -1,9 +1,9 @@
+import { bytesOf, sizeForm } from "@meridian/input";
 import { InvalidArgumentError, type Command } from "commander";
 
 import type { DataOptions } from "../data/options.ts";
 import { dataCommand } from "./data-command.ts";
 import { wholeNumber } from "./options.ts";
-import { bytesOf, sizeForm } from "../text/size.ts";
 
 const load = () => import("../data/quota.ts");
 

@@ -1,11 +1,11 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 
+import { decodeText, readPem } from "@meridian/input";
 import type { TlsFiles } from "@meridian/security";
 import type { Channel, ChannelOptions, ClientTls } from "@meridian/transport";
 
 import { usageError } from "../failure/command-error.ts";
-import { decodeText } from "../text/encoding.ts";
 
 /** Certificates of this command: one process runs one command. Undefined for plain text. */
 let chosen: ClientTls | undefined;
@@ -87,20 +87,4 @@ export async function channelOpener(): Promise<
 > {
   const { openChannel } = await import("@meridian/transport");
   return (address, options = {}) => openChannel(address, { tls: chosen, bearer, ...options });
-}
-
-/**
- * Reads a PEM file, starting at its first `-----BEGIN` marker.
- * @throws {CommandError} usage, if the file is unreadable or has no PEM data.
- */
-export function readPem(file: string): Buffer {
-  try {
-    const bytes = readFileSync(file);
-    // A byte order mark before the first line would hide it.
-    const at = bytes.indexOf("-----BEGIN ");
-    if (at >= 0) return bytes.subarray(at);
-  } catch (error) {
-    throw usageError(`cannot read ${file}: ${(error as Error).message}`);
-  }
-  throw usageError(`${file} holds no PEM; \`meridian certs issue\` makes such files`);
 }

@@ -1,12 +1,9 @@
 import { existsSync } from "node:fs";
 
+import { defaultAddress, listens } from "@meridian/input";
 import type { Command } from "commander";
 
-import { listens } from "./probe.ts";
 import { localTopology } from "./whereabouts.ts";
-
-/** Where `meridian server` listens by default. */
-export const defaultAddress = "127.0.0.1:7400";
 
 /** Probe timeout. A loopback connection normally takes less than a millisecond. */
 const probeMsMax = 300;

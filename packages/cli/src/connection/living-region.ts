@@ -1,7 +1,8 @@
-import { addressOf, regionsOf, type Topology } from "../config/topology.ts";
+import { anyListens } from "@meridian/input";
+import { addressOf, regionsOf, type Topology } from "@meridian/server/topology";
+
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
-import { anyListens } from "./probe.ts";
 import { entryPoints, type Whereabouts } from "./whereabouts.ts";
 
 /** Timeout for connecting to a region's node. */

@@ -1,5 +1,4 @@
-import { parseAddress } from "../config/address.ts";
-import { type Open, probe } from "./probe.ts";
+import { type Open, parseAddress, probe } from "@meridian/input";
 
 /** Messages for connection errors that suggest a mistyped port or host name. */
 const reasons: Readonly<Record<string, (host: string, port: number) => string>> = {

@@ -1,16 +1,16 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 
-import { parseAddress, withoutScheme, wrongAddress } from "../config/address.ts";
-import { nearest } from "../config/nearest.ts";
-import type { TierName } from "../config/role.ts";
+import { nearest, parseAddress, withoutScheme, wrongAddress } from "@meridian/input";
 import {
   addressOf,
   readTopology,
   regionsOf,
+  type TierName,
   type Topology,
   type TopologyNode,
-} from "../config/topology.ts";
+} from "@meridian/server/topology";
+
 import { usageError } from "../failure/command-error.ts";
 import { commandCertificates } from "./certificates.ts";
 

@@ -1,13 +1,11 @@
 import { existsSync } from "node:fs";
 
+import { isLoopback, plainValue, readText, withoutScheme } from "@meridian/input";
 import type { TlsFiles } from "@meridian/security";
+import { readTopology } from "@meridian/server/topology";
 import type { Command } from "commander";
 
 import { callerRegionFlag } from "../command/options.ts";
-import { isLoopback, withoutScheme } from "../config/address.ts";
-import { plainValue } from "../config/plain.ts";
-import { readText } from "../config/text.ts";
-import { readTopology } from "../config/topology.ts";
 import { chooseCertificates, chooseToken, type CallerFiles } from "../connection/certificates.ts";
 import { localTopology } from "../connection/whereabouts.ts";
 import { findContext, readContexts, type Context } from "./contexts.ts";

@@ -2,13 +2,10 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 
-import { replaceFile } from "../config/durable-file.ts";
-import { makeDirectory } from "../config/new-directory.ts";
-import { nearest } from "../config/nearest.ts";
+import { decodeText, makeDirectory, nearest, parseJson, replaceFile } from "@meridian/input";
+
 import type { CallerFiles } from "../connection/certificates.ts";
 import { usageError } from "../failure/command-error.ts";
-import { decodeText } from "../text/encoding.ts";
-import { parseJson } from "../text/json.ts";
 
 /** A platform's saved address and credentials. */
 export interface Context {

@@ -1,10 +1,10 @@
 import type { Action, View } from "@meridian/dashboard";
+import { counted } from "@meridian/input";
 import type { PlatformCalls } from "@meridian/transport";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { lookAtFleet, withChannel } from "../fleet/fleet.ts";
 import { findGroup } from "../fleet/group.ts";
-import { counted } from "../text/counted.ts";
 
 const changeMsMax = 30_000;
 const faultMsMax = 20_000;

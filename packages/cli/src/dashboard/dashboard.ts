@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 
 import type { SessionView } from "@meridian/admin";
 import type { Dashboard } from "@meridian/dashboard";
+import { parseAddress, wrongAddress } from "@meridian/input";
 
-import { parseAddress, wrongAddress } from "../config/address.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { note } from "../output/print.ts";

@@ -1,9 +1,9 @@
 import type { ChangesEvent, NodeChange, Position } from "@meridian/client";
+import { line } from "@meridian/input";
 
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { EventLimit } from "./event-limit.ts";
-import { line } from "../text/visible.ts";
 import { dataText, encodeData, statJson } from "./format.ts";
 import type { ChangesOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";

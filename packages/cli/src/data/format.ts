@@ -1,6 +1,5 @@
 import type { Stat } from "@meridian/client";
-
-import { escapeJson } from "../text/visible.ts";
+import { escapeJson } from "@meridian/input";
 
 /** Data in JSON output: text, or base64 if `encoding` is set. */
 export interface EncodedData {

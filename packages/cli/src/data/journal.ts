@@ -1,9 +1,9 @@
 import type { LostValue } from "@meridian/client";
+import { line } from "@meridian/input";
 
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { print, printJson } from "../output/print.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
-import { line } from "../text/visible.ts";
+import { print, printJson } from "../output/print.ts";
 import { briefText, dataText, encodeData, isoTime } from "./format.ts";
 import type { DataOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";

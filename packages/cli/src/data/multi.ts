@@ -1,14 +1,14 @@
 import type { MultiError, MultiOperation } from "@meridian/client";
+import { readInput } from "@meridian/input";
 
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { statJson } from "./format.ts";
-import { readInput } from "./input.ts";
 import { interruption } from "./interruption.ts";
-import { parseOperation } from "./operation.ts";
 import { parseOperationsJson } from "./operation-json.ts";
+import { parseOperation } from "./operation.ts";
 import type { WriteOptions } from "./options.ts";
 import { untilInterrupted, withMeridian } from "./session.ts";
 import { noteProvisional } from "./write.ts";

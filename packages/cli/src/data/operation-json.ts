@@ -1,9 +1,7 @@
 import type { CreateModeName, MultiOperation } from "@meridian/client";
+import { decodeBase64, nearest, parseJson } from "@meridian/input";
 
-import { nearest } from "../config/nearest.ts";
 import { usageError } from "../failure/command-error.ts";
-import { decodeBase64 } from "../text/base64.ts";
-import { parseJson } from "../text/json.ts";
 
 /** The allowed and required keys of each operation kind, besides `kind` and `path`. */
 const shapes: Readonly<

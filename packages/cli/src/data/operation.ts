@@ -1,10 +1,9 @@
 import { parseArgs } from "node:util";
 
 import type { CreateTraits, MultiOperation } from "@meridian/client";
+import { durationForm, millisecondsOf, nearest } from "@meridian/input";
 
-import { nearest } from "../config/nearest.ts";
 import { usageError } from "../failure/command-error.ts";
-import { durationForm, millisecondsOf } from "../text/duration.ts";
 
 type Flag = "version" | "sequential" | "parents" | "ephemeral" | "container" | "ttl";
 

@@ -1,10 +1,10 @@
 import type { Meridian, Receipt, Stat } from "@meridian/client";
+import { line, visibleLines } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { line, visibleLines } from "../text/visible.ts";
 import { dataText, encodeData, isoTime, statJson, statText } from "./format.ts";
 import type { DataOptions, ListOptions, ReadOptions } from "./options.ts";
 import { reading, withAnswer } from "./session.ts";

@@ -1,10 +1,9 @@
 import type { JsonValue } from "@meridian/client";
+import { line, parseJson } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
-import { parseJson } from "../text/json.ts";
-import { line } from "../text/visible.ts";
 import type { DataOptions } from "./options.ts";
 import { withAnswer } from "./session.ts";
 

@@ -1,10 +1,10 @@
 import type { WatchEvent, WatchOptions as ClientWatchOptions } from "@meridian/client";
+import { line } from "@meridian/input";
 
 import { hasCode } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { EventLimit } from "./event-limit.ts";
-import { line } from "../text/visible.ts";
 import { dataText, encodeData, statJson } from "./format.ts";
 import type { WatchOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";

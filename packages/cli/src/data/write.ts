@@ -1,10 +1,10 @@
 import type { Meridian, Receipt, Written } from "@meridian/client";
+import { line } from "@meridian/input";
 
 import { CommandError, hasCode, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { line } from "../text/visible.ts";
 import { statJson } from "./format.ts";
 import { dataOf } from "./input.ts";
 import { interruption } from "./interruption.ts";

@@ -1,6 +1,7 @@
+import { parseAddress } from "@meridian/input";
+import { tierOf } from "@meridian/server/topology";
+
 import { allocatorEnvironment } from "./allocator.ts";
-import { parseAddress } from "../config/address.ts";
-import { tierOf } from "../config/role.ts";
 import type { Fleet } from "./fleet.ts";
 
 /** Variable that names the image; there is none in a registry yet. */

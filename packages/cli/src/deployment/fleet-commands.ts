@@ -1,21 +1,19 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
+import { ConfigError, counted, listOf, makeDirectory } from "@meridian/input";
+import { baseName } from "@meridian/server/topology";
+
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
-import { makeDirectory } from "../config/new-directory.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { askTopology } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { parseFleet, readFleet } from "./fleet.ts";
-import { baseName } from "../server/successor-name.ts";
 import { type Rendering, rendered, renderings } from "./rendering.ts";
 import { weaknesses } from "./survival.ts";
 import { fleetTemplate } from "./template.ts";
-import { counted } from "../text/counted.ts";
-import { ConfigError } from "../config/problem.ts";
-import { listOf } from "../text/list.ts";
 
 /** `meridian fleet init`: writes a starter fleet file. */
 export function init(

@@ -1,12 +1,15 @@
+import { parseAddress } from "@meridian/input";
 import type { TokenSettings } from "@meridian/security";
+import {
+  encryptionSchema,
+  filePath,
+  type Limits,
+  limitsSchema,
+  pathSchema,
+  tokensSchema,
+  type ZoneConfig,
+} from "@meridian/server/config";
 import { z } from "zod";
-
-import { parseAddress } from "../config/address.ts";
-import type { ZoneConfig } from "../config/node-config.ts";
-import { encryptionSchema, limitsSchema } from "../config/schema.ts";
-import type { Limits } from "../config/settings.ts";
-import { filePath, pathSchema } from "../config/path-schema.ts";
-import { tokensSchema } from "../config/token-schema.ts";
 
 /** A region's own cluster and its edges. */
 interface RegionPlan {

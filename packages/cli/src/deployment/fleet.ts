@@ -1,12 +1,10 @@
 import { join } from "node:path";
 
-import { problemsIn, readDocument } from "../config/document.ts";
-import { parseNodeConfig, type Member, type NodeConfig } from "../config/node-config.ts";
-import { parseAddress } from "../config/address.ts";
-import { nearest } from "../config/nearest.ts";
-import { ConfigError } from "../config/problem.ts";
-import { tierOf, type Role } from "../config/role.ts";
-import { readText } from "../config/text.ts";
+import { ConfigError, nearest, parseAddress, readText } from "@meridian/input";
+import { problemsIn, readDocument } from "@meridian/input/document";
+import { parseNodeConfig, type Member, type NodeConfig } from "@meridian/server/config";
+import { tierOf, type Role } from "@meridian/server/topology";
+
 import { usageError } from "../failure/command-error.ts";
 import { fleetSchema, type FleetDocument } from "./fleet-schema.ts";
 

@@ -1,6 +1,7 @@
+import { parseAddress } from "@meridian/input";
+import { tierOf } from "@meridian/server/topology";
+
 import { allocatorEnvironment } from "./allocator.ts";
-import { parseAddress } from "../config/address.ts";
-import { tierOf } from "../config/role.ts";
 import type { Fleet, FleetNode } from "./fleet.ts";
 
 /** Names that all manifests share. */

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
 
-import { parseAddress } from "../config/address.ts";
+import { parseAddress } from "@meridian/input";
 
 /** The node that an operator's shell command targets. */
 export interface CommandTarget {

@@ -1,4 +1,5 @@
-import { yaml } from "../config/yaml.ts";
+import { yaml } from "@meridian/input";
+
 import { composeFile } from "./compose.ts";
 import { nodeDocument, type Fleet } from "./fleet.ts";
 import { manifests, setsOf } from "./kubernetes.ts";

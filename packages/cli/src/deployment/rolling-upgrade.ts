@@ -1,7 +1,6 @@
 import type { ClusterStatus, FleetStatus, NodeView } from "@meridian/admin";
+import { baseName, tierOf } from "@meridian/server/topology";
 
-import { tierOf } from "../config/role.ts";
-import { baseName } from "../server/successor-name.ts";
 import type { FleetNode } from "./fleet.ts";
 
 /** The platform operations that a rolling upgrade needs. */

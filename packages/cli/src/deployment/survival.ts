@@ -1,6 +1,7 @@
-import { parseAddress } from "../config/address.ts";
-import type { Fleet, FleetNode } from "./fleet.ts";
+import { parseAddress } from "@meridian/input";
+
 import { wildcardAdvice } from "../output/wildcard.ts";
+import type { Fleet, FleetNode } from "./fleet.ts";
 
 /** Describes a fleet's fault tolerance weaknesses, one sentence each. */
 export function weaknesses({ document, nodes }: Fleet): readonly string[] {

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { counted, OperatorError } from "@meridian/input";
+
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError } from "../failure/command-error.ts";
@@ -16,7 +18,6 @@ import {
   upgradeFleet,
   upgradeOrder,
 } from "./rolling-upgrade.ts";
-import { counted } from "../text/counted.ts";
 
 /** Options of `fleet upgrade`. */
 export interface UpgradeChoice extends PlatformChoice {
@@ -69,7 +70,7 @@ export async function upgrade(file: string, choice: UpgradeChoice): Promise<Exit
   try {
     await upgradeFleet(left, actions);
   } catch (error) {
-    if (error instanceof CommandError) throw error;
+    if (error instanceof OperatorError) throw error;
     const message = `${(error as Error).message}; the same command goes on from here`;
     throw new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", message);
   }

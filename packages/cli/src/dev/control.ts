@@ -1,7 +1,7 @@
+import { OperatorError } from "@meridian/input";
 import type { AdminHandlers, PlatformHandlers } from "@meridian/transport";
 import { MeridianError, type IInspectResponse } from "@meridian/wire";
 
-import { CommandError } from "../failure/command-error.ts";
 import { askFirst, askTopology } from "../fleet/fleet.ts";
 import type { Platform } from "./platform.ts";
 
@@ -11,7 +11,7 @@ export function controlOf(platform: Platform): PlatformHandlers {
     try {
       await work();
     } catch (error) {
-      if (error instanceof CommandError) throw new MeridianError("BAD_ARGUMENTS", error.message);
+      if (error instanceof OperatorError) throw new MeridianError("BAD_ARGUMENTS", error.message);
       throw error;
     }
     return platform.inspect();

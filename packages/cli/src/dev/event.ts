@@ -1,7 +1,7 @@
+import type { PortHolder } from "@meridian/input";
 import type { TlsFiles } from "@meridian/security";
+import type { TierName } from "@meridian/server/topology";
 
-import type { PortHolder } from "../server/port-holder.ts";
-import type { TierName } from "../config/role.ts";
 import type { Profile } from "./picture.ts";
 
 /** host:port of every node, by tier and region. */

@@ -1,7 +1,7 @@
-import type { HostFiles } from "./platform.ts";
 import { InnerHost } from "./inner-host.ts";
 import { NodeProcess, type NodeHost, type ProcessObserver } from "./node-process.ts";
 import type { Profile } from "./picture.ts";
+import type { HostFiles } from "./platform.ts";
 
 type MakeHost = (files: HostFiles, observer: ProcessObserver) => NodeHost;
 
@@ -14,8 +14,8 @@ export async function hostsOf(profile: Profile, program: string): Promise<MakeHo
     return (files, observer) => new NodeProcess({ ...files, profile, program }, observer);
   }
   const [{ startConfigured }, { readNodeConfig }] = await Promise.all([
-    import("../server/configured-node.ts"),
-    import("../config/node-config.ts"),
+    import("@meridian/server"),
+    import("@meridian/server/config"),
   ]);
   return (files, observer) => {
     const [config = ""] = files.configs;

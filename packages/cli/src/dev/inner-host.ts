@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 
-import type { RunningNode } from "../node.ts";
+import type { RunningNode } from "@meridian/server";
+
 import type { NodeHost, ProcessObserver } from "./node-process.ts";
 import type { PlannedProcess } from "./picture.ts";
 

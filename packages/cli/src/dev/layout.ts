@@ -1,12 +1,13 @@
 import { writeFileSync } from "node:fs";
 
-import type { DoorsConfig, Member } from "../config/node-config.ts";
-import { formatTopology, type Topology, type TopologyNode } from "../config/topology.ts";
+import type { DoorsConfig, Member } from "@meridian/server/config";
+import { formatTopology, type Topology, type TopologyNode } from "@meridian/server/topology";
+
 import { roundTripMs, type RoundTripTimes } from "../wan/round-trip-times.ts";
 import type { PlatformDirectory } from "./directory.ts";
 import type { DoorAddresses } from "./event.ts";
-import type { PlatformCertificates } from "./platform-certificates.ts";
 import type { PlannedNode } from "./picture.ts";
+import type { PlatformCertificates } from "./platform-certificates.ts";
 
 /** A node with its addresses. */
 export interface PlacedNode extends PlannedNode {

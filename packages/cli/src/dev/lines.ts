@@ -1,5 +1,5 @@
-import { describeHolder } from "../server/port-holder.ts";
-import { visibleLines } from "../text/visible.ts";
+import { describeHolder, visibleLines } from "@meridian/input";
+
 import type { DevEvent } from "./event.ts";
 
 /** Formats an event as a human-readable line, or returns undefined if it is not shown. */

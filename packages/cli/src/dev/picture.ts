@@ -1,4 +1,5 @@
-import { tierOf, type Role, type TierName } from "../config/role.ts";
+import { tierOf, type Role, type TierName } from "@meridian/server/topology";
+
 import { nearWitnesses, type Witnesses } from "./witnesses.ts";
 
 /** A node of the platform, before it has an address. */

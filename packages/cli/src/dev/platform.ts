@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { nearest } from "@meridian/input";
+import type { TierName } from "@meridian/server/topology";
 import type { IInspectResponse } from "@meridian/wire";
 
-import type { TierName } from "../config/role.ts";
-import { nearest } from "../config/nearest.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { WanNetwork } from "../wan/network.ts";
@@ -15,8 +15,8 @@ import { FleetWatch, waitingFor, type NodeState, type StatusSource } from "./fle
 import { writeLayout, type PlacedNode } from "./layout.ts";
 import { clearLeftovers } from "./leftover.ts";
 import type { NodeHost, ProcessExit, ProcessObserver } from "./node-process.ts";
-import type { PlatformCertificates } from "./platform-certificates.ts";
 import type { Picture, PlannedProcess, Profile } from "./picture.ts";
+import type { PlatformCertificates } from "./platform-certificates.ts";
 import { holdersOf, PortBlock } from "./ports.ts";
 
 /** Options for `Platform`. */

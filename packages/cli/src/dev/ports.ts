@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 
-import { portHolders, type PortHolder } from "../server/port-holder.ts";
+import { portHolders, type PortHolder } from "@meridian/input";
 
 /** A range of consecutive ports that another process already holds. */
 export interface TakenPorts {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { nearest } from "../config/nearest.ts";
+import { nearest } from "@meridian/input";
+
 import { usageError } from "../failure/command-error.ts";
 import type { Platform } from "./platform.ts";
 

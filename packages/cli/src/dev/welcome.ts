@@ -1,10 +1,10 @@
 import { relative, resolve } from "node:path";
 
+import { parseAddress } from "@meridian/input";
+import type { TierName } from "@meridian/server/topology";
 import colors from "picocolors";
 
-import { parseAddress } from "../config/address.ts";
 import { commandCertificates } from "../connection/certificates.ts";
-import type { TierName } from "../config/role.ts";
 import type { DevEvent } from "./event.ts";
 
 type Ready = Extract<DevEvent, { event: "ready" }>;

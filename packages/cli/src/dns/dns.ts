@@ -3,8 +3,8 @@ import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { FleetStatus, TopologyNode } from "@meridian/admin";
+import { parseAddress, wrongAddress } from "@meridian/input";
 
-import { parseAddress, wrongAddress } from "../config/address.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import { FleetObserver } from "../dashboard/fleet-observer.ts";
 import { interruption } from "../data/interruption.ts";

@@ -1,8 +1,7 @@
 import { isIP } from "node:net";
 
 import { addressFor, type FleetStatus, type TopologyNode } from "@meridian/admin";
-
-import { parseAddress, type Address } from "../config/address.ts";
+import { parseAddress, type Address } from "@meridian/input";
 
 /** The routing state of a regional cluster. */
 export interface Place {

@@ -2,9 +2,9 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 
+import type { Address } from "@meridian/input";
 import { decode, encode, streamEncode, type Packet } from "dns-packet";
 
-import type { Address } from "../config/address.ts";
 import { replyTo, type AnswerCaller } from "./message.ts";
 
 /** A running DNS server. */

@@ -1,11 +1,11 @@
+import { OperatorError } from "@meridian/input";
+
 import { exitCodes, type ExitCode } from "./exit-code.ts";
 
 /** A command failure that is not already described by a platform error. */
-export class CommandError extends Error {
+export class CommandError extends OperatorError {
   override readonly name = "CommandError";
   readonly exitCode: ExitCode;
-  /** Error code for JSON output: a platform code if one fits, otherwise a CLI-specific one. */
-  readonly code: string;
   readonly retryable: boolean;
   /** Additional fields for JSON output. */
   readonly details: Readonly<Record<string, unknown>>;
@@ -18,9 +18,8 @@ export class CommandError extends Error {
       readonly details?: Readonly<Record<string, unknown>>;
     } = {},
   ) {
-    super(message, options);
+    super(code, message, options);
     this.exitCode = exitCode;
-    this.code = code;
     this.details = options.details ?? {};
     this.retryable = options.retryable ?? exitCode === exitCodes.unavailable;
   }

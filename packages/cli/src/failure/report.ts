@@ -1,7 +1,6 @@
+import { ConfigError, escapeJson, InputError, OperatorError, visibleLines } from "@meridian/input";
 import type { MeridianError } from "@meridian/wire";
 
-import { ConfigError } from "../config/problem.ts";
-import { escapeJson, visibleLines } from "../text/visible.ts";
 import { CommandError } from "./command-error.ts";
 import { exitCodeOf, exitCodes, type ExitCode } from "./exit-code.ts";
 
@@ -24,9 +23,13 @@ export function failureOf(error: unknown): Failure {
     const { exitCode, code, message, retryable, details } = error;
     return { exitCode, code, message, retryable, details };
   }
-  if (error instanceof ConfigError) {
+  if (error instanceof ConfigError || error instanceof InputError) {
     const { message } = error;
     return { exitCode: exitCodes.usage, code: "BAD_ARGUMENTS", message, retryable: false };
+  }
+  if (error instanceof OperatorError) {
+    const { code, message } = error;
+    return { exitCode: exitCodes.failure, code, message, retryable: false };
   }
   if (isMeridianError(error)) {
     const { code, description, retryable } = error;

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { FleetStatus } from "@meridian/admin";
 import type { TopologySnapshot } from "@meridian/client";
+import type { Topology } from "@meridian/server/topology";
 import type { Channel } from "@meridian/transport";
 import type { ITopologyResponse } from "@meridian/wire";
 
-import type { Topology } from "../config/topology.ts";
 import { channelOpener } from "../connection/certificates.ts";
 import { entryPoints, findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError } from "../failure/command-error.ts";

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 import type { GroupOperator } from "@meridian/admin";
+import { nearest } from "@meridian/input";
 import type { IMembership, MeridianError } from "@meridian/wire";
 
-import { nearest } from "../config/nearest.ts";
 import { channelOpener } from "../connection/certificates.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import { passes } from "../data/interruption.ts";

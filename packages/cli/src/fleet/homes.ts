@@ -1,4 +1,5 @@
 import type { HomeRecord, Homes, Meridian } from "@meridian/client";
+import { line } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
@@ -6,7 +7,6 @@ import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { print, printJson } from "../output/print.ts";
-import { line } from "../text/visible.ts";
 
 /** Options of `homes ls`. */
 export interface ListFlags {

@@ -1,7 +1,7 @@
+import { parseAddress, wrongAddress } from "@meridian/input";
 import type { IMembership, MeridianError } from "@meridian/wire";
 
 import type { Output } from "../command/options.ts";
-import { parseAddress, wrongAddress } from "../config/address.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";

@@ -1,9 +1,9 @@
 import type { FleetStatus, NodeView, SessionList, SessionView } from "@meridian/admin";
+import { nearest } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
-import { nearest } from "../config/nearest.ts";
-import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { channelOpener } from "../connection/certificates.ts";
+import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { fittingTable, terminalWidth, type Column } from "../output/fitting-table.ts";

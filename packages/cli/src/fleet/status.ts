@@ -1,4 +1,5 @@
 import type { ClusterStatus, NodeView } from "@meridian/admin";
+import { counted } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
@@ -7,7 +8,6 @@ import { fittingTable, terminalWidth, type Column } from "../output/fitting-tabl
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { lookAtFleet } from "./fleet.ts";
-import { counted } from "../text/counted.ts";
 
 /** Options of `status`. */
 export interface StatusChoice extends PlatformChoice {

@@ -1,12 +1,11 @@
 import type { LostHome, Meridian, MoveStep } from "@meridian/client";
+import { counted, line } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { counted } from "../text/counted.ts";
-import { line } from "../text/visible.ts";
 
 /** Options of `zone move`. */
 export interface MoveFlags {

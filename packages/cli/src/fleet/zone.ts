@@ -1,13 +1,12 @@
 import type { ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
+import { line, listOf } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { print, printJson } from "../output/print.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
-import { line } from "../text/visible.ts";
-import { listOf } from "../text/list.ts";
+import { print, printJson } from "../output/print.ts";
 import { noteWildcard } from "../output/wildcard.ts";
 
 /** Settings of a zone as the command line gives them. */

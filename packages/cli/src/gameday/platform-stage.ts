@@ -2,6 +2,7 @@ import { createInterface } from "node:readline/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { FleetStatus } from "@meridian/admin";
+import { durationText } from "@meridian/input";
 import type { PlatformCalls } from "@meridian/transport";
 
 import { onPlatform } from "../chaos/chaos.ts";
@@ -11,7 +12,6 @@ import { CommandError, hasCode } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { note } from "../output/print.ts";
-import { durationText } from "../text/duration.ts";
 import type { Names } from "./names.ts";
 import type { Stage } from "./play.ts";
 import type { Step } from "./scenario.ts";

@@ -1,6 +1,7 @@
+import { durationText } from "@meridian/input";
+
 import { textOf } from "../bench/run.ts";
 import { table } from "../output/table.ts";
-import { durationText } from "../text/duration.ts";
 import type { LoadResult } from "./load.ts";
 import type { DoneStep } from "./play.ts";
 

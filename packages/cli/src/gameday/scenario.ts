@@ -1,7 +1,6 @@
+import { durationForm, millisecondsOf } from "@meridian/input";
+import { readDocument } from "@meridian/input/document";
 import { z } from "zod";
-
-import { readDocument } from "../config/document.ts";
-import { durationForm, millisecondsOf } from "../text/duration.ts";
 
 /** One step of a game day. All fields except `within` are mutually exclusive. */
 export interface Step {

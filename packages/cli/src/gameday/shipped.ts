@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
-import { readText } from "../config/text.ts";
+import { readText } from "@meridian/input";
 
 const folder = new URL("../../gamedays/", import.meta.url);
 const ending = ".yaml";

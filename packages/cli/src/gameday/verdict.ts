@@ -1,7 +1,6 @@
 import type { ConsistencyScore } from "@meridian/admin";
+import { counted, durationText } from "@meridian/input";
 
-import { counted } from "../text/counted.ts";
-import { durationText } from "../text/duration.ts";
 import type { Abort, Scenario } from "./scenario.ts";
 import type { WriteLedger, WriteReport } from "./write-ledger.ts";
 

@@ -1,5 +1,7 @@
 import type { ChildList, Meridian } from "@meridian/client";
-import type { CopiedNode } from "@meridian/doors";
+import { type CopiedNode, readSource, startOf } from "@meridian/connectors";
+import { parseSource, type SourceOptions, usualTarget } from "@meridian/connectors/address";
+import { OperatorError } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
@@ -7,7 +9,6 @@ import { CommandError, hasCode, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { restoreGuarded } from "./access-lists.ts";
-import { parseSource, readSource, type SourceOptions, startOf, usualTarget } from "./source.ts";
 
 /** Options of `meridian import`. */
 export interface ImportOptions extends DataOptions, SourceOptions {
@@ -32,7 +33,7 @@ export async function importData(
     if (!to.startsWith("/")) throw usageError(`the path begins with a slash; found "${to}"`);
     const nodes = await readSource(source, to, options, tellNowAndThen("read")).catch(
       (error: unknown) => {
-        if (error instanceof CommandError) throw error;
+        if (error instanceof OperatorError) throw error;
         const { message } = error as Error;
         throw new CommandError(exitCodes.unavailable, "IO", `${address}: ${message}`);
       },
@@ -43,7 +44,7 @@ export async function importData(
     let deleted = 0;
     const copied = await restoreGuarded(meridian, records, tellNowAndThen("written"), async () => {
       if (source.kind !== "zookeeper") await keepEmptyKeys(meridian, nodes);
-      const start = await startOf(source, to);
+      const start = startOf(source, to);
       if (options.delete === true) deleted = await deleteOthers(meridian, to, start, nodes);
     });
     return { from: address, to, ...copied, deleted };

@@ -1,10 +1,9 @@
 import type { Meridian } from "@meridian/client";
-import type { SourceEvent } from "@meridian/doors";
+import { type SourceEvent, startOf } from "@meridian/connectors";
 
-import { type Move, sourceEvents } from "./move.ts";
 import { isInternal, readRecord } from "./move-record.ts";
+import { type Move, sourceEvents } from "./move.ts";
 import { digestOf, parentOf, TargetCopy } from "./target-copy.ts";
-import { startOf } from "../import/source.ts";
 
 /** A path where the target differs from the source. */
 export interface Difference {
@@ -33,7 +32,7 @@ export async function compare(
 ): Promise<Compared> {
   const stored = await readRecord(meridian, move.to);
   await using target = await TargetCopy.watch(meridian, move.to);
-  const start = await startOf(move.source, move.to);
+  const start = startOf(move.source, move.to);
   const source = new Map<string, string>();
   /** Mismatched nodes, with every value seen at the source. An undefined value means absent. */
   const suspects = new Map<string, Set<string | undefined>>();

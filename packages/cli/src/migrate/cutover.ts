@@ -1,12 +1,12 @@
 import { createInterface } from "node:readline/promises";
 
 import type { Meridian } from "@meridian/client";
-import type { SourceEvent } from "@meridian/doors";
+import type { SourceEvent } from "@meridian/connectors";
+import { parseSource, type SourceOptions } from "@meridian/connectors/address";
 
 import { interruption } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
-import { parseSource, type SourceOptions } from "../import/source.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";

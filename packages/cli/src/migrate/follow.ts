@@ -1,11 +1,11 @@
-import type { DataOptions } from "../data/options.ts";
+import type { SourceOptions } from "@meridian/connectors/address";
+import { counted, durationText } from "@meridian/input";
+
 import { interruption } from "../data/interruption.ts";
+import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
-import type { SourceOptions } from "../import/source.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { printJson } from "../output/print.ts";
-import { counted } from "../text/counted.ts";
-import { durationText } from "../text/duration.ts";
 import { moveOf } from "./move-options.ts";
 import { followSource } from "./move.ts";
 import { StatusLine } from "./status-line.ts";

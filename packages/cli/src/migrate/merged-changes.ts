@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 
-import type { SourceEvent, SourceNode } from "@meridian/doors";
+import type { SourceEvent, SourceNode } from "@meridian/connectors";
 
 /** Number of paths at which a batch is full. */
 const pathsMax = 2_000;

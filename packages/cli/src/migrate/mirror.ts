@@ -1,5 +1,5 @@
 import type { AccessEntry, Meridian, MultiOperation } from "@meridian/client";
-import type { SourceEvent, SourceNode } from "@meridian/doors";
+import type { SourceEvent, SourceNode } from "@meridian/connectors";
 
 import { CommandError, hasCode } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";

@@ -1,14 +1,14 @@
 import type { Meridian } from "@meridian/client";
-import type { SourceEvent } from "@meridian/doors";
-
-import { usageError } from "../failure/command-error.ts";
+import type { SourceEvent } from "@meridian/connectors";
 import {
   type ImportSource,
   parseSource,
   placeOf,
   type SourceOptions,
   usualTarget,
-} from "../import/source.ts";
+} from "@meridian/connectors/address";
+
+import { usageError } from "../failure/command-error.ts";
 import type { Move } from "./move.ts";
 import type { StatusLine } from "./status-line.ts";
 
@@ -46,7 +46,7 @@ async function* eventsOf(
   onRead: (count: number) => void,
   signal: AbortSignal,
 ): AsyncGenerator<SourceEvent, undefined> {
-  const { followConsul, followEtcd, followZookeeper } = await import("@meridian/doors");
+  const { followConsul, followEtcd, followZookeeper } = await import("@meridian/connectors");
   const { kind, part } = source;
   const place = await placeOf(source, options);
   if (kind === "consul") {

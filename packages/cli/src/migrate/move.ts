@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Meridian } from "@meridian/client";
-import type { SourceEvent } from "@meridian/doors";
+import { type SourceEvent, startOf } from "@meridian/connectors";
+import type { ImportSource } from "@meridian/connectors/address";
+import { OperatorError } from "@meridian/input";
 
 import { CommandError, hasCode } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
-import { type ImportSource, startOf } from "../import/source.ts";
 import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
 import { encodeRecord, readRecord, recordPath, type StoredRecord } from "./move-record.ts";
@@ -128,7 +129,7 @@ async function openMirror(
   stored: StoredRecord,
   { onKept }: MoveListener,
 ): Promise<Mirror> {
-  const start = await startOf(source, to);
+  const start = startOf(source, to);
   const kind = source.kind === "zookeeper" ? source.kind : "etcd";
   const options = { to, kind, start, overwrite, nowMs: () => Date.now(), onKept } as const;
   return await Mirror.open(meridian, stored, options);
@@ -146,7 +147,7 @@ export async function* sourceEvents(
   try {
     for (;;) {
       const { done, value } = await all.next().catch((error: unknown) => {
-        if (error instanceof CommandError) throw error;
+        if (error instanceof OperatorError) throw error;
         throw new SourceError(`${address}: ${(error as Error).message}`);
       });
       if (done === true) return undefined;

@@ -1,18 +1,18 @@
 import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
-import type { SourceNode } from "@meridian/doors";
+import type { SourceNode } from "@meridian/connectors";
+import type { SourceOptions } from "@meridian/connectors/address";
+import { counted } from "@meridian/input";
 
 import { channelOpener } from "../connection/certificates.ts";
 import { findPlatform } from "../connection/whereabouts.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
-import type { SourceOptions } from "../import/source.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { knownNodes, withChannel } from "../fleet/fleet.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { usageOf } from "../plan/grow.ts";
-import { counted } from "../text/counted.ts";
 import { moveOf } from "./move-options.ts";
 import { type Move, sourceEvents } from "./move.ts";
 import { StatusLine } from "./status-line.ts";

@@ -1,10 +1,11 @@
+import { durationText } from "@meridian/input";
+
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { durationText } from "../text/duration.ts";
 import { type MoveRecord, readRecord } from "./move-record.ts";
 
 /** The record is written at least this often while the source is followed. */

@@ -1,6 +1,7 @@
+import type { SourceOptions } from "@meridian/connectors/address";
+
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
-import type { SourceOptions } from "../import/source.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";

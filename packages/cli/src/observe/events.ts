@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { FleetEvent, FleetEventList } from "@meridian/admin";
+import { durationText } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
 import { channelOpener } from "../connection/certificates.ts";
@@ -10,7 +11,6 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { durationText } from "../text/duration.ts";
 
 /** Options of `meridian events`. */
 export interface EventsChoice extends PlatformChoice {

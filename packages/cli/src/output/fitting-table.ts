@@ -1,4 +1,5 @@
-import { visible } from "../text/visible.ts";
+import { visible } from "@meridian/input";
+
 import { table } from "./table.ts";
 
 /** A table column, which may be dropped on a narrow terminal. */

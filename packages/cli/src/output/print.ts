@@ -1,4 +1,4 @@
-import { escapeJson, visibleLines } from "../text/visible.ts";
+import { escapeJson, visibleLines } from "@meridian/input";
 
 /** Writes to stdout and waits for the flush, so that exiting does not truncate the output. */
 export function print(text: string | Uint8Array): Promise<void> {

@@ -1,4 +1,4 @@
-import { visible } from "../text/visible.ts";
+import { visible } from "@meridian/input";
 
 /**
  * Renders a borderless table with two spaces between columns, suitable for `awk`. Control

@@ -1,4 +1,5 @@
-import { durationText } from "../text/duration.ts";
+import { durationText } from "@meridian/input";
+
 import type { RegionLoss, ZoneLoss } from "./region-loss.ts";
 
 /** Recovery point and recovery time objectives for the loss of a region. */

@@ -1,3 +1,4 @@
+import { bytesOf, counted } from "@meridian/input";
 import type { Channel } from "@meridian/transport";
 import type { IUsageResponse } from "@meridian/wire";
 
@@ -8,8 +9,6 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { knownNodes, withChannel } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { counted } from "../text/counted.ts";
-import { bytesOf } from "../text/size.ts";
 import { type Bounds, type Forecast, forecast, type Measure, type Trend } from "./forecast.ts";
 
 /** Options of `meridian plan grow`. */

@@ -1,3 +1,5 @@
+import { line, listOf } from "@meridian/input";
+
 import type { Output } from "../command/options.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import { readFleet } from "../deployment/fleet.ts";
@@ -5,11 +7,9 @@ import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { line } from "../text/visible.ts";
 import { roundTripMs } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
 import { bestPlacement, costOf, type Placement, type PlacementCost } from "./strict-writes.ts";
-import { listOf } from "../text/list.ts";
 
 /** Options of `meridian plan latency`. */
 export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {

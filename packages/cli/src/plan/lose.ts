@@ -1,11 +1,11 @@
+import { counted, line } from "@meridian/input";
+
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { counted } from "../text/counted.ts";
-import { line } from "../text/visible.ts";
 import { brokenGoals, type Goals, lossText, pauseText } from "./goals.ts";
 import { platformOfFile, runningPlatform } from "./placed-platform.ts";
 import { loseRegion, type RegionLoss } from "./region-loss.ts";

@@ -1,9 +1,9 @@
 import type { FleetStatus } from "@meridian/admin";
+import { defaultZones, zonesOwnedBy } from "@meridian/server/topology";
 import type { IZone } from "@meridian/wire";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { nodeConfig, readFleet } from "../deployment/fleet.ts";
-import { defaultZones, zonesOwnedBy } from "../config/default-zones.ts";
 import { askTopology, lookAtFleet } from "../fleet/fleet.ts";
 import { findGroup } from "../fleet/group.ts";
 import { roundTripMs } from "../wan/round-trip-times.ts";

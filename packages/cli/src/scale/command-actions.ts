@@ -1,4 +1,5 @@
-import { addressForm, parseAddress } from "../config/address.ts";
+import { addressForm, parseAddress } from "@meridian/input";
+
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { fillCommand, runCommand } from "../deployment/node-command.ts";
 import { usageError } from "../failure/command-error.ts";

@@ -1,8 +1,8 @@
 import type { FleetStatus } from "@meridian/admin";
+import { parseAddress, wrongAddress } from "@meridian/input";
 import type { MetricsServer } from "@meridian/metrics";
 
 import type { Output } from "../command/options.ts";
-import { parseAddress, wrongAddress } from "../config/address.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { FleetObserver } from "../dashboard/fleet-observer.ts";
 import { interruption, passes } from "../data/interruption.ts";

@@ -1,17 +1,20 @@
 import { existsSync, rmdirSync } from "node:fs";
 
-import { makeDirectory } from "../config/new-directory.ts";
-import { readNodeConfig, type NodeConfig } from "../config/node-config.ts";
-import { defaultAddress } from "../connection/default-node.ts";
+import { defaultAddress, makeDirectory } from "@meridian/input";
+import { restoreConfigured, type RunningNode, startConfigured } from "@meridian/server";
+import {
+  type NodeConfig,
+  readNodeConfig,
+  singleNode,
+  type SingleNodeOptions,
+} from "@meridian/server/config";
+
+import { type RestoreOptions, restoreSource } from "../backup/source.ts";
 import { nodeConfig, readFleet } from "../deployment/fleet.ts";
 import { usageError } from "../failure/command-error.ts";
 import type { ExitCode } from "../failure/exit-code.ts";
 import { failureOf, reportFailure } from "../failure/report.ts";
-import type { RunningNode } from "../node.ts";
-import { type RestoreOptions, restoreSource } from "../backup/source.ts";
-import { restoreConfigured, startConfigured } from "./configured-node.ts";
 import { ServiceNotices } from "./service-notices.ts";
-import { singleNode, type SingleNodeOptions } from "./single-node.ts";
 
 /** An IPC message from a server process to the local platform that spawned it. */
 export type ServerReport =

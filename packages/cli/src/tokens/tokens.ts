@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 
+import { replaceFile } from "@meridian/input";
 import { createSecretToken, readSecretTokens, type SecretToken } from "@meridian/security";
 import { isIdentityPart } from "@meridian/transport";
 
 import type { Output } from "../command/options.ts";
-import { replaceFile } from "../config/durable-file.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";

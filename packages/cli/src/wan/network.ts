@@ -1,6 +1,7 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 
-import { parseAddress } from "../config/address.ts";
+import { parseAddress } from "@meridian/input";
+
 import { openCircuit, type Send } from "./circuit.ts";
 import { systemClock, type Clock } from "./clock.ts";
 import { DelayLine } from "./delay-line.ts";

@@ -1,8 +1,7 @@
+import { ConfigError, readText } from "@meridian/input";
+import { readDocument } from "@meridian/input/document";
 import { z } from "zod";
 
-import { readDocument } from "../config/document.ts";
-import { ConfigError } from "../config/problem.ts";
-import { readText } from "../config/text.ts";
 import { measuredRoundTripTimes, type RoundTripTimes } from "./round-trip-times.ts";
 
 const schema: z.ZodType<RoundTripTimes> = z.strictObject({

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
+import { ConfigError } from "@meridian/input";
+import { parseNodeConfig, readNodeConfig } from "@meridian/server/config";
 import { expect, test } from "vitest";
 
-import { parseNodeConfig, readNodeConfig } from "../../src/config/node-config.ts";
-import { ConfigError } from "../../src/config/problem.ts";
 import { parseFleet } from "../../src/deployment/fleet.ts";
 
 const node = `node: eu-west-1

@@ -1,5 +1,5 @@
 import { connect, type Meridian, systemRuntime } from "@meridian/client";
-import type { SourceEvent, SourceNode } from "@meridian/doors";
+import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { Scene } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
 

@@ -1,16 +1,14 @@
 /** Times, sizes, lists and paths as people type them at a terminal. */
+import { parseSource } from "@meridian/connectors/address";
+import { bytesOf, listOf, millisecondsOf } from "@meridian/input";
 import { Command } from "commander";
 import { expect, test } from "vitest";
 
+import { momentOf } from "../../src/backup/source.ts";
 import { checkOptionPaths } from "../../src/command/option-paths.ts";
 import { checkPath } from "../../src/command/path-check.ts";
-import { momentOf } from "../../src/backup/source.ts";
 import { endpointsOf } from "../../src/connection/whereabouts.ts";
-import { parseSource } from "../../src/import/source.ts";
 import { wildcardAdvice } from "../../src/output/wildcard.ts";
-import { millisecondsOf } from "../../src/text/duration.ts";
-import { listOf } from "../../src/text/list.ts";
-import { bytesOf } from "../../src/text/size.ts";
 
 test("a backup is restored to a time that can mean only one", () => {
   const time = Date.UTC(2026, 11, 20, 10);

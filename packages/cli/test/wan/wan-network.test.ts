@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 
+import { portHolder } from "@meridian/input";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-import { portHolder } from "../../src/server/port-holder.ts";
 import { WanNetwork } from "../../src/wan/network.ts";
 import { ManualClock } from "./manual-clock.ts";
 

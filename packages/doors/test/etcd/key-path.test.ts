@@ -1,9 +1,9 @@
 import { validatePath } from "@meridian/tree";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+
 import { keyAt, keyOf, pathOf } from "../../src/etcd/keys/key-path.ts";
 import { spansOf } from "../../src/etcd/keys/key-spans.ts";
-import { rangeOf } from "../../src/sources/etcd-source.ts";
 
 const root = "/regions/us/etcd";
 const key = (text: string): string => keyOf(Buffer.from(text));
@@ -68,7 +68,6 @@ test("nodes that no key stands for have none", () => {
 });
 
 test("a range that ends in 0xff does not overflow", () => {
-  expect(rangeOf("a\xff").range_end).toEqual(Buffer.from([0x61, 0xc3, 0xc0]));
   const source = { list: () => [] } as never;
   const spansTo = (to: string) => spansOf(source, "/etcd", { from: "/a", to }).spans;
   expect(spansTo("/a\xff")).toEqual(spansTo("/b"));

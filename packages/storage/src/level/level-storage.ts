@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { makeBufferRoom } from "./buffer-room.ts";
 import { toStorageError } from "./level-error.ts";
 import { DirectoryFiles, moveInto, syncDirectory } from "./files.ts";
 import { inspectLevel } from "./inspection.ts";
@@ -144,7 +143,6 @@ class LevelMedium implements Medium {
   }
 
   hasRoom(bytes: number): boolean | Promise<boolean> {
-    makeBufferRoom(bytes);
     return this.#reserve.hasRoom(bytes);
   }
 

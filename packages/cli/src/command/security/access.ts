@@ -1,3 +1,4 @@
+import { listOf } from "@meridian/input";
 import { Argument, type Command, InvalidArgumentError } from "commander";
 
 import type { GrantOptions } from "../../access/access-commands.ts";
@@ -5,7 +6,6 @@ import type { AuditOptions } from "../../access/audit.ts";
 import type { DataOptions } from "../../data/options.ts";
 import { dataCommand } from "../data-command.ts";
 import { wholeNumber } from "../options.ts";
-import { listOf } from "../../text/list.ts";
 
 const load = () => import("../../access/access-commands.ts");
 

@@ -1,2 +1,0 @@
-export { decodedLines, decodeText, EncodingError } from "./encoding.ts";
-export { parseJson } from "./json.ts";

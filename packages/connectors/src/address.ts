@@ -1,0 +1,89 @@
+import { InputError, listens, readPem } from "@meridian/input";
+
+import type { SourceTls } from "./sources/source-place.ts";
+
+/** Another system, and which part of it to copy. */
+export interface ImportSource {
+  readonly kind: "zookeeper" | "etcd" | "consul";
+  /** Servers of one cluster, any of which may be down. */
+  readonly servers: readonly Server[];
+  /** Chroot or key prefix; "" for everything. */
+  readonly part: string;
+}
+
+interface Server {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Credentials for reading from a source system. */
+export interface SourceOptions {
+  readonly auth?: string | undefined;
+  /** Files with certificates, as etcdctl names them. */
+  readonly cacert?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+}
+
+const ports = { zookeeper: 2181, etcd: 2379, consul: 8500 } as const;
+/** The expected source address format, for messages. */
+export const sourceForm =
+  "zookeeper://HOST:PORT,…/CHROOT, or etcd:// or consul:// with HOST:PORT,…/PREFIX";
+/** Connect timeout for a server, after which the next one is tried. */
+const answerMsMax = 3_000;
+
+/** Reads an address such as `zookeeper://10.0.0.7:2181/app`. @throws {InputError} */
+export function parseSource(text: string): ImportSource {
+  const [, kind, list = "", part = ""] =
+    /^(zookeeper|etcd|consul):\/\/([^/]+)(\/.*)?$/.exec(text) ?? [];
+  const servers = list.split(",").map((each): Server | undefined => {
+    const [, host, port] = /^(\[[^\]]+\]|[^:]+)(?::(\d{1,5}))?$/.exec(each) ?? [];
+    if (host === undefined || Number(port ?? 0) > 65_535) return undefined;
+    const usual = ports[kind as ImportSource["kind"]];
+    return { host: host.replaceAll(/^\[|\]$/g, ""), port: Number(port ?? usual) };
+  });
+  const known = servers.filter((server) => server !== undefined);
+  const isKnown = kind === "zookeeper" || kind === "etcd" || kind === "consul";
+  if (!isKnown || known.length < servers.length) {
+    const meant = meantSource(text);
+    const tail = meant === undefined ? "" : ` (did you mean ${meant}?)`;
+    throw new InputError(`the source is ${sourceForm}; found "${text}"${tail}`);
+  }
+  // A lone trailing slash is not a key prefix.
+  const isAll = part === "/";
+  return {
+    kind,
+    servers: known,
+    part: kind === "zookeeper" || isAll ? part.replace(/\/+$/, "") : part,
+  };
+}
+
+/** Suggests an address whose scheme is inferred from its well-known port. */
+function meantSource(text: string): string | undefined {
+  const [, address = "", port] = /^(?:\w+:\/*)*([^/]+:(\d+).*)$/.exec(text) ?? [];
+  const [kind] = Object.entries(ports).find(([, usual]) => usual === Number(port)) ?? [];
+  return kind === undefined ? undefined : `${kind}://${address}`;
+}
+
+/** Returns connection settings for the first reachable server, or else for the first one listed. */
+export async function placeOf(
+  { servers }: ImportSource,
+  { auth, cacert, cert, key }: SourceOptions,
+): Promise<Server & { readonly auth: string | undefined; readonly tls: SourceTls | undefined }> {
+  const read = (file: string | undefined): Buffer | undefined =>
+    file === undefined ? undefined : readPem(file);
+  const isSecure = (cacert ?? cert ?? key) !== undefined;
+  const tls = isSecure ? { ca: read(cacert), cert: read(cert), key: read(key) } : undefined;
+  const [first] = servers;
+  if (first === undefined) throw new InputError(`the source is ${sourceForm}`);
+  for (const server of servers.length === 1 ? [] : servers) {
+    const host = server.host.includes(":") ? `[${server.host}]` : server.host;
+    if (await listens(`${host}:${server.port}`, answerMsMax)) return { ...server, auth, tls };
+  }
+  return { ...first, auth, tls };
+}
+
+/** The default target: the path at which the region's door serves the data under its old names. */
+export function usualTarget({ kind, part }: ImportSource, region: string): string {
+  return `/regions/${region}${kind === "zookeeper" ? part : `/${kind}`}`;
+}

@@ -1,0 +1,31 @@
+/** ZooKeeper's encoding, opcodes and records, which the door shares with `@meridian/connectors`. */
+export { JuteReader } from "./zookeeper/jute/reader.ts";
+export type { Shape } from "./zookeeper/jute/shape.ts";
+export { JuteWriter } from "./zookeeper/jute/writer.ts";
+export { PacketReader } from "./zookeeper/packet-reader.ts";
+export { errorCode } from "./zookeeper/protocol/error-code.ts";
+export { opcode, xid } from "./zookeeper/protocol/opcode.ts";
+export {
+  type Access,
+  aclAndStat,
+  addWatchRequest,
+  authRequest,
+  connectRequest,
+  connectResponse,
+  createRequest,
+  dataAndStat,
+  errorOnly,
+  names,
+  namesAndStat,
+  nothing,
+  partHeader,
+  pathOnly,
+  pathVersion,
+  pathWatch,
+  replyHeader,
+  requestHeader,
+  setDataRequest,
+  statOnly,
+  watchEvent,
+} from "./zookeeper/protocol/record.ts";
+export { RootedPaths } from "./zookeeper/rooted-paths.ts";

@@ -1,0 +1,18 @@
+/** An expected failure. Its message tells an operator the cause and any remedy. */
+export class OperatorError extends Error {
+  override readonly name: string = "OperatorError";
+  /** Identifies the failure for programs. Codes are API; messages are not. */
+  readonly code: string;
+  constructor(code: string, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+/** An argument, or a file that it names, cannot be used. */
+export class InputError extends OperatorError {
+  override readonly name = "InputError";
+  constructor(message: string, options?: ErrorOptions) {
+    super("BAD_ARGUMENTS", message, options);
+  }
+}

@@ -1,0 +1,52 @@
+import { readFile } from "node:fs/promises";
+
+import { InputError, OperatorError } from "../errors.ts";
+import { decodeText, EncodingError } from "../text/encoding.ts";
+
+/** The argument that means stdin. */
+export const stdinMark = "-";
+/** Limit on stdin. Far above the default 1 MiB znode limit, which the server itself enforces. */
+const inputBytesMax = 64 * 1024 * 1024;
+
+/**
+ * Reads a text file, or stdin if `file` is `-` or undefined.
+ * @throws {InputError} if the input is unreadable or is not UTF-8 or UTF-16.
+ */
+export async function readInput(file: string | undefined): Promise<string> {
+  if (file === undefined || file === stdinMark) return textOf("stdin", await readStdin());
+  return textOf(file, await bytesOf(file));
+}
+
+/** @throws {InputError} */
+async function bytesOf(file: string): Promise<Uint8Array> {
+  try {
+    return await readFile(file);
+  } catch (error) {
+    throw new InputError(`${file} cannot be read: ${(error as Error).message}`);
+  }
+}
+
+/** Decodes text. @throws {InputError} with `name` in the message. */
+export function textOf(name: string, bytes: Uint8Array): string {
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error;
+    throw new InputError(`${name}: ${error.message}`);
+  }
+}
+
+/** All of stdin. @throws {OperatorError} TOO_LARGE above 64 MiB. */
+export async function readStdin(): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of process.stdin) {
+    chunks.push(chunk as Buffer);
+    bytes += (chunk as Buffer).byteLength;
+    if (bytes > inputBytesMax) {
+      const message = `stdin holds more than ${inputBytesMax / 2 ** 20} MiB`;
+      throw new OperatorError("TOO_LARGE", message);
+    }
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,34 @@
+export { plainText, plainValue } from "./documents/plain.ts";
+export { ConfigError } from "./documents/problem.ts";
+export { readText } from "./documents/text.ts";
+export { parseYaml } from "./documents/yaml-source.ts";
+export { yaml } from "./documents/yaml.ts";
+export { InputError, OperatorError } from "./errors.ts";
+export { replaceFile, syncDirectory } from "./files/durable-file.ts";
+export { faultOfPath } from "./files/file-path.ts";
+export { makeDirectory } from "./files/new-directory.ts";
+export { readPem } from "./files/pem.ts";
+export { readInput, readStdin, stdinMark, textOf } from "./files/read-input.ts";
+export {
+  type Address,
+  addressForm,
+  defaultAddress,
+  isLoopback,
+  isLoopbackHost,
+  meantAddress,
+  parseAddress,
+  withoutScheme,
+  wrongAddress,
+} from "./network/address.ts";
+export { describeHolder, type PortHolder, portHolder, portHolders } from "./network/port-holder.ts";
+export { anyListens, listens, type Open, probe } from "./network/probe.ts";
+export { decodeBase64 } from "./text/base64.ts";
+export { counted } from "./text/counted.ts";
+export { durationForm, durationText, limitText, millisecondsOf } from "./text/duration.ts";
+export { decodedLines, decodeText, EncodingError } from "./text/encoding.ts";
+export { parseJson } from "./text/json.ts";
+export { listOf } from "./text/list.ts";
+export { nearest } from "./text/nearest.ts";
+export { bytesOf, sizeForm } from "./text/size.ts";
+export { timeOf } from "./text/time.ts";
+export { escapeJson, line, visible, visibleLines } from "./text/visible.ts";

@@ -1,0 +1,13 @@
+export {
+  type DoorsConfig,
+  type Member,
+  type NodeConfig,
+  parseNodeConfig,
+  readNodeConfig,
+  type ZoneConfig,
+} from "./config/node-config.ts";
+export { filePath, pathSchema } from "./config/path-schema.ts";
+export { encryptionSchema, limitsSchema } from "./config/schema.ts";
+export type { Limits } from "./config/settings.ts";
+export { singleNode, type SingleNodeOptions } from "./config/single-node.ts";
+export { tokensSchema } from "./config/token-schema.ts";

@@ -1,0 +1,124 @@
+import { dirname, resolve } from "node:path";
+
+import { ConfigError, readText } from "@meridian/input";
+import { readDocument } from "@meridian/input/document";
+import type { TraceSettings } from "@meridian/metrics";
+import type { TokenSettings } from "@meridian/security";
+
+import type { Role } from "./role.ts";
+import { nodeConfigSchema } from "./schema.ts";
+import type {
+  BackendConfig,
+  DoorsConfig,
+  Limits,
+  LogLevel,
+  Member,
+  MetricsConfig,
+  NodeTls,
+  Timeouts,
+  ZoneConfig,
+} from "./settings.ts";
+import { tokensBelow } from "./token-schema.ts";
+
+export type { DoorConfig, DoorsConfig, LogLevel, Member, ZoneConfig } from "./settings.ts";
+
+/** The configuration that `meridian server` needs to run one node. Paths are absolute. */
+export interface NodeConfig {
+  readonly node: string;
+  readonly region: string;
+  readonly role: Role;
+  readonly group: string | undefined;
+  readonly listen: string;
+  /** Advertised address. Defaults to the node's address in the member list, then to `listen`. */
+  readonly advertise: string;
+  /** Data directory; undefined for an edge, which persists nothing. */
+  readonly data: string | undefined;
+  /** Members of the node's own Raft group, itself included; empty for an edge. */
+  readonly cluster: readonly Member[];
+  /** Members of the global tier, as seeds. */
+  readonly global: readonly Member[];
+  /**
+   * Members of the regional clusters, as seeds; the order of the regions is the order of
+   * preference.
+   */
+  readonly regions: Readonly<Record<string, readonly Member[]>>;
+  /** Edges that clients may be pointed to. */
+  readonly edges: readonly Member[];
+  /** Zone table to bootstrap the cluster with. Defaults to the built-in one. */
+  readonly zones: readonly ZoneConfig[] | undefined;
+  /**
+   * How a leader makes sure that a strict read is not stale: by asking a quorum, the default, or by
+   * a lease and clocks that run about equally fast. The same for all members of a cluster.
+   */
+  readonly reads?: "quorum" | "lease" | undefined;
+  /**
+   * What a member does when its data is gone and the others remember it: `stop`, the default, or
+   * `rejoin` its cluster by itself as a new member.
+   */
+  readonly dataLoss?: "stop" | "rejoin" | undefined;
+  readonly doors: DoorsConfig;
+  /** External systems that store parts of the region's tree, in order of preference. */
+  readonly backend?: readonly BackendConfig[] | undefined;
+  /** Certificates of the node. "off" confirms that it speaks plain text on purpose. */
+  readonly tls?: NodeTls | "off" | undefined;
+  /** Key file for encryption at rest. If undefined, data is stored unencrypted. */
+  readonly encryption?: { readonly keys: string } | undefined;
+  /** Token authentication settings. If undefined, the node accepts no tokens. */
+  readonly tokens?: TokenSettings | undefined;
+  /** HTTP listener for `/metrics`, `/livez` and `/readyz`; disabled if undefined. */
+  readonly metrics?: MetricsConfig | undefined;
+  /** Trace destination and sampling rate; tracing is disabled if undefined. */
+  readonly traces?: TraceSettings | undefined;
+  readonly timeouts: Timeouts;
+  readonly limits: Limits;
+  readonly log: { readonly level: LogLevel };
+}
+
+/**
+ * Reads the configuration of one node from a YAML file.
+ * @throws {ConfigError} when the file cannot be read or is not a valid configuration.
+ */
+export function readNodeConfig(file: string): NodeConfig {
+  const text = readText(file);
+  // No configuration of a node has this key, and every fleet file has it.
+  if (!/^(?:platform|\s*"platform")\s*:/m.test(text)) return parseNodeConfig(file, text);
+  const command = `\`meridian server --fleet ${file} --node NAME\``;
+  const message = `this is a fleet file: ${command} runs a node of it`;
+  throw new ConfigError(file, [{ line: 1, column: 1, path: "", message }]);
+}
+
+/** Like `readNodeConfig`, from text. Relative paths start from the file's directory. */
+export function parseNodeConfig(file: string, text: string): NodeConfig {
+  const raw = readDocument(file, text, nodeConfigSchema);
+  const own = [...raw.cluster, ...raw.edges].find(({ node }) => node === raw.node);
+  return {
+    ...raw,
+    group: raw.group,
+    advertise: raw.advertise ?? own?.address ?? raw.listen,
+    data: raw.data === undefined ? undefined : resolve(dirname(file), raw.data),
+    zones: raw.zones,
+    tls: typeof raw.tls === "object" ? below(dirname(file), raw.tls) : raw.tls,
+    backend: raw.backend?.map((each) => backendBelow(dirname(file), each)),
+    encryption: raw.encryption && { keys: resolve(dirname(file), raw.encryption.keys) },
+    tokens: raw.tokens === undefined ? undefined : tokensBelow(dirname(file), raw.tokens),
+  };
+}
+
+/** Resolves a backend's file paths against a directory. */
+function backendBelow(directory: string, backend: BackendConfig): BackendConfig {
+  const at = (path: string | undefined): string | undefined => path && resolve(directory, path);
+  const { auth, tls } = backend;
+  const files = tls && {
+    authority: resolve(directory, tls.authority),
+    certificate: at(tls.certificate),
+    key: at(tls.key),
+  };
+  return { ...backend, auth: at(auth), tls: files };
+}
+
+/** Resolves TLS file paths against a directory. */
+function below(directory: string, files: NodeTls): NodeTls {
+  const at = (path: string): string => resolve(directory, path);
+  const { authority, certificate, key } = files;
+  return { ...files, authority: at(authority), certificate: at(certificate), key: at(key) };
+}

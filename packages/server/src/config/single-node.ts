@@ -1,0 +1,62 @@
+import { resolve } from "node:path";
+
+import {
+  ConfigError,
+  defaultAddress,
+  InputError,
+  parseAddress,
+  wrongAddress,
+} from "@meridian/input";
+
+import { parseNodeConfig, type NodeConfig } from "./node-config.ts";
+
+/** Command-line options for a node without a configuration file. */
+export interface SingleNodeOptions {
+  readonly data?: string | undefined;
+  /** host:port */
+  readonly listen?: string | undefined;
+  readonly advertise?: string | undefined;
+  readonly node?: string | undefined;
+  readonly region?: string | undefined;
+}
+
+/** Default data directory, relative to the working directory. */
+const defaultData = "meridian-data";
+
+const everywhere: readonly string[] = ["0.0.0.0", "::"];
+
+/**
+ * Builds the configuration of a single-node platform: one region with one voter.
+ * @throws {InputError} for an invalid name or address.
+ */
+export function singleNode(options: SingleNodeOptions): NodeConfig {
+  const { data = defaultData, listen = defaultAddress, node = "local-1" } = options;
+  const { region = "local", advertise = listen } = options;
+  for (const [flag, address] of Object.entries({ listen, advertise })) {
+    if (parseAddress(address) !== undefined) continue;
+    throw new InputError(`--${flag} is ${wrongAddress(address)}`);
+  }
+  if (everywhere.includes(parseAddress(advertise)?.host ?? "")) {
+    throw new InputError(
+      `clients cannot connect to ${advertise}: say with --advertise HOST:PORT where they reach it`,
+    );
+  }
+  const role = "regional-voter";
+  const cluster = [{ node, region, role, address: advertise }];
+  const text = JSON.stringify({
+    node,
+    region,
+    role,
+    listen,
+    advertise,
+    data: resolve(data),
+    cluster,
+  });
+  try {
+    return parseNodeConfig("command line", text);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const [{ path, message } = { path: "", message: "" }] = error.problems;
+    throw new InputError(`--${path}: ${message}`);
+  }
+}

@@ -1,0 +1,44 @@
+import { isAbsolute, resolve } from "node:path";
+
+import { isLoopbackHost } from "@meridian/input";
+import type { TokenSettings } from "@meridian/security";
+import { z } from "zod";
+
+import { filePath } from "./path-schema.ts";
+
+const isUrl = (text: string): boolean => /^https?:/.test(text);
+/** Rejects plain HTTP except on loopback: replacing the keys in transit allows forged tokens. */
+export const isSafe = (text: string): boolean =>
+  !text.startsWith("http:") || (URL.canParse(text) && isLoopbackHost(new URL(text).hostname));
+
+const issuer = z.strictObject({
+  issuer: z.string().min(1),
+  jwks: filePath.refine(isSafe, "a file, or a URL with https"),
+  audience: z.string().min(1),
+});
+
+/** `tokens` of a node's configuration. */
+export const tokensSchema: z.ZodType<TokenSettings> = z
+  .strictObject({
+    issuers: z.array(issuer).default([]),
+    secrets: filePath.optional(),
+    admins: z.array(z.string().regex(/^(?:user|group):./, "user:NAME or group:NAME")).default([]),
+  })
+  .refine(
+    ({ issuers, secrets }) => issuers.length > 0 || secrets !== undefined,
+    "`issuers`, `secrets` or both",
+  );
+
+/** Settings with absolute paths, for a configuration in `directory`. */
+export function tokensBelow(directory: string, settings: TokenSettings): TokenSettings {
+  const at = (path: string): string => (isAbsolute(path) ? path : resolve(directory, path));
+  const { issuers, secrets, admins } = settings;
+  return {
+    admins,
+    secrets: secrets === undefined ? undefined : at(secrets),
+    issuers: issuers.map((each) => ({
+      ...each,
+      jwks: isUrl(each.jwks) ? each.jwks : at(each.jwks),
+    })),
+  };
+}

@@ -1,0 +1,110 @@
+import { join } from "node:path";
+
+import type { Configuration } from "@meridian/consensus";
+import { configurationCodec, type MemberData, openMemberData } from "@meridian/replica";
+import { type IncarnationChange, moveToIncarnation } from "@meridian/global";
+import { systemClock } from "@meridian/serving";
+import {
+  type Identity,
+  levelIdentity,
+  type LevelStorageOptions,
+  openLevelStorage,
+  rebuildLevelStorage,
+  refoundLevelStorage,
+  retireLevelStorage,
+  type Storage,
+} from "@meridian/storage";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { cipherOf } from "./data-keys.ts";
+import { writeLines } from "./divergence-file.ts";
+import type { Log } from "../observability/log.ts";
+
+/** Incarnation of a newly bootstrapped cluster. */
+const firstIncarnation = 1;
+
+/** A node's place in its cluster, as its configuration says. */
+export interface MemberPlace {
+  readonly cluster: string;
+  /** Regions whose znode exists in the initial tree. */
+  readonly regions: readonly string[];
+  readonly configuration: Configuration;
+}
+
+/**
+ * The incarnation of the cluster that a node's data belongs to. Without data it is `first`.
+ * @throws {StorageError}
+ */
+export async function storedIncarnation(
+  { data = "" }: NodeConfig,
+  first: number = firstIncarnation,
+): Promise<number> {
+  const identity = await levelIdentity(data, configurationCodec);
+  return identity?.incarnation ?? first;
+}
+
+/**
+ * Opens a member's persistent state in its data directory.
+ * @throws {StorageError} see `openMemberData`.
+ */
+export async function openData(
+  config: NodeConfig,
+  identity: Identity,
+  log: Log,
+): Promise<MemberData> {
+  const { node, role, cluster } = config;
+  const options = await storageOptions(config, identity, log);
+  const others = cluster.filter((peer) => peer.role !== "regional-observer" && peer.node !== node);
+  return await openMemberData({
+    open: () => openLevelStorage(options),
+    rebuild: () => rebuildLevelStorage(options),
+    witness: role === "witness",
+    otherVoters: others.length,
+    clock: systemClock,
+    log,
+  });
+}
+
+/** Prepares the data of a stopped member for another incarnation; see `moveToIncarnation`. */
+export function moveData(
+  config: NodeConfig,
+  storage: Storage,
+  change: IncarnationChange,
+  log: Log,
+): Promise<void> {
+  const { data = "" } = config;
+  const of = (identity: Identity): Promise<LevelStorageOptions> =>
+    storageOptions(config, identity, log);
+  const disk = {
+    make: async (identity: Identity, birth: string) =>
+      await openLevelStorage({ ...(await of(identity)), birth: () => birth }),
+    refound: async (
+      from: Identity,
+      identity: Identity,
+      configuration: IncarnationChange["configuration"],
+    ) => await refoundLevelStorage({ ...(await of(identity)), from, configuration }),
+    retire: async (identity: Identity) => await retireLevelStorage(await of(identity)),
+    keep: (name: string, lines: Iterable<string>) => writeLines(join(data, name), lines),
+  };
+  return moveToIncarnation(storage, change, disk, log);
+}
+
+/** Builds the storage options for a node's data directory. */
+export async function storageOptions(
+  config: NodeConfig,
+  identity: Identity,
+  log: Log,
+): Promise<LevelStorageOptions> {
+  const { role, data = "", limits } = config;
+  return {
+    directory: data,
+    ...(limits.reserveBytes === undefined ? {} : { reserveBytes: limits.reserveBytes }),
+    ...(limits.historyBytes === undefined ? {} : { pageBytesMax: limits.historyBytes }),
+    identity,
+    codec: configurationCodec,
+    create: true,
+    witness: role === "witness",
+    cipher: await cipherOf(config),
+    onNotice: (notice) => log.warn(notice, "storage"),
+  };
+}

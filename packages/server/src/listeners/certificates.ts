@@ -1,0 +1,79 @@
+import { X509Certificate } from "node:crypto";
+
+import { InputError, isLoopback } from "@meridian/input";
+import type { WatchedCertificates } from "@meridian/security";
+import { systemClock } from "@meridian/serving";
+import { identityOfNames, identityUri } from "@meridian/transport";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { baseName } from "../config/successor-name.ts";
+import { callerLog } from "../observability/caller-log.ts";
+import type { Log } from "../observability/log.ts";
+
+/**
+ * Loads and watches a node's certificates, or returns undefined if it serves plain text. Logs a
+ * warning if the node is open to other machines (see `isOpen`).
+ * @throws {InputError} for files that cannot be used.
+ */
+export async function certificatesOf(
+  config: NodeConfig,
+  log: Log,
+): Promise<WatchedCertificates | undefined> {
+  const { tls, listen } = config;
+  if (isOpen(config)) log.warn({ listen }, tls === undefined ? openNotice : halfOpenNotice);
+  if (tls === undefined || tls === "off") return undefined;
+  const { concernsOf, watchCertificates } = await import("@meridian/security");
+  try {
+    const watched = watchCertificates(
+      tls,
+      (error) => {
+        const message = "changed certificates cannot be used; the old ones stay";
+        log.error({ error: error.message }, message);
+      },
+      tls.plain === "accept" ? plainCallers(log) : undefined,
+    );
+    const look = (): void => {
+      const concerns = [
+        ...concernsOf(tls, watched.current, new Date()),
+        ...misfit(config, watched),
+      ];
+      for (const error of concerns) log.warn({ error }, "the certificates need attention");
+    };
+    look();
+    watched.onRenewal(() => {
+      log.info({ certificate: tls.certificate }, "certificates are renewed");
+      look();
+    });
+    return watched;
+  } catch (error) {
+    throw new InputError((error as Error).message);
+  }
+}
+
+/** Returns a warning if the certificate was issued to another identity: peers would reject it. */
+function misfit({ node, region }: NodeConfig, { current }: WatchedCertificates): string[] {
+  const identity = identityOfNames(new X509Certificate(current.certificate).subjectAltName);
+  if (identity === undefined) return [];
+  const isOwn = identity.role === "node" && baseName(identity.name) === baseName(node);
+  if (isOwn && identity.region === region) return [];
+  const whose = `the certificate is that of ${identityUri(identity)}`;
+  return [`${whose}, and this is the node ${node} in ${region}: others refuse it`];
+}
+
+/** Logs plain-text connections, at most once a minute per address. */
+function plainCallers(log: Log): (from: string) => void {
+  const told = callerLog(log, () => systemClock.nowMs(), "a caller speaks plain text");
+  return (from) => told({ from });
+}
+
+const openNotice =
+  "open to everybody who reaches this port: set `tls`, or `tls: off` to confirm plain text";
+
+const halfOpenNotice =
+  "open to everybody who reaches this port, until `plain: accept` is removed from `tls`";
+
+/** Whether other machines can call a node without a certificate, and `tls: off` is missing. */
+export function isOpen({ tls, listen }: Pick<NodeConfig, "tls" | "listen">): boolean {
+  const takesPlain = typeof tls === "object" ? tls.plain === "accept" : tls === undefined;
+  return takesPlain && !isLoopback(listen);
+}

@@ -1,0 +1,135 @@
+import { parseAddress } from "@meridian/input";
+import type { GroupMember } from "@meridian/replica";
+import { systemClock } from "@meridian/serving";
+import type { InputBudget, OnRefusal, RenewedTls, Services } from "@meridian/transport";
+import type { Encodable, IDoorClient, IDoorStatus } from "@meridian/wire";
+
+import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
+import type { Log } from "../observability/log.ts";
+import { type DoorWays, waysOf } from "./door-owner.ts";
+
+/** What the doors of a node lead to. */
+export interface DoorNode {
+  readonly services: Services;
+  /** Undefined for an edge. */
+  readonly member?: GroupMember | undefined;
+  readonly channelTo: DoorWays["channelTo"];
+  /** Certificates of the node, which its doors show too. */
+  readonly tls: RenewedTls | undefined;
+  /** Hears of callers that a door turns away. */
+  readonly onRefusal: OnRefusal;
+  /** Counts what clients have begun and not ended, at any port of the node. */
+  readonly input: InputBudget;
+}
+
+/** The ZooKeeper and etcd listeners of a node. */
+export class Doors {
+  readonly #config: NodeConfig;
+  readonly #log: Log;
+  #zookeeper: OpenDoor | undefined;
+  #etcd: OpenDoor | undefined;
+
+  constructor(config: NodeConfig, log: Log) {
+    this.#config = config;
+    this.#log = log;
+  }
+
+  /** Opens the configured doors. Rejects if an address is taken; `close` is needed even then. */
+  async open({ services, member, channelTo, tls, onRefusal, input }: DoorNode): Promise<void> {
+    const [config, log] = [this.#config, this.#log];
+    const { doors, region } = config;
+    const { coordination } = services;
+    const security = { tls, onRefusal };
+    if (Object.keys(doors).length === 0) return;
+    // Most nodes have no doors, and need no memory for them.
+    const { EtcdDoor, OwnerNode, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
+    if (doors.zookeeper !== undefined && coordination !== undefined) {
+      const place = placeOf(doors.zookeeper, region);
+      const own = new OwnNode(coordination, region);
+      const node =
+        member === undefined
+          ? own
+          : new OwnerNode({ own, ...waysOf(place.root, config, { member, channelTo }, log) });
+      const door = await ZookeeperDoor.open({
+        node,
+        ...place,
+        status: () => stateOf(services),
+        contents: member?.tree,
+        tellsPaths: () => member !== undefined && member.tree.rules === undefined,
+        security,
+        input,
+        bulk: coordination.bulk,
+        log,
+      });
+      log.info({ listen: door.address, root: place.root }, "ZooKeeper clients may connect");
+      this.#zookeeper = { system: "zookeeper", root: place.root, door };
+    }
+    if (doors.etcd !== undefined && member !== undefined) {
+      const { advertise, ...place } = doors.etcd;
+      const { host, port, root } = placeOf(place, region, "/etcd");
+      const random = Math.random;
+      const door = await EtcdDoor.open({
+        member,
+        host,
+        port,
+        root,
+        advertise,
+        security,
+        input,
+        random,
+        clock: systemClock,
+      });
+      log.info({ listen: door.address, root }, "etcd clients may connect");
+      this.#etcd = { system: "etcd", root, door };
+    }
+  }
+
+  /** The open doors, each with its clients. */
+  status(): readonly Encodable<IDoorStatus>[] {
+    return [this.#zookeeper, this.#etcd]
+      .filter((open) => open !== undefined)
+      .map(({ system, root, door }) => ({
+        system,
+        root,
+        address: door.address,
+        clients: door.clients(),
+      }));
+  }
+
+  /** Disconnects the clients, which continue at other nodes. */
+  async close(): Promise<void> {
+    await Promise.all([this.#zookeeper?.door.close(), this.#etcd?.door.close()]);
+  }
+}
+
+interface OpenDoor {
+  readonly system: "zookeeper" | "etcd";
+  readonly root: string;
+  readonly door: {
+    readonly address: string;
+    clients(): readonly Encodable<IDoorClient>[];
+    close(): Promise<void>;
+  };
+}
+
+/** Extends a node's services to report its doors. */
+export function withDoors(services: Services, doors: Doors): Services {
+  const { admin } = services;
+  if (admin === undefined) return services;
+  return { ...services, admin: { ...admin, doors: () => ({ doors: doors.status() }) } };
+}
+
+/** What ZooKeeper's monitoring programs want to know. */
+async function stateOf({ admin }: Services) {
+  const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
+  const status = await admin?.status(caller);
+  const { version = "", state = "", appliedIndex = 0, znodes: nodes = 0 } = status ?? {};
+  const { sessions = 0, uptimeMs = 0, members = [] } = status ?? {};
+  const followers = state === "leader" ? members.length : undefined;
+  return { version, state, appliedIndex, nodes, sessions, uptimeMs, followers };
+}
+
+function placeOf({ listen, root = "" }: DoorConfig, region: string, below = "") {
+  const { host = "127.0.0.1", port = 0 } = parseAddress(listen) ?? {};
+  return { host, port, root: root === "" ? `/regions/${region}${below}` : root };
+}

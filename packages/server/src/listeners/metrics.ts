@@ -1,0 +1,77 @@
+import { X509Certificate } from "node:crypto";
+import type { Socket } from "node:net";
+
+import { parseAddress } from "@meridian/input";
+import {
+  type EventJournal,
+  nodeFamilies,
+  serveMetrics,
+  type ProcessFacts,
+} from "@meridian/metrics";
+import type { OperationMeter } from "@meridian/serving";
+import {
+  createSocketServer,
+  type OnRefusal,
+  type RenewedTls,
+  type Services,
+} from "@meridian/transport";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import type { GrowthWatch } from "../observability/growth.ts";
+import { isOpen } from "./certificates.ts";
+
+/** The sources of a node's metrics. */
+export interface MeasuredNode {
+  readonly services: Services;
+  readonly meter: OperationMeter;
+  readonly tls: RenewedTls | undefined;
+  readonly onRefusal: OnRefusal;
+  readonly isReady: () => boolean;
+  readonly journal: Pick<EventJournal, "counts">;
+  /** Reports free disk space; undefined for a node without a data directory. */
+  readonly growth: Pick<GrowthWatch, "diskFreeBytes"> | undefined;
+}
+
+/** Serves a node's metrics and health endpoints, if configured. */
+export async function openMetrics(
+  config: NodeConfig,
+  node: MeasuredNode,
+): Promise<{ close(): Promise<void> }> {
+  const { metrics } = config;
+  if (metrics === undefined) return { close: () => Promise.resolve() };
+  const { host = "127.0.0.1", port = 0 } = parseAddress(metrics.listen) ?? {};
+  return serveMetrics(
+    { host: host.replace(/^\[|\]$/g, ""), port },
+    {
+      get ready() {
+        return node.isReady();
+      },
+      acceptor: metrics.certificates === "required" ? acceptorOf(node) : undefined,
+      families: async () => {
+        const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
+        const status = await node.services.admin?.status(caller);
+        const usage = await node.services.admin?.usage?.(caller);
+        const facts = { ...factsOf(config, node), links: usage?.links };
+        return nodeFamilies(status ?? {}, node.meter, facts);
+      },
+    },
+  );
+}
+
+/** Returns an acceptor that requires a client certificate. */
+function acceptorOf({ tls, onRefusal }: MeasuredNode) {
+  return (onSocket: (socket: Socket) => void) =>
+    createSocketServer({ tls, onSocket, onRefusal, takesHttp2: false });
+}
+
+function factsOf(config: NodeConfig, { tls, journal, growth }: MeasuredNode): ProcessFacts {
+  const { user, system } = process.cpuUsage();
+  const validTo = tls === undefined ? "" : new X509Certificate(tls.current.certificate).validTo;
+  return {
+    cpuSeconds: (user + system) / 1e6,
+    diskFreeBytes: growth?.diskFreeBytes,
+    certificateEndSeconds: tls === undefined ? undefined : Date.parse(validTo) / 1000,
+    events: journal.counts,
+    isOpen: isOpen(config),
+  };
+}

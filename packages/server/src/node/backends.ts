@@ -1,0 +1,28 @@
+import { parseSource, usualTarget } from "@meridian/connectors/address";
+import { readInput } from "@meridian/input";
+import type { OwnBackend } from "@meridian/region";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import type { BackendConfig } from "../config/settings.ts";
+
+/** The backends of a node's region. */
+export async function backendsOf({
+  backend = [],
+  region,
+}: Pick<NodeConfig, "backend" | "region">): Promise<readonly OwnBackend[]> {
+  return await Promise.all(backend.map((one) => backendOf(one, region)));
+}
+
+async function backendOf(
+  { address, root, auth, tls, acks }: BackendConfig,
+  region: string,
+): Promise<OwnBackend> {
+  const place = root ?? usualTarget(parseSource(address), region);
+  // Most nodes have no backend, and need no memory for the clients.
+  const { systemAt } = await import("@meridian/connectors");
+  const system = systemAt(address, place, async () => {
+    const proof = auth === undefined ? undefined : (await readInput(auth)).trim();
+    return { auth: proof, cacert: tls?.authority, cert: tls?.certificate, key: tls?.key };
+  });
+  return { system, isAwaited: acks !== "async" };
+}

@@ -1,0 +1,65 @@
+import type { AuditTrail, EventJournal, NodeTraces } from "@meridian/metrics";
+import type { OwnBackend } from "@meridian/region";
+import type { OnRefusal, RenewedTls, TokenVerifier } from "@meridian/transport";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
+import { certificatesOf } from "../listeners/certificates.ts";
+import { tokensOf } from "../listeners/tokens.ts";
+import { alarmingLog } from "../observability/alarms.ts";
+import { openAudit, turnedAway } from "../observability/audit.ts";
+import { openJournal } from "../observability/events.ts";
+import { GrowthWatch } from "../observability/growth.ts";
+import type { Log } from "../observability/log.ts";
+import { openTraces } from "../observability/traces.ts";
+import { backendsOf } from "./backends.ts";
+import type { Disposers } from "./disposers.ts";
+
+/** What a node opens once and keeps through all incarnations of its cluster. */
+export interface Dependencies {
+  readonly log: Log;
+  /** Certificates of the node; undefined for plain text. */
+  readonly tls: RenewedTls | undefined;
+  /** Verifies the tokens of callers; undefined if tokens are ignored. */
+  readonly tokens: TokenVerifier | undefined;
+  readonly journal: EventJournal;
+  readonly audit: AuditTrail;
+  /** Logs and audits a connection that a listener refuses. */
+  readonly onRefusal: OnRefusal;
+  /** Undefined if tracing is off. */
+  readonly traces: NodeTraces | undefined;
+  /** Undefined for an edge, which has no data directory. */
+  readonly growth: GrowthWatch | undefined;
+  /** External systems that hold parts of the region's tree. */
+  readonly backends: readonly OwnBackend[];
+}
+
+/**
+ * Opens the dependencies of a node.
+ * @throws {InputError} for certificates, tokens or keys that cannot be used.
+ */
+export async function openDependencies(
+  config: NodeConfig,
+  baseLog: Log,
+  disposers: Disposers,
+): Promise<Dependencies> {
+  const journal = openJournal(config, baseLog);
+  disposers.defer(() => journal.settled());
+  const log = alarmingLog(baseLog, journal);
+
+  const tls = await certificatesOf(config, log);
+  disposers.defer(() => tls?.close());
+  const tokens = await tokensOf(config, log);
+  disposers.defer(() => tokens?.close());
+
+  const audit = openAudit(config, log);
+  disposers.defer(() => audit.settled());
+  const traces = openTraces(config, clusterOf(config), log);
+  disposers.defer(() => traces?.close());
+  const growth = GrowthWatch.open(config, log);
+  disposers.defer(() => growth?.history.settled());
+
+  const onRefusal = turnedAway(audit, config, log);
+  const backends = await backendsOf(config);
+  return { log, tls, tokens, journal, audit, onRefusal, traces, growth, backends };
+}

@@ -1,0 +1,108 @@
+import type { Channel } from "@meridian/transport";
+import { zonesPath } from "@meridian/tree";
+import { Consistency } from "@meridian/wire";
+
+import { defaultZones, hasGlobalTier, zonesOwnedBy } from "../config/default-zones.ts";
+import type { NodeConfig, ZoneConfig } from "../config/node-config.ts";
+import type { Log } from "../observability/log.ts";
+
+type Member = Pick<Channel, "execute" | "status" | "topology">;
+
+/** Options for `FoundingZones`. */
+export interface FoundingOptions {
+  readonly config: NodeConfig;
+  /** Returns a connection to `host:port`. The provider of this function owns the connection. */
+  readonly connect: (address: string) => Member;
+  readonly log: Log;
+}
+
+const deadlineMs = 2_000;
+/** Polling rounds between log lines that report what the node is waiting for. */
+const toldRounds = 20;
+
+/**
+ * Finds the zone table that a cluster bootstraps with. Without a global tier, all regions must
+ * agree on which one owns `/`, so a joining region adopts the existing table. If no region has
+ * bootstrapped yet, the first by name does.
+ *
+ * Suppose a runs alone, and b and c join it. Both adopt a's table, so a owns `/`. If a does not
+ * respond, they wait: if b bootstrapped by itself, two regions would own `/` permanently.
+ */
+export class FoundingZones {
+  readonly #options: FoundingOptions;
+  #found: Buffer | undefined;
+  #asking = false;
+  #rounds = 0;
+
+  constructor(options: FoundingOptions) {
+    this.#options = options;
+    const { config } = options;
+    const known = config.zones ?? (hasGlobalTier(config) ? defaultZones : undefined);
+    if (known !== undefined) this.#found = textOf(known);
+    else if (this.#others().length === 0) this.#found = textOf(zonesOwnedBy(config.region));
+  }
+
+  /**
+   * The table as JSON. While it is undefined, each access starts a lookup unless one is running.
+   */
+  get table(): Buffer | undefined {
+    if (this.#found === undefined && !this.#asking) {
+      this.#asking = true;
+      void this.#ask().finally(() => (this.#asking = false));
+    }
+    return this.#found;
+  }
+
+  #others(): readonly string[] {
+    const { region, regions } = this.#options.config;
+    return Object.keys(regions).filter((name) => name !== region && regions[name]?.length !== 0);
+  }
+
+  async #ask(): Promise<void> {
+    const { config, log } = this.#options;
+    const others = this.#others();
+    const answers = await Promise.all(others.map((region) => this.#askRegion(region)));
+    const table = answers.find((answer) => typeof answer === "object");
+    const isFirst = others.every((region) => config.region < region);
+    if (table !== undefined) this.#found = table;
+    else if (isFirst && answers.every((answer) => answer === "unfounded")) {
+      this.#found = textOf(zonesOwnedBy(config.region));
+    } else if (this.#rounds % toldRounds === 0) {
+      const text = "waiting for another region to say which one owns /; `zones` says so as well";
+      log.warn({ regions: others }, text);
+    }
+    this.#rounds += 1;
+  }
+
+  /** The table of a region, "unfounded" if it has none yet, undefined if no node of it answers. */
+  async #askRegion(region: string): Promise<Buffer | "unfounded" | undefined> {
+    const { config, connect } = this.#options;
+    for (const { address, addressFrom } of config.regions[region] ?? []) {
+      try {
+        const answer = await tableAt(connect(addressFrom[config.region] ?? address));
+        if (answer !== undefined) return answer;
+      } catch {
+        // The next member may answer.
+      }
+    }
+    return undefined;
+  }
+}
+
+async function tableAt(member: Member): Promise<Buffer | "unfounded" | undefined> {
+  const { zones } = await member.topology({ deadlineMs });
+  if (zones.length > 0) {
+    const request = { get: { path: zonesPath }, consistency: Consistency.EVENTUAL };
+    const { response } = await member.execute(request, { deadlineMs });
+    const data = response?.node?.data;
+    return data === undefined ? undefined : Buffer.from(data);
+  }
+  // A member that has just started may have a table in its log. A leader that has applied all of
+  // its log has none.
+  const { state, appliedIndex, lastIndex } = await member.status({ deadlineMs });
+  return state === "leader" && appliedIndex === lastIndex ? "unfounded" : undefined;
+}
+
+function textOf(zones: readonly ZoneConfig[]): Buffer {
+  return Buffer.from(JSON.stringify(zones));
+}

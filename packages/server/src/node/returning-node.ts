@@ -1,0 +1,227 @@
+import { setTimeout as pause } from "node:timers/promises";
+
+import { GroupOperator } from "@meridian/admin";
+import { configurationCodec } from "@meridian/replica";
+import { addressFor } from "@meridian/serving";
+import { levelIdentity, retireLevelStorage } from "@meridian/storage";
+import { openChannel, type RenewedTls } from "@meridian/transport";
+import { type IMembership, MeridianError } from "@meridian/wire";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { baseName, nextName, withName } from "../config/successor-name.ts";
+import { storageOptions } from "../data/member-data.ts";
+import { certificatesOf } from "../listeners/certificates.ts";
+import type { Log } from "../observability/log.ts";
+import { type RunningNode, startNode } from "./start-node.ts";
+import { placeOf } from "./tier-options.ts";
+
+const changeMs = 30_000;
+const retryMs = 1_000;
+/** A member that is still active after this time is another process under the same name. */
+const silenceMs = 15_000;
+/** Timeout for asking other members for their cluster's incarnation. */
+const askMs = 2_000;
+
+/**
+ * Like `startNode`, but a member that has lost its data rejoins automatically. It must not reuse
+ * its old name, because it has forgotten its votes. It joins as a new member, `NAME.2`, and
+ * replaces the lost one once it has caught up. The new name is stored with the data.
+ */
+export async function startReturning(
+  config: NodeConfig,
+  options: { readonly log: Log },
+): Promise<RunningNode> {
+  const member = new ReturningMember(config, options.log);
+  await member.start();
+  return {
+    failed: member.failed,
+    retire: (leaving) => member.retire(leaving),
+    close: () => member.close(),
+  };
+}
+
+class ReturningMember {
+  readonly failed: Promise<never>;
+  readonly #config: NodeConfig;
+  readonly #log: Log;
+  #node: RunningNode | undefined;
+  #fail: (error: Error) => void = () => {};
+  #turn: Promise<void> = Promise.resolve();
+  #closed = false;
+
+  constructor(config: NodeConfig, log: Log) {
+    this.#config = config;
+    this.#log = log;
+    this.failed = new Promise<never>((_, reject) => {
+      this.#fail = reject;
+    });
+    this.failed.catch(() => {});
+  }
+
+  async start(): Promise<void> {
+    const { data = "", node } = this.#config;
+    const stored = await levelIdentity(data, configurationCodec);
+    const name = stored?.node ?? node;
+    const incarnation = stored === undefined ? await this.#incarnation() : undefined;
+    await this.#run(name, incarnation);
+    if (name !== node) this.#turn = this.#takeOver(name).catch(this.#fail);
+  }
+
+  async retire(leaving: readonly string[]): Promise<void> {
+    await this.#node?.retire(leaving);
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    await this.#turn;
+    await this.#node?.close();
+  }
+
+  async #run(name: string, incarnation?: number): Promise<void> {
+    const config = withName(this.#config, name);
+    const running = await startNode(config, { log: this.#log, incarnation });
+    this.#node = running;
+    running.failed.catch((error: Error) => {
+      if (error.name !== "AdmissionError") return this.#fail(error);
+      this.#turn = this.#turn.then(() => this.#comeBack(config, error)).catch(this.#fail);
+    });
+  }
+
+  /** Rejoins under a new name, because peers remember this name with different data. */
+  async #comeBack(lost: NodeConfig, reason: Error): Promise<void> {
+    await this.#node?.close();
+    const membership = await this.#membershipWithout(reason);
+    if (membership === undefined) return;
+    const name = await this.#join(membership);
+    if (name === undefined) return;
+    this.#log.warn(
+      { reason: reason.message, name },
+      "the data is lost: coming back as a new member",
+    );
+    await this.#clear(lost);
+    if (this.#closed) return;
+    await this.#run(name, membership.incarnation);
+    await this.#takeOver(name);
+  }
+
+  /**
+   * Waits until no member is active under this node's name, then returns the membership. The leader
+   * considers even a stopped member active until it has been silent for a while.
+   * @throws `reason` if another process keeps running under this name, since it has the data.
+   */
+  async #membershipWithout(reason: Error): Promise<IMembership | undefined> {
+    const sinceMs = performance.now();
+    for (;;) {
+      const membership = await this.#patiently((operator) => operator.membership());
+      const isServed = membership?.members.some(({ node, active }) => {
+        return active && baseName(node) === this.#config.node;
+      });
+      if (isServed !== true) return membership;
+      if (performance.now() - sinceMs > silenceMs) throw reason;
+      await pause(retryMs);
+    }
+  }
+
+  /** Sets the data of the refused member aside. */
+  async #clear(lost: NodeConfig): Promise<void> {
+    const stored = await levelIdentity(lost.data ?? "", configurationCodec);
+    if (stored === undefined) return;
+    await retireLevelStorage(await storageOptions(lost, stored, this.#log));
+  }
+
+  /** Asks the cluster to add a learner under the first free name. */
+  async #join({ members }: IMembership): Promise<string | undefined> {
+    const { advertise: address, region, role, group = "" } = this.#config;
+    for (let name = nextName(this.#config.node, members); ; name = nextName(name, [])) {
+      const add = [{ node: name, address, region, role, group }];
+      try {
+        const done = await this.#patiently((operator) => operator.change({ add }));
+        return done && name;
+      } catch (error) {
+        if (!(error instanceof MeridianError) || error.hint !== "name-used") throw error;
+      }
+    }
+  }
+
+  /** Replaces the lost member with the new one, which takes over its vote. Idempotent. */
+  async #takeOver(name: string): Promise<void> {
+    const { node, role, group = "" } = this.#config;
+    const membership = await this.#patiently((operator) => operator.membership());
+    const members = membership?.members ?? [];
+    const remove = members.flatMap(({ node: each }) => {
+      return each !== name && baseName(each) === node ? [each] : [];
+    });
+    const own = members.find((each) => each.node === name);
+    const isVoter = role !== "regional-observer";
+    if (remove.length === 0 && (own?.standing !== "learner" || !isVoter)) return;
+    const promote = isVoter ? [{ node: name, group }] : [];
+    await this.#patiently((operator) => operator.change({ promote, remove }));
+    this.#log.warn({ name, removed: remove }, "took the place of the lost member");
+  }
+
+  /** Retries a request on transient errors. Returns undefined if the node closes first. */
+  async #patiently<T>(ask: (operator: GroupOperator) => Promise<T>): Promise<T | undefined> {
+    const tls = await certificatesOf(this.#config, this.#log);
+    try {
+      while (!this.#closed) {
+        try {
+          return await ask(this.#operator(tls));
+        } catch (error) {
+          if (!isPassing(error)) throw error;
+          this.#log.info({ error: String(error) }, "the cluster cannot take this member yet");
+          await pause(retryMs);
+        }
+      }
+      return undefined;
+    } finally {
+      tls?.close();
+    }
+  }
+
+  #operator(tls: RenewedTls | undefined): GroupOperator {
+    const { region } = this.#config;
+    return new GroupOperator({
+      cluster: placeOf(this.#config).cluster,
+      seeds: this.#others(),
+      openChannel: (address) => openChannel(address, { tls }),
+      region,
+      deadlineMs: changeMs,
+      waitsFor: ({ hint }) => !this.#closed && ["learner-behind", "in-flight"].includes(hint),
+      nowMs: () => performance.now(),
+      pause: (forMs) => pause(forMs),
+    });
+  }
+
+  #others(): readonly string[] {
+    const { cluster, node, region } = this.#config;
+    return cluster.filter((peer) => peer.node !== node).map((peer) => addressFor(peer, region));
+  }
+
+  /** The incarnation that the other members are in; undefined if none of them answers. */
+  async #incarnation(): Promise<number | undefined> {
+    const tls = await certificatesOf(this.#config, this.#log);
+    const answers = this.#others().map(async (address) => {
+      const channel = openChannel(address, { tls, connectMs: askMs });
+      try {
+        return (await channel.status({ deadlineMs: askMs })).incarnation;
+      } catch {
+        return 0;
+      } finally {
+        channel.close();
+      }
+    });
+    const found = Math.max(0, ...(await Promise.all(answers)));
+    tls?.close();
+    return found === 0 ? undefined : found;
+  }
+}
+
+/** Whether an error is transient, such as unreachable peers, no leader or a pending change. */
+function isPassing(error: unknown): boolean {
+  if (!(error instanceof MeridianError)) return false;
+  const { code, hint } = error;
+  if (["REGION_UNAVAILABLE", "GLOBAL_UNAVAILABLE", "NOT_LEADER", "DEADLINE"].includes(code)) {
+    return true;
+  }
+  return ["CHANGE_EARLY", "OVERLOADED", "UNKNOWN"].includes(code) || hint === "loses-quorum";
+}

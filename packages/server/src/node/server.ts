@@ -1,0 +1,110 @@
+import type { ElectionWatch } from "@meridian/metrics";
+import type { MemberData } from "@meridian/replica";
+import { inStep, OperationMeter, systemClock, withInspection } from "@meridian/serving";
+import { InputBudget, serve, type Services } from "@meridian/transport";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
+import { openData } from "../data/member-data.ts";
+import { Doors, withDoors } from "../listeners/doors.ts";
+import { openMetrics } from "../listeners/metrics.ts";
+import { withZones } from "../listeners/zones.ts";
+import { refusedInspection, withAudit } from "../observability/audit.ts";
+import { watchEvents, withEvents } from "../observability/events.ts";
+import { withUsage } from "../observability/usage.ts";
+import { Channels, neighbours } from "./channels.ts";
+import type { Disposers } from "./disposers.ts";
+import { startEdge, startMember, type Tier, type TierContext } from "./tier.ts";
+
+/** A node in one incarnation of its cluster: its tier and the listeners in front of it. */
+export interface Server {
+  /** Undefined for an edge. */
+  readonly storage: MemberData["storage"] | undefined;
+  /** Reports the node as not serving and hands leadership to a node that is not `leaving`. */
+  retire(leaving: readonly string[]): Promise<void>;
+  /** Stops the listeners and the tier. The storage stays open. */
+  stop(): Promise<void>;
+}
+
+/** Interval at which the gRPC health service learns whether the tier is ready. */
+const readyPollMs = 100;
+
+/** Opens a node's storage, starts its tier and then its listeners. `disposers` closes them all. */
+export async function startServer(
+  config: NodeConfig,
+  incarnation: number,
+  dependencies: Omit<TierContext, "meter" | "channels">,
+  disposers: Disposers,
+): Promise<Server> {
+  const { log, tls, tokens, journal, onRefusal, growth } = dependencies;
+  const identity = { cluster: clusterOf(config), node: config.node, incarnation };
+  const data = config.data === undefined ? undefined : await openData(config, identity, log);
+  disposers.defer(() => data?.storage.close());
+  const stop = disposers.checkpoint();
+
+  const meter = new OperationMeter(() => systemClock.nowMs());
+  const channels = new Channels(tls);
+  const closeChannels = disposers.defer(() => channels.close());
+  const context = { ...dependencies, meter, channels };
+  const tier = data === undefined ? startEdge(config, context) : startMember(config, data, context);
+  const stopTier = disposers.defer(() => tier.stop());
+  const { member } = tier;
+  const events = watchEvents(journal, member, (it) => growth?.look(it, meter));
+  const stopEvents = disposers.defer(() => events.stop());
+
+  const doors = new Doors(config, log);
+  const services = servicesOf(config, tier, { ...context, doors, elections: events.elections });
+  const ports = { tls, onRefusal, input: new InputBudget() };
+  const grpc = await serve({
+    ...services,
+    ...ports,
+    listen: config.listen,
+    tokens,
+    neighbours,
+    onFault: (error) => log.error({ error: String(error) }, "a handler failed"),
+  });
+  disposers.defer(async () => {
+    // The tier stops first, so that it ends the streams of its clients itself.
+    await Promise.all([stopEvents(), stopTier(), closeChannels()]);
+    await grpc.close();
+  });
+
+  disposers.defer(() => doors.close());
+  await doors.open({ ...ports, services, member, channelTo: channels.to });
+
+  let isRetired = false;
+  const isReady = (): boolean => tier.ready && !isRetired;
+  const metrics = await openMetrics(config, { ...context, services, isReady });
+  disposers.defer(() => metrics.close());
+
+  tier.greet?.();
+  disposers.defer(inStep(systemClock, readyPollMs, () => grpc.setServing(isReady())));
+  return {
+    storage: data?.storage,
+    stop,
+    async retire(leaving) {
+      isRetired = true;
+      grpc.setServing(false);
+      await member?.handOver(leaving);
+    },
+  };
+}
+
+/** Adds the administrative methods that the server answers to the services of its tier. */
+function servicesOf(
+  config: NodeConfig,
+  tier: Tier,
+  context: TierContext & { readonly doors: Doors; readonly elections: ElectionWatch | undefined },
+): Services {
+  const { channels, doors, meter, growth, journal, elections, audit } = context;
+  const { member } = tier;
+  let services = withZones(tier.services(), { region: config.region, channelTo: channels.to });
+  services = withDoors(services, doors);
+  services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });
+  services = withEvents(services, journal, elections);
+  services = withAudit(services, audit, config);
+  if (services.admin === undefined) return services;
+  const rules = () => (member ?? tier).tree?.rules;
+  const admin = withInspection(services.admin, rules, refusedInspection(audit, config));
+  return { ...services, admin };
+}

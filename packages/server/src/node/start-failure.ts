@@ -1,0 +1,101 @@
+import {
+  describeHolder,
+  InputError,
+  OperatorError,
+  parseAddress,
+  portHolder,
+} from "@meridian/input";
+
+import type { NodeConfig } from "../config/node-config.ts";
+
+/** A node cannot start or go on: its port is taken, or its data directory is unusable. */
+export class StartError extends OperatorError {
+  override readonly name = "StartError";
+}
+
+/** Adds an explanation and advice to a node's fatal error. Unknown errors pass through. */
+export function startFailure(config: NodeConfig, cause: unknown): unknown {
+  if (!(cause instanceof Error)) return cause;
+  if (isPortTaken(cause)) return portTaken(config, cause);
+  if (cause.name === "ListenError" || isListening(cause)) return cannotListen(config, cause);
+  const what = `${config.node}: data directory ${config.data}`;
+  const fail = (code: string, message: string): StartError =>
+    new StartError(code, `${what} ${message}`, { cause });
+  if (cause.name === "AdmissionError") return fail("WIPED", `is refused: ${cause.message}`);
+  if (cause.name === "LostClusterError") return fail("LOST", `is new, but ${cause.message}`);
+  if (cause.name !== "StorageError") return cause;
+  switch ((cause as Error & { code?: string }).code) {
+    case "IN_USE":
+      return fail("IN_USE", "is in use by another process; one directory serves one process");
+    case "WRONG_IDENTITY":
+      return fail("WRONG_IDENTITY", `belongs to another node or cluster: ${cause.message}`);
+    case "SEALED": {
+      const [, what = ""] = cause.message.split("] ");
+      return fail("SEALED", `does not open: ${what}; add it to the file of \`encryption.keys\``);
+    }
+    case "FULL":
+      return fail("FULL", `is on a full disk: ${cause.message}`);
+    case "CORRUPT":
+    case "MISSING":
+    case "NO_SNAPSHOT":
+      return fail(
+        "CORRUPT",
+        `is damaged: ${cause.message}. The node will not guess. Keep the directory to look at, ` +
+          "and restore the node from a backup, or remove it from its cluster and add it anew",
+      );
+    case undefined:
+    default:
+      return fail("IO", `cannot be read or written: ${cause.message}`);
+  }
+}
+
+function cannotListen(config: NodeConfig, cause: Error): InputError {
+  const { code } = cause as Error & { readonly code: string };
+  const { key, address } = listenerOf(config, cause);
+  const why = listenFaults[code] ?? `the system refuses it (${code})`;
+  const message = `${config.node}: cannot listen at ${address}: ${why}; change \`${key}\``;
+  return new InputError(message, { cause });
+}
+
+/** Explanations of listen failures, by system error code. */
+const listenFaults: Readonly<Record<string, string>> = {
+  EACCES: "ports below 1024 need a permission of their own",
+  EADDRNOTAVAIL: "this machine has no such address",
+  ENOTFOUND: "no address has this name",
+  UNKNOWN: "no address has this name",
+};
+
+function isPortTaken(error: Error): boolean {
+  return (error as Error & { code?: unknown }).code === "EADDRINUSE";
+}
+
+/** Whether an error comes from the `listen` system call, for metrics or a door. */
+function isListening(error: Error): boolean {
+  return (error as Error & { syscall?: unknown }).syscall === "listen";
+}
+
+function portTaken(config: NodeConfig, cause: Error): StartError {
+  const { key, address } = listenerOf(config, cause);
+  const holder = describeHolder(portHolder(parseAddress(address)?.port ?? 0));
+  const message = `${config.node}: ${address} is taken${holder}; free it or change \`${key}\``;
+  return new StartError("PORT_IN_USE", message, { cause });
+}
+
+/** Which of a node's addresses an error is about, with its key in the configuration. */
+function listenerOf(
+  { listen, metrics, doors }: NodeConfig,
+  cause: Error,
+): { readonly key: string; readonly address: string } {
+  const { port } = cause as Error & { readonly port?: number };
+  const others = {
+    "metrics.listen": metrics?.listen,
+    "doors.zookeeper.listen": doors.zookeeper?.listen,
+    "doors.etcd.listen": doors.etcd?.listen,
+  };
+  if (port !== undefined && parseAddress(listen)?.port !== port) {
+    for (const [key, address = ""] of Object.entries(others)) {
+      if (parseAddress(address)?.port === port) return { key, address };
+    }
+  }
+  return { key: "listen", address: listen };
+}

@@ -1,0 +1,90 @@
+import type { IncarnationChange } from "@meridian/global";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { moveData, storedIncarnation } from "../data/member-data.ts";
+import type { Log } from "../observability/log.ts";
+import { loopDelay } from "../observability/loop-delay.ts";
+import { openDependencies } from "./dependencies.ts";
+import { Disposers } from "./disposers.ts";
+import { startServer } from "./server.ts";
+
+/** A node that serves until it is closed. */
+export interface RunningNode {
+  /** Rejects when the node must not go on, for a reason that its operator has to know. */
+  readonly failed: Promise<never>;
+  /**
+   * Sends new clients elsewhere and hands leadership over, so that closing interrupts no client.
+   * `leaving` names the nodes that close at the same time.
+   */
+  retire(leaving: readonly string[]): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** How a node starts. */
+export interface StartOptions {
+  readonly log: Log;
+  /** Incarnation of the cluster that a node without data joins. Default: the first. */
+  readonly incarnation?: number | undefined;
+}
+
+/**
+ * Starts one node. When its cluster enters a new incarnation, the node moves its data and restarts
+ * its server. A start that fails leaves nothing open.
+ * @throws {StorageError | ListenError | InputError}
+ */
+export async function startNode(config: NodeConfig, options: StartOptions): Promise<RunningNode> {
+  const disposers = new Disposers();
+  try {
+    return await start(config, options, disposers);
+  } catch (error) {
+    // The operator needs the cause of the failed start, not an error of the cleanup.
+    await disposers.dispose().catch(() => {});
+    throw error;
+  }
+}
+
+async function start(
+  config: NodeConfig,
+  options: StartOptions,
+  disposers: Disposers,
+): Promise<RunningNode> {
+  loopDelay(); // The first call starts the measurement.
+  let fail: (error: Error) => void = () => {};
+  const failed = new Promise<never>((_, reject) => {
+    fail = reject;
+  });
+  failed.catch(() => {});
+  let isClosed = false;
+  let restarts = Promise.resolve();
+  const onIncarnation = (change: IncarnationChange): void => {
+    restarts = restarts.then(() => restart(change)).catch(fail);
+  };
+
+  const dependencies = await openDependencies(config, options.log, disposers);
+  const context = { ...dependencies, fail, onIncarnation };
+  const first =
+    config.data === undefined ? 0 : await storedIncarnation(config, options.incarnation);
+  const closeServer = disposers.checkpoint();
+  let server = await startServer(config, first, context, disposers);
+
+  async function restart(change: IncarnationChange): Promise<void> {
+    if (isClosed || server.storage === undefined) return;
+    await server.stop();
+    await moveData(config, server.storage, change, dependencies.log);
+    await closeServer();
+    if (!isClosed) server = await startServer(config, change.incarnation, context, disposers);
+  }
+
+  return {
+    failed,
+    async retire(leaving) {
+      await restarts;
+      await server.retire(leaving);
+    },
+    async close() {
+      isClosed = true;
+      await restarts;
+      await disposers.dispose();
+    },
+  };
+}

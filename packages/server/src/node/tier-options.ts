@@ -1,0 +1,116 @@
+import type { Configuration, VoterGroup } from "@meridian/consensus";
+import { electionTiming, type GroupRank } from "@meridian/global";
+import { memberLimits, type ReplicaTiming } from "@meridian/replica";
+import type { TopologyNode } from "@meridian/serving";
+
+import type { Member, NodeConfig } from "../config/node-config.ts";
+import { clusterOf, tierOf } from "../config/role.ts";
+import type { MemberPlace } from "../data/member-data.ts";
+
+/** The place of a node in its cluster. */
+export function placeOf(config: NodeConfig): MemberPlace {
+  const { cluster } = config;
+  return {
+    cluster: clusterOf(config),
+    regions: regionsOf(config),
+    configuration: configurationOf(cluster),
+  };
+}
+
+/** Regions that have a node of their own in the tree from the beginning. */
+export function regionsOf({ role, region, regions }: NodeConfig): readonly string[] {
+  const own = tierOf(role) === "regional" ? [region] : [];
+  return [...new Set([...own, ...Object.keys(regions)])].sort();
+}
+
+/** Groups in the order of the members: the first is preferred for leadership. */
+export function configurationOf(members: readonly Member[]): Configuration {
+  const voters = members.filter(({ role }) => role !== "regional-observer");
+  const names = new Set(voters.map(({ group = "voters" }) => group));
+  const groups: VoterGroup[] = [...names].map((name) => ({
+    name,
+    voters: voters.filter(({ group = "voters" }) => group === name).map(({ node }) => node),
+    weight: 1,
+  }));
+  return {
+    groups,
+    learners: members.filter(({ role }) => role === "regional-observer").map(({ node }) => node),
+    witnesses: members.filter(({ role }) => role === "witness").map(({ node }) => node),
+    outgoingGroups: [],
+    autoLeave: false,
+  };
+}
+
+/**
+ * Members of a region are near each other: they notice a lost leader within about a second, and get
+ * one append at a time.
+ */
+const regionalTiming = {
+  tickMs: 100,
+  electionTicks: 10,
+  electionJitterTicks: 6,
+  heartbeatTicks: 3,
+  leaseTicks: 10,
+  appendsMax: 1,
+};
+
+/** Election and heartbeat timing of a member, in ticks. */
+export function timingOf(config: NodeConfig): ReplicaTiming {
+  const { groups } = configurationOf(config.cluster);
+  const rank = Math.max(
+    0,
+    groups.findIndex(({ name }) => name === config.group),
+  );
+  const timing: Omit<ReplicaTiming, "reads"> =
+    tierOf(config.role) === "global"
+      ? electionTiming(Math.min(rank, 2) as GroupRank)
+      : regionalTiming;
+  const { tickMs = timing.tickMs, heartbeatMs, electionMs } = config.timeouts;
+  const ticks = (ms: number | undefined, fallback: number): number =>
+    ms === undefined ? fallback : Math.max(1, Math.round(ms / tickMs));
+  const electionTicks = ticks(electionMs, timing.electionTicks);
+  return {
+    tickMs,
+    electionTicks,
+    electionJitterTicks: timing.electionJitterTicks,
+    heartbeatTicks: ticks(heartbeatMs, timing.heartbeatTicks),
+    leaseTicks: Math.min(timing.leaseTicks, electionTicks),
+    ...(timing.appendsMax === undefined ? {} : { appendsMax: timing.appendsMax }),
+    ...(config.reads === "lease" ? { reads: config.reads } : {}),
+  };
+}
+
+/** The configured limits of a node, with defaults filled in. */
+export function limitsOf({ limits, timeouts }: NodeConfig): typeof memberLimits {
+  const { sessionMinMs, sessionMaxMs, leaderlessMs } = timeouts;
+  return {
+    timeoutMinMs: sessionMinMs ?? memberLimits.timeoutMinMs,
+    timeoutMaxMs: sessionMaxMs ?? memberLimits.timeoutMaxMs,
+    leaderlessMaxMs: leaderlessMs ?? memberLimits.leaderlessMaxMs,
+    streamsMax: limits.streamsMax ?? memberLimits.streamsMax,
+    writesMax: limits.writesMax ?? memberLimits.writesMax,
+    writeBytesMax: limits.writeBytesMax ?? memberLimits.writeBytesMax,
+    snapshotEntries: limits.snapshotEntries ?? memberLimits.snapshotEntries,
+    keptEntries: limits.keptEntries ?? memberLimits.keptEntries,
+    callers: limits.callers,
+  };
+}
+
+/** All nodes that a configuration names, each once. */
+export function topologyOf(config: NodeConfig): readonly TopologyNode[] {
+  const { cluster, global, regions, edges } = config;
+  const members = [...cluster, ...global, ...Object.values(regions).flat(), ...edges];
+  const nodes = new Map<string, TopologyNode>();
+  for (const { node, region, role, group = "", address, addressFrom } of members) {
+    nodes.set(node, {
+      node,
+      region,
+      role,
+      group,
+      address: node === config.node ? config.advertise : address,
+      addressFrom,
+      cluster: clusterOf({ role, region }),
+    });
+  }
+  return [...nodes.values()];
+}

@@ -1,0 +1,169 @@
+import { EdgeObserver } from "@meridian/edge";
+import { GlobalMember, type IncarnationChange } from "@meridian/global";
+import { defaultRetention, RegionalMember } from "@meridian/region";
+import {
+  AdmissionError,
+  type GroupMember,
+  type GroupMemberOptions,
+  type MemberData,
+} from "@meridian/replica";
+import { type OperationMeter, systemClock } from "@meridian/serving";
+import {
+  createPeerTransport,
+  type PeerHandler,
+  type PeerIdentity,
+  type PeerTransport,
+  type RenewedTls,
+  type Services,
+} from "@meridian/transport";
+import type { Tree } from "@meridian/tree";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf, tierOf } from "../config/role.ts";
+import { loopDelay } from "../observability/loop-delay.ts";
+import type { PeerTraffic } from "../observability/usage.ts";
+import { version } from "../version.ts";
+import { type Channels, neighbours } from "./channels.ts";
+import type { Dependencies } from "./dependencies.ts";
+import { EarlierHistory } from "./earlier-history.ts";
+import { FoundingZones } from "./founding.ts";
+import { PeerAddresses } from "./peer-addresses.ts";
+import { configurationOf, limitsOf, regionsOf, timingOf, topologyOf } from "./tier-options.ts";
+
+/** What a server needs of a global member, a regional member or an edge. */
+export interface Tier {
+  /** Whether it can serve clients. */
+  readonly ready: boolean;
+  services(): Services;
+  /** The tree of an edge. A member's tree is `member.tree`. */
+  readonly tree?: Tree;
+  /** Undefined for an edge. */
+  readonly member?: GroupMember;
+  /** Called once the listeners are open. */
+  greet?(): void;
+  stop(): void;
+}
+
+/** What a tier needs of its server. */
+export interface TierContext extends Dependencies {
+  readonly meter: OperationMeter;
+  readonly channels: Channels;
+  /** Called when the node must not go on. */
+  readonly fail: (error: Error) => void;
+  /** Called when the cluster enters a new incarnation. */
+  readonly onIncarnation: (change: IncarnationChange) => void;
+}
+
+const memoryBytes = (): number => process.memoryUsage.rss();
+
+/** Starts the tier of a node that has no Raft group. */
+export function startEdge(config: NodeConfig, context: TierContext): Tier {
+  const { log, meter, audit, traces, channels } = context;
+  const { node, region, regions } = config;
+  return new EdgeObserver({
+    node,
+    region,
+    log,
+    memoryBytes,
+    loopDelay,
+    meter,
+    traces,
+    record: audit.record,
+    version: version(),
+    upstreams: Object.keys(regions),
+    topology: topologyOf(config),
+    follow: channels.follow,
+    clock: systemClock,
+    random: Math.random,
+    limits: limitsOf(config),
+    mirrorBytesMax: config.limits.mirrorBytes,
+  });
+}
+
+/** Starts a member of the global tier or of a region. */
+export function startMember(config: NodeConfig, data: MemberData, context: TierContext): Tier {
+  const { log, fail, onIncarnation, tls, meter, audit, traces, backends, channels } = context;
+  const { storage, tree } = data;
+  const { follow, operate, traffic } = channels;
+  const { node, region, role, group = "", cluster } = config;
+  const tier = tierOf(role) === "global" ? "global" : "regional";
+  const name = clusterOf(config);
+  const founding = new FoundingZones({ config, connect: channels.to, log });
+  const earlier = new EarlierHistory({
+    config,
+    connect: channels.to,
+    onLost: fail,
+    appliedIndex: () => tree.appliedIndex,
+  });
+  const options: GroupMemberOptions = {
+    operate,
+    place: { node, region, tier, cluster: name },
+    incarnation: storage.identity.incarnation,
+    role,
+    group,
+    storage,
+    log,
+    memoryBytes,
+    loopDelay,
+    meter,
+    traces,
+    record: audit.record,
+    version: version(),
+    configuration: configurationOf(cluster),
+    timing: timingOf(config),
+    tree,
+    connect: (handler, noted, reported) => {
+      const addresses = new PeerAddresses(config, noted, reported);
+      return connect(config, storage.identity, { handler, addresses, tls, traffic });
+    },
+    topology: topologyOf(config),
+    clock: systemClock,
+    random: Math.random,
+    fatal(error) {
+      if (error instanceof AdmissionError) return fail(error);
+      // Durability can no longer be promised: end before any client hears otherwise.
+      log.error({ error: error.message }, "stopping: the storage failed");
+      process.exit(1);
+    },
+    limits: limitsOf(config),
+    bootstrap() {
+      const zones = founding.table;
+      if (zones === undefined || !earlier.isNone) return undefined;
+      return { kind: "bootstrap", cluster: name, regions: regionsOf(config), zones };
+    },
+  };
+  if (tier === "global") return new GlobalMember({ ...options, onIncarnation });
+  const { awayMs = defaultRetention.awayMs } = config.timeouts;
+  const { deletionsMax = defaultRetention.deletionsMax } = config.limits;
+  const retention = { awayMs, deletionsMax };
+  return new RegionalMember({ ...options, follow, retention, backends });
+}
+
+/** What a member's connections to its peers need. */
+interface PeerAccess {
+  readonly handler: PeerHandler;
+  readonly addresses: PeerAddresses;
+  readonly tls: RenewedTls | undefined;
+  readonly traffic: PeerTraffic;
+}
+
+function connect(
+  config: NodeConfig,
+  identity: PeerIdentity,
+  { handler, addresses, tls, traffic }: PeerAccess,
+): PeerTransport {
+  return createPeerTransport({
+    identity: { ...identity, address: config.advertise },
+    tls,
+    neighbours,
+    resolve: (node) => addresses.of(node),
+    birthOf: (peer) => handler.birthOf?.(peer),
+    onSent: (peer, bytes) => traffic.add(peer, bytes),
+    onPeerDown(peer, isGone) {
+      addresses.onDown(peer);
+      handler.onPeerDown(peer, isGone);
+    },
+    onDismissed: (peer) => handler.onDismissed?.(peer),
+    onSuperseded: (peer) => handler.onSuperseded?.(peer),
+  });
+}

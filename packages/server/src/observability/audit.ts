@@ -1,0 +1,101 @@
+import { join } from "node:path";
+
+import { AuditTrail } from "@meridian/metrics";
+import { systemClock } from "@meridian/serving";
+import type { AdminHandlers, Caller, Eventually, OnRefusal, Services } from "@meridian/transport";
+
+import { MeridianError } from "@meridian/wire";
+import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
+import type { Log } from "./log.ts";
+import { callerLog } from "./caller-log.ts";
+
+/** Opens the audit records of a node, which are kept in its data directory. */
+export function openAudit({ node, data }: NodeConfig, log: Log): AuditTrail {
+  return new AuditTrail({
+    node,
+    file: data === undefined ? undefined : join(data, "audit.jsonl"),
+    wallMs: () => systemClock.wallMs(),
+    onFailure: (error) => log.error({ error: error.message }, "audit records are not kept"),
+  });
+}
+
+/** Returns a handler that logs and audits rejected connections. */
+export function turnedAway(trail: AuditTrail, config: NodeConfig, log: Log): OnRefusal {
+  const tell = callerLog(log, () => systemClock.nowMs(), "refused a caller");
+  const position = { cluster: clusterOf(config), index: 0 };
+  return (refusal) => {
+    tell(refusal);
+    const act = { action: "connect", path: "", isRefused: true, ...position };
+    trail.record({ who: [], ...refusal, ...act });
+  };
+}
+
+/** Returns a handler that audits denied requests for operator-only information. */
+export function refusedInspection(
+  trail: AuditTrail,
+  config: NodeConfig,
+): (action: string, caller: Caller) => void {
+  const position = { cluster: clusterOf(config), index: 0 };
+  return (action, { identities: who = [], address: from }) => {
+    trail.record({ who, from, action, path: "", isRefused: true, ...position });
+  };
+}
+
+/** Extends a node's services to serve its audit records and to audit operator actions. */
+export function withAudit(services: Services, trail: AuditTrail, config: NodeConfig): Services {
+  const { admin } = services;
+  if (admin === undefined) return services;
+  const cluster = clusterOf(config);
+  /** Wraps an operator call so that it is audited once it succeeds. */
+  const recorded = <Request, Answer>(
+    action: string,
+    call: (request: Request, caller: Caller) => Eventually<Answer>,
+  ): ((request: Request, caller: Caller) => Promise<Answer>) => {
+    return async (request, caller) => {
+      const answer = await call(request, caller);
+      const { identities: who = [], address: from } = caller;
+      trail.record({ who, from, action, path: "", isRefused: false, cluster, index: 0 });
+      return answer;
+    };
+  };
+  const { membership, roster, zones } = admin;
+  const audited: AdminHandlers = {
+    ...admin,
+    audit: (request) => trail.list(request),
+    transferLeadership: recorded("transferLeadership", (request, caller) =>
+      admin.transferLeadership(request, caller),
+    ),
+    ...(admin.forcePromote && {
+      forcePromote: recorded("forcePromote", (request, caller) => {
+        if (admin.forcePromote !== undefined) return admin.forcePromote(request, caller);
+        throw new MeridianError("UNSUPPORTED", "this node promotes no group");
+      }),
+    }),
+    ...(zones && {
+      zones: {
+        ...zones,
+        put: recorded("putZone", (request, caller) => zones.put(request, caller)),
+        remove: recorded("removeZone", (request, caller) => zones.remove(request, caller)),
+      },
+    }),
+    ...(roster && {
+      roster: {
+        list: (request, caller) => roster.list(request, caller),
+        end: recorded("endSession", (request, caller) => roster.end(request, caller)),
+      },
+    }),
+    ...(membership && {
+      membership: {
+        members: (caller) => membership.members(caller),
+        changeMembers: recorded("changeMembers", (request, caller) =>
+          membership.changeMembers(request, caller),
+        ),
+        holdLeadership: recorded("holdLeadership", (request, caller) =>
+          membership.holdLeadership(request, caller),
+        ),
+      },
+    }),
+  };
+  return { ...services, admin: audited };
+}

@@ -1,0 +1,167 @@
+import { join } from "node:path";
+
+import { type Configuration, votersOf } from "@meridian/consensus";
+import { ElectionWatch, EventJournal, StateWatch } from "@meridian/metrics";
+import type { GroupMember } from "@meridian/replica";
+import { inStep, mirrorsOf, systemClock } from "@meridian/serving";
+import type { EventHandlers, Services } from "@meridian/transport";
+import { MeridianError } from "@meridian/wire";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
+import type { Log } from "./log.ts";
+
+/** Interval at which a node's state is polled for changes. */
+const periodMs = 1_000;
+/** Kinds of events that callers may add. */
+const notable: readonly string[] = ["violation", "note"];
+
+/** Opens a node's event journal, which is stored in its data directory. */
+export function openJournal({ node, region, role, data }: NodeConfig, log: Log): EventJournal {
+  return new EventJournal({
+    node,
+    cluster: clusterOf({ role, region }),
+    file: data === undefined ? undefined : join(data, "events.jsonl"),
+    wallMs: () => systemClock.wallMs(),
+    onFailure: (error) => log.warn({ error: error.message }, "events are not kept on disk"),
+  });
+}
+
+/** Handle to a node's running event recorder. */
+export interface EventWatch {
+  /** Undefined for an edge, which belongs to no group. */
+  readonly elections: ElectionWatch | undefined;
+  stop(): void;
+}
+
+/**
+ * Records a node's state changes as events. An edge has only the alarms raised by its log. `onLook`
+ * is called on each poll of the member, once a second.
+ */
+export function watchEvents(
+  journal: EventJournal,
+  member: GroupMember | undefined,
+  onLook: (member: GroupMember) => void,
+): EventWatch {
+  if (member === undefined) return { elections: undefined, stop: () => {} };
+  const { node, cluster, region } = member.place;
+  const wallMs = (): number => member.clock.wallMs();
+  const regionOf = (name: string): string => {
+    return member.topology.find((each) => each.node === name)?.region ?? region;
+  };
+  const states = new StateWatch(journal, regionOf);
+  const elections = new ElectionWatch({ journal, node, cluster, regionOf, wallMs });
+  member.replica.listen({
+    onSoftState: (soft) => elections.look(soft),
+    onExpired: (count) => {
+      const text = `${count === 1 ? "a session" : `${count} sessions`} of ${cluster} expired`;
+      const cause = "no sign of life of their clients";
+      journal.add({ key: `session/${cluster}/expired/`, kind: "session", text, cause });
+    },
+  });
+  const look = (): void => {
+    elections.look(member.replica.soft);
+    const members = memberRoles(member.replica.configuration);
+    states.look({ status: briefStatus(member), members, zones: member.tree.zones() });
+    onLook(member);
+  };
+  return { elections, stop: inStep(systemClock, periodMs, look) };
+}
+
+/**
+ * The part of a member's status that events derive from. The full status includes a tree digest,
+ * which is too expensive to compute every second.
+ */
+function briefStatus(member: GroupMember): Parameters<StateWatch["look"]>[0]["status"] {
+  const { place, replica, tree } = member;
+  const { node, region, cluster } = place;
+  const { role: state } = replica.soft;
+  const partitionState = member.partitionState();
+  const progress = state === "leader" ? [...replica.status().progress] : [];
+  const others = progress.filter(([name]) => name !== node);
+  const members = others.map(([name, { active }]) => ({ node: name, active }));
+  const mirrors = mirrorsOf(member, tree);
+  return { node, region, cluster, state, partitionState, members, mirrors };
+}
+
+/** Extends a node's services to serve its events and to record operator actions as events. */
+export function withEvents(
+  services: Services,
+  journal: EventJournal,
+  elections: ElectionWatch | undefined,
+): Services {
+  const { admin } = services;
+  if (admin === undefined) return services;
+  const { roster, membership } = admin;
+  const note = (text: string, key: string): void => {
+    journal.add({ key: `operator/${key}`, kind: "operator", text, cause: "" });
+  };
+  return {
+    ...services,
+    admin: {
+      ...admin,
+      events: handlersOf(journal),
+      async transferLeadership(request, caller) {
+        elections?.expect("an operator moved the leadership");
+        return await admin.transferLeadership(request, caller);
+      },
+      ...(roster === undefined
+        ? {}
+        : {
+            roster: {
+              list: (request, caller) => roster.list(request, caller),
+              async end(request, caller) {
+                const answer = await roster.end(request, caller);
+                const id = request.sessionId;
+                if (answer.ended === true) note(`an operator ended session ${id}`, `session/${id}`);
+                return answer;
+              },
+            },
+          }),
+      ...(membership === undefined
+        ? {}
+        : {
+            membership: {
+              members: (caller) => membership.members(caller),
+              changeMembers: (request, caller) => membership.changeMembers(request, caller),
+              async holdLeadership(request, caller) {
+                const answer = await membership.holdLeadership(request, caller);
+                const { group } = request;
+                const text =
+                  group === "" ? "leadership is held no longer" : `leadership is held in ${group}`;
+                if (answer.changed === true) note(text, `hold/${group}`);
+                return answer;
+              },
+            },
+          }),
+    },
+  };
+}
+
+function handlersOf(journal: EventJournal): EventHandlers {
+  return {
+    list: (request) => journal.list(request),
+    note({ event }) {
+      if (event === undefined || event.text === "" || !notable.includes(event.kind)) {
+        const message = `expected an event with a text, of the kind ${notable.join(" or ")}`;
+        throw new MeridianError("BAD_ARGUMENTS", message);
+      }
+      const { fromMs, level, key, ...facts } = event;
+      const times = fromMs === 0 ? {} : { fromMs };
+      const named = key === "" ? `${event.kind}/${event.text}` : key;
+      const graded = level === "" ? "info" : level;
+      const toMs = event.toMs === 0 ? {} : { toMs: event.toMs };
+      const { toMs: _, ...rest } = facts;
+      return { sequence: journal.add({ ...rest, key: named, level: graded, ...times, ...toMs }) };
+    },
+  };
+}
+
+/** Maps each member of a group to its role: voter, witness or learner. */
+function memberRoles(configuration: Configuration): ReadonlyMap<string, string> {
+  const { learners, witnesses } = configuration;
+  const voters = votersOf(configuration).map((node): [string, string] => {
+    return [node, witnesses.includes(node) ? "witness" : "voter"];
+  });
+  return new Map([...learners.map((node): [string, string] => [node, "learner"]), ...voters]);
+}

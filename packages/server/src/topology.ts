@@ -1,0 +1,12 @@
+export { defaultZones, zonesOwnedBy } from "./config/default-zones.ts";
+export { type Role, type TierName, tierOf } from "./config/role.ts";
+export { baseName } from "./config/successor-name.ts";
+export {
+  addressOf,
+  formatTopology,
+  parseTopology,
+  readTopology,
+  regionsOf,
+  type Topology,
+  type TopologyNode,
+} from "./config/topology.ts";

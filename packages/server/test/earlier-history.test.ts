@@ -1,0 +1,40 @@
+import { expect, test, vi } from "vitest";
+
+import { parseNodeConfig } from "../src/config/node-config.ts";
+import { EarlierHistory, type EarlierHistoryOptions } from "../src/node/earlier-history.ts";
+
+const [east, north] = ["east", "north"].map((region, at) => {
+  return { node: `${region}-1`, region, role: "regional-voter", address: `127.0.0.1:${7400 + at}` };
+});
+const config = parseNodeConfig(
+  "east.yaml",
+  JSON.stringify({
+    node: "east-1",
+    region: "east",
+    role: "regional-voter",
+    listen: "127.0.0.1:7400",
+    data: "data",
+    cluster: [east],
+    regions: { east: [east], north: [north] },
+  }),
+);
+
+/** Whether a cluster that has applied some entries counts as lost, as another region follows it. */
+async function isLost(appliedIndex: number, followedIndex: number): Promise<boolean> {
+  const onLost = vi.fn<EarlierHistoryOptions["onLost"]>();
+  const status = { mirrors: [{ origin: "east", index: followedIndex }] };
+  const connect = (() => ({
+    status: () => Promise.resolve(status),
+  })) as unknown as EarlierHistoryOptions["connect"];
+  const options = { config, connect, onLost, appliedIndex: () => appliedIndex };
+  const history = new EarlierHistory(options);
+  expect(history.isNone).toBe(false);
+  await vi.waitFor(() => expect(history.isNone || onLost.mock.calls.length > 0).toBe(true));
+  return onLost.mock.calls.length > 0;
+}
+
+test("a new cluster that others follow already has lost nothing", async () => {
+  expect(await isLost(2, 0)).toBe(false);
+  expect(await isLost(2, 2)).toBe(false);
+  expect(await isLost(2, 3)).toBe(true);
+});
