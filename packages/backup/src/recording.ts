@@ -42,6 +42,7 @@ export class Recording {
     this.#flushedMs = nowMs();
     this.#stream = meridian.changes({
       from: "start",
+      complete: true,
       ...(path === "/" ? {} : { prefix: path }),
       ...(signal === undefined ? {} : { signal }),
     });

@@ -1,6 +1,5 @@
 import type { Caller } from "@meridian/transport";
-import { type Change, mayHold, type Ownership, type Transaction, type Tree } from "@meridian/tree";
-import type { IRequest } from "@meridian/wire";
+import { mayHold, type Ownership, type Tree } from "@meridian/tree";
 import type { Refusal } from "./refusal.ts";
 import type { Place, ServingNode } from "./serving-node.ts";
 
@@ -26,22 +25,6 @@ export function refuseElsewhere(
   return { code: "MOVED", message, hint: ownership.cluster ?? "" };
 }
 
-/**
- * The part of a transaction that may be in a region; undefined if there is none. The consumer still
- * learns from bookmarks how far the history has gone.
- */
-export function withinRegion(
-  tree: Tree,
-  transaction: Transaction,
-  region: string,
-): Transaction | undefined {
-  if (!tree.isRestricted || transaction.changes.length === 0) return transaction;
-  const mayLeave = ({ path }: Change): boolean => mayHold(tree.ownership(path), region);
-  if (transaction.changes.every(mayLeave)) return transaction;
-  const changes = transaction.changes.filter(mayLeave);
-  return changes.length === 0 ? undefined : { ...transaction, changes };
-}
-
 /** Refuses a caller outside of the permitted regions if a zone says so. */
 export function refuseOutside(
   tree: Tree,
@@ -58,13 +41,6 @@ export function refuseOutside(
     return { code: "RESIDENCY_DENIED", message };
   }
   return undefined;
-}
-
-/** The paths that a request of a client names. */
-export function pathsOfRequest(request: IRequest): readonly string[] {
-  const { get, exists, children, sync, getAccess, descendants, watch } = request;
-  const read = get ?? exists ?? children ?? sync ?? getAccess ?? descendants ?? watch;
-  return read === undefined ? [] : [read.path];
 }
 
 /** The region of a caller: that of its certificate, or the one that it names. */

@@ -1,9 +1,10 @@
 import { type Operation, Tree } from "@meridian/tree";
-import { Consistency } from "@meridian/wire";
+import { Consistency, OpenChanges } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { StreamAccess } from "../src/changes/stream-access.ts";
 import { listLosses } from "../src/reads/concurrent-values.ts";
 import { planRead } from "../src/reads/read-plan.ts";
-import { refuseElsewhere, refuseOutside, regionOf, withinRegion } from "../src/residency.ts";
+import { refuseElsewhere, refuseOutside, regionOf } from "../src/residency.ts";
 import type { Place } from "../src/serving-node.ts";
 import { checkWrite } from "../src/writes/write-check.ts";
 
@@ -82,11 +83,14 @@ test("changes and lost values leave without what may not be elsewhere", () => {
   const [secret] = create("/many/a").transactions;
   const [open] = create("/open/a").transactions;
   if (secret === undefined || open === undefined) throw new Error("nothing was created");
-  expect(withinRegion(tree, secret, "ap")).toBeUndefined();
-  expect(withinRegion(tree, secret, "eu")).toBe(secret);
-  expect(withinRegion(tree, open, "ap")).toBe(open);
-  const both = { ...open, changes: [...secret.changes, ...open.changes] };
-  expect(withinRegion(tree, both, "ap")?.changes).toEqual(open.changes);
+  const sentTo = (region: string, changes: typeof open.changes) => {
+    const mirror = OpenChanges.decode(OpenChanges.encode({ region, unpacks: true }));
+    return new StreamAccess({}, mirror).select(tree, changes);
+  };
+  expect(sentTo("ap", secret.changes)).toEqual([]);
+  expect(sentTo("eu", secret.changes)).toBe(secret.changes);
+  expect(sentTo("ap", open.changes)).toBe(open.changes);
+  expect(sentTo("ap", [...secret.changes, ...open.changes])).toEqual(open.changes);
   const all = { path: "", id: "", limit: 0, after: "" };
-  expect(listLosses(tree, all, "ap").losses?.losses).toEqual([]);
+  expect(listLosses(tree, all, { identities: [], region: "ap" }).losses?.losses).toEqual([]);
 });

@@ -308,6 +308,11 @@ export class Tree {
     return this.#state.rules;
   }
 
+  /** False if no access control list of an existing node denies anything. True proves nothing. */
+  get isGuarded(): boolean {
+    return this.#state.nodes.isGuarded;
+  }
+
   /** Access control list of an existing node. Undefined: every client may do everything. */
   accessOf(path: string): AccessList | undefined {
     return this.#state.nodes.get(path)?.acl;

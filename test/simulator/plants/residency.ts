@@ -5,9 +5,9 @@ export const residencyPlants: readonly Plant[] = [
   {
     name: "restricted-change-sent",
     what: "a change of a restricted zone is sent to every region",
-    file: "packages/serving/src/residency.ts",
-    find: "  if (transaction.changes.every(mayLeave)) return transaction;",
-    replace: "  if (transaction.changes.some(mayLeave) || region !== '') return transaction;",
+    file: "packages/serving/src/changes/stream-access.ts",
+    find: "(this.isExempt && !tree.isRestricted)",
+    replace: "this.isExempt",
     scenario: "residency",
     seedsMax: 20,
   },

@@ -166,6 +166,7 @@ export class Mirror implements AsyncDisposable {
     const { cluster, nodes } = this.#target;
     // Skip lists set by an interrupted cutover: they may deny this client further changes.
     const open = [...this.access].filter(([path]) => nodes.get(path)?.isGuarded === false);
+    this.#target.expectsRefusal = true;
     await setAccessLists(this.#meridian, cluster, new Map(open));
   }
 

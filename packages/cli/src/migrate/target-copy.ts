@@ -20,7 +20,8 @@ export interface TargetNode {
 /** Called with each path changed by a writer other than the migration. */
 export type OnOther = (path: string) => void;
 
-const bookmarkMs = 200;
+/** The copy must have every node, also those whose ACLs the cutover has set. */
+const following = { complete: true, snapshots: false, bookmarkMs: 200 } as const;
 
 /**
  * A cache of the target's metadata, kept current from its change stream. It distinguishes the
@@ -32,6 +33,8 @@ export class TargetCopy implements AsyncDisposable {
   readonly lost: Promise<never>;
   /** The cluster that owns the target. */
   readonly cluster: string;
+  /** The cutover has begun to set ACLs, which may end the change stream of this client. */
+  expectsRefusal = false;
   readonly #children = new Map<string, number>();
   readonly #record: string;
   readonly #changes: Changes;
@@ -45,7 +48,7 @@ export class TargetCopy implements AsyncDisposable {
     this.#onOther = onOther;
     this.lost = new Promise((_, reject) => (this.#fail = reject));
     this.lost.catch(() => undefined);
-    this.#changes = meridian.changes({ prefix: to, from: "start", snapshots: false, bookmarkMs });
+    this.#changes = meridian.changes({ prefix: to, from: "start", ...following });
     this.cluster = this.#changes.cluster;
   }
 
@@ -110,7 +113,7 @@ export class TargetCopy implements AsyncDisposable {
   ): Promise<void> {
     if (record.token === "") return;
     const own = { alone: record.alone };
-    const options = { prefix: to, from: record.token, snapshots: false, bookmarkMs };
+    const options = { prefix: to, from: record.token, ...following };
     await using changes = meridian.changes(options);
     try {
       for await (const event of changes) {
@@ -141,7 +144,7 @@ export class TargetCopy implements AsyncDisposable {
       }
       this.#fail(new Error("the target's changes ended"));
     } catch (error) {
-      this.#fail(error as Error);
+      if (!this.expectsRefusal || !hasCode(error, "PERMISSION_DENIED")) this.#fail(error as Error);
     }
   }
 

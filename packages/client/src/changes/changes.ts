@@ -41,6 +41,11 @@ export interface ChangesOptions {
    * true. Otherwise the stream ends with COMPACTED.
    */
   readonly snapshots?: boolean | undefined;
+  /**
+   * Ends with PERMISSION_DENIED at a node whose ACL hides it from the caller, instead of leaving it
+   * out. An admin gets such nodes, as does every caller without TLS. Default false.
+   */
+  readonly complete?: boolean | undefined;
   /** Time between two bookmarks. Default 1,000. */
   readonly bookmarkMs?: number | undefined;
   /** Approximate number of unread bytes. The last transaction may exceed it. Default 4 MiB. */
@@ -84,8 +89,9 @@ const bookmarkMsDefault = 1_000;
  * them, a snapshot takes their place and says so.
  *
  * The stream ends with FORKED when its history was abandoned, with MOVED when another cluster now
- * owns the paths, with RESIDENCY_DENIED when they must not be shown here, and with COMPACTED if
- * snapshots were excluded.
+ * owns the paths, with RESIDENCY_DENIED when they must not be shown here, with PERMISSION_DENIED or
+ * UNAUTHENTICATED when the caller loses its right or its token, and with COMPACTED if snapshots
+ * were excluded.
  */
 export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDisposable {
   /** The followed cluster. */
@@ -191,11 +197,12 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     const {
       consumer = "client",
       ownOnly = false,
+      complete = false,
       windowBytes = windowBytesDefault,
     } = this.#options;
     if (!(windowBytes >= 1)) throw invalidArgument("windowBytes is a number from 1", windowBytes);
     const window = Math.min(Math.ceil(windowBytes), windowBytesMax);
-    const bounds = { prefixes, ownOnly, windowBytes: window };
+    const bounds = { prefixes, ownOnly, skipsHidden: !complete, windowBytes: window };
     return new Follower({
       runtime,
       pool,

@@ -56,6 +56,8 @@ export interface FollowerOptions {
   readonly cluster: string;
   readonly prefixes: readonly string[];
   readonly ownOnly: boolean;
+  /** Leaves out nodes that an ACL hides, instead of being refused at the first one. */
+  readonly skipsHidden: boolean;
   /** Maximum number of bytes in flight or unprocessed. */
   readonly windowBytes: number;
   /** Members of the cluster, best first, as currently known. */
@@ -139,7 +141,7 @@ export class Follower {
       return;
     }
     const pooled = pool.to(place.address);
-    const { consumer, region, prefixes, ownOnly, windowBytes, events } = this.#options;
+    const { consumer, region, prefixes, ownOnly, skipsHidden, windowBytes, events } = this.#options;
     const wanted = events.from();
     const from = wanted ?? { cluster, incarnation: 0, index: 0 };
     const times = { openedAtMs: nowMs, heardAtMs: nowMs };
@@ -161,7 +163,7 @@ export class Follower {
     if (this.#connection !== connection) return;
     connection.stream = stream;
     stream.send({
-      open: { consumer, region, from, ownOnly, prefixes },
+      open: { consumer, region, from, ownOnly, prefixes, skipsHidden },
       // Without credit the member sends only its position.
       creditBytes: wanted === undefined ? 0 : Math.max(0, windowBytes - this.#heldBytes),
       sentAtMs: stamp(nowMs),
@@ -221,7 +223,8 @@ export class Follower {
 
   #onClose(connection: Connection, error: Error | undefined): void {
     const known = error instanceof MeridianError ? error : undefined;
-    if (known !== undefined && isBarring(known.code)) this.#refuse(known);
+    if (known !== undefined && (isBarring(known.code) || known.code === "RESIDENCY_DENIED"))
+      this.#refuse(known);
     else this.#fail(connection, known);
   }
 

@@ -168,9 +168,10 @@ export function watchDraft(
   kind: number,
   from: readonly IPosition[],
   withData: boolean,
+  hidden: number = 0,
 ): DraftRequest {
   const request = draftRequest();
-  request.watch = { path, kind, from, withData };
+  request.watch = { path, kind, from, withData, hidden };
   return request;
 }
 

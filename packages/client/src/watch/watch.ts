@@ -1,5 +1,6 @@
 import {
   EventKind,
+  HiddenNodes,
   type IResponse,
   type IWatchEvent,
   type IWatchEvents,
@@ -44,6 +45,11 @@ export interface WatchOptions {
   readonly consistency?: Exclude<ReadConsistency, "quorum"> | undefined;
   /** Whether events carry the data. Default true. */
   readonly withData?: boolean | undefined;
+  /**
+   * Ends with an error at a change of a node below the path that the caller may not see, instead of
+   * skipping the event. Default false.
+   */
+  readonly complete?: boolean | undefined;
   /** Maximum number of unread events. Default 16,384. */
   readonly bufferMax?: number | undefined;
   /** Closes the watch. The iteration then ends without an error. */
@@ -136,7 +142,8 @@ const returnMs = 60_000;
  * The changes at a path, for `for await`. After a disconnect the watch resumes from its position,
  * on another node if necessary, so events are never lost. When that is impossible, it ends with an
  * error such as COMPACTED or FORKED. When events are not read fast enough, it ends with OVERLOADED.
- * A new watch can continue from `token`.
+ * A new watch can continue from `token`. When the caller loses its right to the node or its token,
+ * the watch ends with PERMISSION_DENIED, RESIDENCY_DENIED or UNAUTHENTICATED.
  */
 export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable, OrderedWatch {
   /**
@@ -148,6 +155,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   readonly path: string;
   readonly #kind: WatchKindName;
   readonly #withData: boolean;
+  readonly #hidden: HiddenNodes;
   readonly #queue: EventQueue<WatchEvent>;
   readonly #subscription: Subscription;
   readonly #signal: AbortSignal | undefined;
@@ -182,6 +190,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       throw invalidArgument(`kind is one of ${Object.keys(kinds).join(", ")}`, this.#kind);
     }
     this.#withData = o.withData ?? true;
+    this.#hidden = o.complete === true ? HiddenNodes.REFUSE : HiddenNodes.UNSPECIFIED;
     this.#reached.addAll(from);
     this.#read = from;
     if (from.length === 0) {
@@ -293,7 +302,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   #draft(stream: NodeStream): DraftRequest {
     const from = this.#reached.list();
-    const request = watchDraft(this.path, kinds[this.#kind], from, this.#withData);
+    const request = watchDraft(this.path, kinds[this.#kind], from, this.#withData, this.#hidden);
     const step = this.#context.steps[this.#step];
     request.consistency = consistencyNumber(step?.consistency ?? "eventual");
     // Without a position the watch starts now, and the node must have reached what the caller has

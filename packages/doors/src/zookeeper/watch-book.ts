@@ -1,6 +1,7 @@
 import {
   type Encodable,
   EventKind,
+  HiddenNodes,
   type IPosition,
   type IRequest,
   type IWatchEvents,
@@ -104,7 +105,9 @@ export class WatchBook {
     const isResumed = from !== undefined;
     const entry: Entry = { id: this.#nextId(), sort, path, isResumed, early: [] };
     this.#byId.set(entry.id, entry);
-    const watch = { path, kind: kinds[sort], from: isResumed ? [from] : [] };
+    // ZooKeeper's protocol cannot tell a client that an ACL has ended its watch.
+    const hidden = HiddenNodes.SKIP;
+    const watch = { path, kind: kinds[sort], from: isResumed ? [from] : [], hidden };
     const settle = (isWanted: boolean): readonly ClientEvent[] => this.#settle(entry, isWanted);
     return { request: { id: entry.id, watch }, settle };
   }

@@ -63,15 +63,19 @@ test("readers of a list see who may do what, but no proofs", async () => {
   expect(await listFor(bert)).toEqual([{ ...digest, id: "anna:x" }, everybody]);
 });
 
-test("watches hear nothing of a new list, and no data that not everybody may read", async () => {
+test("watches hear nothing of a new list, nor of a node that they may not read", async () => {
   const { anna, bert, asked } = await sessions();
   const path = `${home}/a`;
   await asked(anna, { create: { path } });
   const kind = WatchKind.PERSISTENT_RECURSIVE;
   await asked(bert, { watch: { path: home, kind, withData: true } });
+  await asked(anna, { watch: { path: home, kind, withData: true } });
   await asked(anna, { setAccess: { path, access: { entries: [digest] }, version: 0 } });
   await asked(anna, { set: { path, data: Buffer.from("secret"), version: 0 } });
   await asked(bert, { ping: {} });
-  const events = bert.frames.flatMap((frame) => frame.events.flatMap((told) => told.events));
-  expect(events.map(({ stat, data }) => [stat?.version, data.byteLength])).toEqual([[1, 0]]);
+  const heardBy = ({ frames }: typeof anna) => {
+    const events = frames.flatMap((frame) => frame.events.flatMap((told) => told.events));
+    return events.map(({ data }) => Buffer.from(data).toString());
+  };
+  expect([heardBy(anna), heardBy(bert)]).toEqual([["secret"], []]);
 });

@@ -1,6 +1,7 @@
 import type { AdminHandlers, Caller } from "@meridian/transport";
-import { type AccessRules, isSuper, systemPath } from "@meridian/tree";
+import { type AccessRules, systemPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import { isAdministrator } from "./visibility.ts";
 
 /**
  * Limits who may see the clients and the events of a node: both tell of paths, names and addresses.
@@ -52,13 +53,8 @@ function refuseInspection(
   rules: AccessRules | undefined,
   identities: readonly string[],
 ): MeridianError | undefined {
-  if (rules === undefined || isSuper(identities) || identities.some(isAdmin)) return undefined;
+  if (rules === undefined || isAdministrator(identities)) return undefined;
   if (rules.permits(identities, "admin", systemPath)) return undefined;
   const who = `admins, and callers with the verb admin at ${systemPath}`;
   return new MeridianError("PERMISSION_DENIED", `clients and events are shown to ${who}`);
-}
-
-/** Whether an identity is that of a person or program who may change the fleet. */
-function isAdmin(identity: string): boolean {
-  return identity === "role:admin" || /^meridian:\/\/[^/]+\/[^/]+\/admin\//.test(identity);
 }

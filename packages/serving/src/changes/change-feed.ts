@@ -1,7 +1,7 @@
 import type { Caller, FrameHandler, FrameStream } from "@meridian/transport";
 import {
-  type AccessRules,
   type EdgeConsumer,
+  isWithin,
   mayHold,
   type Position,
   type Transaction,
@@ -18,9 +18,8 @@ import {
   OpenOutcome,
 } from "@meridian/wire";
 import { CallAudit, type RecordAct } from "../access/call-audit.ts";
-import { identitiesOf } from "../access/identities.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
-import { refuseEvents } from "../access/watch-rules.ts";
+import { mayHide } from "../access/visibility.ts";
 import type { CallerAccount } from "../callers/caller-account.ts";
 import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import { ChangePacker, type FrameContent } from "./change-packer.ts";
@@ -29,8 +28,9 @@ import type { ServingNode } from "../serving-node.ts";
 import { edgeOf, withinEdge } from "./edge-filter.ts";
 import { Popularity } from "./popularity.ts";
 import { nextOf, seedFrames } from "./seed-frames.ts";
+import { StreamAccess } from "./stream-access.ts";
 import { planRead } from "../reads/read-plan.ts";
-import { regionOf, withinRegion } from "../residency.ts";
+import type { Refusal } from "../refusal.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import type { TracedChange } from "../traces/traces.ts";
 
@@ -195,8 +195,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
   #open: IOpenChanges | undefined;
   /** Undefined if the consumer is no edge. */
   #edge: EdgeConsumer | undefined;
-  /** The access rules that permit the stream. */
-  #rules: AccessRules | undefined;
+  #access: StreamAccess | undefined;
   /** Everything of the local history up to this index was sent or filtered out. */
   #cursor = 0;
   #credit = 0;
@@ -207,7 +206,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
   #seenToldAtMs = -Infinity;
   /** Writes of the consumer's region have arrived here, and their clients wait to hear of it. */
   #isAwaited = false;
-  #seeds: Generator<FrameContent, undefined> | undefined;
+  #seeds: Generator<FrameContent, Refusal | undefined> | undefined;
   #seedsBegun = false;
   /** There is more to send, in a later turn. Until then only bookmarks are sent. */
   #isScheduled = false;
@@ -244,11 +243,10 @@ class Consumer implements FrameHandler<IFollowFrame> {
     }
     if (this.#open === undefined) {
       if (frame.open === undefined) return this.cut();
-      // Residency goes by the certificate, if there is one.
-      const region = regionOf(this.#caller, frame.open.region);
-      this.#open = { ...frame.open, region };
+      this.#access = new StreamAccess(this.#caller, frame.open);
+      this.#open = { ...frame.open, region: this.#access.region };
       this.#edge = edgeOf(this.#open);
-      this.#begin(this.#open);
+      this.#begin(this.#open, this.#access);
     }
     // The next periodic bookmark answers the question with its echo.
     this.pump(frame.open !== undefined);
@@ -278,9 +276,10 @@ class Consumer implements FrameHandler<IFollowFrame> {
   pump(bookmark: boolean): void {
     if (this.#ended) return;
     if (this.#isStuck()) return this.cut();
-    if (this.#open === undefined) return this.#awaitOpen();
-    if (!this.#goesOn(this.#open)) return;
-    const sent = !this.#isScheduled && this.#sendNext();
+    const access = this.#access;
+    if (this.#open === undefined || access === undefined) return this.#awaitOpen();
+    if (!this.#isPermitted(access) || !this.#goesOn(this.#open)) return;
+    const sent = !this.#isScheduled && this.#sendNext(access);
     if (this.#ended) return;
     this.#feed.block(this, this.#roomBytes <= 0);
     // For a consumer that does not read, bookmarks would only pile up.
@@ -298,9 +297,9 @@ class Consumer implements FrameHandler<IFollowFrame> {
   }
 
   /** Sends a frame of the snapshot or of the changes. False if there was none to send. */
-  #sendNext(): boolean {
+  #sendNext(access: StreamAccess): boolean {
     const startedMs = this.#clock.nowMs();
-    const sent = this.#seeds === undefined ? this.#sendTransactions() : this.#sendSeed();
+    const sent = this.#seeds === undefined ? this.#sendTransactions(access) : this.#sendSeed();
     if (!this.#ended && this.#mayGoOn && this.#hasMore) this.#goOnLater(startedMs);
     return sent;
   }
@@ -323,11 +322,12 @@ class Consumer implements FrameHandler<IFollowFrame> {
     return this.#seeds !== undefined || this.#cursor < this.#member.tree.appliedIndex;
   }
 
-  #sendTransactions(): boolean {
+  #sendTransactions(access: StreamAccess): boolean {
     for (let part = 0; part < partsMax && this.#mayGoOn && this.#hasMore; part += 1) {
-      const next = this.#nextTransactions();
-      if (next === undefined) {
-        this.cut();
+      const next = this.#nextTransactions(access);
+      if (next === undefined || "code" in next) {
+        if (next === undefined) this.cut();
+        else this.#refuse(next);
         return false;
       }
       const { content, costBytes, traces } = next;
@@ -362,22 +362,21 @@ class Consumer implements FrameHandler<IFollowFrame> {
     this.onClose();
   }
 
-  #begin(open: IOpenChanges): void {
+  #begin(open: IOpenChanges, access: StreamAccess): void {
     const { tree, place, incarnation, takesPart } = this.#member;
     // Its tree is empty or outdated, and the consumer would take it for the cluster's.
     if (!takesPart) return this.#end(outside(place));
     const fault = open.prefixes.map(validatePath).find((each) => each !== undefined);
     if (fault !== undefined) return this.#end(new MeridianError("BAD_PATH", fault));
-    if (!this.#mayEnter(open)) return;
     const position = { cluster: place.cluster, incarnation, index: tree.appliedIndex };
     const from = open.from?.index ?? 0;
-    if (this.#turnsAway(open, position)) return;
+    if (this.#turnsAway(open, position) || !this.#mayEnter(access)) return;
     if (from > 0 && open.from?.incarnation !== incarnation) return this.#fork(open);
     const compacted = from === 0 || !tree.reaches(from) || this.#lacks(open, from);
     const outcome = compacted ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
     this.#cursor = compacted ? tree.appliedIndex : from;
     this.#stream.send({ opened: { outcome, position, popular: this.#popular(open) } });
-    if (compacted) this.#seeds = seedFrames(this.#member, open, frameBytesMax);
+    if (compacted) this.#seeds = seedFrames(this.#member, open, access, frameBytesMax);
   }
 
   /** Paths are told to nodes of the platform only. */
@@ -395,36 +394,32 @@ class Consumer implements FrameHandler<IFollowFrame> {
     if (this.#clock.nowMs() - this.#acceptedAtMs > openMaxMs) this.cut();
   }
 
-  /** Whether the present access rules permit the stream. If not, it ends with the reason. */
-  #isPermitted({ prefixes, unpacks }: IOpenChanges): boolean {
-    const { rules } = this.#member.tree;
-    if (rules === this.#rules && rules?.table?.graceMs === undefined) return true;
-    // Nodes of the platform are the ones that unpack.
-    const identities = identitiesOf(this.#caller, unpacks);
-    const outdated = refuseOutdated(this.#member, identities);
-    if (outdated !== undefined) {
-      this.#end(new MeridianError(outdated.code, outdated.message));
-      return false;
-    }
-    if (rules === this.#rules) return true;
-    this.#rules = rules;
-    for (const path of prefixes.length === 0 ? ["/"] : prefixes) {
-      const refusal = refuseEvents(rules, identities, { path });
+  /** Whether the caller may follow its paths now. If not, the stream ends with the reason. */
+  #isPermitted(access: StreamAccess): boolean {
+    const { tree } = this.#member;
+    if (!mayHide(tree)) return true;
+    for (const root of access.roots) {
+      const refusal = refuseOutdated(this.#member, access.identities) ?? access.refuse(tree, root);
       if (refusal === undefined) continue;
-      const { address = "" } = this.#caller;
-      this.#feed.audit?.refuse({ identities, address }, "follow", path);
-      this.#end(new MeridianError(refusal.code, refusal.message));
+      this.#refuse(refusal, root);
       return false;
     }
     return true;
   }
 
-  /** Whether the rules and the limits of the caller permit this stream. If not, it ends. */
-  #mayEnter(open: IOpenChanges): boolean {
-    if (!this.#isPermitted(open)) return false;
-    const { unpacks } = open;
-    const { address = "" } = this.#caller;
-    this.#account = this.#feed.accounts?.of(identitiesOf(this.#caller, unpacks), address);
+  #refuse({ code, message }: Refusal, path: string = this.#access?.roots[0] ?? "/"): void {
+    const caller = {
+      identities: this.#access?.identities ?? [],
+      address: this.#caller.address ?? "",
+    };
+    if (code === "PERMISSION_DENIED") this.#feed.audit?.refuse(caller, "follow", path);
+    this.#end(new MeridianError(code, message));
+  }
+
+  /** Whether the rights and the limits of the caller permit this stream. If not, it ends. */
+  #mayEnter(access: StreamAccess): boolean {
+    if (!this.#isPermitted(access)) return false;
+    this.#account = this.#feed.accounts?.of(access.identities, this.#caller.address ?? "");
     const refusal = this.#account?.refuseWatch() ?? this.#account?.enter(this.#use);
     if (refusal === undefined) return true;
     const { code, message, retryAfterMs = 0 } = refusal;
@@ -449,7 +444,6 @@ class Consumer implements FrameHandler<IFollowFrame> {
 
   /** Whether an open stream continues as it is; otherwise it has ended. */
   #goesOn(open: IOpenChanges): boolean {
-    if (!this.#isPermitted(open)) return false;
     if (this.#isUnheardOf) this.#fork(open);
     // The consumer may hold more since: the next stream begins with a snapshot that has it.
     else if (this.#lacks(open, this.#cursor)) this.cut();
@@ -503,6 +497,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
     }
     if (next.done === true) {
       this.#seeds = undefined;
+      if (next.value !== undefined) this.#refuse(next.value);
       return false;
     }
     this.#credit -= frameBytesMax;
@@ -517,7 +512,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
    * passes the filter; undefined if the history is compacted. All transactions of one local index
    * stay together, because a cursor cannot lie between them.
    */
-  #nextTransactions(): NextTransactions | undefined {
+  #nextTransactions(access: StreamAccess): NextTransactions | Refusal | undefined {
     const from = this.#cursor;
     const indexes: number[] = [];
     const history = this.#member.tree.changesSince(from);
@@ -526,27 +521,36 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const bytesMax = Math.min(this.#credit, this.#roomBytes, frameBytesMax);
     let costBytes = 0;
     let read = this.#cursor;
+    let isShared = true;
     let isAll = history.next === undefined;
-    const isFar = this.#isFar;
-    const isBehind = isFar && this.#member.tree.appliedIndex - from > backlogIndexes;
-    const evenBytes = isBehind ? Math.min(frameBytesMin, bytesMax) : bytesMax;
+    const evenBytes = this.#isBacklogged ? Math.min(frameBytesMin, bytesMax) : bytesMax;
     for (const { index, transaction } of history.transactions) {
       if (index !== read && costBytes >= (isApart(read, index) ? evenBytes : bytesMax)) {
         isAll = false;
         break;
       }
       read = index;
-      const passed = this.#filter(transaction);
+      const asked = this.#filter(transaction);
+      const passed = asked && access.pass(this.#member.tree, asked);
+      // The key names the region, and residency hides the same from all callers there.
+      isShared &&= passed === asked || access.isExempt;
       if (passed === undefined) continue;
+      if ("code" in passed) return passed;
       indexes.push(index);
       costBytes += costOf(passed);
       transactions.push(passed);
     }
     this.#cursor = isAll ? this.#member.tree.appliedIndex : read;
     if (costBytes === 0) return { content: {}, costBytes, traces: [] };
-    const key = this.#keySince(from);
-    const content = this.#feed.packer.transactions(key, transactions, costBytes, isFar);
+    const { packer } = this.#feed;
+    const content = isShared
+      ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)
+      : packer.unshared(transactions);
     return { content, costBytes, traces: this.#tracesOf(from, indexes) };
+  }
+
+  get #isBacklogged(): boolean {
+    return this.#isFar && this.#member.tree.appliedIndex - this.#cursor > backlogIndexes;
   }
 
   /** Names the changes after an index, up to the cursor, that pass the filter of this consumer. */
@@ -572,17 +576,18 @@ class Consumer implements FrameHandler<IFollowFrame> {
   }
 
   #filter(transaction: Transaction): Transaction | undefined {
-    const { ownOnly = false, prefixes = [], region = "" } = this.#open ?? {};
+    const { ownOnly = false, prefixes = [] } = this.#open ?? {};
     if (ownOnly && transaction.origin !== this.#member.place.cluster) {
       if (this.#member.tree.asksAcks) this.#isAwaited ||= this.#isAwaiting(transaction);
       return undefined;
     }
     const { tree } = this.#member;
-    const regional = withinRegion(tree, transaction, region);
-    const permitted = regional && this.#edge ? withinEdge(tree, regional, this.#edge) : regional;
+    const permitted = this.#edge ? withinEdge(tree, transaction, this.#edge) : transaction;
     if (permitted === undefined || prefixes.length === 0) return permitted;
     if (permitted.changes.length === 0) return permitted;
-    const changes = permitted.changes.filter(({ path }) => prefixes.some(covers(path)));
+    const changes = permitted.changes.filter(({ path }) =>
+      prefixes.some((prefix) => isWithin(path, prefix)),
+    );
     return changes.length === 0 ? undefined : { ...permitted, changes };
   }
 
@@ -657,10 +662,6 @@ function whereElse(member: ServingNode, { from, prefixes }: IOpenChanges): strin
     if (plan.kind === "refuse") return plan.refusal.hint ?? "";
   }
   return undefined;
-}
-
-function covers(path: string): (prefix: string) => boolean {
-  return (prefix) => path === prefix || prefix === "/" || path.startsWith(`${prefix}/`);
 }
 
 /** Whether a multiple of `frameIndexes` lies between two indexes. */

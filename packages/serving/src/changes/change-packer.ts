@@ -59,6 +59,11 @@ export class ChangePacker {
     return content;
   }
 
+  /** Transactions from which something was left out for one consumer, so that none shares them. */
+  unshared(items: readonly Transaction[]): FrameContent {
+    return { transactions: items.map(encodeTransaction) };
+  }
+
   /** A part of a snapshot, which is read separately for each consumer. */
   seed(content: FrameContent, isFar: boolean): FrameContent {
     if (!isFar) return content;

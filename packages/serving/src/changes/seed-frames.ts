@@ -1,16 +1,17 @@
 import { ViewLostError } from "@meridian/tree";
 import type { IOpenChanges } from "@meridian/wire";
+import { hiddenBy } from "../access/visibility.ts";
 import { encodeChange } from "../codec/change-codec.ts";
+import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { FrameContent } from "./change-packer.ts";
 import { edgeOf } from "./edge-filter.ts";
+import type { StreamAccess } from "./stream-access.ts";
 
 /**
  * The next part of a snapshot; undefined if the reader was too slow and the snapshot was released.
  */
-export function nextOf<T>(
-  parts: Generator<T, undefined>,
-): IteratorResult<T, undefined> | undefined {
+export function nextOf<T, End>(parts: Generator<T, End>): IteratorResult<T, End> | undefined {
   try {
     return parts.next();
   } catch (error) {
@@ -19,26 +20,37 @@ export function nextOf<T>(
   }
 }
 
-/** A snapshot for a consumer, in frames of about `bytesMax`. */
+/** A snapshot for a consumer, in frames of about `bytesMax`. Returns the refusal that ends it. */
 export function* seedFrames(
   member: ServingNode,
   open: IOpenChanges,
+  access: StreamAccess,
   bytesMax: number,
-): Generator<FrameContent, undefined> {
+): Generator<FrameContent, Refusal | undefined> {
   const { tree, place, incarnation } = member;
   const { ownOnly, prefixes, region } = open;
   const filter = { ownOnly, prefixes, region, edge: edgeOf(open) };
   const index = tree.appliedIndex;
   const zonesSeen = 1 + tree.zones().version;
+  let bound = { actual: "", sent: "" };
   for (const range of tree.seed(filter, bytesMax)) {
+    // The tree has left out what may not be in the region.
+    const nodes = access.isExempt ? range.nodes : access.select(tree, range.nodes);
+    if ("code" in nodes) return nodes;
+    // A range ends at the last path that was looked at. If that is hidden, the range ends earlier,
+    // and the next one begins there.
+    const afterPath = range.afterPath === bound.actual ? bound.sent : range.afterPath;
+    const end = range.nodes.find(({ path }) => path === range.toPath) ?? { path: range.toPath };
+    const isHidden = end.path.length > 1 && hiddenBy(tree, access, "changes", end) !== undefined;
+    bound = { actual: end.path, sent: isHidden ? (nodes.at(-1)?.path ?? afterPath) : end.path };
     yield {
       seed: {
         origin: place.cluster,
         incarnation,
         index,
-        afterPath: range.afterPath,
-        toPath: range.toPath,
-        nodes: range.nodes.map(encodeChange),
+        afterPath,
+        toPath: bound.sent,
+        nodes: nodes.map(encodeChange),
         last: range.last,
         zonesSeen,
       },

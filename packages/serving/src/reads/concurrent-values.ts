@@ -1,4 +1,4 @@
-import { isWithin, type Loss, mayHold, type Tree } from "@meridian/tree";
+import { isWithin, type Loss, type Tree } from "@meridian/tree";
 import {
   type Encodable,
   type IListLosses,
@@ -7,6 +7,7 @@ import {
   type ISibling,
   ReplicatedValue,
 } from "@meridian/wire";
+import { hiddenBy, type Reader } from "../access/visibility.ts";
 import { encodeValue } from "../codec/replicated-value-codec.ts";
 
 /** Maximum number of lost values in one answer, and about how many bytes of data. */
@@ -28,19 +29,17 @@ export function stateOf(tree: Tree, path: string): Pick<Encodable<IResponse>, "s
   return value === undefined ? {} : { state: ReplicatedValue.encode(encodeValue(value)) };
 }
 
-/** A page of the divergence journal, newest first: what may be in the caller's region. */
-export function listLosses(tree: Tree, request: IListLosses, region: string): Encodable<IResponse> {
+/** A page of the divergence journal, newest first: what the caller may see. */
+export function listLosses(tree: Tree, request: IListLosses, reader: Reader): Encodable<IResponse> {
   const { path, id, after } = request;
   const limit = Math.min(request.limit === 0 ? lossesMax : request.limit, lossesMax);
-  const known = [...tree.losses()].toReversed();
-  const all = tree.isRestricted
-    ? known.filter((loss) => mayHold(tree.ownership(loss.path), region))
-    : known;
+  const all = [...tree.losses()].toReversed();
   const from = after === "" ? 0 : all.findIndex((loss) => loss.id === after) + 1;
   const losses: Encodable<ILostValue>[] = [];
   let bytes = 0;
   for (const loss of all.slice(from)) {
     if ((id !== "" && loss.id !== id) || (path !== "" && !isWithin(loss.path, path))) continue;
+    if (hiddenBy(tree, reader, "record", loss) !== undefined) continue;
     if (losses.length >= limit || bytes > lossBytesMax) return { losses: { losses, more: true } };
     losses.push(encodeLoss(loss));
     bytes += loss.data.byteLength;

@@ -1,5 +1,6 @@
-import type { Tree } from "@meridian/tree";
+import { joinPath, type Tree } from "@meridian/tree";
 import type { Encodable, IChildren, INode, IResponse } from "@meridian/wire";
+import { hiddenBy, mayHide, type Reader } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal } from "../refusal.ts";
 
@@ -7,30 +8,59 @@ import { encodeRefusal } from "../refusal.ts";
 const childrenMax = 10_000;
 const childrenBytesMax = 2 * 1024 * 1024;
 
-/** A page of a node's children. */
-export function readChildren(tree: Tree, request: IChildren): Encodable<IResponse> {
-  const { path, after, withStats, withData } = request;
-  const limit = Math.min(request.limit === 0 ? childrenMax : request.limit, childrenMax);
+/**
+ * A page of a node's children. A child that access rules hide is left out, unless it leads to a
+ * readable node. Of other hidden children the caller gets what `exists` would give it.
+ */
+export function readChildren(tree: Tree, reader: Reader, request: IChildren): Encodable<IResponse> {
+  const { path } = request;
   const stat = tree.stat(path);
-  const page = tree.children(path, { after, limit });
-  if (stat === undefined || page === undefined) return noNode(path);
+  if (stat === undefined) return noNode(path);
+  // A rule that permits to read the parent covers every child.
+  const rules = tree.rules?.permits(reader.identities, "read", path) ? undefined : tree.rules;
+  const limit = Math.min(request.limit === 0 ? childrenMax : request.limit, childrenMax);
   const children: Encodable<INode>[] = [];
+  let { after } = request;
   let bytes = 0;
-  for (const name of page.names) {
-    if (bytes > childrenBytesMax) break;
-    bytes += 16 + 3 * name.length;
-    if (!withStats && !withData) {
-      children.push({ path: name });
-      continue;
+  let more = true;
+  // An empty page would look like the end of the list, so the next one follows at once.
+  while (more && children.length === 0) {
+    const page = tree.children(path, { after, limit }) ?? { names: [], more: false };
+    for (const name of page.names) {
+      if (bytes > childrenBytesMax) break;
+      after = name;
+      if (rules?.reaches(reader.identities, "read", joinPath(path, name)) === false) continue;
+      const child = readChild(tree, reader, request, name);
+      children.push(child);
+      bytes += bytesOf(child);
     }
-    const child = tree.get(path === "/" ? `/${name}` : `${path}/${name}`);
-    if (child === undefined) continue;
-    bytes += 128 + (withData ? child.data.byteLength : 0);
-    const data = withData ? { data: child.data } : {};
-    children.push({ path: name, stat: encodeStat(child.stat), ...data });
+    more = page.more || after !== (page.names.at(-1) ?? after);
   }
-  const more = page.more || children.length < page.names.length;
-  return { children: { children, stat: encodeStat(stat), more } };
+  const shown = rules === undefined ? stat : { ...stat, numChildren: children.length };
+  return { children: { children, stat: encodeStat(shown), more } };
+}
+
+function bytesOf({ path = "", stat, data }: Encodable<INode>): number {
+  return 16 + 3 * path.length + (stat === undefined ? 0 : 128) + (data?.byteLength ?? 0);
+}
+
+/** A child with what was asked of it, as far as `reader` may see them. */
+function readChild(
+  tree: Tree,
+  reader: Reader,
+  { path: parent, withStats, withData }: IChildren,
+  name: string,
+): Encodable<INode> {
+  if (!withStats && !withData) return { path: name };
+  const path = joinPath(parent, name);
+  const aspect = withData ? "data" : "stat";
+  const cause = mayHide(tree) ? hiddenBy(tree, reader, aspect, { path }) : undefined;
+  const child = cause === undefined || cause === "acl" ? tree.get(path) : undefined;
+  if (child === undefined) return { path: name };
+  const stat = encodeStat(child.stat);
+  return withData && cause === undefined
+    ? { path: name, stat, data: child.data }
+    : { path: name, stat };
 }
 
 /** The answer for a path without a node. */

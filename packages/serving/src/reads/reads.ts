@@ -1,4 +1,11 @@
-import { globalCluster, type Stat, type Tree, validatePath } from "@meridian/tree";
+import {
+  globalCluster,
+  refuseByRules,
+  type Stat,
+  type Tree,
+  validatePath,
+  zonesPath,
+} from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
@@ -6,6 +13,7 @@ import {
   type IRequest,
   type IResponse,
 } from "@meridian/wire";
+import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
@@ -15,7 +23,7 @@ import { listReceipts } from "./receipts.ts";
 import { noNode, readChildren } from "./read-children.ts";
 import { PositionWaiters, type WaitEnd } from "./position-waiters.ts";
 import type { PacedReads } from "./paced-reads.ts";
-import { readAround } from "./read-access.ts";
+import { aspectOf, readAround } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planRead, type ReadPlan } from "./read-plan.ts";
@@ -35,6 +43,15 @@ const nowhere: readonly IPosition[] = [];
 
 type Serve = Extract<ReadPlan, { kind: "serve" }>;
 
+/** A read on its way to the answer. */
+interface OpenRead {
+  readonly request: IRequest;
+  readonly reader: Reader;
+  readonly deadlineAtMs: number;
+  readonly respond: Respond;
+  readonly paced: PacedReads | undefined;
+}
+
 /**
  * Answers reads from a node's tree. A read waits where its consistency or its causal token asks for
  * it, and every answer states its staleness.
@@ -50,55 +67,61 @@ export class Reads {
   }
 
   /**
-   * Answers a get, exists, children or sync, now or later. Reads that wait for a read index or a
-   * position get ready by the thousand, so `paced` decides when each of them reads the tree.
+   * Answers a read, now or later, with what `reader` may see at that moment. Reads that wait for a
+   * read index or a position get ready by the thousand, so `paced` decides when each of them reads
+   * the tree.
    */
-  execute(request: IRequest, deadlineAtMs: number, respond: Respond, paced?: PacedReads): void {
-    const { losses, receipts, fitZones } = request;
-    if (fitZones !== undefined) {
-      if (fitZones.everywhere) return this.#checkZones(request, deadlineAtMs, respond);
-      return this.#report(request, deadlineAtMs, respond, (tree) => listMisfits(tree, fitZones));
-    }
-    if (receipts !== undefined) {
-      return this.#report(request, deadlineAtMs, respond, (tree) => {
-        return listReceipts(tree, receipts, request.region);
-      });
-    }
-    if (losses !== undefined) {
-      return this.#report(request, deadlineAtMs, respond, (tree) => {
-        return listLosses(tree, losses, request.region);
-      });
+  execute(
+    request: IRequest,
+    reader: Reader,
+    deadlineAtMs: number,
+    respond: Respond,
+    paced?: PacedReads,
+  ): void {
+    const open = { request, reader, deadlineAtMs, respond, paced };
+    if ((request.losses ?? request.receipts ?? request.fitZones) !== undefined) {
+      return this.#report(open);
     }
     const path = pathOf(request);
     const fault = validatePath(path);
     if (fault !== undefined) {
       return refuse(request, respond, { code: "BAD_PATH", message: fault });
     }
-    if (request.zoneDigest !== undefined) return this.#digest(request, deadlineAtMs, respond);
+    if (request.zoneDigest !== undefined) return this.#digest(open);
+    // A caller that residency refuses is not sent to another node first.
+    const { tree } = this.#member;
+    const outside = tree.isRestricted
+      ? refuseHidden(tree, reader, "position", { path })
+      : undefined;
+    if (outside !== undefined) return refuse(request, respond, outside);
     const plan = this.#plan(path, request);
-    if (this.#isSettled(plan)) return this.#follow(plan, request, deadlineAtMs, respond, paced);
+    if (this.#isSettled(plan)) return this.#follow(plan, open);
     // Without a leader for so long, waiting until the deadline would not help.
     if (!this.#member.serving) return refuse(request, respond, this.#unconfirmed());
-    this.#member.barrier(deadlineAtMs, (passed) => {
-      if (!passed) refuse(request, respond, this.#unconfirmed());
-      else if (paced?.isHolding !== true) this.#confirmed(request, deadlineAtMs, respond, paced);
-      else paced.add(() => this.#confirmed(request, deadlineAtMs, respond, paced));
+    this.#confirm(open);
+  }
+
+  /** Waits for a read index. */
+  #confirm(open: OpenRead): void {
+    this.#member.barrier(open.deadlineAtMs, (passed) => {
+      if (!passed) refuse(open.request, open.respond, this.#unconfirmed());
+      else if (open.paced?.isHolding !== true) this.#confirmed(open);
+      else open.paced.add(() => this.#confirmed(open));
     });
   }
 
   /** The owner of the path is known only now: this node may have been behind, or just started. */
-  #confirmed(request: IRequest, deadlineAtMs: number, respond: Respond, paced?: PacedReads): void {
-    this.#follow(this.#plan(pathOf(request), request), request, deadlineAtMs, respond, paced);
+  #confirmed(open: OpenRead): void {
+    this.#follow(this.#plan(pathOf(open.request), open.request), open);
   }
 
   /** Answers from state that only a regional cluster has, with a linearizable read. */
-  #report(
-    request: IRequest,
-    deadlineAtMs: number,
-    respond: Respond,
-    read: (tree: Tree) => Encodable<IResponse>,
-  ): void {
+  #report({ request, reader, deadlineAtMs, respond }: OpenRead): void {
     const { place } = this.#member;
+    const { losses, receipts, fitZones } = request;
+    const refusal = fitZones && refuseZoneWork(this.#member.tree, reader);
+    if (refusal !== undefined) return refuse(request, respond, refusal);
+    if (fitZones?.everywhere === true) return this.#checkZones(request, deadlineAtMs, respond);
     if (place.tier !== "regional") {
       const message = `${place.node} belongs to no regional cluster, and only those know`;
       return refuse(request, respond, { code: "UNSUPPORTED", message });
@@ -106,8 +129,12 @@ export class Reads {
     this.#member.barrier(deadlineAtMs, (passed) => {
       if (!passed) return refuse(request, respond, this.#unconfirmed());
       const { tree } = this.#member;
+      const report =
+        (fitZones && listMisfits(tree, fitZones)) ??
+        (receipts && listReceipts(tree, receipts, reader)) ??
+        (losses && listLosses(tree, losses, reader));
       const index = tree.appliedIndex;
-      respond({ id: request.id, index, consistency: Consistency.REGIONAL, ...read(tree) });
+      respond({ id: request.id, index, consistency: Consistency.REGIONAL, ...report });
     });
   }
 
@@ -149,14 +176,15 @@ export class Reads {
   }
 
   /** Sums up a zone as this cluster has it, once it has reached the positions asked for. */
-  #digest(request: IRequest, deadlineAtMs: number, respond: Respond): void {
+  #digest({ request, reader, deadlineAtMs, respond }: OpenRead): void {
     this.#member.barrier(deadlineAtMs, (passed) => {
       if (!passed) return refuse(request, respond, this.#unconfirmed());
       this.#await(
         request.after,
         () => true,
         deadlineAtMs,
-        (refusal) => {
+        (late) => {
+          const refusal = late ?? refuseDigest(this.#member.tree, reader, pathOf(request));
           if (refusal !== undefined) return refuse(request, respond, refusal);
           respond({ id: request.id, ...readZoneDigest(this.#member, pathOf(request)) });
         },
@@ -181,15 +209,10 @@ export class Reads {
     return plan.kind === "serve" ? !plan.barrier : this.#member.place.tier === "edge";
   }
 
-  #follow(
-    plan: ReadPlan,
-    request: IRequest,
-    deadlineAtMs: number,
-    respond: Respond,
-    paced?: PacedReads,
-  ): void {
-    if (plan.kind === "refuse") refuse(request, respond, plan.refusal);
-    else this.#awaitPositions(request, plan, deadlineAtMs, respond, paced);
+  #follow(plan: ReadPlan, open: OpenRead): void {
+    if (plan.kind === "refuse") refuse(open.request, open.respond, plan.refusal);
+    else if (open.request.after.length === 0) this.#answer(open, plan);
+    else this.#awaitPositions(open, plan);
   }
 
   #unconfirmed(): Refusal {
@@ -232,14 +255,8 @@ export class Reads {
     this.#waiters.wait(place.cluster, { index: position.index, sinceMs, deadlineAtMs, done });
   }
 
-  #awaitPositions(
-    request: IRequest,
-    plan: Serve,
-    deadlineAtMs: number,
-    respond: Respond,
-    paced?: PacedReads,
-  ): void {
-    if (request.after.length === 0) return this.#answer(request, plan, respond);
+  #awaitPositions(open: OpenRead, plan: Serve): void {
+    const { request, deadlineAtMs, respond, paced } = open;
     // Positions of clusters that this read does not touch must not delay it.
     const concerns = (cluster: string): boolean =>
       plan.eventual ? cluster !== globalCluster : cluster === plan.ageOf;
@@ -249,8 +266,8 @@ export class Reads {
     let hasWaited = false;
     this.#await(after, concerns, deadlineAtMs, (refusal) => {
       if (refusal !== undefined) refuse(request, respond, refusal);
-      else if (hasWaited && paced?.isHolding) paced.add(() => this.#answer(request, plan, respond));
-      else this.#answer(request, plan, respond);
+      else if (hasWaited && paced?.isHolding) paced.add(() => this.#answer(open, plan));
+      else this.#answer(open, plan);
     });
     hasWaited = true;
   }
@@ -301,7 +318,7 @@ export class Reads {
     return isReached ? "yes" : "behind";
   }
 
-  #answer(request: IRequest, plan: Serve, respond: Respond): void {
+  #answer({ request, reader, respond }: OpenRead, plan: Serve): void {
     const { tree, place } = this.#member;
     const foreign = plan.ageOf !== place.cluster;
     const ageMs = this.#ageMs(plan);
@@ -315,8 +332,11 @@ export class Reads {
       const message = `${asked}, ${place.node} has data ${found}`;
       return refuse(request, respond, { code: "STALE", message, hint: plan.ageOf });
     }
+    const path = pathOf(request);
+    const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });
+    if (hidden) return refuse(request, respond, hidden);
     // Field by field, because spreading would cost more than the rest of the read.
-    const answer = read(tree, request);
+    const answer = read(tree, reader, request);
     const { error, node, exists, children, provisional, access, count, state } = answer;
     respond({
       id: request.id,
@@ -327,7 +347,7 @@ export class Reads {
       stalenessMs: Math.min(Math.ceil(ageMs), stalenessMaxMs),
       provisional,
       state,
-      fence: tree.fenceAt(pathOf(request)),
+      fence: tree.fenceAt(path),
       node,
       exists,
       children,
@@ -372,6 +392,20 @@ function refuse({ id }: IRequest, respond: Respond, refusal: Refusal): void {
   respond({ id, error: encodeRefusal(refusal) });
 }
 
+/** Checking a zone table takes the same right as writing it. */
+function refuseZoneWork({ rules }: Tree, { identities }: Reader): Refusal | undefined {
+  return rules && refuseByRules(rules, identities, "admin", zonesPath);
+}
+
+/**
+ * A digest has neither names nor data, so only access rules guard it: the caller may move the zone,
+ * from any region, or read it.
+ */
+function refuseDigest(tree: Tree, reader: Reader, path: string): Refusal | undefined {
+  if (refuseZoneWork(tree, reader) === undefined) return undefined;
+  return refuseHidden(tree, reader, "stat", { path: tree.ownership(path).zone.prefix });
+}
+
 function behind(node: string, position: IPosition): Refusal {
   const { cluster, index } = position;
   return {
@@ -394,7 +428,7 @@ function positionsOf(tree: Tree, plan: Serve): readonly IPosition[] {
   return cursor === undefined ? [] : [cursor];
 }
 
-function read(tree: Tree, request: IRequest): Encodable<IResponse> {
+function read(tree: Tree, reader: Reader, request: IRequest): Encodable<IResponse> {
   const read = request.get ?? request.exists;
   const pending = read === undefined ? undefined : tree.provisionalNode(read.path);
   if (pending !== undefined) return readProvisional(request, pending.node);
@@ -406,9 +440,9 @@ function read(tree: Tree, request: IRequest): Encodable<IResponse> {
     const stat = tree.stat(request.exists.path);
     return { exists: stat === undefined ? {} : { stat: encodeStat(stat) } };
   }
-  if (request.children !== undefined) return readChildren(tree, request.children);
+  if (request.children !== undefined) return readChildren(tree, reader, request.children);
   const path = request.getAccess?.path ?? request.descendants?.path;
-  return path === undefined ? {} : (readAround(tree, request, path) ?? noNode(path));
+  return path === undefined ? {} : (readAround(tree, reader, request, path) ?? noNode(path));
 }
 
 /** A node with its data, and what was written beside that at the same time. */

@@ -1,27 +1,33 @@
-import { mayHold, receiptOf, type Tree } from "@meridian/tree";
+import { type ProvisionalWrite, receiptOf, type Tree } from "@meridian/tree";
 import type { Encodable, IListReceipts, IResponse, IWriteReceipt } from "@meridian/wire";
+import { hiddenBy, type Reader } from "../access/visibility.ts";
 
 /** One answer holds at most this many provisional writes. */
 const receiptsMax = 1_000;
 
 /**
- * A page of the provisional writes of a region, newest first. A caller in a region that may not
- * hold a path gets the outcome without it.
+ * A page of the provisional writes of a region, newest first. Of a write whose path is hidden, the
+ * caller gets the outcome alone: if it names the receipt, or if only residency hides the path.
  */
 export function listReceipts(
   tree: Tree,
   request: IListReceipts,
-  region: string,
+  reader: Reader,
 ): Encodable<IResponse> {
   const { id, after } = request;
   const limit = Math.min(request.limit === 0 ? receiptsMax : request.limit, receiptsMax);
   const all = [...tree.provisional.entries()].toSorted((a, b) => b.index - a.index);
   const named = all.map((write) => ({ ...write, id: receiptOf(tree.cluster, write.index) }));
   const from = after === "" ? 0 : named.findIndex((write) => write.id === after) + 1;
-  const found = named.slice(from).filter((write) => id === "" || write.id === id);
+  const causesOf = (write: ProvisionalWrite): readonly (string | undefined)[] =>
+    [write, ...(write.others ?? [])].map(({ path }) => hiddenBy(tree, reader, "record", { path }));
+  const found = named.slice(from).filter((write) => {
+    if (id !== "") return write.id === id;
+    return causesOf(write).every((cause) => cause === undefined || cause === "residency");
+  });
   const receipts = found.slice(0, limit).map((write): Encodable<IWriteReceipt> => {
     const { state, timeMs, others = [] } = write;
-    const isShown = write.path !== "" && mayHold(tree.ownership(write.path), region);
+    const isShown = write.path !== "" && causesOf(write).every((cause) => cause === undefined);
     const { path, detail } = isShown ? write : { path: "", detail: "" };
     const kind = others.length === 0 ? write.kind : "multi";
     return { id: write.id, path, kind, state, detail, timeMs };

@@ -27,11 +27,10 @@ import { operationOf } from "../codec/command-codec.ts";
 import { type ServingNode, positionOf } from "../serving-node.ts";
 import { CallerAccounts, type CallerLimitsTable } from "../callers/caller-accounts.ts";
 import type { OperationMeter } from "../operation-meter.ts";
-import { permitted } from "../reads/read-access.ts";
 import { Reads } from "../reads/reads.ts";
 import { noLeader, notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
-import { pathsOfRequest, refuseElsewhere, refuseOutside, regionOf } from "../residency.ts";
+import { refuseElsewhere, regionOf } from "../residency.ts";
 import { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { ProgressRounds, type ProgressStream } from "../watches/progress-rounds.ts";
 import { isKnownKind } from "../watches/watch-events.ts";
@@ -99,8 +98,9 @@ export class SessionService implements StreamHost {
   readonly #awaitingLeader = new Set<SessionStream>();
   readonly #progress: ProgressRounds = new ProgressRounds(() => this.#allStreams());
   readonly #cancelSweeps: () => void;
-  /** The access rules under which the open watches were last checked. */
+  /** The access rules and zones under which the open watches were last checked. */
   #rules: AccessRules | undefined;
+  #residency: readonly Zone[] = [];
   /** The access rules were older than they allow when this was last looked at. */
   isOutdated = false;
   /** The zone table that clients know, and those that are still to be told of it. */
@@ -161,7 +161,7 @@ export class SessionService implements StreamHost {
   /** The node has applied an entry: watches fire, and streams of sessions that ended are closed. */
   onApplied(applied: Applied): void {
     const { tree } = this.member;
-    if (tree.rules !== this.#rules) this.#revoke(tree.rules);
+    if (tree.rules !== this.#rules || tree.zonesInForce !== this.#residency) this.#revoke();
     for (const transaction of applied.transactions) this.watches.notify(transaction, tree);
     if (this.largeWrites.busy.size > 0) this.largeWrites.onApplied(applied, tree.cluster);
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
@@ -235,9 +235,8 @@ export class SessionService implements StreamHost {
     const traced = traceCall(this.traces, request, caller.traceparent);
     const account = this.accounts?.of(identities, caller.address);
     const region = regionOf(caller, request.region);
-    const outside = refuseOutside(this.member.tree, region, () => pathsOfRequest(request));
     const outdated = this.isOutdated ? refuseOutdated(this.member, identities) : undefined;
-    const refused = outdated ?? account?.take(request) ?? outside;
+    const refused = outdated ?? account?.take(request);
     const response = await new Promise<Executed["response"]>((resolve) => {
       if (refused !== undefined) return resolve({ error: encodeRefusal(refused) });
       if (!this.member.takesPart) resolve({ error: encodeRefusal(notAdmitted(this.member)) });
@@ -246,9 +245,7 @@ export class SessionService implements StreamHost {
           resolve(refusal === undefined ? {} : { error: encodeRefusal(refusal) });
         });
       } else if (operation === undefined) {
-        this.reads.execute({ ...request, region }, deadlineAtMs, (response) => {
-          resolve(permitted(this.member.tree, request, identities, response));
-        });
+        this.reads.execute(request, { identities, region }, deadlineAtMs, resolve);
       } else {
         const { traceparent } = traced;
         const write = { operation, identities, region, traceparent };
@@ -277,9 +274,7 @@ export class SessionService implements StreamHost {
       account?.leave(use);
     };
     const watcher = new StandaloneWatch(this, stream, caller, onEnd);
-    const outside = refuseOutside(this.member.tree, regionOf(caller, ""), () => [watch.path]);
-    const unfit = this.#refuseWatch(watch) ?? outside;
-    const refused = unfit ?? account?.refuseWatch() ?? account?.enter(use);
+    const refused = this.#refuseWatch(watch) ?? account?.refuseWatch() ?? account?.enter(use);
     if (refused === undefined) {
       this.#watchers.add(watcher);
       watcher.open(watch);
@@ -304,14 +299,16 @@ export class SessionService implements StreamHost {
   /** Ends watches when the access rules have become older than they allow. */
   #checkAge(): void {
     const isOutdated = refuseOutdated(this.member, []) !== undefined;
-    if (isOutdated && !this.isOutdated) this.#revoke(this.member.tree.rules);
+    if (isOutdated && !this.isOutdated) this.#revoke();
     this.isOutdated = isOutdated;
   }
 
-  /** Ends watches that new access rules do not permit any more. */
-  #revoke(rules: AccessRules | undefined): void {
+  /** Ends watches that new access rules or zones do not permit any more. */
+  #revoke(): void {
+    const { rules, zonesInForce, isRestricted } = this.member.tree;
     this.#rules = rules;
-    if (rules === undefined) return;
+    this.#residency = zonesInForce;
+    if (rules === undefined && !isRestricted) return;
     for (const stream of this.#streams) stream.revoke();
     for (const watcher of this.#watchers) watcher.revoke();
   }

@@ -20,17 +20,16 @@ import {
 import type { CallAudit } from "../access/call-audit.ts";
 import { identitiesFor } from "../access/identities.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
-import { refuseEvents } from "../access/watch-rules.ts";
 import type { CallerAccount } from "../callers/caller-account.ts";
 import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { OperationMeter } from "../operation-meter.ts";
 import { PacedReads } from "../reads/paced-reads.ts";
-import { permitted, readEphemerals } from "../reads/read-access.ts";
+import { readEphemerals } from "../reads/read-access.ts";
 import type { Reads } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
-import { pathsOfRequest, refuseOutside, regionOf } from "../residency.ts";
+import { regionOf } from "../residency.ts";
 import { FramePacker } from "../streams/frame-packer.ts";
 import type { ScheduledStream, StreamScheduler } from "../streams/stream-scheduler.ts";
 import { stuckMs } from "../streams/stuck.ts";
@@ -170,7 +169,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.identities = identities;
     this.#stream = stream;
     this.#load = new ClientLoad(host.bulk);
-    this.#watches = new SessionWatches(host, this.#packer, () => this.#flushSoon());
+    this.#watches = new SessionWatches(host, this.#packer, () => this.#flushSoon(), this);
     this.#writes = new SessionWrites(host, this, this.#order, (id, response) =>
       this.#settle(id, response),
     );
@@ -386,15 +385,9 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.#bound();
   }
 
-  /** Ends the watches that new access rules do not permit any more. */
+  /** Ends the watches that the client may not have any more. */
   revoke(): void {
-    const { member } = this.#host;
-    const outdated = refuseOutdated(member, this.identities);
-    this.#watches.revoke((watch) => {
-      const refusal = outdated ?? refuseEvents(member.tree.rules, this.identities, watch);
-      if (refusal !== undefined) this.#host.audit?.refuse(this, "watch", watch.path);
-      return refusal;
-    });
+    this.#watches.revoke();
   }
 
   /** Tells the watches how far the node is, so that they can resume without a gap. */
@@ -591,23 +584,13 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     if (unwatch !== undefined) return this.#unwatch(id, unwatch.watch);
     const { reads } = this.#host;
     const { tree } = this.#host.member;
-    // Checked here as well, because every read comes by.
-    if (tree.isRestricted) {
-      const outside = refuseOutside(tree, this.region, () => pathsOfRequest(request));
-      if (outside !== undefined) return this.#settle(id, { error: encodeRefusal(outside) });
-    }
     if (watch === undefined) {
       if (request.ephemerals !== undefined) {
-        const own = readEphemerals(tree, this.session, request.ephemerals);
+        const own = readEphemerals(tree, this, request.ephemerals);
         return this.#settleRead(request, own);
       }
-      const isReport = (request.losses ?? request.receipts) !== undefined;
-      const asked = isReport ? { ...request, region: this.region } : request;
-      const respond = (response: Encodable<IResponse>): void => {
-        const shown = permitted(this.#host.member.tree, request, this.identities, response);
-        this.#settleRead(request, shown);
-      };
-      return reads.execute(asked, deadlineAtMs, respond, this.#ready);
+      const respond = (response: Encodable<IResponse>): void => this.#settleRead(request, response);
+      return reads.execute(request, this, deadlineAtMs, respond, this.#ready);
     }
     const refused = this.#watches.refuse(watch) ?? this.#account?.refuseWatch();
     if (refused !== undefined) return this.#settle(id, { error: encodeRefusal(refused) });
@@ -634,9 +617,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   #openWatch(id: number, watch: IWatch): void {
     const { member, scheduler, reads } = this.#host;
-    const denied = refuseEvents(member.tree.rules, this.identities, watch);
-    if (denied !== undefined) this.#host.audit?.refuse(this, "watch", watch.path);
-    const refusal = denied ?? this.#watches.open(id, watch);
+    const refusal = this.#watches.open(id, watch);
     if (refusal !== undefined) return this.#settle(id, { error: encodeRefusal(refusal) });
     this.#settle(id, { index: member.tree.appliedIndex });
     this.#watches.catchUp(scheduler.windowBytes);

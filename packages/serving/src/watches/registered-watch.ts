@@ -1,11 +1,18 @@
 import type { Position, Transaction, Tree } from "@meridian/tree";
+import type { Sighting } from "../access/visibility.ts";
+import type { Refusal } from "../refusal.ts";
 import type { ResumeFilter } from "./resume-filter.ts";
+import type { WatchAccess } from "./watch-access.ts";
 import { eventsOf, positionOf, reachedBy, type WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
 
 /** Receives the reports of watches. */
 export interface WatchSink {
+  /** What the caller may see. */
+  readonly access: WatchAccess;
   deliver(watch: RegisteredWatch, report: WatchReport): void;
+  /** Ends a watch, and tells the caller why. */
+  fail(watch: RegisteredWatch, refusal: Refusal): void;
 }
 
 /** A watch and the receiver of its reports. */
@@ -13,6 +20,8 @@ export interface RegisteredWatch extends WatchSubject {
   /** Id of the request that opened it. */
   readonly id: number;
   readonly sink: WatchSink;
+  /** What it does at hidden nodes: one of `HiddenNodes`. */
+  readonly hidden: number;
   /**
    * Filters what a resumed watch has already seen elsewhere, until this node has caught up with its
    * watcher. Undefined if every event is new to it.
@@ -30,8 +39,9 @@ export function reportOf(
   transaction: Transaction,
   tree: Tree,
   backTo: readonly Position[] = [],
+  isHidden?: (node: Sighting) => boolean,
 ): WatchReport | undefined {
-  const events = eventsOf(subject, transaction);
+  const events = eventsOf(subject, transaction, isHidden);
   if (events.length === 0) return undefined;
   const reached = reachedBy(transaction, tree);
   const others = backTo.filter(({ cluster }) => reached.every((at) => at.cluster !== cluster));
@@ -40,18 +50,20 @@ export function reportOf(
 
 /**
  * The report of a transaction for a watch that may have seen it elsewhere; undefined if it has no
- * news.
+ * news. With `skips`, the transaction has nodes that the caller may not see.
  */
 export function newsOf(
   watch: RegisteredWatch,
   transaction: Transaction,
   tree: Tree,
+  skips: boolean,
 ): WatchReport | undefined {
-  const { seen } = watch;
-  if (seen === undefined) return reportOf(watch, transaction, tree);
+  const { seen, sink } = watch;
+  const isHidden = skips ? (node: Sighting) => sink.access.hides(watch, node) : undefined;
+  if (seen === undefined) return reportOf(watch, transaction, tree, [], isHidden);
   const news = seen.newsOf(transaction, tree);
   const back = news === undefined ? [] : seen.backTo(news.changes);
-  const report = news === undefined ? undefined : reportOf(watch, news, tree, back);
+  const report = news === undefined ? undefined : reportOf(watch, news, tree, back, isHidden);
   seen.pass(transaction, news?.changes ?? [], report !== undefined, tree);
   return report;
 }

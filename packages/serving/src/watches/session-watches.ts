@@ -1,12 +1,14 @@
 import { type Position, validatePath } from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
-import type { CallAudit } from "../access/call-audit.ts";
+import type { AuditedCaller, CallAudit } from "../access/call-audit.ts";
+import type { Reader } from "../access/visibility.ts";
 import type { FramePacker } from "../streams/frame-packer.ts";
 import type { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { type ServingNode, positionOf } from "../serving-node.ts";
 import type { Refusal } from "../refusal.ts";
 import { refuseElsewhere } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
+import { WatchAccess } from "./watch-access.ts";
 import { isKnownKind, isOnce } from "./watch-events.ts";
 import { type WatchRegistry, watchesPerStreamMax } from "./watch-registry.ts";
 import { lost, type WatchResume } from "./watch-resume.ts";
@@ -22,6 +24,7 @@ export interface WatchSource {
 
 /** The watches of one session stream. At most one of them is catching up at a time. */
 export class SessionWatches implements WatchSink {
+  readonly access: WatchAccess;
   readonly #source: WatchSource;
   readonly #packer: FramePacker;
   readonly #onReport: () => void;
@@ -29,7 +32,13 @@ export class SessionWatches implements WatchSink {
   #catchUp: WatchResume | undefined;
 
   /** `onReport` runs when a report was given to the packer. */
-  constructor(source: WatchSource, packer: FramePacker, onReport: () => void) {
+  constructor(
+    source: WatchSource,
+    packer: FramePacker,
+    onReport: () => void,
+    caller: Reader & AuditedCaller,
+  ) {
+    this.access = new WatchAccess(source, caller);
     this.#source = source;
     this.#packer = packer;
     this.#onReport = onReport;
@@ -57,8 +66,8 @@ export class SessionWatches implements WatchSink {
   /** Opens a watch that `refuse` accepts. It gets no events until `catchUp` is called. */
   open(id: number, watch: IWatch): Refusal | undefined {
     const { watches, member } = this.#source;
-    const full = this.#refuseOneMore(id);
-    if (full !== undefined) return full;
+    const refusal = this.access.refuse(watch) ?? this.#refuseOneMore(id);
+    if (refusal !== undefined) return refusal;
     const outcome = watches.open(id, watch, member.tree, positionOf(this.#source.member), this);
     if (!outcome.ok) return outcome.refusal;
     this.#watches.set(id, outcome.watch);
@@ -127,19 +136,21 @@ export class SessionWatches implements WatchSink {
 
   /** Ends a watch that resumed from a position which is not part of the cluster's history. */
   fork(id: number, path: string): void {
-    if (this.#watches.get(id)?.path !== path) return;
-    this.end(id);
-    this.#tell(id, WatchReport.ofEnd(lost(path, "forked"), []));
+    const watch = this.#watches.get(id);
+    if (watch?.path === path) this.fail(watch, lost(path, "forked"));
   }
 
-  /** Ends the watches for which there is a refusal now. */
-  revoke(refusalOf: (watch: RegisteredWatch) => Refusal | undefined): void {
-    for (const [id, watch] of this.#watches) {
-      const refusal = refusalOf(watch);
-      if (refusal === undefined) continue;
-      this.end(id);
-      this.#tell(id, WatchReport.ofEnd(refusal, []));
+  /** Ends the watches that the caller may not have any more. */
+  revoke(): void {
+    for (const watch of this.#watches.values()) {
+      const refusal = this.access.refuse(watch);
+      if (refusal !== undefined) this.fail(watch, refusal);
     }
+  }
+
+  fail({ id }: RegisteredWatch, refusal: Refusal): void {
+    this.end(id);
+    this.#tell(id, WatchReport.ofEnd(refusal, []));
   }
 
   /** Ends all watches. */

@@ -1,13 +1,12 @@
 import type { Caller, FrameStream, WatchHandler } from "@meridian/transport";
 import { type Encodable, type IWatch, type IWatchEvents, MeridianError } from "@meridian/wire";
 import type { ScheduledStream } from "../streams/stream-scheduler.ts";
-import type { AuditedCaller } from "../access/call-audit.ts";
-import { refuseOutdated } from "../access/outdated-rules.ts";
-import { refuseEvents } from "../access/watch-rules.ts";
 import { positionOf } from "../serving-node.ts";
 import type { Refusal } from "../refusal.ts";
+import { regionOf } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
 import { tooSlow, type WatchSource } from "./session-watches.ts";
+import { WatchAccess } from "./watch-access.ts";
 import { isOnce } from "./watch-events.ts";
 import type { WatchResume } from "./watch-resume.ts";
 import type { WatchReport } from "./watch-report.ts";
@@ -23,9 +22,9 @@ const watchId = 1;
 
 /** A watch on a stream of its own, without a session. */
 export class StandaloneWatch implements WatchSink, WatchHandler, ScheduledStream {
+  readonly access: WatchAccess;
   readonly #source: WatchSource;
   readonly #stream: FrameStream<Encodable<IWatchEvents>>;
-  readonly #caller: AuditedCaller;
   readonly #onEnd: () => void;
   #watch: RegisteredWatch | undefined;
   #catchUp: WatchResume | undefined;
@@ -35,19 +34,20 @@ export class StandaloneWatch implements WatchSink, WatchHandler, ScheduledStream
   constructor(
     source: WatchSource,
     stream: FrameStream<Encodable<IWatchEvents>>,
-    { identities = [], address = "" }: Partial<Caller>,
+    caller: Partial<Caller>,
     onEnd: () => void,
   ) {
     this.#source = source;
     this.#stream = stream;
-    this.#caller = { identities, address };
+    const { identities = [], address = "" } = caller;
+    this.access = new WatchAccess(source, { identities, address, region: regionOf(caller, "") });
     this.#onEnd = onEnd;
   }
 
   /** Opens the watch. */
   open(request: IWatch): void {
     const { watches, member } = this.#source;
-    const refused = this.#refuse(request);
+    const refused = this.access.refuse(request);
     if (refused !== undefined) return this.close(refused);
     const own = positionOf(this.#source.member);
     const outcome = watches.open(watchId, request, member.tree, own, this);
@@ -57,19 +57,14 @@ export class StandaloneWatch implements WatchSink, WatchHandler, ScheduledStream
     this.flush();
   }
 
-  /** Ends the watch if new access rules do not permit it any more. */
+  /** Ends the watch if the caller may not have it any more. */
   revoke(): void {
-    const refused = this.#watch && this.#refuse(this.#watch);
+    const refused = this.#watch && this.access.refuse(this.#watch);
     if (refused !== undefined) this.close(refused);
   }
 
-  #refuse(watch: Pick<IWatch, "path" | "kind">): Refusal | undefined {
-    const { member, audit } = this.#source;
-    const { identities } = this.#caller;
-    const refused =
-      refuseOutdated(member, identities) ?? refuseEvents(member.tree.rules, identities, watch);
-    if (refused !== undefined) audit?.refuse(this.#caller, "watch", watch.path);
-    return refused;
+  fail(_: RegisteredWatch, refusal: Refusal): void {
+    this.close(refusal);
   }
 
   /** Catches up as far as the client takes the events. */

@@ -1,13 +1,6 @@
-import {
-  type Change,
-  parentOf,
-  permission,
-  permits,
-  type Position,
-  type Transaction,
-  type Tree,
-} from "@meridian/tree";
+import { type Change, parentOf, type Position, type Transaction, type Tree } from "@meridian/tree";
 import { type Encodable, EventKind, type IWatchEvent, WatchKind } from "@meridian/wire";
+import type { Sighting } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 
 /**
@@ -53,21 +46,26 @@ export function reachedBy(transaction: Transaction, tree: Tree): readonly Positi
   return isReached ? [position] : [];
 }
 
-/** Events of a watch in one transaction. A one-shot watch fires for the first change only. */
+/**
+ * Events of a watch in one transaction, without those of nodes for which `isHidden` holds. A
+ * one-shot watch fires for the first change only.
+ */
 export function eventsOf(
   subject: WatchSubject,
   transaction: Transaction,
+  isHidden?: (node: Sighting) => boolean,
 ): readonly Encodable<IWatchEvent>[] {
   const events: Encodable<IWatchEvent>[] = [];
   const position = positionOf(transaction);
   for (const [place, change] of transaction.changes.entries()) {
     const kind = kindFor(subject, change);
     if (kind === undefined || isOnlyOfAccess(change, transaction.index)) continue;
+    if (isHidden?.(kind === EventKind.CHILDREN ? subject : change) === true) continue;
     if (kind === EventKind.CHILDREN) {
       events.push({ kind, path: subject.path, position, place });
     } else {
       const withStat = change.kind === "deleted" ? {} : { stat: encodeStat(change.stat) };
-      const isTold = subject.withData && change.kind !== "deleted" && isOpen(change);
+      const isTold = subject.withData && change.kind !== "deleted";
       const withData = isTold ? { data: change.data } : {};
       events.push({ kind, path: change.path, position, place, ...withStat, ...withData });
     }
@@ -86,11 +84,6 @@ function isOnlyOfAccess({ kind, stat, stamp }: Change, index: number): boolean {
   return index !== 0 && stat.mzxid !== index;
 }
 
-/** Watchers of a node share their events: they carry data only where everybody may read it. */
-function isOpen({ acl }: Change): boolean {
-  return acl === undefined || permits(acl, permission.read, []);
-}
-
 const nodeKinds = {
   created: EventKind.CREATED,
   changed: EventKind.CHANGED,
@@ -98,7 +91,7 @@ const nodeKinds = {
 } as const;
 
 /** The event that a change means to a watch, by ZooKeeper's rules; undefined if there is none. */
-function kindFor(watch: WatchSubject, change: Change): EventKind | undefined {
+export function kindFor(watch: WatchSubject, change: Change): EventKind | undefined {
   if (isRecursive(watch.kind)) {
     const inside =
       watch.path === "/" || change.path === watch.path || change.path.startsWith(`${watch.path}/`);

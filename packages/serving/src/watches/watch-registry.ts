@@ -1,5 +1,6 @@
 import { type Change, parentOf, type Position, type Transaction, type Tree } from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
+import { isOpenToAll } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
 import { newsOf, type RegisteredWatch, reportOf, type WatchSink } from "./registered-watch.ts";
 import { isOnce, isRecursive, type WatchSubject } from "./watch-events.ts";
@@ -39,8 +40,8 @@ export class WatchRegistry {
    * The watch gets no events until `run` of the returned `catchUp` is called.
    */
   open(id: number, request: IWatch, tree: Tree, own: Position, sink: WatchSink): Registration {
-    const { path, kind, withData } = request;
-    const watch: RegisteredWatch = { id, path, kind, withData, sink, seen: undefined, place: 0 };
+    const { path, kind, withData, hidden } = request;
+    const watch = { id, path, kind, withData, hidden, sink, seen: undefined, place: 0 };
     const begin = (): void => this.begin(watch);
     const resumed = WatchResume.from(request.from, watch, tree, own, begin);
     return typeof resumed === "string"
@@ -63,12 +64,20 @@ export class WatchRegistry {
   /** Reports a transaction that was just applied to the tree. */
   notify(transaction: Transaction, tree: Tree): void {
     if (this.#size === 0) return;
+    let isOpen: boolean | undefined;
     for (const group of this.#concerned(transaction.changes)) {
+      isOpen ??= isOpenToAll(tree, transaction.changes);
       const shared = reportOf(group, transaction, tree);
-      if (shared === undefined) continue;
+      if (shared === undefined && isOpen) continue;
       // One-shot watches leave the group during the loop.
       for (const watch of group.watches.slice()) {
-        const report = watch.seen === undefined ? shared : newsOf(watch, transaction, tree);
+        const skips = !isOpen && watch.sink.access.screen(watch, transaction);
+        if (typeof skips === "object") {
+          watch.sink.fail(watch, skips);
+          continue;
+        }
+        const isShared = watch.seen === undefined && !skips;
+        const report = isShared ? shared : newsOf(watch, transaction, tree, skips);
         if (report === undefined) continue;
         if (isOnce(watch.kind)) this.remove(watch);
         watch.sink.deliver(watch, report);

@@ -1,5 +1,6 @@
 import { globalCluster, type Position, type Tree, type Zone } from "@meridian/tree";
 import { WatchKind } from "@meridian/wire";
+import { isOpenToAll } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
 import { newsOf, type RegisteredWatch } from "./registered-watch.ts";
 import { ResumeFilter } from "./resume-filter.ts";
@@ -83,7 +84,10 @@ export class WatchResume {
     let room = roomBytes;
     for (const { transaction } of missed.transactions) {
       if (room <= 0) return "more";
-      const report = newsOf(watch, transaction, tree);
+      const isOpen = isOpenToAll(tree, transaction.changes);
+      const skips = !isOpen && watch.sink.access.screen(watch, transaction);
+      if (typeof skips === "object") return skips;
+      const report = newsOf(watch, transaction, tree, skips);
       if (transaction.index > 0) reached.set(transaction.origin, positionOf(transaction));
       if (report === undefined) continue;
       room -= report.bytes;

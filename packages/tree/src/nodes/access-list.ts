@@ -40,6 +40,12 @@ export function permits(
   });
 }
 
+/** Whether a list denies some client anything. */
+export function restricts(list: AccessList | undefined): boolean {
+  if (list === undefined) return false;
+  return Object.values(permission).some((wanted) => !permits(list, wanted, []));
+}
+
 /** Whether two lists have the same entries in the same order. */
 export function isSameAccess(a: AccessList | undefined, b: AccessList | undefined): boolean {
   if (a === b) return true;

@@ -2,7 +2,7 @@ import { accessPath } from "../access/access-table.ts";
 import type { Change } from "../change.ts";
 import { absencesPath } from "../zones/absences.ts";
 import type { Loss } from "../zones/journal.ts";
-import type { AccessList } from "./access-list.ts";
+import { type AccessList, restricts } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
 import { quotasPath } from "../quotas/quota-table.ts";
 import type { Value } from "../values/former-values.ts";
@@ -117,6 +117,7 @@ export class Draft {
   changeAccess(node: Znode, acl: AccessList | undefined): void {
     this.#touch(node);
     node.acl = acl;
+    this.#nodes.isGuarded ||= restricts(acl);
     node.aversion += 1;
     this.#record(node.change("changed"));
   }

@@ -1,3 +1,4 @@
+import { restricts } from "./access-list.ts";
 import type { Change } from "../change.ts";
 import { DataSlabs } from "./data-slabs.ts";
 import { FreshData } from "./fresh-data.ts";
@@ -27,6 +28,8 @@ export class NodeStore {
   readonly quotas: QuotaMeter = new QuotaMeter();
   /** Values that were replaced recently, if they are remembered. */
   former: FormerValues | undefined;
+  /** Whether a node has had a list that restricts access, since this store was built. */
+  isGuarded = false;
   readonly #nodes = new NodeMap();
   readonly #digest = new NodeDigest();
   readonly #slabs = new DataSlabs();
@@ -102,6 +105,8 @@ export class NodeStore {
     this.#nodes.add(node);
     this.#digest.change(node);
     if (node.owner !== undefined) this.#own(node, node.owner);
+    const { acl } = node;
+    if (acl !== undefined) this.isGuarded ||= restricts(acl);
   }
 
   /**
@@ -176,6 +181,7 @@ export class NodeStore {
     this.setData(node, change.data);
     this.setOwner(node, ephemeralOwner === 0 ? undefined : ephemeralOwner);
     node.take(change);
+    if (change.acl !== undefined) this.isGuarded ||= restricts(change.acl);
   }
 
   /**

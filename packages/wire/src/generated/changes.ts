@@ -159,6 +159,11 @@ export interface IOpenChanges {
   readonly chooses: boolean;
   /** From edges that know the zone policy `edge`. Without it they are sent a new snapshot when they must hold less. */
   readonly edge: IEdgeParts | undefined;
+  /**
+   * Leaves out nodes whose access control lists hide them from the caller. Without it the stream is complete:
+   * nodes and admins get such nodes, and the stream of another caller ends with PERMISSION_DENIED at the first one.
+   */
+  readonly skipsHidden: boolean;
 }
 /** Codec of OpenChanges. */
 export const OpenChanges: Codec<IOpenChanges> = codec(
@@ -197,6 +202,9 @@ export function writeOpenChanges(m: Encodable<IOpenChanges>, w: Writer): void {
     writeEdgeParts(m.edge, w);
     w.ldelim();
   }
+  if (m.skipsHidden !== undefined && m.skipsHidden !== false) {
+    w.uint32(72).bool(m.skipsHidden);
+  }
 }
 
 export function readOpenChanges(r: Reader): IOpenChanges {
@@ -208,6 +216,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
   let unpacksValue = false;
   let choosesValue = false;
   let edgeValue: IEdgeParts | undefined;
+  let skipsHiddenValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -235,6 +244,9 @@ export function readOpenChanges(r: Reader): IOpenChanges {
       case 66:
         edgeValue = readNested(r, readEdgeParts);
         break;
+      case 72:
+        skipsHiddenValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -248,6 +260,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
     unpacks: unpacksValue,
     chooses: choosesValue,
     edge: edgeValue,
+    skipsHidden: skipsHiddenValue,
   };
 }
 

@@ -68,6 +68,18 @@ export const WatchKind = {
 /** A value of WatchKind. Decoded fields may contain other values from newer senders. */
 export type WatchKind = (typeof WatchKind)[keyof typeof WatchKind];
 
+/** What a watch does at a node that an access control list or residency hides from its caller. */
+export const HiddenNodes = {
+  /** It skips hidden nodes below its path, and ends with an error if its own node is hidden. */
+  UNSPECIFIED: 0,
+  /** It also outlasts the access control list of its own node, as ZooKeeper's watches do. */
+  SKIP: 1,
+  /** It ends with an error instead of skipping an event. */
+  REFUSE: 2,
+} as const;
+/** A value of HiddenNodes. Decoded fields may contain other values from newer senders. */
+export type HiddenNodes = (typeof HiddenNodes)[keyof typeof HiddenNodes];
+
 /** What became of one part of a multi. */
 export const MultiOutcome = {
   /** Not stated. */
@@ -1618,6 +1630,8 @@ export interface IWatch {
   readonly from: readonly IPosition[];
   /** Events carry the new data. */
   readonly withData: boolean;
+  /** What the watch does at a node that its caller may not see. */
+  readonly hidden: number;
 }
 /** Codec of Watch. */
 export const Watch: Codec<IWatch> = codec("Watch", writeWatch, readWatch);
@@ -1638,6 +1652,9 @@ export function writeWatch(m: Encodable<IWatch>, w: Writer): void {
   if (m.withData !== undefined && m.withData !== false) {
     w.uint32(32).bool(m.withData);
   }
+  if (m.hidden !== undefined && m.hidden !== 0) {
+    writeUint32(w.uint32(40), m.hidden);
+  }
 }
 
 export function readWatch(r: Reader): IWatch {
@@ -1645,6 +1662,7 @@ export function readWatch(r: Reader): IWatch {
   let kindValue = 0;
   const fromValue: IPosition[] = [];
   let withDataValue = false;
+  let hiddenValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1660,11 +1678,20 @@ export function readWatch(r: Reader): IWatch {
       case 32:
         withDataValue = r.uint32() !== 0;
         break;
+      case 40:
+        hiddenValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, kind: kindValue, from: fromValue, withData: withDataValue };
+  return {
+    path: pathValue,
+    kind: kindValue,
+    from: fromValue,
+    withData: withDataValue,
+    hidden: hiddenValue,
+  };
 }
 
 /** Ends a watch. */

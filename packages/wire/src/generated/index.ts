@@ -168,6 +168,7 @@ export {
 export {
   CreateMode,
   WatchKind,
+  HiddenNodes,
   MultiOutcome,
   EventKind,
   ClientFrame,

@@ -1,0 +1,95 @@
+import type { Transaction, Tree } from "@meridian/tree";
+import { EventKind, HiddenNodes, type IWatch, WatchKind } from "@meridian/wire";
+import type { AuditedCaller, CallAudit } from "../access/call-audit.ts";
+import { refuseOutdated } from "../access/outdated-rules.ts";
+import {
+  type Aspect,
+  hiddenBy,
+  type Reader,
+  refuseHidden,
+  refuseIncomplete,
+  type Sighting,
+} from "../access/visibility.ts";
+import type { Refusal } from "../refusal.ts";
+import type { ServingNode } from "../serving-node.ts";
+import { kindFor, type WatchSubject } from "./watch-events.ts";
+
+/** A watch, with what it does at hidden nodes. */
+type GuardedWatch = WatchSubject & Pick<IWatch, "hidden">;
+
+/** Applies the rule of visibility to the watches of one caller, and audits what it denies. */
+export class WatchAccess {
+  readonly #source: { readonly member: ServingNode; readonly audit: CallAudit | undefined };
+  readonly #caller: Reader & AuditedCaller;
+
+  constructor(
+    source: { readonly member: ServingNode; readonly audit: CallAudit | undefined },
+    caller: Reader & AuditedCaller,
+  ) {
+    this.#source = source;
+    this.#caller = caller;
+  }
+
+  /** The refusal to open a watch now, or to keep it open. */
+  refuse(watch: GuardedWatch): Refusal | undefined {
+    const outdated = refuseOutdated(this.#source.member, this.#caller.identities);
+    return this.#audited(watch, outdated ?? this.#refuseOwn(watch, watch));
+  }
+
+  /** Whether a watch may not report a node. */
+  hides(watch: GuardedWatch, node: Sighting): boolean {
+    return hiddenBy(this.#tree, this.#caller, this.#aspectOf(watch), node) !== undefined;
+  }
+
+  /** Whether a transaction has events that a watch skips, or the refusal that ends the watch. */
+  screen(watch: GuardedWatch, { changes }: Transaction): boolean | Refusal {
+    let skips = false;
+    for (const change of changes) {
+      const kind = kindFor(watch, change);
+      // A new ACL of the watched node matters even if it is no event.
+      if (kind === undefined && change.path !== watch.path) continue;
+      const node = kind === EventKind.CHILDREN ? watch : change;
+      if (!this.hides(watch, node)) continue;
+      const refusal =
+        node.path === watch.path ? this.#refuseOwn(watch, node) : this.#refuseBelow(watch, node);
+      if (refusal !== undefined) return this.#audited(watch, refusal);
+      skips = true;
+    }
+    return skips;
+  }
+
+  get #tree(): Tree {
+    return this.#source.member.tree;
+  }
+
+  #refuseOwn(watch: GuardedWatch, node: Sighting): Refusal | undefined {
+    const reader = watch.hidden === HiddenNodes.SKIP ? this.#exempt() : this.#caller;
+    return refuseHidden(this.#tree, reader, this.#aspectOf(watch), node);
+  }
+
+  #refuseBelow(watch: GuardedWatch, { path }: Sighting): Refusal | undefined {
+    if (watch.hidden !== HiddenNodes.REFUSE) return undefined;
+    // Residency's refusal names the zone, and not the node.
+    const outside = refuseHidden(this.#tree, this.#caller, "position", { path });
+    return outside ?? refuseIncomplete(watch.path);
+  }
+
+  #exempt(): Reader {
+    const { identities, region } = this.#caller;
+    return { identities, region, isExempt: true };
+  }
+
+  /** A watch of children alone needs the right to list them, or to read their parent. */
+  #aspectOf({ kind, path }: WatchSubject): Aspect {
+    if (kind !== WatchKind.CHILD) return "events";
+    const mayList = this.#tree.rules?.permits(this.#caller.identities, "list", path);
+    return mayList === true ? "childEvents" : "events";
+  }
+
+  #audited<T extends Refusal | undefined>({ path }: WatchSubject, refusal: T): T {
+    if (refusal?.code === "PERMISSION_DENIED") {
+      this.#source.audit?.refuse(this.#caller, "watch", path);
+    }
+    return refusal;
+  }
+}
