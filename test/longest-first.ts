@@ -22,6 +22,7 @@ const longest: ReadonlySet<string> = new Set([
   "system-calls",
   "systems",
   "torn-tail",
+  "version-2",
 ]);
 
 /** Begins with the files that take longest, and goes on project by project. */

@@ -1,0 +1,114 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import type * as client from "@meridian/client";
+
+import { until } from "../../system/support/condition.ts";
+import { cleanEnvironment, untilEnd } from "../../system/support/program.ts";
+import { addressOf, type Listener, writeConfigurations, writeFleetFile } from "./configurations.ts";
+
+/** The built programs of a release. */
+export interface Release {
+  /** Path of the `meridian` binary. */
+  readonly program: string;
+  readonly sdk: Pick<typeof client, "connect">;
+}
+
+/** The owner of a token in `keys`. `root` is an administrator. */
+export type User = "root" | "ann";
+
+/** The platform of the fixture in one folder, run by the programs of one release. */
+export class Platform {
+  readonly folder: string;
+  readonly #release: Release;
+  readonly #basePort: number;
+  readonly #configurations: readonly string[];
+  readonly #clients: client.Meridian[] = [];
+  #server: ChildProcess | undefined;
+  #log = "";
+
+  /** Writes the configurations and the fleet file into `folder`, and starts nothing. */
+  constructor(release: Release, folder: string, basePort: number) {
+    this.folder = folder;
+    this.#release = release;
+    this.#basePort = basePort;
+    this.#configurations = writeConfigurations(folder, basePort);
+    writeFleetFile(folder, basePort);
+  }
+
+  /** The `host:port` of a listener. */
+  addressOf(listener: Listener): string {
+    return addressOf(listener, this.#basePort);
+  }
+
+  /** Starts all nodes in one process. `options` are further arguments of `meridian server`. */
+  start(configurations = this.#configurations, options: readonly string[] = []): void {
+    const files = configurations.flatMap((file) => ["--config", file]);
+    this.#server = spawn(
+      process.execPath,
+      [this.#release.program, "server", ...files, ...options],
+      {
+        cwd: this.folder,
+        env: cleanEnvironment(),
+        stdio: ["ignore", "ignore", "pipe"],
+      },
+    );
+    this.#server.stderr?.setEncoding("utf8").on("data", (text: string) => (this.#log += text));
+  }
+
+  /** Closes the clients, then stops the nodes. */
+  async stop(): Promise<void> {
+    await Promise.allSettled(this.#clients.splice(0).map((each) => each.close()));
+    await this.stopNodes();
+  }
+
+  /** Stops the nodes. The sessions of open clients stay in their data. */
+  async stopNodes(): Promise<void> {
+    const server = this.#server;
+    if (server?.kill("SIGTERM") === true) await once(server, "exit");
+  }
+
+  /** Connects a client once its region serves. `stop` closes it. */
+  async connect(region: "us-west" | "eu-west", user: User = "root"): Promise<client.Meridian> {
+    const options = {
+      region,
+      endpoints: [this.addressOf(`${region}-1`)],
+      bearerToken: readFileSync(join(this.folder, `keys/${user}.token`), "utf8").trim(),
+      sessionTimeoutMs: 3_600_000,
+      deadlineMs: 60_000,
+      strictDeadlineMs: 60_000,
+    };
+    const connected = await until(`a node in ${region}`, 20_000, () => {
+      if (this.#server?.exitCode !== null) return "ended";
+      return this.#release.sdk.connect(options);
+    });
+    if (connected === "ended") throw new Error(`the server has exited:\n${this.#log}`);
+    this.#clients.push(connected);
+    return connected;
+  }
+
+  /** Starts a command line, split at blanks. By default the caller is `root` in us-west. */
+  spawn(line: string) {
+    const env = {
+      ...cleanEnvironment(),
+      MERIDIAN_ENDPOINTS: this.addressOf("us-west-1"),
+      MERIDIAN_REGION: "us-west",
+      MERIDIAN_TOKEN_FILE: "keys/root.token",
+    };
+    return spawn(process.execPath, [this.#release.program, ...line.split(" ")], {
+      cwd: this.folder,
+      env,
+      stdio: ["ignore", "pipe", "pipe"],
+      timeout: 120_000,
+    });
+  }
+
+  /** Runs a command line and returns its stdout. @throws {Error} unless it exits with 0. */
+  async run(line: string): Promise<string> {
+    const { code, stdout, stderr } = await untilEnd(this.spawn(line));
+    if (code === 0) return stdout;
+    throw new Error(`meridian ${line}: exit code ${code}\n${stderr}${stdout}`);
+  }
+}

@@ -1,0 +1,49 @@
+/** Today's programs observe on the data of version 2 what the release observed on it. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import * as sdk from "@meridian/client";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { program } from "../../system/support/program.ts";
+import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import type { Tokens } from "./contents.ts";
+import { observations, openScene, type Scene } from "./observations.ts";
+import { Platform } from "./platform.ts";
+
+/** What `write-fixture.ts` recorded. */
+interface FixtureRecord {
+  readonly tokens: Tokens;
+  readonly observed: Readonly<Record<string, object>>;
+}
+
+const fixture = join(import.meta.dirname, "../fixtures/da7fc5aa.tar.gz");
+
+let scratch: Scratch;
+let record: FixtureRecord;
+let platform: Platform;
+let scene: Scene;
+
+beforeAll(async () => {
+  scratch = new Scratch("compatibility-2");
+  execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
+  record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as FixtureRecord;
+  platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"));
+  scene = await openScene(platform, record.tokens);
+});
+
+afterAll(async () => {
+  await platform.stop();
+  await scratch[Symbol.asyncDispose]();
+});
+
+test("every recorded observation is repeated", () => {
+  expect(Object.keys(observations)).toEqual(Object.keys(record.observed));
+});
+
+test.for(Object.entries(observations))("%s", async ([name, observe]) => {
+  // The record went through JSON, which drops keys whose value is undefined.
+  const observed: unknown = JSON.parse(JSON.stringify(await observe(scene)));
+  expect(observed).toMatchObject(record.observed[name] ?? {});
+});
