@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { dependencyBreaches } from "./tidy/dependencies.ts";
 import { circleBreaches } from "./tidy/circles.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
-import { floorBreaches } from "./tidy/floors.ts";
+import { allowanceBreaches, floorBreaches, floorTableBreaches } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
@@ -245,4 +245,20 @@ test("a long table cell is found by its visible text, outside of code blocks", (
   const long = `| a | ${half}\\|${half} |`;
   expect(cells(`| **${half}**[\`${half}\`](b.md)   |`, `| ${"-".repeat(80)} |`)).toEqual([]);
   expect(cells("```", long, "```", long)).toEqual(["a.md:4: cell of 61 characters, at most 60"]);
+});
+
+test("a floor that is missing, unknown or too low is found", () => {
+  const text = "| 1 | [`a`](a) |\n| 1 | [`b`](b) |\n| – | [`c`](c) |\n| 2 | [`d`](d) |";
+  expect(floorTableBreaches({ path: "README.md", text }, { a: [], b: ["a"], c: [] })).toEqual([
+    "README.md:1: c has no floor",
+    "README.md:2: b may import a, which is not below it",
+    "README.md:4: d has no allow-list",
+  ]);
+});
+
+test("an allowance that no source uses is found", () => {
+  const sources = [source("packages/c/src/c.ts", "import '@meridian/a/part';")];
+  expect(allowanceBreaches(sources, { c: ["a", "b"] })).toEqual([
+    "test/tidy/floors.ts:1: c never imports b",
+  ]);
 });

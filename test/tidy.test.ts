@@ -6,7 +6,13 @@ import { expect, test } from "vitest";
 import { circleBreaches } from "./tidy/circles.ts";
 import { dependencyBreaches } from "./tidy/dependencies.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
-import { floorBreaches, floors, packageOf } from "./tidy/floors.ts";
+import {
+  allowanceBreaches,
+  floorBreaches,
+  floors,
+  floorTableBreaches,
+  packageOf,
+} from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
@@ -51,6 +57,10 @@ test("every package has a floor, and is built with the others", () => {
 
 test("imports point to a lower floor, never sideways or up", () => {
   holds(written.flatMap(floorBreaches));
+});
+
+test("the table of floors agrees with the allow-lists, and every allowance is used", () => {
+  holds([...floorTableBreaches(read("packages/README.md")), ...allowanceBreaches(sources)]);
 });
 
 test("no files import each other in a circle, not even for types", () => {

@@ -1,32 +1,31 @@
 import { dirname, join } from "node:path/posix";
-import { type Breach, breach } from "./repository.ts";
+import { type Breach, type TextFile, breach } from "./repository.ts";
 import { type Import, type Source, imports } from "./syntax.ts";
 
 const pure = ["consensus", "merge", "tree"];
-const ground = [...pure, "wire", "storage", "transport"];
 
 /** Ground floor first: the sister packages that each package may import, and no others. */
 export const floors: Readonly<Record<string, readonly string[]>> = {
   consensus: [],
   merge: [],
+  input: [],
   tree: ["merge"],
   wire: [],
-  storage: ["consensus", "wire"],
+  storage: ["consensus"],
   transport: ["consensus", "wire"],
-  serving: [...pure, "wire", "transport"],
-  replica: [...ground, "serving"],
-  global: [...ground, "serving", "replica"],
-  region: [...ground, "serving", "replica"],
-  edge: [...pure, "wire", "transport", "serving"],
-  security: ["transport"],
-  metrics: ["serving", "wire"],
+  serving: ["consensus", "merge", "transport", "tree", "wire"],
   client: ["merge", "transport", "wire"],
+  security: ["input", "transport"],
+  replica: ["consensus", "serving", "storage", "transport", "tree", "wire"],
   admin: ["client", "tree", "wire"],
   backup: ["client"],
+  bench: ["client", "transport", "tree", "wire"],
+  metrics: ["serving", "wire"],
+  global: ["consensus", "replica", "serving", "storage", "transport", "wire"],
+  region: ["merge", "replica", "serving", "transport", "tree", "wire"],
+  edge: ["serving", "transport", "tree", "wire"],
   dashboard: ["admin"],
   doors: ["replica", "serving", "transport", "tree", "wire"],
-  bench: ["client", "transport", "tree", "wire"],
-  input: [],
   connectors: ["doors", "input", "region", "wire"],
   server: [
     "admin",
@@ -49,18 +48,34 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "tree",
     "wire",
   ],
+  migrate: ["admin", "backup", "client", "connectors", "input", "tree"],
+  fleet: [
+    "admin",
+    "bench",
+    "client",
+    "consensus",
+    "global",
+    "input",
+    "metrics",
+    "security",
+    "server",
+    "transport",
+    "wire",
+  ],
+  devnet: ["fleet", "input", "security", "server", "transport", "wire"],
   cli: [
     "admin",
     "backup",
     "bench",
     "client",
     "connectors",
-    "consensus",
     "dashboard",
-    "global",
+    "devnet",
+    "fleet",
     "input",
     "merge",
     "metrics",
+    "migrate",
     "region",
     "security",
     "server",
@@ -88,11 +103,46 @@ export function floorBreaches(source: Source): Breach[] {
   });
 }
 
+/** Differences between the allow-lists and the table of floors in `packages/README.md`. */
+export function floorTableBreaches({ path, text }: TextFile, allowed = floors): Breach[] {
+  const rows = text.split("\n").flatMap((row, at) => {
+    const [, floor, name] = /^\| (\d+) +\| \[`([a-z]+)`\]/.exec(row) ?? [];
+    return name === undefined ? [] : [{ name, floor: Number(floor), line: at + 1 }];
+  });
+  const unlisted = Object.keys(allowed).filter((name) => !rows.some((row) => row.name === name));
+  return [
+    ...unlisted.map((name) => breach(path, 1, `${name} has no floor`)),
+    ...rows.flatMap(({ name, floor, line }) => {
+      const sisters = allowed[name];
+      if (sisters === undefined) return [breach(path, line, `${name} has no allow-list`)];
+      return rows
+        .filter((row) => sisters.includes(row.name) && row.floor >= floor)
+        .map((row) => breach(path, line, `${name} may import ${row.name}, which is not below it`));
+    }),
+  ];
+}
+
+/** Allowances that no source of the package uses. */
+export function allowanceBreaches(sources: readonly Source[], allowed = floors): Breach[] {
+  return Object.entries(allowed).flatMap(([name, sisters]) => {
+    const used = sources
+      .filter(({ path }) => path.startsWith(`packages/${name}/src/`))
+      .flatMap((source) => imports(source).map(({ specifier }) => sisterOf(specifier)));
+    return sisters
+      .filter((sister) => !used.includes(sister))
+      .map((sister) => breach("test/tidy/floors.ts", 1, `${name} never imports ${sister}`));
+  });
+}
+
+function sisterOf(specifier: string): string | undefined {
+  return /^@meridian\/([^/]+)/.exec(specifier)?.[1];
+}
+
 function forbidden(path: string, { specifier }: Import): string | undefined {
   const name = packageOf(path);
   if (specifier.startsWith(".")) return strayPath(path, join(dirname(path), specifier));
   if (name === undefined || !path.startsWith(`packages/${name}/src/`)) return undefined;
-  const sister = /^@meridian\/([^/]+)/.exec(specifier)?.[1];
+  const sister = sisterOf(specifier);
   if (sister !== undefined) {
     const allowed = floors[name] ?? [];
     return allowed.includes(sister) ? undefined : `${name} may not import ${specifier}`;

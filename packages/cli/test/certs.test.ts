@@ -1,12 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+
 import { readCertificates } from "@meridian/security";
+import { CertificateDirectory } from "@meridian/security/certificate-directory";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { CertificateDirectory } from "../src/certs/certificate-directory.ts";
+
 import { init, issue, renew } from "../src/certs/certs.ts";
-import { chooseCertificates } from "../src/connection/certificates.ts";
 import { addDataKey } from "../src/certs/data-keys.ts";
+import { chooseCertificates } from "../src/connection/certificates.ts";
 import { collectOutput } from "./support/printed.ts";
 
 let dir = "";

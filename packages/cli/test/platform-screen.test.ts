@@ -1,13 +1,11 @@
 /** What `meridian dev` shows on a terminal fits 80 columns and 24 lines, whatever goes on. */
 import { stripVTControlCharacters } from "node:util";
 
+import { type DevEvent, type NodeState, pictureOf, type Profile } from "@meridian/devnet";
 import { StatusResponse, type IInspectResponse } from "@meridian/wire";
 import { expect, test } from "vitest";
 
-import type { DevEvent } from "../src/dev/event.ts";
-import type { NodeState } from "../src/dev/fleet-watch.ts";
 import { lineOf } from "../src/dev/lines.ts";
-import { pictureOf, type Profile } from "../src/dev/picture.ts";
 import { statusView } from "../src/dev/status-view.ts";
 import { welcome } from "../src/dev/welcome.ts";
 

@@ -2,8 +2,10 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+
+import { systemdUnit } from "@meridian/fleet/deployment";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { systemdUnit } from "../src/deployment/systemd.ts";
+
 import { ServiceNotices } from "../src/server/service-notices.ts";
 
 let folder: string;

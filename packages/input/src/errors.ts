@@ -1,9 +1,9 @@
 /** An expected failure. Its message tells an operator the cause and any remedy. */
-export class OperatorError extends Error {
+export class OperatorError<Code extends string = string> extends Error {
   override readonly name: string = "OperatorError";
   /** Identifies the failure for programs. Codes are API; messages are not. */
-  readonly code: string;
-  constructor(code: string, message: string, options?: ErrorOptions) {
+  readonly code: Code;
+  constructor(code: Code, message: string, options?: ErrorOptions) {
     super(message, options);
     this.code = code;
   }
@@ -15,4 +15,9 @@ export class InputError extends OperatorError {
   constructor(message: string, options?: ErrorOptions) {
     super("BAD_ARGUMENTS", message, options);
   }
+}
+
+/** Whether an error has this code, such as one of the platform or of the file system. */
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof Error && "code" in error && error.code === code;
 }

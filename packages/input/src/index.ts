@@ -1,9 +1,10 @@
+export { diagnose, isMeridianError } from "./diagnosis.ts";
 export { plainText, plainValue } from "./documents/plain.ts";
 export { ConfigError } from "./documents/problem.ts";
 export { readText } from "./documents/text.ts";
 export { parseYaml } from "./documents/yaml-source.ts";
 export { yaml } from "./documents/yaml.ts";
-export { InputError, OperatorError } from "./errors.ts";
+export { hasCode, InputError, OperatorError } from "./errors.ts";
 export { replaceFile, syncDirectory } from "./files/durable-file.ts";
 export { faultOfPath } from "./files/file-path.ts";
 export { makeDirectory } from "./files/new-directory.ts";
@@ -13,8 +14,6 @@ export {
   type Address,
   addressForm,
   defaultAddress,
-  isLoopback,
-  isLoopbackHost,
   meantAddress,
   parseAddress,
   withoutScheme,
@@ -32,3 +31,4 @@ export { nearest } from "./text/nearest.ts";
 export { bytesOf, sizeForm } from "./text/size.ts";
 export { timeOf } from "./text/time.ts";
 export { escapeJson, line, visible, visibleLines } from "./text/visible.ts";
+export { wildcardAdvice } from "./text/wildcard.ts";

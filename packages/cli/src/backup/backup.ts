@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import type { Damage, Manifest } from "@meridian/backup";
 import type { Meridian, ZoneSettings } from "@meridian/client";
 import { counted, makeDirectory, syncDirectory } from "@meridian/input";
+import { restoreGuarded } from "@meridian/migrate/restore";
 
 import type { Output } from "../command/options.ts";
 import type { DataOptions } from "../data/options.ts";
@@ -11,7 +12,6 @@ import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
-import { restoreGuarded } from "../import/access-lists.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { backupsIn, findBackup, momentOf, openLocation } from "./source.ts";

@@ -55,7 +55,7 @@ export async function run(options: RunOptions): Promise<ExitCode> {
  * Parses the value of `--mix`.
  * @throws {CommandError} usage, if it is invalid.
  */
-export function mixOf(text: string): Mix {
+function mixOf(text: string): Mix {
   try {
     return parseMix(text);
   } catch (error) {

@@ -1,16 +1,20 @@
 import { isIP } from "node:net";
 
+import { readFleet } from "@meridian/fleet/file";
 import { listOf, meantAddress, parseAddress } from "@meridian/input";
 import { createAuthority, issueCertificate, type Subject } from "@meridian/security";
+import {
+  CertificateDirectory,
+  type CertificateView,
+  viewOf,
+} from "@meridian/security/certificate-directory";
 import { identityUri, isIdentityPart, type IdentityRole } from "@meridian/transport";
 
 import type { Output } from "../command/options.ts";
-import { readFleet } from "../deployment/fleet.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { CertificateDirectory, type CertificateView, viewOf } from "./certificate-directory.ts";
 
 /** The certificate directory and the validity period of new certificates. */
 export interface CertsOptions {

@@ -1,7 +1,7 @@
+import type { Rendering } from "@meridian/fleet/deployment";
 import { Option, type Command } from "commander";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
-import type { Rendering } from "../deployment/rendering.ts";
 import type { UpgradeChoice } from "../deployment/upgrade.ts";
 import { collect, outputOption, platformOptions, wholeNumber, type Output } from "./options.ts";
 

@@ -1,7 +1,7 @@
+import { shippedScenarios } from "@meridian/fleet/scenarios";
 import type { Command } from "commander";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
-import { shippedScenarios } from "../gameday/shipped.ts";
 import { print } from "../output/print.ts";
 import { wordsUpToCursor } from "./line.ts";
 import { platformNames, znodePaths, type PlatformNames } from "./platform-names.ts";

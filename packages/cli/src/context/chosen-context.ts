@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
 
-import { isLoopback, plainValue, readText, withoutScheme } from "@meridian/input";
+import { parseAddress, plainValue, readText, withoutScheme } from "@meridian/input";
 import type { TlsFiles } from "@meridian/security";
 import { readTopology } from "@meridian/server/topology";
+import { isLoopback } from "@meridian/transport/address";
 import type { Command } from "commander";
 
 import { callerRegionFlag } from "../command/options.ts";
@@ -83,7 +84,8 @@ function certificatesFor(endpoints: string, tokenFile?: string): CallerFiles | u
   if (topology !== undefined) return isKnown ? certificatesIn(topology, tokenFile) : undefined;
   // An https URL asks for TLS even on loopback, as through a tunnel.
   const asksForTls = /(?:^|,)\s*https:/i.test(endpoints);
-  return isKnown || asksForTls || named.some((address) => !isLoopback(address)) ? tls : undefined;
+  const isFar = (address: string) => parseAddress(address) === undefined || !isLoopback(address);
+  return isKnown || asksForTls || named.some(isFar) ? tls : undefined;
 }
 
 /** Splits a list of endpoints. Unlike `endpointsOf`, it works before certificates are chosen. */

@@ -2,13 +2,14 @@ import { spawn } from "node:child_process";
 
 import type { SessionView } from "@meridian/admin";
 import type { Dashboard } from "@meridian/dashboard";
+import { FleetObserver, startChecks } from "@meridian/fleet";
 import { parseAddress, wrongAddress } from "@meridian/input";
 
+import { accessTo } from "../connection/fleet-access.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { note } from "../output/print.ts";
 import { faultActions, fleetActions } from "./actions.ts";
-import { FleetObserver } from "./fleet-observer.ts";
 import { callJson } from "./json-calls.ts";
 import { DataQuestions } from "./questions.ts";
 
@@ -35,13 +36,14 @@ export async function openDashboard(choice: PlatformChoice, listen: string): Pro
   const at = parseAddress(listen);
   if (at === undefined) throw usageError(`--listen is ${wrongAddress(listen)}`);
   const control = findPlatform(choice).topology?.control;
-  const observer = new FleetObserver(choice);
+  const access = accessTo(choice);
+  const observer = new FleetObserver(access);
   const data = new DataQuestions(choice);
   const served = await serveDashboard({
     ...at,
     look: () => observer.look(),
     events: (fleet) => observer.events(fleet),
-    startChecks: async () => (await import("../observe/checks.ts")).startChecks(choice),
+    startChecks: () => startChecks(access),
     actions: [...fleetActions(choice), ...(control === undefined ? [] : faultActions(control))],
     questions: {
       data: (about) => data.node(about.get("path") ?? "/"),

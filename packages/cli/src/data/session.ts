@@ -1,10 +1,11 @@
 import type { Meridian } from "@meridian/client";
+import { hasCode } from "@meridian/input";
 
 import { commandCredentials } from "../connection/certificates.ts";
 import { livingPlace } from "../connection/living-region.ts";
 import { refusedBy } from "../connection/refused.ts";
 import { findPlatform } from "../connection/whereabouts.ts";
-import { CommandError, hasCode } from "../failure/command-error.ts";
+import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";

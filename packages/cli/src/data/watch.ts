@@ -1,7 +1,6 @@
 import type { WatchEvent, WatchOptions as ClientWatchOptions } from "@meridian/client";
-import { line } from "@meridian/input";
+import { hasCode, line } from "@meridian/input";
 
-import { hasCode } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { EventLimit } from "./event-limit.ts";

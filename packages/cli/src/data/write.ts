@@ -1,7 +1,7 @@
 import type { Meridian, Receipt, Written } from "@meridian/client";
-import { line } from "@meridian/input";
+import { hasCode, line } from "@meridian/input";
 
-import { CommandError, hasCode, usageError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 import { note, print, printJson } from "../output/print.ts";

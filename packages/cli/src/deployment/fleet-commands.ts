@@ -1,8 +1,17 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
+import {
+  type Difference,
+  differences,
+  fleetTemplate,
+  rendered,
+  type Rendering,
+  renderings,
+  weaknesses,
+} from "@meridian/fleet/deployment";
+import { parseFleet, readFleet } from "@meridian/fleet/file";
 import { ConfigError, counted, listOf, makeDirectory } from "@meridian/input";
-import { baseName } from "@meridian/server/topology";
 
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
@@ -10,10 +19,6 @@ import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { askTopology } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { parseFleet, readFleet } from "./fleet.ts";
-import { type Rendering, rendered, renderings } from "./rendering.ts";
-import { weaknesses } from "./survival.ts";
-import { fleetTemplate } from "./template.ts";
 
 /** `meridian fleet init`: writes a starter fleet file. */
 export function init(
@@ -69,14 +74,6 @@ export function render(
   return exitCodes.ok;
 }
 
-/** A node on which the fleet file and the running platform disagree. */
-interface Difference {
-  readonly node: string;
-  readonly difference: "missing" | "unknown" | "address" | "role";
-  readonly file?: string;
-  readonly running?: string;
-}
-
 /**
  * `meridian fleet diff`: compares the running platform to the file. Exits with 1 if they differ.
  */
@@ -86,20 +83,7 @@ export async function diff(
 ): Promise<ExitCode> {
   const { nodes } = readFleet(file);
   const { nodes: running } = await askTopology(choice);
-  const found: Difference[] = [];
-  for (const { name: node, address, role } of nodes) {
-    const there = running.find((each) => baseName(each.node) === node);
-    if (there === undefined) found.push({ node, difference: "missing", file: address });
-    else if (there.address !== address) {
-      found.push({ node, difference: "address", file: address, running: there.address });
-    } else if (there.role !== role) {
-      found.push({ node, difference: "role", file: role, running: there.role });
-    }
-  }
-  for (const { node, address } of running) {
-    if (nodes.some(({ name }) => name === baseName(node))) continue;
-    found.push({ node, difference: "unknown", running: address });
-  }
+  const found = differences(nodes, running);
   if (choice.output === "json") await printJson({ differences: found });
   else if (found.length === 0) await print("no differences\n");
   else for (const difference of found) await print(`${inWords(difference)}\n`);

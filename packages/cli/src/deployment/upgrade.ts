@@ -1,23 +1,19 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
-
-import { counted, OperatorError } from "@meridian/input";
-
-import type { Output } from "../command/options.ts";
-import type { PlatformChoice } from "../connection/whereabouts.ts";
-import { CommandError } from "../failure/command-error.ts";
-import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { lookAtFleet, withChannel } from "../fleet/fleet.ts";
-import { note, print, printJson } from "../output/print.ts";
-import { type FleetNode, readFleet } from "./fleet.ts";
-import { fillCommand, runCommand } from "./node-command.ts";
 import {
   canHandOver,
   leadersOf,
-  type UpgradeActions,
-  upgradeFleet,
+  runUpgrade,
   upgradeOrder,
-} from "./rolling-upgrade.ts";
+  upgradeProgress,
+} from "@meridian/fleet/deployment";
+import { type FleetNode, readFleet } from "@meridian/fleet/file";
+import { counted } from "@meridian/input";
+
+import type { Output } from "../command/options.ts";
+import { accessTo } from "../connection/fleet-access.ts";
+import type { PlatformChoice } from "../connection/whereabouts.ts";
+import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { lookAtFleet } from "../fleet/fleet.ts";
+import { note, print, printJson } from "../output/print.ts";
 
 /** Options of `fleet upgrade`. */
 export interface UpgradeChoice extends PlatformChoice {
@@ -29,21 +25,11 @@ export interface UpgradeChoice extends PlatformChoice {
   readonly output: Output;
 }
 
-/** Progress of an unfinished upgrade, stored next to the fleet file. */
-interface Progress {
-  readonly begun: string;
-  readonly done: readonly string[];
-}
-
-const pollMs = 500;
-const transferMs = 30_000;
-
 /** `meridian fleet upgrade`: replaces all nodes one at a time, resuming any unfinished upgrade. */
 export async function upgrade(file: string, choice: UpgradeChoice): Promise<ExitCode> {
   const { nodes } = readFleet(file);
-  const record = `${file}.upgrade`;
-  const { begun, done } = progressIn(record);
-  const left = nodes.filter(({ name }) => !done.includes(name));
+  const progress = upgradeProgress(file, nodes);
+  const { begun, done, left } = progress;
   const platform = platformOf(nodes, choice);
   if (choice.dryRun === true) {
     const leaders = leadersOf(await lookAtFleet(platform));
@@ -61,31 +47,19 @@ export async function upgrade(file: string, choice: UpgradeChoice): Promise<Exit
   }
   if (done.length > 0)
     note(`goes on with the upgrade of ${begun}: ${counted(done.length, "node")} done`);
-  const finished = [...done];
-  const actions = actionsFor(platform, choice, ({ name }) => {
-    finished.push(name);
-    writeFileSync(record, `${JSON.stringify({ begun, done: finished })}\n`);
-    note(`${name} is back (${finished.length} of ${nodes.length})`);
+  const finished = await runUpgrade(accessTo(platform), progress, {
+    command: choice.command,
+    waitSeconds: choice.wait,
+    onHandOver: (node, to) => note(`${node} hands over to ${to}`),
+    onCommand: (node, command) => note(`${node}: ${command}`),
+    onBack: (node, count) => note(`${node} is back (${count} of ${nodes.length})`),
   });
-  try {
-    await upgradeFleet(left, actions);
-  } catch (error) {
-    if (error instanceof OperatorError) throw error;
-    const message = `${(error as Error).message}; the same command goes on from here`;
-    throw new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", message);
-  }
-  rmSync(record, { force: true });
   if (choice.output === "json") await printJson({ done: finished });
   else
     await print(
       `${counted(finished.length, "node")} ${finished.length === 1 ? "is" : "are"} upgraded\n`,
     );
   return exitCodes.ok;
-}
-
-function progressIn(record: string): Progress {
-  if (!existsSync(record)) return { begun: new Date().toISOString(), done: [] };
-  return JSON.parse(readFileSync(record, "utf8")) as Progress;
 }
 
 /** Uses the fleet file's addresses, unless the caller gave a topology file or endpoints. */
@@ -96,37 +70,4 @@ function platformOf(
   if (topology !== undefined || endpoints !== undefined) return { topology, endpoints, region };
   const serving = nodes.filter(({ role }) => role !== "witness");
   return { endpoints: serving.map(({ address }) => address).join(","), region };
-}
-
-function actionsFor(
-  platform: PlatformChoice,
-  { command, wait }: UpgradeChoice,
-  onDone: UpgradeActions["onDone"],
-): UpgradeActions {
-  let deadlineMs = Infinity;
-  return {
-    onDone,
-    look: () => lookAtFleet(platform),
-    nowMs: () => performance.now(),
-    async transfer({ address, node }, to) {
-      note(`${node} hands over to ${to}`);
-      const request = { node: to, region: "" };
-      await withChannel(address, (channel) =>
-        channel.transferLeadership(request, { deadlineMs: transferMs }),
-      );
-    },
-    async replace(node) {
-      const filled = fillCommand(command, { ...node, node: node.name });
-      note(`${node.name}: ${filled}`);
-      const { code } = await runCommand(filled);
-      if (code !== 0) throw new Error(`the command for ${node.name} ended with ${code}`);
-      deadlineMs = performance.now() + wait * 1_000;
-    },
-    async pause(waitingFor) {
-      if (performance.now() > deadlineMs) {
-        throw new Error(`after ${wait} s still waiting for ${waitingFor}`);
-      }
-      await sleep(pollMs);
-    },
-  };
 }

@@ -1,6 +1,5 @@
+import type { DevEvent } from "@meridian/devnet";
 import { describeHolder, visibleLines } from "@meridian/input";
-
-import type { DevEvent } from "./event.ts";
 
 /** Formats an event as a human-readable line, or returns undefined if it is not shown. */
 export function lineOf(event: DevEvent): string | undefined {

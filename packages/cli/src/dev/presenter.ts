@@ -1,7 +1,7 @@
+import type { DevEvent, Platform } from "@meridian/devnet";
+
 import { terminalWidth } from "../output/fitting-table.ts";
 import { lineOf } from "./lines.ts";
-import type { DevEvent } from "./event.ts";
-import type { Platform } from "./platform.ts";
 import { statusView } from "./status-view.ts";
 import { welcome } from "./welcome.ts";
 

@@ -1,7 +1,7 @@
+import type { NodeState } from "@meridian/devnet";
 import type { IInspectResponse } from "@meridian/wire";
 import colors from "picocolors";
 
-import type { NodeState } from "./fleet-watch.ts";
 import { ports } from "./welcome.ts";
 
 /** Renders the live view for 80 columns: problems first, then one line per region. */

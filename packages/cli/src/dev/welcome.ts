@@ -1,11 +1,11 @@
 import { relative, resolve } from "node:path";
 
+import type { DevEvent } from "@meridian/devnet";
 import { parseAddress } from "@meridian/input";
 import type { TierName } from "@meridian/server/topology";
 import colors from "picocolors";
 
 import { commandCertificates } from "../connection/certificates.ts";
-import type { DevEvent } from "./event.ts";
 
 type Ready = Extract<DevEvent, { event: "ready" }>;
 

@@ -29,8 +29,3 @@ export class CommandError extends OperatorError {
 export function usageError(message: string): CommandError {
   return new CommandError(exitCodes.usage, "BAD_ARGUMENTS", message);
 }
-
-/** Whether an error has this code, such as one of the platform or of the file system. */
-export function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && "code" in error && error.code === code;
-}

@@ -1,3 +1,5 @@
+import type { FleetErrorCode } from "@meridian/fleet";
+import type { MigrationErrorCode } from "@meridian/migrate";
 import type { MeridianErrorCode } from "@meridian/wire";
 
 /** Exit code of a `meridian` process. Scripts rely on these numbers. */
@@ -70,4 +72,28 @@ export function exitCodeOf(code: MeridianErrorCode): ExitCode {
     case "CORRUPT":
       return exitCodes.failure;
   }
+}
+
+/** Exit codes for the errors of the command's libraries, by the name and code of the error. */
+const libraryExitCodes: Readonly<Record<string, Readonly<Record<string, ExitCode>>>> = {
+  MigrationError: {
+    IO: exitCodes.unavailable,
+    CONFLICT: exitCodes.conflict,
+    TAKEN_OVER: exitCodes.conflict,
+    INTERRUPTED: exitCodes.failure,
+  } satisfies Record<MigrationErrorCode, ExitCode>,
+  FleetError: {
+    IN_USE: exitCodes.conflict,
+    NOT_WHOLE: exitCodes.unavailable,
+    REGION_UNAVAILABLE: exitCodes.unavailable,
+    DEADLINE: exitCodes.unavailable,
+    ABORTED: exitCodes.failure,
+    FAILED: exitCodes.failure,
+  } satisfies Record<FleetErrorCode, ExitCode>,
+};
+
+/** Maps an error that comes from neither the platform nor the command itself to an exit code. */
+export function libraryExitCode(name: string, code: string): ExitCode {
+  if (code === "BAD_ARGUMENTS") return exitCodes.usage;
+  return libraryExitCodes[name]?.[code] ?? exitCodes.failure;
 }

@@ -1,8 +1,8 @@
-import { ConfigError, escapeJson, InputError, OperatorError, visibleLines } from "@meridian/input";
-import type { MeridianError } from "@meridian/wire";
+import { diagnose, escapeJson, isMeridianError, visibleLines } from "@meridian/input";
+import type { MeridianErrorCode } from "@meridian/wire";
 
 import { CommandError } from "./command-error.ts";
-import { exitCodeOf, exitCodes, type ExitCode } from "./exit-code.ts";
+import { type ExitCode, exitCodeOf, exitCodes, libraryExitCode } from "./exit-code.ts";
 
 /**
  * A failure as the command reports it: the exit code for the shell, the rest for people or, as
@@ -23,23 +23,13 @@ export function failureOf(error: unknown): Failure {
     const { exitCode, code, message, retryable, details } = error;
     return { exitCode, code, message, retryable, details };
   }
-  if (error instanceof ConfigError || error instanceof InputError) {
-    const { message } = error;
-    return { exitCode: exitCodes.usage, code: "BAD_ARGUMENTS", message, retryable: false };
-  }
-  if (error instanceof OperatorError) {
-    const { code, message } = error;
-    return { exitCode: exitCodes.failure, code, message, retryable: false };
-  }
+  const { code, message } = diagnose(error);
   if (isMeridianError(error)) {
-    const { code, description, retryable } = error;
-    // Strip advice about the client API, which does not apply on the command line.
-    const message = description.replace(/; call \w+\(\) .*$/, "");
-    return { exitCode: exitCodeOf(code), code, message, retryable };
+    const exitCode = exitCodeOf(code as MeridianErrorCode);
+    return { exitCode, code, message, retryable: error.retryable };
   }
-  if (isSystemError(error)) return systemFailure(error);
-  const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return { exitCode: exitCodes.failure, code: "INTERNAL", message, retryable: false };
+  const exitCode = libraryExitCode(error instanceof Error ? error.name : "", code);
+  return { exitCode, code, message, retryable: exitCode === exitCodes.unavailable };
 }
 
 /** Reports a failure as JSON on stdout, or as a line on stderr for text output. */
@@ -63,27 +53,4 @@ function withoutCalls(message: string): string {
   return message.replaceAll(systemCall, (_, reason: string, path: string | undefined, at: number) =>
     path === undefined || message.slice(0, at).includes(path) ? reason : `${path}: ${reason}`,
   );
-}
-
-/** Whether an error comes from a system call, such as opening a missing file. */
-function isSystemError(error: unknown): error is NodeJS.ErrnoException {
-  return error instanceof Error && "syscall" in error && "code" in error;
-}
-
-/** Error codes that mean the caller gave a bad path. */
-const pathFaults = new Set(["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM", "ENAMETOOLONG"]);
-
-function systemFailure({ code = "", message, path }: NodeJS.ErrnoException): Failure {
-  const isUsage = path !== undefined && pathFaults.has(code);
-  return isUsage
-    ? { exitCode: exitCodes.usage, code: "BAD_ARGUMENTS", message, retryable: false }
-    : { exitCode: exitCodes.failure, code: "IO", message, retryable: false };
-}
-
-/**
- * Detects a `MeridianError` by name. Importing the class would load the protocol into commands that
- * never use it.
- */
-function isMeridianError(error: unknown): error is MeridianError {
-  return error instanceof Error && error.name === "MeridianError" && "code" in error;
 }

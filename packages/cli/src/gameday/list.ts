@@ -1,9 +1,10 @@
+import { parseScenario } from "@meridian/fleet/gameday";
+import { scenarioText, shippedScenarios } from "@meridian/fleet/scenarios";
+
 import type { Output } from "../command/options.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { parseScenario } from "./scenario.ts";
-import { scenarioText, shippedScenarios } from "./shipped.ts";
 
 /** `meridian gameday ls`: lists the built-in scenarios. */
 export async function list(output: Output): Promise<ExitCode> {

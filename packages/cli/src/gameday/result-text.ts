@@ -1,9 +1,8 @@
+import type { DoneStep, LoadResult } from "@meridian/fleet/gameday";
 import { durationText } from "@meridian/input";
 
 import { textOf } from "../bench/run.ts";
 import { table } from "../output/table.ts";
-import type { LoadResult } from "./load.ts";
-import type { DoneStep } from "./play.ts";
 
 const writesHead = ["WRITES TO", "FROM", "ZONE", "DONE", "LOST", "LONGEST PAUSE", "ERRORS"];
 

@@ -1,6 +1,7 @@
+import type { Move } from "@meridian/migrate";
+
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { findDoors } from "../fleet/doors.ts";
-import type { Move } from "./move.ts";
 
 /**
  * Addresses at which clients of the source find their data under its usual names, with the chroot

@@ -1,13 +1,12 @@
 import type { SourceOptions } from "@meridian/connectors/address";
 import { counted, durationText } from "@meridian/input";
+import { followSource, moveOf } from "@meridian/migrate";
 
 import { interruption } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { printJson } from "../output/print.ts";
-import { moveOf } from "./move-options.ts";
-import { followSource } from "./move.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options of `meridian migrate follow`. */
@@ -33,7 +32,7 @@ export async function follow(
   using line = new StatusLine(!isJson && process.stderr.isTTY);
   let kept = 0;
   await withMeridian(options, async (meridian) => {
-    const move = moveOf(meridian, address, path, options, line);
+    const move = moveOf(meridian, address, path, options, line.showRead);
     let toldMs = 0;
     let currentMs = Date.now();
     const listener = {

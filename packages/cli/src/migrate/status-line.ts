@@ -17,6 +17,9 @@ export class StatusLine implements Disposable {
     process.stderr.write(`\r\u001B[K${cut}`);
   }
 
+  /** Shows how many nodes of the source have been read. */
+  readonly showRead = (count: number): void => this.show(`${count} nodes read`);
+
   /** Prints a message above the status line. */
   note(message: string): void {
     if (this.#text !== "") process.stderr.write("\r\u001B[K");

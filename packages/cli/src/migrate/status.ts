@@ -1,4 +1,5 @@
 import { durationText } from "@meridian/input";
+import { readRecord, stateOf } from "@meridian/migrate/record";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
@@ -6,10 +7,6 @@ import { CommandError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { type MoveRecord, readRecord } from "./move-record.ts";
-
-/** The record is written at least this often while the source is followed. */
-const followedMs = 30_000;
 
 /** `meridian migrate status`: shows the migrations into a region or path. */
 export async function status(path: string | undefined, options: DataOptions): Promise<ExitCode> {
@@ -37,10 +34,4 @@ export async function status(path: string | undefined, options: DataOptions): Pr
     await print(table(["TO", "FROM", "STATE", "AGE", "CHANGED BY OTHERS"], rows));
   }
   return exitCodes.ok;
-}
-
-function stateOf({ source, currentMs, cutOverMs, others }: MoveRecord) {
-  const isFollowed = Date.now() - currentMs < followedMs;
-  const state = cutOverMs === undefined ? (isFollowed ? "followed" : "stopped") : "cut over";
-  return { from: source, state, currentMs, changedByOthers: others };
 }

@@ -1,12 +1,11 @@
 import type { SourceOptions } from "@meridian/connectors/address";
+import { compare, moveOf } from "@meridian/migrate";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { compare } from "./comparison.ts";
-import { moveOf } from "./move-options.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options of `meridian migrate verify`. */
@@ -21,7 +20,7 @@ export async function verify(
   using line = new StatusLine(options.output === "text" && process.stderr.isTTY);
   const stop = new AbortController();
   const { to, nodes, differences } = await withMeridian(options, async (meridian) => {
-    const move = moveOf(meridian, address, path, options, line);
+    const move = moveOf(meridian, address, path, options, line.showRead);
     return { to: move.to, ...(await compare(meridian, move, stop.signal)) };
   });
   stop.abort();

@@ -1,15 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { ConsistencyScore, Violation } from "@meridian/admin";
+import { startChecks } from "@meridian/fleet";
 
 import type { Output } from "../command/options.ts";
+import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { interruption } from "../data/interruption.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { startChecks } from "./checks.ts";
 
 /** Options of `meridian check`. */
 export interface CheckChoice extends PlatformChoice {
@@ -22,7 +23,7 @@ const violationsMax = 100;
 /** `meridian check`: exits with 1 if a consistency guarantee was violated. */
 export async function check(choice: CheckChoice, output: Output): Promise<ExitCode> {
   const violations: Violation[] = [];
-  const checks = await startChecks(choice, (violation) => {
+  const checks = await startChecks(accessTo(choice), (violation) => {
     if (violations.length < violationsMax) violations.push(violation);
     if (output === "text") note(`${violation.text}: ${JSON.stringify(violation.evidence)}`);
   });

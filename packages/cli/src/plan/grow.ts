@@ -1,15 +1,19 @@
+import {
+  type Bounds,
+  forecastFleet,
+  type GrowingNode,
+  type Measure,
+  type Trend,
+} from "@meridian/fleet/plan";
 import { bytesOf, counted } from "@meridian/input";
-import type { Channel } from "@meridian/transport";
-import type { IUsageResponse } from "@meridian/wire";
 
 import type { Output } from "../command/options.ts";
+import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { knownNodes, withChannel } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { type Bounds, type Forecast, forecast, type Measure, type Trend } from "./forecast.ts";
 
 /** Options of `meridian plan grow`. */
 export interface GrowOptions extends PlatformChoice {
@@ -20,15 +24,8 @@ export interface GrowOptions extends PlatformChoice {
   readonly output: Output;
 }
 
-/** A node and its forecast, which is undefined if the node did not respond. */
-interface GrowingNode {
-  readonly node: string;
-  readonly found: Forecast | undefined;
-}
-
 type NodeTrend = Trend & { readonly node: string };
 
-const answerMsMax = 3_000;
 const measures: readonly Measure[] = ["nodes", "data", "memory", "disk", "operations", "processor"];
 /** Measures whose limit may have a unit. */
 const inBytes: readonly string[] = ["data", "memory", "disk"];
@@ -43,16 +40,7 @@ const assumptions = [
  */
 export async function grow(options: GrowOptions): Promise<ExitCode> {
   const bounds = boundsOf(options.limit ?? []);
-  const { nodes = [] } = await knownNodes(options);
-  const asked = nodes.filter(({ role }) => role !== "edge");
-  const found = await Promise.all(
-    asked.map(async ({ node = "", address = "" }): Promise<GrowingNode> => {
-      const usage = await withChannel(address, usageOf).catch(() => undefined);
-      if (usage === undefined) return { node, found: undefined };
-      const limits = { memory: usage.memoryMaxBytes, processor: 1, ...bounds };
-      return { node, found: forecast(usage.growth, limits) };
-    }),
-  );
+  const found = await forecastFleet(accessTo(options), bounds);
   const trends = found.flatMap(({ node, found: known }) => {
     return (known?.trends ?? []).map((trend): NodeTrend => ({ node, ...trend }));
   });
@@ -65,12 +53,6 @@ export async function grow(options: GrowOptions): Promise<ExitCode> {
   const untilMs = Date.now() + (options.within ?? -Infinity);
   if (trends.some(({ metMs = Infinity }) => metMs < untilMs)) return exitCodes.failure;
   return unknown.length === 0 ? exitCodes.ok : exitCodes.partial;
-}
-
-/** Fetches a node's usage, including its growth history. */
-export async function usageOf(channel: Channel): Promise<IUsageResponse> {
-  const options = { deadlineMs: answerMsMax };
-  return (await channel.admin("usage", { growth: true }, options)) as IUsageResponse;
 }
 
 function boundsOf(limits: readonly string[]): Bounds {

@@ -1,15 +1,18 @@
+import { readFleet } from "@meridian/fleet/file";
+import {
+  type Placement,
+  type PlacementCost,
+  type PlannedNode,
+  writeLatency,
+} from "@meridian/fleet/plan";
 import { line, listOf } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
-import { readFleet } from "../deployment/fleet.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { roundTripMs } from "../wan/round-trip-times.ts";
-import { roundTripTimesOf } from "../wan/table.ts";
-import { bestPlacement, costOf, type Placement, type PlacementCost } from "./strict-writes.ts";
 
 /** Options of `meridian plan latency`. */
 export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
@@ -18,12 +21,6 @@ export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
   /** Comma-separated regions that writes come from. Default: all. */
   readonly from?: string | undefined;
   readonly output: Output;
-}
-
-interface PlannedNode {
-  readonly region: string;
-  readonly role: string;
-  readonly group?: string | undefined;
 }
 
 /**
@@ -38,17 +35,8 @@ export async function latency(
     throw usageError("name a fleet file or --topology FILE, not both");
   }
   const nodes = file === undefined ? nodesOf(topology) : readFleet(file).nodes;
-  const regions = [...new Set(nodes.map(({ region }) => region))];
-  const times = roundTripTimesOf(wan, regions);
-  checkPairs(regions, (a, b) => roundTripMs(times, a, b) !== undefined);
-  const callers = from === undefined ? regions : listOf(from);
-  const unknown = callers.find((region) => !regions.includes(region));
-  if (unknown !== undefined) {
-    throw usageError(`there is no region ${unknown}; the regions are ${regions.join(", ")}`);
-  }
-  const now = costOf(times, placementOf(nodes), callers);
-  const best = bestPlacement(times, regions, callers);
-  if (output === "json") await printJson({ source: times.source, now, best: best ?? null });
+  const { source, now, best } = writeLatency(nodes, wan, from === undefined ? from : listOf(from));
+  if (output === "json") await printJson({ source, now, best: best ?? null });
   else await print(textOf(now, best));
   return exitCodes.ok;
 }
@@ -57,29 +45,6 @@ function nodesOf(topology: string | undefined): readonly PlannedNode[] {
   const found = findPlatform({ topology });
   if (found.topology !== undefined) return found.topology.nodes;
   throw usageError("endpoints do not tell the distances: name a fleet file or --topology FILE");
-}
-
-/** Where the voters of the global tier are, by their groups. */
-function placementOf(nodes: readonly PlannedNode[]): Placement {
-  const voters = nodes.filter(({ role }) => role === "global-voter");
-  const [primary] = voters.filter(({ group }) => group === "primary");
-  const [secondary] = voters.filter(({ group }) => group === "secondary");
-  if (primary === undefined || secondary === undefined) {
-    throw usageError(
-      "there is no global tier with a primary and a secondary, so nothing is strict",
-    );
-  }
-  const witnesses = nodes.filter(({ role }) => role === "witness").map(({ region }) => region);
-  return { primary: primary.region, secondary: secondary.region, witnesses };
-}
-
-function checkPairs(regions: readonly string[], isKnown: (a: string, b: string) => boolean): void {
-  for (const a of regions) {
-    const b = regions.find((other) => !isKnown(a, other));
-    if (b === undefined) continue;
-    const message = `the round trip between ${a} and ${b} is not known`;
-    throw usageError(`${message}: name a table with --wan FILE, as for meridian dev`);
-  }
 }
 
 function textOf(now: PlacementCost, best: PlacementCost | undefined): string {

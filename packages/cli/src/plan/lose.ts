@@ -1,14 +1,22 @@
+import {
+  brokenGoals,
+  type Goals,
+  loseRegion,
+  lossText,
+  pauseText,
+  platformOfFile,
+  type RegionLoss,
+  runningPlatform,
+} from "@meridian/fleet/plan";
 import { counted, line } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
+import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { brokenGoals, type Goals, lossText, pauseText } from "./goals.ts";
-import { platformOfFile, runningPlatform } from "./placed-platform.ts";
-import { loseRegion, type RegionLoss } from "./region-loss.ts";
 
 /** Options of `meridian plan lose`. */
 export interface LoseOptions extends PlatformChoice, Goals {
@@ -38,7 +46,8 @@ export async function lose(region: string | undefined, options: LoseOptions): Pr
   if (fleet !== undefined && (topology ?? endpoints) !== undefined) {
     throw usageError("name a fleet file or a running platform, not both");
   }
-  const found = fleet === undefined ? await runningPlatform(options) : platformOfFile(fleet, wan);
+  const found =
+    fleet === undefined ? await runningPlatform(accessTo(options)) : platformOfFile(fleet, wan);
   const { nodes, zones } = found.platform;
   const regions = [...new Set(nodes.map((node) => node.region))];
   checkNames("region", region === undefined ? [] : [region], regions);

@@ -1,5 +1,7 @@
+import { hasCode } from "@meridian/input";
+
 import { withMeridian } from "../data/session.ts";
-import { CommandError, hasCode } from "../failure/command-error.ts";
+import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { runGuarded } from "./guarded-command.ts";
 import { type GuardOptions, nameOf, sessionOf, waitMsOf } from "./options.ts";

@@ -1,4 +1,6 @@
-import { CommandError, hasCode } from "../failure/command-error.ts";
+import { hasCode } from "@meridian/input";
+
+import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 
 /**

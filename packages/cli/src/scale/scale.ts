@@ -1,19 +1,24 @@
-import type { FleetStatus } from "@meridian/admin";
+import { FleetObserver } from "@meridian/fleet";
+import {
+  commandActions,
+  regionLoads,
+  type RegionScale,
+  type ScaleCommands,
+  type ScalePolicy,
+  Scaler,
+  usagesOf,
+} from "@meridian/fleet/scale";
 import { parseAddress, wrongAddress } from "@meridian/input";
 import type { MetricsServer } from "@meridian/metrics";
 
 import type { Output } from "../command/options.ts";
+import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
-import { FleetObserver } from "../dashboard/fleet-observer.ts";
 import { interruption, passes } from "../data/interruption.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { commandActions, type ScaleCommands } from "./command-actions.ts";
-import type { ScalePolicy } from "./policy.ts";
-import { regionLoads, type Usages } from "./region-loads.ts";
-import { type RegionScale, Scaler } from "./scaler.ts";
 
 /** Options of `meridian scale`. */
 export interface ScaleChoice extends PlatformChoice, ScalePolicy, ScaleCommands {
@@ -24,17 +29,18 @@ export interface ScaleChoice extends PlatformChoice, ScalePolicy, ScaleCommands 
   readonly listen?: string | undefined;
 }
 
-const answerMsMax = 2_000;
-
 /** `meridian scale`: autoscales each region's observers to its read load, until interrupted. */
 export async function scale(choice: ScaleChoice, output: Output): Promise<ExitCode> {
   const over = new AbortController();
   void interruption().then(() => over.abort());
-  const observer = new FleetObserver(choice);
+  const access = accessTo(choice);
+  const observer = new FleetObserver(access);
+  const onCommand = (node: string, command: string): void => note(`${node}: ${command}`);
   const { reads, delayMs, max, every } = choice;
   const scaler = new Scaler({
     policy: { reads, delayMs, max },
-    actions: choice.once === true ? undefined : commandActions(choice, over.signal),
+    actions:
+      choice.once === true ? undefined : commandActions(access, choice, over.signal, onCommand),
     nowMs: () => performance.now(),
     onChange: note,
   });
@@ -62,24 +68,6 @@ export async function scale(choice: ScaleChoice, output: Output): Promise<ExitCo
     observer.close();
     await server?.close();
   }
-}
-
-/** Fetches the usage of every regional node, omitting those that do not respond. */
-async function usagesOf(observer: FleetObserver, { nodes }: FleetStatus): Promise<Usages> {
-  const members = nodes.filter(({ role, status }) => {
-    return status !== undefined && role.startsWith("regional-");
-  });
-  const answers = await Promise.all(
-    members.map(async ({ node }) => {
-      try {
-        const channel = await observer.channelTo(node);
-        return [[node, await channel.usage({ deadlineMs: answerMsMax })] as const];
-      } catch {
-        return [];
-      }
-    }),
-  );
-  return new Map(answers.flat());
 }
 
 function tableOf(regions: readonly RegionScale[]): string {

@@ -1,5 +1,6 @@
 import { existsSync, rmdirSync } from "node:fs";
 
+import { nodeConfig, readFleet } from "@meridian/fleet/file";
 import { defaultAddress, makeDirectory } from "@meridian/input";
 import { restoreConfigured, type RunningNode, startConfigured } from "@meridian/server";
 import {
@@ -8,18 +9,13 @@ import {
   singleNode,
   type SingleNodeOptions,
 } from "@meridian/server/config";
+import type { ServerReport } from "@meridian/server/process";
 
 import { type RestoreOptions, restoreSource } from "../backup/source.ts";
-import { nodeConfig, readFleet } from "../deployment/fleet.ts";
 import { usageError } from "../failure/command-error.ts";
 import type { ExitCode } from "../failure/exit-code.ts";
 import { failureOf, reportFailure } from "../failure/report.ts";
 import { ServiceNotices } from "./service-notices.ts";
-
-/** An IPC message from a server process to the local platform that spawned it. */
-export type ServerReport =
-  | { readonly kind: "started" }
-  | { readonly kind: "failed"; readonly code: string; readonly message: string };
 
 /** Grace period for closing nodes. Storage is crash-safe, so exiting after it loses no data. */
 const closeMsMax = 1_500;

@@ -1,6 +1,6 @@
 /** Times, sizes, lists and paths as people type them at a terminal. */
 import { parseSource } from "@meridian/connectors/address";
-import { bytesOf, listOf, millisecondsOf } from "@meridian/input";
+import { bytesOf, listOf, millisecondsOf, wildcardAdvice } from "@meridian/input";
 import { Command } from "commander";
 import { expect, test } from "vitest";
 
@@ -8,7 +8,6 @@ import { momentOf } from "../../src/backup/source.ts";
 import { checkOptionPaths } from "../../src/command/option-paths.ts";
 import { checkPath } from "../../src/command/path-check.ts";
 import { endpointsOf } from "../../src/connection/whereabouts.ts";
-import { wildcardAdvice } from "../../src/output/wildcard.ts";
 
 test("a backup is restored to a time that can mean only one", () => {
   const time = Date.UTC(2026, 11, 20, 10);

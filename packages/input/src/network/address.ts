@@ -52,16 +52,6 @@ export function wrongAddress(text: string, anywhere?: string): string {
   return `${addressForm}; found "${text}"${tail}`;
 }
 
-/** Whether a host is loopback, judged without a lookup. An IPv6 host may be in brackets. */
-export function isLoopbackHost(host: string): boolean {
-  return /^(?:localhost|::1|\[::1\]|127(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3})$/.test(host);
-}
-
-/** Whether only this machine can connect to `host:port`. False if the address is invalid. */
-export function isLoopback(address: string): boolean {
-  return isLoopbackHost(parseAddress(address)?.host ?? "");
-}
-
 /** Extracts host:port from an endpoint URL. Other text passes through. */
 export function withoutScheme(text: string): string {
   return text.replace(/^(?:(?:https?|grpc):\/\/)?([^/]+)\/?$/i, "$1");

@@ -1,7 +1,7 @@
 import { isAbsolute, resolve } from "node:path";
 
-import { isLoopbackHost } from "@meridian/input";
 import type { TokenSettings } from "@meridian/security";
+import { isLoopback } from "@meridian/transport/address";
 import { z } from "zod";
 
 import { filePath } from "./path-schema.ts";
@@ -9,7 +9,7 @@ import { filePath } from "./path-schema.ts";
 const isUrl = (text: string): boolean => /^https?:/.test(text);
 /** Rejects plain HTTP except on loopback: replacing the keys in transit allows forged tokens. */
 export const isSafe = (text: string): boolean =>
-  !text.startsWith("http:") || (URL.canParse(text) && isLoopbackHost(new URL(text).hostname));
+  !text.startsWith("http:") || (URL.canParse(text) && isLoopback(`${new URL(text).hostname}:80`));
 
 const issuer = z.strictObject({
   issuer: z.string().min(1),

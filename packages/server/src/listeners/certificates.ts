@@ -1,9 +1,10 @@
 import { X509Certificate } from "node:crypto";
 
-import { InputError, isLoopback } from "@meridian/input";
+import { InputError } from "@meridian/input";
 import type { WatchedCertificates } from "@meridian/security";
 import { systemClock } from "@meridian/serving";
 import { identityOfNames, identityUri } from "@meridian/transport";
+import { isLoopback } from "@meridian/transport/address";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { baseName } from "../config/successor-name.ts";

@@ -1,0 +1,184 @@
+import { writeFileSync } from "node:fs";
+
+import { roundTripMs, type RoundTripTimes } from "@meridian/fleet/wan";
+import type { DoorsConfig, Member } from "@meridian/server/config";
+import { formatTopology, type Topology, type TopologyNode } from "@meridian/server/topology";
+
+import type { PlatformDirectory } from "./directory.ts";
+import type { DoorAddresses } from "./event.ts";
+import type { PlannedNode } from "./picture.ts";
+import type { PlatformCertificates } from "./platform-certificates.ts";
+
+/** A node with its addresses. */
+export interface PlacedNode extends PlannedNode {
+  readonly process: string;
+  readonly address: string;
+  /** host:port of its metrics. */
+  readonly metrics?: string;
+  /** Where clients of ZooKeeper and etcd connect; only one node of a region has doors. */
+  readonly doors?: DoorAddresses;
+  /** host:port for callers of the other regions, by region. */
+  readonly addressFrom: Readonly<Record<string, string>>;
+}
+
+/** The topology file of a platform. */
+export function topologyOf(
+  nodes: readonly PlacedNode[],
+  control: string,
+  directory: PlatformDirectory,
+  certificates?: PlatformCertificates,
+): Topology {
+  return {
+    control,
+    ...(certificates === undefined ? {} : { tls: certificates.operator }),
+    nodes: nodes.map(
+      ({ name, region, tier, role, group, process, address, addressFrom }): TopologyNode => ({
+        name,
+        region,
+        tier,
+        role,
+        ...(group === undefined ? {} : { group }),
+        process,
+        pidFile: directory.pid(name),
+        address,
+        addressFrom,
+      }),
+    ),
+  };
+}
+
+/** Optional node features. */
+export interface NodeExtras {
+  readonly certificates?: PlatformCertificates | undefined;
+  /** Address of an OTLP receiver that gets the traces of all operations. */
+  readonly traces?: string | undefined;
+}
+
+/** Writes the topology file and every node's configuration, overwriting earlier ones. */
+export function writeLayout(
+  nodes: readonly PlacedNode[],
+  control: string,
+  times: RoundTripTimes,
+  directory: PlatformDirectory,
+  { certificates, traces }: NodeExtras = {},
+): void {
+  const configs = new ConfigWriter(nodes, times, directory, { certificates, traces });
+  for (const node of nodes) {
+    directory.prepare(node.name);
+    writeFileSync(directory.config(node.name), configs.textOf(node));
+  }
+  const comment = "Written by `meridian dev` at every start: every node of the local platform.";
+  const topology = topologyOf(nodes, control, directory, certificates);
+  writeFileSync(directory.topology, formatTopology(topology, comment));
+}
+
+/** All nodes share one disk, so the default reserve and history would be taken 33 times over. */
+const limits = { reserveBytes: 0, historyBytes: 16 * 1024 * 1024 };
+
+/**
+ * Generates configuration files in the JSON subset of YAML, which parses ten times faster. The text
+ * that they share is cached, because this work delays startup.
+ */
+export class ConfigWriter {
+  readonly #nodes: readonly PlacedNode[];
+  readonly #times: RoundTripTimes;
+  readonly #directory: PlatformDirectory;
+  readonly #certificates: PlatformCertificates | undefined;
+  readonly #traces: string | undefined;
+  readonly #texts = new Map<string, string>();
+
+  constructor(
+    nodes: readonly PlacedNode[],
+    times: RoundTripTimes,
+    directory: PlatformDirectory,
+    { certificates, traces }: NodeExtras = {},
+  ) {
+    this.#certificates = certificates;
+    this.#traces = traces;
+    this.#nodes = nodes;
+    this.#times = times;
+    this.#directory = directory;
+  }
+
+  /** Returns the text of a node's configuration file. */
+  textOf({ name, region, role, group, tier, address, metrics, doors }: PlacedNode): string {
+    const own = {
+      node: name,
+      region,
+      role,
+      ...(group === undefined ? {} : { group }),
+      listen: address,
+      advertise: address,
+      ...(metrics === undefined ? {} : { metrics: { listen: metrics } }),
+      ...(this.#traces === undefined ? {} : { traces: { endpoint: this.#traces, sample: 1 } }),
+      ...(doors === undefined ? {} : { doors: doorsOf(doors) }),
+      ...(this.#certificates === undefined
+        ? {}
+        : { tls: this.#certificates.filesOf(name), tokens: { secrets: this.#directory.tokens } }),
+      ...(tier === "edge" ? {} : { data: this.#directory.data(name), limits }),
+    };
+    const parts = [
+      inner(own),
+      tier === "global" ? this.#shared("cluster", () => ({ cluster: this.#global() })) : "",
+      tier === "regional"
+        ? this.#shared(`cluster ${region}`, () => ({ cluster: this.#members(region) }))
+        : "",
+      this.#shared("global", () => ({ global: this.#global() })),
+      this.#shared(`regions ${region}`, () => ({ regions: this.#regionsFrom(region) })),
+      this.#shared("edges", () => ({ edges: this.#edges() })),
+    ];
+    const head = "# Written by `meridian dev` at every start; changes are lost.";
+    return `${head}\n{\n${parts.filter((part) => part !== "").join(",\n")}\n}\n`;
+  }
+
+  #shared(key: string, make: () => object): string {
+    const known = this.#texts.get(key);
+    if (known !== undefined) return known;
+    const text = inner(make());
+    this.#texts.set(key, text);
+    return text;
+  }
+
+  #global(): readonly Member[] {
+    return this.#nodes.filter(({ tier }) => tier === "global").map(memberOf);
+  }
+
+  #members(region: string): readonly Member[] {
+    return this.#nodes
+      .filter((other) => other.tier === "regional" && other.region === region)
+      .map(memberOf);
+  }
+
+  #edges(): readonly Member[] {
+    return this.#nodes.filter(({ tier }) => tier === "edge").map(memberOf);
+  }
+
+  /** Every regional cluster, nearest first. */
+  #regionsFrom(region: string): Readonly<Record<string, readonly Member[]>> {
+    const distance = (to: string): number => roundTripMs(this.#times, region, to) ?? 0;
+    const regional = this.#nodes.filter(({ tier }) => tier === "regional");
+    const regions = [...new Set(regional.map((node) => node.region))];
+    const byDistance = regions.toSorted((a, b) => distance(a) - distance(b));
+    return Object.fromEntries(byDistance.map((each) => [each, this.#members(each)]));
+  }
+}
+
+function doorsOf({ zookeeper, etcd }: DoorAddresses): DoorsConfig {
+  return { zookeeper: { listen: zookeeper }, etcd: { listen: etcd } };
+}
+
+/** Serializes an object as JSON without the enclosing braces. */
+function inner(value: object): string {
+  return JSON.stringify(value, undefined, 2).slice(2, -2);
+}
+
+function memberOf({ name, region, role, group, address, addressFrom }: PlacedNode): Member {
+  return {
+    node: name,
+    region,
+    role,
+    ...(group === undefined ? {} : { group }),
+    address,
+    addressFrom,
+  };
+}

@@ -1,0 +1,7 @@
+export { type Difference, differences } from "./deployment/differences.ts";
+export { rendered, type Rendering, renderings } from "./deployment/rendering.ts";
+export { runUpgrade, upgradeProgress } from "./deployment/resumable-upgrade.ts";
+export { canHandOver, leadersOf, upgradeOrder } from "./deployment/rolling-upgrade.ts";
+export { weaknesses } from "./deployment/survival.ts";
+export { systemdUnit } from "./deployment/systemd.ts";
+export { fleetTemplate } from "./deployment/template.ts";

@@ -1,0 +1,105 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { OperatorError } from "@meridian/input";
+
+import type { FleetAccess } from "../access.ts";
+import { FleetError } from "../fleet-error.ts";
+import type { FleetNode } from "./fleet.ts";
+import { fillCommand, runCommand } from "../node-command.ts";
+import { type UpgradeActions, upgradeFleet } from "./rolling-upgrade.ts";
+
+/** How far the upgrade of a fleet has come. */
+export interface UpgradeProgress {
+  /** The file that keeps `begun` and `done` until the upgrade ends. */
+  readonly record: string;
+  /** Time of the first attempt, in ISO 8601. */
+  readonly begun: string;
+  readonly done: readonly string[];
+  readonly left: readonly FleetNode[];
+}
+
+/** Options of an upgrade. */
+export interface UpgradeOptions {
+  /** Shell command that replaces a node. Expands `{node}`, `{host}`, `{address}` and `{region}`. */
+  readonly command: string;
+  /** Time for each node to come back. */
+  readonly waitSeconds: number;
+  onHandOver(node: string, to: string): void;
+  /** Called before the expanded command runs. */
+  onCommand(node: string, command: string): void;
+  /** Called when a node serves again, with the number of nodes that are done. */
+  onBack(node: string, count: number): void;
+}
+
+const pollMs = 500;
+const transferMs = 30_000;
+
+/** Reads the progress that an unfinished upgrade has stored next to the fleet file. */
+export function upgradeProgress(file: string, nodes: readonly FleetNode[]): UpgradeProgress {
+  const record = `${file}.upgrade`;
+  const { begun, done }: Pick<UpgradeProgress, "begun" | "done"> = existsSync(record)
+    ? (JSON.parse(readFileSync(record, "utf8")) as UpgradeProgress)
+    : { begun: new Date().toISOString(), done: [] };
+  return { record, begun, done, left: nodes.filter(({ name }) => !done.includes(name)) };
+}
+
+/**
+ * Replaces the remaining nodes one at a time. Resolves with the names of all upgraded nodes.
+ * @throws {FleetError} REGION_UNAVAILABLE if a node does not come back or its command fails.
+ */
+export async function runUpgrade(
+  access: FleetAccess,
+  { record, begun, done, left }: UpgradeProgress,
+  options: UpgradeOptions,
+): Promise<readonly string[]> {
+  const finished = [...done];
+  const actions = actionsFor(access, options, ({ name }) => {
+    finished.push(name);
+    writeFileSync(record, `${JSON.stringify({ begun, done: finished })}\n`);
+    options.onBack(name, finished.length);
+  });
+  try {
+    await upgradeFleet(left, actions);
+  } catch (error) {
+    if (error instanceof OperatorError) throw error;
+    const message = `${(error as Error).message}; the same command goes on from here`;
+    throw new FleetError("REGION_UNAVAILABLE", message);
+  }
+  rmSync(record, { force: true });
+  return finished;
+}
+
+function actionsFor(
+  access: FleetAccess,
+  options: UpgradeOptions,
+  onDone: UpgradeActions["onDone"],
+): UpgradeActions {
+  const { command, waitSeconds } = options;
+  let deadlineMs = Infinity;
+  return {
+    onDone,
+    look: () => access.look(),
+    nowMs: () => performance.now(),
+    async transfer({ address, node }, to) {
+      options.onHandOver(node, to);
+      const request = { node: to, region: "" };
+      await access.withChannel(address, (channel) =>
+        channel.transferLeadership(request, { deadlineMs: transferMs }),
+      );
+    },
+    async replace(node) {
+      const filled = fillCommand(command, { ...node, node: node.name });
+      options.onCommand(node.name, filled);
+      const { code } = await runCommand(filled);
+      if (code !== 0) throw new Error(`the command for ${node.name} ended with ${code}`);
+      deadlineMs = performance.now() + waitSeconds * 1_000;
+    },
+    async pause(waitingFor) {
+      if (performance.now() > deadlineMs) {
+        throw new Error(`after ${waitSeconds} s still waiting for ${waitingFor}`);
+      }
+      await sleep(pollMs);
+    },
+  };
+}

@@ -1,0 +1,48 @@
+import { parseAddress, wildcardAdvice } from "@meridian/input";
+
+import type { Fleet, FleetNode } from "./fleet.ts";
+
+/** Describes a fleet's fault tolerance weaknesses, one sentence each. */
+export function weaknesses({ document, nodes }: Fleet): readonly string[] {
+  const found: string[] = [];
+  for (const [region, { voters }] of Object.entries(document.regions)) {
+    if (voters === 1) found.push(`${region} has one voter: its data is lost with that machine`);
+    else if (voters % 2 === 0) {
+      const same = voters - 1;
+      found.push(`${region} has ${voters} voters, which survive no more failures than ${same}`);
+    }
+  }
+  found.push(...collisions(nodes));
+  found.push(...(document.zones ?? []).flatMap(({ prefix }) => wildcardAdvice(prefix) ?? []));
+  const { global } = document;
+  if (global === undefined) return found;
+  const { primary, secondary, witnesses } = global;
+  if (primary.region === secondary.region) {
+    found.push(`primary and secondary are both in ${primary.region}: its loss stops strict writes`);
+  }
+  for (const { region } of [primary, secondary]) {
+    const there = witnesses.filter((witness) => witness === region).length;
+    if (there * 2 > witnesses.length) {
+      found.push(`most witnesses are in ${region}: its loss stops strict writes`);
+    }
+  }
+  return found;
+}
+
+/** Finds nodes that are configured with the same host and port. */
+function collisions(nodes: readonly FleetNode[]): readonly string[] {
+  const found: string[] = [];
+  const owners = new Map<string, string>();
+  const claim = (name: string, key: string, place: string): void => {
+    const owner = owners.get(place);
+    if (owner === undefined) owners.set(place, name);
+    else found.push(`${owner} and ${name} both want ${place}: give one another \`${key}\``);
+  };
+  for (const { name, address } of nodes) claim(name, "address", address);
+  for (const { name, address, metrics } of nodes) {
+    const port = parseAddress(metrics ?? "")?.port;
+    const host = address.slice(0, address.lastIndexOf(":"));
+    if (port !== undefined) claim(name, "metrics", `${host}:${port}`);
+  }
+  return found;
+}

@@ -1,0 +1,1 @@
+export { serveDomain } from "./dns/domain.ts";

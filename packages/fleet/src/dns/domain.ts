@@ -1,0 +1,109 @@
+import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import type { FleetStatus, TopologyNode } from "@meridian/admin";
+import { type Address, InputError, parseAddress } from "@meridian/input";
+
+import type { FleetAccess } from "../access.ts";
+import { FleetObserver } from "../fleet-observer.ts";
+import { roundTripMs } from "../wan/round-trip-times.ts";
+import { roundTripTimesOf } from "../wan/table.ts";
+import { answerTo, type DnsZone } from "./answer.ts";
+import { networksOf } from "./networks.ts";
+import { placesOf, type Places } from "./places.ts";
+import { serveNames } from "./server.ts";
+
+/** Options of a DNS server. */
+export interface DomainOptions extends DnsZone {
+  readonly listen: Address;
+  /** Assignments of client networks to regions. */
+  readonly networks: readonly string[];
+  /** Called when polling fails for a new reason. `isKnown`: earlier addresses are still served. */
+  onTrouble(message: string, isKnown: boolean): void;
+  onRecovered(): void;
+}
+
+/** A running DNS server. */
+export interface Domain extends Disposable {
+  /** The domain in lower case, without a trailing dot. */
+  readonly name: string;
+  readonly address: Address;
+  /** Keeps the answers current until `signal` aborts. */
+  follow(signal: AbortSignal): Promise<void>;
+}
+
+/** Interval between polls of the platform. */
+const lookMs = 1_000;
+
+/**
+ * Answers DNS queries for a domain with the addresses of the nearest healthy nodes.
+ * @throws {InputError} for an invalid domain or network.
+ */
+export async function serveDomain(access: FleetAccess, options: DomainOptions): Promise<Domain> {
+  const zone: DnsZone = { name: domainOf(options.name), ttlSeconds: options.ttlSeconds };
+  const networks = networksOf(options.networks);
+  const { region: asked = "" } = access;
+  const observer = new FleetObserver(access);
+  let places: Places | undefined;
+  let trouble = "";
+  const look = async (): Promise<void> => {
+    try {
+      places = await placesIn(await observer.look(), observer.known.nodes ?? []);
+      if (trouble !== "") options.onRecovered();
+      trouble = "";
+    } catch (error) {
+      const message = error instanceof Error ? error.message : String(error);
+      if (message !== trouble) options.onTrouble(message, places !== undefined);
+      trouble = message;
+    }
+  };
+  await look();
+  const server = await serveNames(options.listen, (question, address) => {
+    const found = networks.find(address);
+    const reply = answerTo(question, found?.region ?? asked, places, zone);
+    return { reply, prefix: found?.prefix ?? 0 };
+  });
+  return {
+    name: zone.name,
+    address: server.address,
+    async follow(signal) {
+      while (await sleep(lookMs, true, { signal }).catch(() => false)) await look();
+    },
+    [Symbol.dispose]() {
+      observer.close();
+      server[Symbol.dispose]();
+    },
+  };
+}
+
+/** Validates a domain and returns it in lower case without a trailing dot. */
+function domainOf(text: string): string {
+  const name = text.toLowerCase().replace(/\.$/, "");
+  const isName = /^[a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})*$/.test(name) && name.length <= 200;
+  if (isName) return name;
+  throw new InputError(`--name is a domain, such as meridian.example.net; found "${text}"`);
+}
+
+async function placesIn(fleet: FleetStatus, known: readonly TopologyNode[]): Promise<Places> {
+  const regions = [...new Set(fleet.nodes.map(({ region }) => region))];
+  const times = roundTripTimesOf("real", regions);
+  const tableMs = (a: string, b: string): number | undefined => roundTripMs(times, a, b);
+  const listed = known.flatMap(({ address = "", addressFrom }) => {
+    return [address, ...Object.values(addressFrom ?? {}).map((from = "") => from)];
+  });
+  const names = [...listed, ...fleet.nodes.map(({ address }) => address)]
+    .map((address) => parseAddress(address)?.host ?? "")
+    .filter((host) => host !== "" && isIP(host) === 0);
+  const found = await Promise.all([...new Set(names)].map(addressesOf));
+  return placesOf(fleet, known, { tableMs, hosts: new Map(found) });
+}
+
+/** Resolves a host. A failed lookup yields no addresses, so that other hosts are still served. */
+async function addressesOf(host: string): Promise<[string, readonly string[]]> {
+  try {
+    return [host, (await lookup(host, { all: true })).map(({ address }) => address)];
+  } catch {
+    return [host, []];
+  }
+}

@@ -1,0 +1,1 @@
+export { type FleetNode, nodeConfig, parseFleet, readFleet } from "./deployment/fleet.ts";

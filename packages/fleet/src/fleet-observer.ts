@@ -1,0 +1,107 @@
+import type {
+  FleetCost,
+  FleetEventList,
+  FleetEvents,
+  FleetStatus,
+  SessionView,
+} from "@meridian/admin";
+import type { TopologySnapshot } from "@meridian/client";
+import type { Channel } from "@meridian/transport";
+
+import type { FleetAccess } from "./access.ts";
+
+const dayMs = 86_400_000;
+const answerMsMax = 2_000;
+
+/** Polls a fleet over persistent connections. */
+export class FleetObserver {
+  readonly #access: FleetAccess;
+  readonly #channels = new Map<string, Channel>();
+  #events: FleetEvents | undefined;
+  #fleet: FleetStatus | undefined;
+  #known: TopologySnapshot = {};
+
+  constructor(access: FleetAccess) {
+    this.#access = access;
+  }
+
+  /** The nodes and zones known at the start of the last poll. */
+  get known(): TopologySnapshot {
+    return this.#known;
+  }
+
+  /**
+   * Polls the status of every node.
+   * @throws {Error} when no node answers.
+   */
+  async look(): Promise<FleetStatus> {
+    const [{ fleetStatus }, open] = await Promise.all([import("@meridian/admin"), this.#opener()]);
+    const { region } = this.#access;
+    const known = await this.#access.knownNodes();
+    const fleet = await fleetStatus(known, { openChannel: open, region, deadlineMs: answerMsMax });
+    if (fleet.unreachable.length === fleet.nodes.length) throw new Error("no node answers");
+    this.#fleet = fleet;
+    this.#known = known;
+    return fleet;
+  }
+
+  /** Fetches the fleet's events, starting one day before the first call. */
+  async events({ nodes }: FleetStatus): Promise<FleetEventList> {
+    const [{ FleetEvents: Events }, openChannel] = await Promise.all([
+      import("@meridian/admin"),
+      this.#opener(),
+    ]);
+    this.#events ??= new Events({ openChannel, sinceMs: Date.now() - dayMs });
+    return await this.#events.look(nodes);
+  }
+
+  /** The open sessions of all clusters. */
+  async sessions(): Promise<readonly SessionView[]> {
+    const [{ listSessions }, openChannel] = await Promise.all([
+      import("@meridian/admin"),
+      this.#opener(),
+    ]);
+    const { nodes } = this.#fleet ?? (await this.look());
+    return (await listSessions(nodes, { openChannel, deadlineMs: answerMsMax })).sessions;
+  }
+
+  /** Computes the cost of cross-region traffic since the nodes started. */
+  async cost(): Promise<FleetCost> {
+    const [{ fleetCost }, { transferPrices: prices }, openChannel] = await Promise.all([
+      import("@meridian/admin"),
+      import("@meridian/metrics"),
+      this.#opener(),
+    ]);
+    const { nodes } = this.#fleet ?? (await this.look());
+    return await fleetCost(nodes, { openChannel, prices });
+  }
+
+  /** The connection to a node by its name. */
+  async channelTo(name: string): Promise<Channel> {
+    const { nodes } = this.#fleet ?? (await this.look());
+    const node = nodes.find((each) => each.node === name);
+    if (node === undefined) throw new Error(`there is no node ${name}`);
+    return (await this.#opener())(node.address);
+  }
+
+  close(): void {
+    for (const channel of this.#channels.values()) channel.close();
+    this.#channels.clear();
+  }
+
+  /** Returns an opener of pooled channels, whose `close` does nothing. */
+  async #opener(): Promise<(address: string) => Channel> {
+    const openChannel = await this.#access.channelOpener();
+    return (address) => {
+      const known = this.#channels.get(address) ?? openChannel(address);
+      this.#channels.set(address, known);
+      return new Proxy(known, {
+        get: (channel, name) => {
+          if (name === "close") return () => undefined;
+          const value: unknown = Reflect.get(channel, name, channel);
+          return typeof value === "function" ? value.bind(channel) : value;
+        },
+      });
+    };
+  }
+}

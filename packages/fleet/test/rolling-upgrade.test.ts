@@ -1,0 +1,99 @@
+import type { FleetStatus, NodeView } from "@meridian/admin";
+import { StatusResponse } from "@meridian/wire";
+import { expect, test } from "vitest";
+
+import { parseFleet } from "../src/deployment/fleet.ts";
+import {
+  canHandOver,
+  upgradeFleet,
+  type UpgradeActions,
+  upgradeOrder,
+} from "../src/deployment/rolling-upgrade.ts";
+
+const text = `
+platform: shop
+address: "{node}:7400"
+global:
+  primary: { region: a, voters: 1 }
+  secondary: { region: b, voters: 1 }
+  witnesses: [b]
+regions:
+  a: { voters: 3, observers: 1, edges: 1 }
+  b: { voters: 1 }
+`;
+const { nodes } = parseFleet("fleet.yaml", text);
+const own = nodes.filter((node) => node.region === "a" && node.role.startsWith("regional"));
+
+/** A region `a` whose nodes start anew when they are replaced. */
+function platform(sick?: string) {
+  const steps: string[] = [];
+  const startedAtMs = new Map(own.map(({ name }) => [name, -1_000]));
+  let nowMs = 0;
+  let leader = "a-2";
+  const viewOf = ({ name, role, address }: (typeof own)[number]): NodeView => {
+    const uptimeMs = nowMs - (startedAtMs.get(name) ?? 0);
+    const said = { node: name, role, cluster: "a", leader, uptimeMs };
+    const status = name === sick ? undefined : StatusResponse.decode(StatusResponse.encode(said));
+    const place = { node: name, region: "a", role, group: "", cluster: "a", address };
+    return { ...place, status, error: undefined };
+  };
+  const look = (): FleetStatus => {
+    const views = own.map(viewOf);
+    const members = views.map(({ node, role, status }) => {
+      const isReachable = status !== undefined;
+      return { node, region: "a", role, group: "", isReachable, state: "", appliedIndex: 9 };
+    });
+    const progress = own.map(({ name: node }) => {
+      return { node, matchIndex: 9, state: "replicate", active: node !== sick };
+    });
+    const known = { name: "a", leaderRegion: "a", term: 1, incarnation: 1, sessions: 0 };
+    const a = { ...known, leader, commitIndex: 9, members, progress, failoverReady: false };
+    return { nodes: views, clusters: { a }, unreachable: [], failoverReady: false };
+  };
+  const actions: UpgradeActions = {
+    look: () => Promise.resolve(look()),
+    nowMs: () => nowMs,
+    onDone: ({ name }) => steps.push(`${name} done`),
+    transfer(from, to) {
+      steps.push(`${from.node} hands over to ${to}`);
+      leader = to;
+      return Promise.resolve();
+    },
+    replace({ name }) {
+      nowMs += 10;
+      startedAtMs.set(name, nowMs);
+      return Promise.resolve();
+    },
+    pause() {
+      nowMs += 10;
+      return Promise.resolve();
+    },
+  };
+  return { steps, actions };
+}
+
+test("observers and witnesses come first, leaders last, the global tier after the regions", () => {
+  const order = upgradeOrder(nodes, new Set(["a-2", "a-global-1"])).map(({ name }) => name);
+  const regional = ["a-observer-1", "a-1", "a-3", "a-2", "b-1"];
+  expect(order).toEqual([...regional, "b-witness-1", "b-global-1", "a-global-1", "a-edge-1"]);
+});
+
+test("a region with one voter has no other node to hand over to", () => {
+  const alone = nodes.filter((node) => !canHandOver(node, nodes)).map(({ name }) => name);
+  expect(alone).toEqual(["b-1"]);
+});
+
+test("a leader hands over once, to a member that is upgraded already", async () => {
+  const { steps, actions } = platform();
+  await upgradeFleet(own, actions);
+  const followers = ["a-observer-1 done", "a-1 done", "a-3 done"];
+  expect(steps).toEqual([...followers, "a-2 hands over to a-1", "a-2 done"]);
+});
+
+test("nothing is replaced while another member of the cluster is down", async () => {
+  const { steps, actions } = platform("a-3");
+  await expect(upgradeFleet(own, actions)).rejects.toThrow(
+    "a-observer-1 stays as it is: a-3 does not answer or is behind",
+  );
+  expect(steps).toEqual([]);
+});

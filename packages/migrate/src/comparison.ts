@@ -1,0 +1,87 @@
+import type { Meridian } from "@meridian/client";
+import { type SourceEvent, startOf } from "@meridian/connectors";
+
+import { isInternal, readRecord } from "./record.ts";
+import { type Move, sourceEvents } from "./move.ts";
+import { digestOf, parentOf, TargetCopy } from "./target-copy.ts";
+
+/** A path where the target differs from the source. */
+export interface Difference {
+  readonly path: string;
+  readonly what: "differs" | "missing" | "only here";
+}
+
+/** Outcome of a comparison. */
+export interface Compared {
+  /** Number of non-ephemeral nodes in the source. */
+  readonly nodes: number;
+  readonly differences: readonly Difference[];
+}
+
+/** How long the target may lag before a mismatch counts as a difference. */
+const lagMsMax = 10_000;
+
+/**
+ * Compares a source with its target while both are written to. A node is the same when the target
+ * shows any value that the source has had since the comparison began.
+ */
+export async function compare(
+  meridian: Meridian,
+  move: Move,
+  signal: AbortSignal,
+): Promise<Compared> {
+  const stored = await readRecord(meridian, move.to);
+  await using target = await TargetCopy.watch(meridian, move.to);
+  const start = startOf(move.source, move.to);
+  const source = new Map<string, string>();
+  /** Mismatched nodes, with every value seen at the source. An undefined value means absent. */
+  const suspects = new Map<string, Set<string | undefined>>();
+  const isSame = (path: string): boolean => {
+    const digest = target.nodes.get(path)?.digest;
+    const isEmpty = digest === undefined && target.nodes.has(path);
+    const values = suspects.get(path) ?? new Set([source.get(path)]);
+    return values.has(digest) || (isEmpty && values.has(emptyDigest));
+  };
+  const isCounted = (path: string): boolean => {
+    const node = target.nodes.get(path);
+    if (node === undefined || node.isEphemeral || isInternal(path)) return false;
+    if (move.source.kind !== "zookeeper")
+      return node.digest !== undefined && path.startsWith(start);
+    return source.has(parentOf(path)) && node.czxid > (stored?.czxid ?? Infinity);
+  };
+  let untilMs = 0;
+  for await (const event of sourceEvents(move, signal)) {
+    if (event.kind === "whole") {
+      takeAll(source, event);
+      for (const path of source.keys()) {
+        if (!isSame(path)) suspects.set(path, new Set([source.get(path)]));
+      }
+      for (const path of target.nodes.keys()) {
+        if (!source.has(path) && isCounted(path)) suspects.set(path, new Set([undefined]));
+      }
+      untilMs = Date.now() + lagMsMax;
+    } else if (event.kind === "changes") {
+      takeAll(source, event);
+      for (const path of [...event.gone, ...event.nodes.map((node) => node.path)]) {
+        suspects.get(path)?.add(source.get(path));
+      }
+    }
+    for (const path of suspects.keys()) if (isSame(path)) suspects.delete(path);
+    if (suspects.size === 0 || Date.now() > untilMs) break;
+  }
+  const differences = [...suspects.keys()].toSorted().map((path): Difference => {
+    if (!source.has(path)) return { path, what: "only here" };
+    return { path, what: target.nodes.has(path) ? "differs" : "missing" };
+  });
+  return { nodes: source.size, differences };
+}
+
+const emptyDigest = digestOf(new Uint8Array(0));
+
+function takeAll(source: Map<string, string>, event: Exclude<SourceEvent, { kind: "current" }>) {
+  if (event.kind === "changes") for (const path of event.gone) source.delete(path);
+  for (const { path, data, ephemeral } of event.nodes) {
+    if (ephemeral === true) source.delete(path);
+    else source.set(path, digestOf(data));
+  }
+}

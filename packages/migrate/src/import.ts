@@ -1,0 +1,104 @@
+import type { RestoreResult } from "@meridian/backup";
+import type { ChildList, Meridian } from "@meridian/client";
+import { type CopiedNode, readSource, startOf } from "@meridian/connectors";
+import { parseSource, type SourceOptions, usualTarget } from "@meridian/connectors/address";
+import { hasCode, InputError, OperatorError } from "@meridian/input";
+
+import { MigrationError } from "./migration-error.ts";
+import { restoreGuarded } from "./restore.ts";
+
+/** Options of an import. */
+export interface CopyOptions extends SourceOptions {
+  /** Also deletes target nodes that are not in the source. */
+  readonly delete?: boolean;
+  /** Called with the number of nodes read so far. */
+  readonly onRead: (count: number) => void;
+  /** Called with the number of nodes written so far. */
+  readonly onWritten: (count: number) => void;
+}
+
+/** What an import has done. */
+export interface Imported extends RestoreResult {
+  readonly from: string;
+  readonly to: string;
+  readonly deleted: number;
+}
+
+/**
+ * Copies the data of another system once. `target` defaults to the root of the region's door.
+ * @throws {MigrationError} IO if the source cannot be read.
+ */
+export async function importSource(
+  meridian: Meridian,
+  address: string,
+  target: string | undefined,
+  options: CopyOptions,
+): Promise<Imported> {
+  const source = parseSource(address);
+  const to = target ?? usualTarget(source, meridian.region ?? "");
+  if (!to.startsWith("/")) throw new InputError(`the path begins with a slash; found "${to}"`);
+  const nodes = await readSource(source, to, options, options.onRead).catch((error: unknown) => {
+    if (error instanceof OperatorError) throw error;
+    const { message } = error as Error;
+    throw new MigrationError("IO", `${address}: ${message}`);
+  });
+  const records = nodes.map(({ data, ...node }) => {
+    return { ...node, data: Buffer.from(data).toString("base64") };
+  });
+  let deleted = 0;
+  const copied = await restoreGuarded(meridian, records, options.onWritten, async () => {
+    if (source.kind !== "zookeeper") await keepEmptyKeys(meridian, nodes);
+    const start = startOf(source, to);
+    if (options.delete === true) deleted = await deleteOthers(meridian, to, start, nodes);
+  });
+  return { from: address, to, ...copied, deleted };
+}
+
+/** Sets empty values explicitly. A node that was never set counts as a parent, not as a key. */
+async function keepEmptyKeys(meridian: Meridian, nodes: readonly CopiedNode[]): Promise<void> {
+  for (const { path, data, ephemeral } of nodes) {
+    if (data.byteLength > 0 || ephemeral === true) continue;
+    const { stat } = await meridian.exists(path, { consistency: "strict" });
+    if (stat?.version === 0) await meridian.set(path, data);
+  }
+}
+
+/** Deletes the non-ephemeral nodes under the prefix `start` that were not copied. */
+async function deleteOthers(
+  meridian: Meridian,
+  root: string,
+  start: string,
+  nodes: readonly CopiedNode[],
+): Promise<number> {
+  const kept = new Set<string>();
+  for (const { path, ephemeral } of nodes) {
+    if (ephemeral === true) continue;
+    for (let at = path; at.length > 0 && !kept.has(at); at = at.slice(0, at.lastIndexOf("/"))) {
+      kept.add(at);
+    }
+  }
+  let deleted = 0;
+  const waiting = [root];
+  for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
+    for (const { name, stat } of await childrenOf(meridian, path)) {
+      const child = `${path === "/" ? "" : path}/${name}`;
+      const isMeant = child.startsWith(start);
+      if (kept.has(child) || (!isMeant && start.startsWith(`${child}/`))) waiting.push(child);
+      else if (isMeant && (stat?.ephemeralOwner ?? 0) === 0) {
+        await meridian.delete(child, { recursive: true });
+        deleted += 1;
+      }
+    }
+  }
+  return deleted;
+}
+
+/** Lists a node's children, or none if permission is denied, so that they are left alone. */
+async function childrenOf(meridian: Meridian, path: string): Promise<ChildList["children"]> {
+  try {
+    return (await meridian.children(path, { withStats: true })).children;
+  } catch (error) {
+    if (hasCode(error, "PERMISSION_DENIED")) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,13 @@
+import { OperatorError } from "@meridian/input";
+
+/** Why an import or a migration failed. */
+export type MigrationErrorCode =
+  | "IO" // The source cannot be read.
+  | "CONFLICT" // The target holds other data, or belongs to another migration.
+  | "TAKEN_OVER" // Another process has continued this migration.
+  | "INTERRUPTED";
+
+/** An expected failure of an import or a migration. */
+export class MigrationError extends OperatorError<MigrationErrorCode> {
+  override readonly name = "MigrationError";
+}

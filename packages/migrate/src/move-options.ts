@@ -1,0 +1,54 @@
+import type { Meridian } from "@meridian/client";
+import { followConsul, followEtcd, followZookeeper, type SourceEvent } from "@meridian/connectors";
+import {
+  type ImportSource,
+  parseSource,
+  placeOf,
+  type SourceOptions,
+  usualTarget,
+} from "@meridian/connectors/address";
+import { InputError } from "@meridian/input";
+
+import type { Move } from "./move.ts";
+
+/** Options of a migration. */
+interface MoveChoice extends SourceOptions {
+  readonly overwrite?: boolean;
+}
+
+/**
+ * Describes a migration. `onRead` gets the number of source nodes read so far.
+ * @throws {InputError} if the address or the path is invalid.
+ */
+export function moveOf(
+  meridian: Pick<Meridian, "region">,
+  address: string,
+  path: string | undefined,
+  choice: MoveChoice,
+  onRead: (count: number) => void,
+): Move {
+  const source = parseSource(address);
+  const { overwrite = false } = choice;
+  const to = path ?? usualTarget(source, meridian.region);
+  if (to === "/") throw new InputError("the whole tree cannot be a target: name a path below it");
+  const events = (signal: AbortSignal): AsyncIterable<SourceEvent> => {
+    return eventsOf(source, to, choice, onRead, signal);
+  };
+  return { address, source, to, overwrite, events };
+}
+
+async function* eventsOf(
+  source: ImportSource,
+  to: string,
+  options: SourceOptions,
+  onRead: (count: number) => void,
+  signal: AbortSignal,
+): AsyncGenerator<SourceEvent, undefined> {
+  const { kind, part } = source;
+  const place = await placeOf(source, options);
+  if (kind === "consul") {
+    yield* followConsul({ ...place, prefix: part }, to, onRead, signal);
+  } else if (kind === "etcd") yield* followEtcd({ ...place, prefix: part }, to, onRead, signal);
+  else yield* followZookeeper({ ...place, root: part || "/" }, to, onRead, signal);
+  return undefined;
+}

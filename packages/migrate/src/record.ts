@@ -1,0 +1,97 @@
+import type { Meridian } from "@meridian/client";
+import { hasCode, InputError } from "@meridian/input";
+
+import { MigrationError } from "./migration-error.ts";
+
+/** Name of the migration record under the target. No etcd key maps to this name. */
+const recordName = "%migration";
+
+/** Maximum paths changed by other clients. Any more suggests that the target is already in use. */
+const othersMax = 1_000;
+
+/** Persistent migration state. The migration's transactions are recognized by writing it. */
+export interface MoveRecord {
+  readonly format: 1;
+  readonly source: string;
+  /** Position up to which the target's changes have been processed. */
+  readonly token: string;
+  /** The next transaction writes this large node alone. */
+  readonly alone?: string;
+  /** Target paths that other clients changed and that differ from the source. */
+  readonly others: readonly string[];
+  /** Paths in `others` that have also existed in the source, so source deletions apply to them. */
+  readonly shared?: readonly string[];
+  /** When the copy was last known to be up to date. Milliseconds since 1970. */
+  readonly currentMs: number;
+  /** Time of the cutover, in milliseconds since 1970. */
+  readonly cutOverMs?: number;
+}
+
+/** A migration record with its znode's metadata. */
+export interface StoredRecord {
+  readonly record: MoveRecord;
+  readonly version: number;
+  readonly czxid: number;
+  readonly mzxid: number;
+}
+
+/** Whether a path holds the internal state of a migration or door, rather than user data. */
+export function isInternal(path: string): boolean {
+  return /\/%(?:!|migration$|passed-)/.test(path);
+}
+
+/** Path of the migration record for a target. */
+export function recordPath(to: string): string {
+  return `${to === "/" ? "" : to}/${recordName}`;
+}
+
+/** Reads a target's migration record, or returns undefined if no migration has started. */
+export async function readRecord(
+  meridian: Pick<Meridian, "get">,
+  to: string,
+): Promise<StoredRecord | undefined> {
+  try {
+    const { text, stat } = await meridian.get(recordPath(to), { consistency: "strict" });
+    const record = JSON.parse(text) as MoveRecord;
+    return { record, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
+  } catch (error) {
+    if (hasCode(error, "NO_NODE")) return undefined;
+    if (hasCode(error, "UNSUPPORTED")) {
+      throw new InputError(`${to} lies in an eventual zone: a move needs a regional or strict one`);
+    }
+    throw error;
+  }
+}
+
+/**
+ * Serializes a migration record.
+ * @throws {MigrationError} if other clients changed more than `othersMax` paths.
+ */
+export function encodeRecord(record: MoveRecord): string {
+  if (record.others.length > othersMax) {
+    const [first = ""] = record.others;
+    const more = record.others.length - 1;
+    const found = `${first} and ${more} more nodes are of others`;
+    const message = `${found}: name another path, or replace them with --overwrite`;
+    throw new MigrationError("CONFLICT", message);
+  }
+  return JSON.stringify(record);
+}
+
+/** The record is written at least this often while the source is followed. */
+const followedMs = 30_000;
+
+/** How far a migration has come. */
+export interface MoveState {
+  readonly from: string;
+  readonly state: "followed" | "stopped" | "cut over";
+  readonly currentMs: number;
+  readonly changedByOthers: readonly string[];
+}
+
+/** Derives the state of a migration from its record. */
+export function stateOf({ source, currentMs, cutOverMs, others }: MoveRecord): MoveState {
+  const isFollowed = Date.now() - currentMs < followedMs;
+  const state = cutOverMs === undefined ? (isFollowed ? "followed" : "stopped") : "cut over";
+  return { from: source, state, currentMs, changedByOthers: others };
+}

@@ -1,0 +1,106 @@
+import type { NodeRecord, RestoreResult, RestoringClient } from "@meridian/backup";
+import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@meridian/client";
+import { hasCode } from "@meridian/input";
+
+/** Maximum number of ACL writes in flight. */
+const openMax = 256;
+
+/** The client methods needed to set access control lists. */
+type GuardingClient = Pick<Meridian, "exists" | "session">;
+
+/**
+ * Writes nodes into a running platform. The access control lists of parent nodes are set last,
+ * after `more`, because they may prevent this client from writing the children.
+ */
+export async function restoreGuarded(
+  meridian: RestoringClient & GuardingClient,
+  nodes: readonly NodeRecord[],
+  onProgress: (done: number) => void,
+  more: () => Promise<void> = () => Promise.resolve(),
+): Promise<RestoreResult> {
+  const { restoreNodes } = await import("@meridian/backup");
+  const open = withoutParentLists(nodes);
+  const result = await restoreNodes(seeingNodes(meridian), open.nodes, onProgress);
+  await more();
+  const refused = await setParentLists(meridian, open.lists);
+  return { ...result, refused: [...result.refused, ...refused] };
+}
+
+/**
+ * Splits off the access control lists of parent nodes, which might prevent the importer from
+ * creating children. Leaf nodes keep theirs, so their data is never unprotected.
+ */
+function withoutParentLists(nodes: readonly NodeRecord[]): {
+  readonly nodes: readonly NodeRecord[];
+  readonly lists: ReadonlyMap<string, readonly AccessEntry[]>;
+} {
+  const parents = new Set(nodes.map(({ path }) => path.slice(0, path.lastIndexOf("/")) || "/"));
+  const lists = new Map<string, readonly AccessEntry[]>();
+  const open = nodes.map((node) => {
+    const { access, ...others } = node;
+    // Skip the root: its list would apply to the whole platform.
+    if (access === undefined || node.path === "/" || !parents.has(node.path)) return node;
+    lists.set(node.path, access);
+    return others;
+  });
+  return { nodes: open, lists };
+}
+
+/**
+ * Sets access control lists, skipping nodes whose list was already changed, for example by an
+ * earlier import. Returns the failures.
+ */
+async function setParentLists(
+  meridian: GuardingClient,
+  lists: ReadonlyMap<string, readonly AccessEntry[]>,
+): Promise<RestoreResult["refused"]> {
+  const refused: { path: string; reason: string }[] = [];
+  const waiting = lists.entries();
+  const worker = async (): Promise<void> => {
+    for (const [path, entries] of waiting) {
+      await setList(meridian, path, entries).catch((error: unknown) => {
+        if (!hasCode(error, "PERMISSION_DENIED") && !hasCode(error, "UNSUPPORTED")) throw error;
+        refused.push({ path, reason: (error as Error).message });
+      });
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(openMax, lists.size) }, worker));
+  return refused;
+}
+
+async function setList(
+  meridian: GuardingClient,
+  path: string,
+  entries: readonly AccessEntry[],
+): Promise<void> {
+  const { stat, receipt } = await meridian.exists(path, { consistency: "strict" });
+  if (stat?.aversion !== 0) return;
+  const session = meridian.session(receipt.position.cluster);
+  const request = draftRequest();
+  request.setAccess = { path, access: { entries }, version: 0 };
+  await new Promise<void>((resolve, reject) => {
+    session.submit(request, (error) => (error === undefined ? resolve() : reject(error)));
+  });
+}
+
+/**
+ * Wraps a client so that `create` reports an existing node as existing, even without permission to
+ * create it. Otherwise a repeated import would fail on nodes that need no change.
+ */
+function seeingNodes(meridian: RestoringClient): RestoringClient {
+  return {
+    exists: (...args) => meridian.exists(...args),
+    get: (...args) => meridian.get(...args),
+    set: (...args) => meridian.set(...args),
+    multi: (...args) => meridian.multi(...args),
+    create: async (path, data, options) => {
+      try {
+        return await meridian.create(path, data, options);
+      } catch (error) {
+        if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+        const { exists } = await meridian.exists(path, { consistency: "strict" });
+        throw exists ? new MeridianError("NODE_EXISTS", `${path} exists already`) : error;
+      }
+    },
+  };
+}

@@ -1,0 +1,84 @@
+import type { QuotaUsage } from "@meridian/admin";
+import type { Meridian } from "@meridian/client";
+import type { SourceNode } from "@meridian/connectors";
+import { validatePath } from "@meridian/tree";
+
+import { type Move, sourceEvents } from "./move.ts";
+import { digestOf, TargetCopy } from "./target-copy.ts";
+
+/** A node that cannot be copied, and why. */
+export interface Misfit {
+  readonly path: string;
+  readonly reason: string;
+}
+
+/** The result of surveying a source before migration. */
+export interface Survey {
+  readonly nodes: number;
+  readonly bytes: number;
+  readonly ofSessions: number;
+  readonly withAccessLists: number;
+  readonly misfits: readonly Misfit[];
+  /** Expected downtime, from the last write at the source to the end of the cutover. */
+  readonly pauseMs: number;
+}
+
+const dataBytesMax = 1 << 20;
+/** Server memory overhead per node, excluding its data. */
+const nodeBytes = 400;
+/** Minimum cutover downtime: the quiet period plus overhead, excluding reading the source. */
+const pauseMsMin = 5_000;
+
+/** Reads the whole source and finds the nodes that cannot be copied. Writes nothing. */
+export async function survey(meridian: Meridian, move: Move): Promise<Survey> {
+  const startedMs = performance.now();
+  const nodes = await firstState(move);
+  const pauseMs = pauseMsMin + performance.now() - startedMs;
+  await using target = await TargetCopy.watch(meridian, move.to);
+  const lasting = nodes.filter(({ ephemeral }) => ephemeral !== true);
+  const misfits = lasting.flatMap(({ path, data }): readonly Misfit[] => {
+    const present = target.nodes.get(path)?.digest;
+    const reason =
+      validatePath(path) ??
+      (data.byteLength > dataBytesMax
+        ? `it has ${data.byteLength} bytes; 1 MiB is the most`
+        : present !== undefined && present !== digestOf(data)
+          ? "there is another node in its place: --overwrite replaces it"
+          : undefined);
+    return reason === undefined ? [] : [{ path, reason }];
+  });
+  return {
+    nodes: lasting.length,
+    bytes: lasting.reduce((sum, { data }) => sum + data.byteLength, 0),
+    ofSessions: nodes.length - lasting.length,
+    withAccessLists: lasting.filter(({ access }) => access !== undefined).length,
+    misfits,
+    pauseMs: Math.round(pauseMs),
+  };
+}
+
+async function firstState(move: Move): Promise<readonly SourceNode[]> {
+  const stop = new AbortController();
+  for await (const event of sourceEvents(move, stop.signal)) {
+    stop.abort();
+    if (event.kind === "whole") return event.nodes;
+  }
+  return [];
+}
+
+/** Reports a quota that covers the target and that the migration would exceed. */
+export function overQuota(
+  { path, nodesMax = Infinity, bytesMax = Infinity, nodes, bytes }: QuotaUsage,
+  plan: Survey & { readonly to: string },
+): readonly Misfit[] {
+  const isAbove = path === "/" || plan.to === path || plan.to.startsWith(`${path}/`);
+  const [nodesLeft, bytesLeft] = [nodesMax - nodes, bytesMax - bytes];
+  if (!isAbove || (plan.nodes <= nodesLeft && plan.bytes <= bytesLeft)) return [];
+  const left = [`${nodesLeft} nodes`, `${bytesLeft} bytes`].filter((it) => !it.startsWith("Inf"));
+  return [{ path, reason: `its quota has room for ${left.join(" and ")}` }];
+}
+
+/** The memory that the copy needs on each server. */
+export function memoryBytesOf({ bytes, nodes }: Survey): number {
+  return bytes + nodes * nodeBytes;
+}

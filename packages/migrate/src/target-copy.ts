@@ -1,0 +1,210 @@
+import { createHash } from "node:crypto";
+
+import type { Changes, Meridian, NodeChange, Position, Stat } from "@meridian/client";
+import { hasCode } from "@meridian/input";
+
+import { type MoveRecord, recordPath, type StoredRecord } from "./record.ts";
+
+/** Cached metadata of a target node. */
+export interface TargetNode {
+  readonly version: number;
+  readonly czxid: number;
+  readonly mzxid: number;
+  /** Digest of the value, or undefined if the node exists only as a parent. */
+  readonly digest: string | undefined;
+  readonly isEphemeral: boolean;
+  /** Whether the node has an access control list, which only a cutover sets. */
+  readonly isGuarded: boolean;
+}
+
+/** Called with each path changed by a writer other than the migration. */
+export type OnOther = (path: string) => void;
+
+/** The copy must have every node, also those whose ACLs the cutover has set. */
+const following = { complete: true, snapshots: false, bookmarkMs: 200 } as const;
+
+/**
+ * A cache of the target's metadata, kept current from its change stream. It distinguishes the
+ * migration's transactions, which write the migration record, from those of other clients.
+ */
+export class TargetCopy implements AsyncDisposable {
+  readonly nodes: Map<string, TargetNode> = new Map();
+  /** Rejects when the target's change stream fails. */
+  readonly lost: Promise<never>;
+  /** The cluster that owns the target. */
+  readonly cluster: string;
+  /** The cutover has begun to set ACLs, which may end the change stream of this client. */
+  expectsRefusal = false;
+  readonly #children = new Map<string, number>();
+  readonly #record: string;
+  readonly #changes: Changes;
+  readonly #onOther: OnOther;
+  #token = "";
+  #alone: string | undefined;
+  #fail: (error: Error) => void = () => undefined;
+
+  private constructor(meridian: Meridian, to: string, onOther: OnOther) {
+    this.#record = recordPath(to);
+    this.#onOther = onOther;
+    this.lost = new Promise((_, reject) => (this.#fail = reject));
+    this.lost.catch(() => undefined);
+    this.#changes = meridian.changes({ prefix: to, from: "start", ...following });
+    this.cluster = this.#changes.cluster;
+  }
+
+  /** Reads the target, and follows all its changes. */
+  static async watch(meridian: Meridian, to: string): Promise<TargetCopy> {
+    const copy = new TargetCopy(meridian, to, () => undefined);
+    await copy.#readSnapshot();
+    void copy.#follow(true);
+    return copy;
+  }
+
+  /** Reads the target, and reports other clients' changes since the record was written. */
+  static async open(
+    meridian: Meridian,
+    to: string,
+    stored: StoredRecord,
+    onOther: OnOther,
+  ): Promise<TargetCopy> {
+    const copy = new TargetCopy(meridian, to, onOther);
+    const position = await copy.#readSnapshot();
+    await copy.#lookBack(meridian, to, stored, position);
+    void copy.#follow(false);
+    return copy;
+  }
+
+  /** Position up to which changes have been processed. */
+  get token(): string {
+    return this.#token;
+  }
+
+  childrenOf(path: string): number {
+    return this.#children.get(path) ?? 0;
+  }
+
+  /** Records a write by the migration itself. An undefined `stat` means a deletion. */
+  note(path: string, stat: Stat | undefined, digest: string | undefined): void {
+    if (stat === undefined) this.#remove(path);
+    else this.#put(path, stat, digest);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#changes[Symbol.asyncDispose]();
+  }
+
+  async #readSnapshot(): Promise<Position> {
+    for (;;) {
+      const { done, value: event } = await this.#changes.next();
+      if (done === true) throw new Error("the target's changes ended");
+      for (const change of event.changes) this.#take(change);
+      if (event.kind !== "snapshot-end") continue;
+      this.#token = event.token;
+      return event.position;
+    }
+  }
+
+  /** Scans the changes between the last record and the snapshot for other clients' writes. */
+  async #lookBack(
+    meridian: Meridian,
+    to: string,
+    { record, mzxid }: StoredRecord,
+    { index }: Position,
+  ): Promise<void> {
+    if (record.token === "") return;
+    const own = { alone: record.alone };
+    const options = { prefix: to, from: record.token, ...following };
+    await using changes = meridian.changes(options);
+    try {
+      for await (const event of changes) {
+        if (event.kind === "transaction") this.#judge(event.changes, own);
+        if ("position" in event && event.position.index >= index) return;
+      }
+    } catch (error) {
+      if (!hasCode(error, "COMPACTED")) throw error;
+      // The migration always writes the record, so anything newer came from another client.
+      for (const [path, node] of this.nodes) if (node.mzxid > mzxid) this.#onOther(path);
+    }
+  }
+
+  /**
+   * Applies the change stream. `takesOwn` includes the migration's writes, if no mirror notes them.
+   */
+  async #follow(takesOwn: boolean): Promise<void> {
+    try {
+      for await (const event of this.#changes) {
+        if (event.kind === "transaction") {
+          const own = { alone: this.#alone };
+          const isOwn = this.#judge(event.changes, own);
+          // The mirror records its own writes, and may already be ahead of this stream.
+          if (takesOwn || !isOwn) for (const change of event.changes) this.#take(change);
+          this.#alone = own.alone;
+        }
+        this.#token = event.token;
+      }
+      this.#fail(new Error("the target's changes ended"));
+    } catch (error) {
+      if (!this.expectsRefusal || !hasCode(error, "PERMISSION_DENIED")) this.#fail(error as Error);
+    }
+  }
+
+  /** Returns whether a transaction is the migration's own. If not, reports its paths. */
+  #judge(changes: readonly NodeChange[], own: { alone: string | undefined }): boolean {
+    const record = changes.find(({ path }) => path === this.#record);
+    if (record !== undefined) {
+      own.alone = (JSON.parse(record.text ?? "{}") as Partial<MoveRecord>).alone;
+      return true;
+    }
+    if (own.alone !== undefined && changes.some(({ path }) => path === own.alone)) {
+      own.alone = undefined;
+      return true;
+    }
+    for (const { path, stat } of changes) {
+      if ((stat?.ephemeralOwner ?? 0) === 0) this.#onOther(path);
+    }
+    return false;
+  }
+
+  #take(change: NodeChange): void {
+    const { path, kind, stat, data } = change;
+    if (path === this.#record) return;
+    const known = this.nodes.get(path);
+    if (kind === "deleted" || stat === undefined) {
+      // The migration may have recreated the node since.
+      if (known === undefined || known.mzxid <= (stat?.mzxid ?? Infinity)) this.#remove(path);
+    } else if (known === undefined || known.mzxid <= stat.mzxid) {
+      const isEmpty = data === undefined || data.byteLength === 0;
+      const hasValue = !isEmpty || (!change.isContainer && stat.version > 0);
+      const digest = hasValue ? digestOf(data ?? new Uint8Array(0)) : undefined;
+      this.#put(path, stat, digest, change.access !== undefined);
+    }
+  }
+
+  #put(path: string, stat: Stat, digest: string | undefined, isGuarded = false): void {
+    const { version, czxid, mzxid, ephemeralOwner } = stat;
+    const isEphemeral = ephemeralOwner !== 0;
+    if (!this.nodes.has(path)) this.#count(path, 1);
+    this.nodes.set(path, { version, czxid, mzxid, digest, isEphemeral, isGuarded });
+  }
+
+  #remove(path: string): void {
+    if (this.nodes.delete(path)) this.#count(path, -1);
+  }
+
+  #count(path: string, change: number): void {
+    const parent = parentOf(path);
+    const count = this.childrenOf(parent) + change;
+    if (count === 0) this.#children.delete(parent);
+    else this.#children.set(parent, count);
+  }
+}
+
+/** Digest by which data is compared. */
+export function digestOf(data: Uint8Array): string {
+  return createHash("sha256").update(data).digest("base64").slice(0, 22);
+}
+
+/** Returns the parent of a path. */
+export function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/")) || "/";
+}
