@@ -24,6 +24,7 @@ const retryMs = 600_000;
 /**
  * Backs up a subtree as one region sees it, including its mirrors of other clusters. Returns the
  * manifest of the latest usable backup.
+ * @throws {MeridianError} PERMISSION_DENIED if the caller may not read every node.
  */
 export async function createBackup(
   meridian: Pick<Meridian, "changes">,
@@ -44,6 +45,11 @@ export async function createBackup(
       dueMs = nowMs() + (hasSucceeded ? renewMs : Math.min(renewMs, retryMs));
     }
     return await current.finish();
+  } catch (error) {
+    // The part before the first hidden node is of no use, and a scheduler would add one each time.
+    const isDenied = (error as { readonly code?: string }).code === "PERMISSION_DENIED";
+    if (isDenied && !current.manifest.isWhole) await current.discard();
+    throw error;
   } finally {
     await current.close();
   }

@@ -59,3 +59,14 @@ test("a new snapshot that fails leaves nothing behind, and the old backup goes o
   expect((second?.startedMs ?? 0) - (first?.startedMs ?? 0)).toBeGreaterThanOrEqual(2 * minuteMs);
   expect(await countAt(Infinity)).toBe(platform.times.length - 1);
 });
+
+test("a backup that is refused before it is whole leaves nothing behind", async () => {
+  const refusal = Object.assign(new Error("a node is hidden"), { code: "PERMISSION_DENIED" });
+  const platform = new TickingPlatform({ openError: () => refusal });
+  const store = new MemoryStore();
+  // Each look at the clock takes so long that the first part of the snapshot is flushed.
+  const nowMs = (): number => (platform.nowMs += 5_000);
+  const creating = createBackup(platform.client, store, { path: "/", follow: false, nowMs });
+  await expect(creating).rejects.toBe(refusal);
+  expect(await listBackups(store)).toEqual([]);
+});

@@ -107,7 +107,7 @@ test.each(["utf8", "utf16le"] as const)("keys saved on Windows are read: %s", as
   expect(await tokens.verify(await sign())).toContain("user:ann");
 });
 
-test("a static token counts until it is revoked, which also ends its streams", async () => {
+test("a static token's streams end when it loses a group, and when it is revoked", async () => {
   const secrets = join(directory(), "tokens.json");
   const owner = { name: "ci", groups: ["deploy"], from: new Date(), days: 1 };
   const { text, kept } = createSecretToken(owner);
@@ -142,11 +142,16 @@ test("a static token counts until it is revoked, which also ends its streams", a
     ["user:ci", "group:deploy"],
     ["user:ci", "group:deploy"],
   ]);
+  writeFileSync(secrets, JSON.stringify({ tokens: [{ ...kept, groups: [] }] }));
+  await expect.poll(() => ended, { timeout: 20_000 }).toMatchObject({ code: "REGION_UNAVAILABLE" });
+  ended = undefined;
+  channel.session({ onFrame: () => (frames += 1), onClose: (error) => (ended = error) });
+  await expect.poll(() => seen.at(-1)).toEqual(["user:ci"]);
   writeFileSync(secrets, JSON.stringify({ tokens: [] }));
   await expect.poll(() => ended, { timeout: 60_000 }).toMatchObject({ code: "REGION_UNAVAILABLE" });
   const refused = channel.execute({ create: { path: "/a" } });
   await expect(refused).rejects.toThrow(
-    /UNAUTHENTICATED.*no token is named "ci" here, or no longer/,
+    /UNAUTHENTICATED.*no token is named "ci" here, or no longer.*present a valid token/,
   );
 });
 

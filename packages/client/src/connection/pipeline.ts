@@ -462,7 +462,9 @@ export class Pipeline {
     if (this.#isClosed || error === undefined) return;
     const end = endOfSession(error);
     if (end !== undefined && this.#session !== undefined) this.#expire(end);
-    if (isBarring(error.code)) this.#endAll(error);
+    if (!isBarring(error.code)) return;
+    this.#endAll(error);
+    this.#subscriptions.refuseAll(error);
   }
 
   /**

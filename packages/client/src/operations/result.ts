@@ -90,7 +90,9 @@ export interface Child {
   readonly name: string;
   /** Present if stats or data were requested. */
   readonly stat: Stat | undefined;
-  /** Present if data was requested. */
+  /**
+   * Present if data was requested. Empty, unlike `stat.dataLength`, if the caller may not read it.
+   */
   readonly data: Uint8Array | undefined;
 }
 

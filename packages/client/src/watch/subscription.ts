@@ -80,6 +80,11 @@ export class Subscriptions {
     for (const subscription of this.#ids.keys()) subscription.onUnreachable(error);
   }
 
+  /** Ends all watches, because every node would refuse their stream. */
+  refuseAll(error: MeridianError): void {
+    for (const [subscription, id] of this.#ids) this.#refuse(subscription, id, error);
+  }
+
   #start(subscription: Subscription, stream: NodeStream): void {
     this.#stream = stream;
     const request = subscription.draft(stream);

@@ -169,7 +169,9 @@ export class HeldNode {
         if (value.kind === "deleted" || !(await this.#isThere())) break;
         from = value.token;
       } catch (error) {
-        if (signal.aborted || !mayPass(error)) return;
+        if (signal.aborted) return;
+        // Without its watch, the holder would not hear that another client has deleted the node.
+        if (!mayPass(error)) return this.#lose(error as MeridianError);
         from = undefined;
         await pause(this.#context.runtime, retryMs);
       }

@@ -11,8 +11,8 @@ export abstract class Held implements AsyncDisposable {
    */
   readonly fencingToken: number;
   /**
-   * Aborted when the session ends or the node is deleted: another client may hold it now. What was
-   * lost never comes back.
+   * Aborted when the session ends, the node is deleted, or the client may no longer watch it:
+   * another client may hold it now. What was lost never comes back.
    */
   readonly lost: AbortSignal;
   readonly #node: HeldNode;

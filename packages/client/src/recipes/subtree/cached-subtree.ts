@@ -39,7 +39,7 @@ const bufferMax = 65_536;
  * waiting. It continues over lost connections, on other nodes and under other leaders. If the watch
  * cannot resume, the subtree is read again. Meanwhile the old copy stays available, and afterwards
  * the differences follow a `reset`. The copy is always complete: a subtree that is too large ends
- * it.
+ * it, and so does a node that the caller may not read.
  *
  * The copy shows a state that existed, and never goes back in time. `stalenessMs` is its maximum
  * age, which is verified every two seconds. In eventual zones, regions have no common order, so a
@@ -211,7 +211,7 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
     let from: string | undefined;
     while (!signal.aborted) {
       const { path } = this;
-      const place = { consistency: this.#consistency, bufferMax, signal };
+      const place = { consistency: this.#consistency, bufferMax, signal, complete: true };
       const watch = this.#client.watch(path, { ...place, kind: "persistent-recursive", from });
       try {
         if (from === undefined) {

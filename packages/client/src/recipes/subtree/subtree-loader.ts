@@ -108,7 +108,8 @@ export class SubtreeLoader {
       for (const child of page.children) {
         if (child.stat === undefined) continue;
         const own = childOf(path, child.name);
-        this.#table.put(own, child.data ?? empty, child.stat);
+        if (child.data?.byteLength !== child.stat.dataLength) throw hidden(own);
+        this.#table.put(own, child.data, child.stat);
         if (child.stat.numChildren > 0) this.#directories.push(own);
       }
       const last = page.more ? page.names.at(-1) : undefined;
@@ -186,4 +187,7 @@ function ownPart(stat: {
   return { mzxid, mtimeMs, version, dataLength };
 }
 
-const empty = new Uint8Array(0);
+function hidden(path: string): MeridianError {
+  const cause = `the access control list of ${path} does not permit to read it`;
+  return new MeridianError("PERMISSION_DENIED", `${cause}; cache a path without such nodes`);
+}

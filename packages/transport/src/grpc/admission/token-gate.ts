@@ -1,4 +1,5 @@
 import { constants } from "node:http2";
+import { isDeepStrictEqual } from "node:util";
 import type { Metadata } from "@grpc/grpc-js";
 import { MeridianError } from "@meridian/wire";
 import type { TokenVerifier } from "../../identity/token-verifier.ts";
@@ -20,7 +21,7 @@ export interface TokenCall {
   readonly metadata: Metadata;
 }
 
-/** Checks the tokens of calls, and ends streams whose token is no longer valid. */
+/** Checks the tokens of calls, and ends streams whose token no longer proves the same. */
 export class TokenGate {
   readonly #verifier: TokenVerifier;
   readonly #streams = new Map<string, Set<object>>();
@@ -45,7 +46,8 @@ export class TokenGate {
     try {
       identities = await this.#verifier.verify(token);
     } catch (error) {
-      const message = `the caller's token is refused: ${(error as Error).message}`;
+      const { message: cause } = error as Error;
+      const message = `the caller's token is refused: ${cause}; present a valid token`;
       throw new MeridianError("UNAUTHENTICATED", message);
     }
     proved.set(call, identities);
@@ -69,10 +71,14 @@ export class TokenGate {
       this.#timer = undefined;
     }
     for (const [token, streams] of this.#streams) {
-      this.#verifier.verify(token).catch(() => {
-        // The client connects again with the token that it has by then, or learns the reason.
-        for (const call of streams) resetCall(call, constants.NGHTTP2_CANCEL);
-      });
+      // The client connects again with the token that it has by then, or learns the reason.
+      const reset = (identities?: readonly string[]): void => {
+        for (const call of streams) {
+          if (isDeepStrictEqual(identities, proved.get(call))) continue;
+          resetCall(call, constants.NGHTTP2_CANCEL);
+        }
+      };
+      this.#verifier.verify(token).then(reset, () => reset());
     }
   }
 }
