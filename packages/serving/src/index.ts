@@ -1,6 +1,7 @@
 export type { AuditedAct, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
 export { withInspection } from "./access/inspection.ts";
+export { aclPermits } from "./access/visibility.ts";
 export { ChangeFeed } from "./changes/change-feed.ts";
 export {
   ChangeFollower,

@@ -1,4 +1,4 @@
-import { AccessRules, type Verb } from "@meridian/tree";
+import { AccessRules, type Tree, type Verb } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { type KeyUse, RuleGuard } from "../../src/etcd/auth/rule-guard.ts";
 import type { AccountBook } from "../../src/etcd/auth/accounts.ts";
@@ -14,7 +14,7 @@ function guardOf(root: string, prefix: string, ...verbs: Verb[]): RuleGuard {
     roles,
     bindings: [{ role: "ann", to: ["etcd:ann"] }],
   });
-  return new RuleGuard({ root, tree: { rules }, pathOf: (key) => pathOf(root, key) });
+  return new RuleGuard({ root, tree: { rules } as Tree, pathOf: (key) => pathOf(root, key) });
 }
 
 function may(guard: RuleGuard, use: KeyUse, key: string, end = "", user = "ann"): boolean {
@@ -57,7 +57,7 @@ test("a certificate signs its common name in, and its identity counts in access 
   const identity = "meridian://shop/any/client/app";
   const roles = { app: [{ prefix: "/etcd", verbs: ["read" as const] }] };
   const bindings = [{ role: "app", to: [identity] }];
-  const tree = { rules: new AccessRules({ version: 1, roles, bindings }) };
+  const tree = { rules: new AccessRules({ version: 1, roles, bindings }) } as Tree;
   const ruled = new RuleGuard({ root: "/etcd", tree, pathOf: (key) => pathOf("/etcd", key) });
   const present = { enabled: true, users: { app: { roles: ["root"] } }, roles: {}, secret: "" };
   const guard = new Guard({ present } as unknown as AccountBook, ruled, () => 0);

@@ -1,4 +1,5 @@
 import type { History } from "../history/history.ts";
+import type { AccessList } from "../nodes/access-list.ts";
 import { isWithin } from "../nodes/path.ts";
 import type { Stat } from "../nodes/stat.ts";
 
@@ -6,6 +7,8 @@ import type { Stat } from "../nodes/stat.ts";
 export interface Value {
   readonly data: Uint8Array;
   readonly stat: Stat;
+  /** Access control list of the node while it had this value. */
+  readonly acl?: AccessList | undefined;
 }
 
 /** Bounds of the remembered values. */
@@ -107,7 +110,7 @@ export class FormerValues {
     if (former === undefined) return undefined;
     if (former.value === undefined || !former.isInHistory) return { value: former.value };
     const data = this.#dataOf(former);
-    if (data !== undefined) return { value: { data, stat: former.value.stat } };
+    if (data !== undefined) return { value: { ...former.value, data } };
     this.#dropThrough(former);
     return undefined;
   }
@@ -129,7 +132,7 @@ export class FormerValues {
       this.#recent.delete(former);
       this.#recentBytes -= former.bytes;
       if (former.value === undefined || !this.#history.reaches(writtenAt(former) - 1)) continue;
-      former.value = { data: nothing, stat: former.value.stat };
+      former.value = { ...former.value, data: nothing };
       former.isInHistory = true;
       this.#inHistory.add(former);
     }

@@ -20,7 +20,7 @@ export function hasValueIn({ kind, mode, data, stat }: Change): boolean {
 
 /** The value of a node, which must have one. */
 export function valueOf(node: Znode): Value {
-  return { data: node.data, stat: node.stat() };
+  return { data: node.data, stat: node.stat(), acl: node.acl };
 }
 
 /** Mode of a new value. `owner` is the session that owns it, or 0 for none. */

@@ -57,7 +57,7 @@ export class Guard {
     if (open.has(name)) return;
     const { enabled, users } = this.#book.present;
     const user = enabled ? this.#userOf(caller) : "";
-    if (this.#rules.rules !== undefined) {
+    if (this.#rules.isEnforcing) {
       const { identities } = caller;
       const who = user === "" ? identities : [`etcd:${user}`, ...identities];
       this.#checkRules(name, request, who);
@@ -80,7 +80,7 @@ export class Guard {
 
   /** Whether etcd roles or access rules are in force. */
   get isEnforcing(): boolean {
-    return this.#book.present.enabled || this.rules !== undefined;
+    return this.#book.present.enabled || this.#rules.isEnforcing;
   }
 
   /** Refuses a caller that may not read, or delete, every one of `keys`. @throws {EtcdError} */

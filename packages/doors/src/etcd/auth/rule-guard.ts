@@ -1,5 +1,18 @@
-import { type AccessRules, isSuper, isWithin, systemPath, type Verb } from "@meridian/tree";
+import { aclPermits } from "@meridian/serving";
+import {
+  type AccessList,
+  type AccessRules,
+  isSuper,
+  isWithin,
+  parentOf,
+  permission,
+  permits,
+  systemPath,
+  type Tree,
+  type Verb,
+} from "@meridian/tree";
 import { type Key, keyOf } from "../keys/key-path.ts";
+import { visitKeys } from "../keys/key-walk.ts";
 
 /** The key or key range of a request. */
 export interface Keys {
@@ -21,11 +34,16 @@ const verbsFor: Readonly<Record<KeyUse, readonly Verb[]>> = {
 /** The part of a door's store that access checks need. */
 export interface RuledStore {
   readonly root: string;
-  readonly tree: { readonly rules: AccessRules | undefined };
+  readonly tree: Tree;
   pathOf(key: Key): string;
 }
 
-/** Enforces the platform's access rules, if there are any. */
+/** Whether an ACL hides its node from clients of etcd, which count as `world:anyone`. */
+export function isHidden(acl: AccessList | undefined): boolean {
+  return !permits(acl, permission.read, []);
+}
+
+/** Enforces the platform's access rules and the ACLs of its nodes, if there are any. */
 export class RuleGuard {
   readonly #store: RuledStore;
 
@@ -38,9 +56,15 @@ export class RuleGuard {
     return this.#store.tree.rules;
   }
 
+  /** Whether rules or ACLs may refuse anything. */
+  get isEnforcing(): boolean {
+    return this.rules !== undefined || this.#store.tree.isGuarded;
+  }
+
   /** Whether a caller may use keys. `identities` says who it is, as `scheme:id`. */
   mayUse(identities: readonly string[], use: KeyUse, keys: Keys): boolean {
-    return this.#permits(identities, verbsFor[use], this.#pathOf(keys));
+    if (!this.#permits(identities, verbsFor[use], this.#pathOf(keys))) return false;
+    return !this.#store.tree.isGuarded || this.#aclsPermit(use, keys);
   }
 
   /** Whether a caller may perform store-wide admin operations. */
@@ -57,6 +81,34 @@ export class RuleGuard {
       const needed = isOfPlatform && verb !== "read" && verb !== "watch" ? "admin" : verb;
       return rules.permits(identities, needed, path);
     });
+  }
+
+  /** As in etcd, a range is refused as a whole if one of its keys is. */
+  #aclsPermit(use: KeyUse, { key, range_end: rangeEnd = new Uint8Array(0) }: Keys): boolean {
+    const [from, end] = [keyOf(key), keyOf(rangeEnd)];
+    // A write names a range only to add a key to the queue of a lock or election.
+    if (end === "" || use === "write") return this.#aclPermits(use, this.#store.pathOf(from));
+    const { tree, root } = this.#store;
+    let isPermitted = true;
+    visitKeys(tree.values, root, { from, to: end === "\0" ? undefined : end }, (found) => {
+      isPermitted = this.#aclPermits(use, this.#store.pathOf(found));
+      return isPermitted;
+    });
+    return isPermitted;
+  }
+
+  /** As in ZooKeeper, the parent's ACL decides about creating and deleting. */
+  #aclPermits(use: KeyUse, path: string): boolean {
+    const { tree } = this.#store;
+    const grants = (wanted: number, at: string): boolean =>
+      aclPermits(tree, [], wanted, { path: at });
+    if (use === "write") {
+      let existing = path;
+      while (existing !== "/" && tree.stat(existing) === undefined) existing = parentOf(existing);
+      return grants(existing === path ? permission.write : permission.create, existing);
+    }
+    if (!grants(permission.read, path)) return false;
+    return use !== "erase" || grants(permission.delete, parentOf(path));
   }
 
   /** The path of a key, or of the lowest directory that holds all keys of a range. */

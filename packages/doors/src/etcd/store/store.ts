@@ -11,6 +11,7 @@ import {
   type Value,
   type ValueOperation,
 } from "@meridian/tree";
+import { isHidden } from "../auth/rule-guard.ts";
 import { type Key, bytesOf, keyAt, pathOf } from "../keys/key-path.ts";
 import { bitsOf, type LongBits } from "../protocol/integers.ts";
 import type { Header, KeyValue } from "../protocol/messages.ts";
@@ -120,8 +121,9 @@ export class Store {
     return keyAt(this.root, path);
   }
 
-  /** A value as clients get it. */
-  keyValue(key: Key, { data, stat }: Value, isKeyOnly = false): KeyValue {
+  /** A value as clients get it. @throws {EtcdError} if its ACL hides it. */
+  keyValue(key: Key, { data, stat, acl }: Value, isKeyOnly = false): KeyValue {
+    if (isHidden(acl)) throw refusal("permissionDenied");
     const { ephemeralOwner: owner } = stat;
     return {
       key: bytesOf(key),
@@ -133,10 +135,10 @@ export class Store {
     };
   }
 
-  /** The value of a key before a revision; undefined: there was none, or it is forgotten. */
+  /** The value of a key before a revision; undefined: none, forgotten or hidden. */
   before(key: Key, revision: number): KeyValue | undefined {
     const value = this.former.at(this.pathOf(key), revision - 1)?.value;
-    return value && this.keyValue(key, value);
+    return value === undefined || isHidden(value.acl) ? undefined : this.keyValue(key, value);
   }
 
   /** Waits until the node has all that was written before the call. */

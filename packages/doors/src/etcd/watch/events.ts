@@ -1,7 +1,9 @@
+import { aclPermits } from "@meridian/serving";
 import {
   type Change,
   hasValueIn,
   type HistoryEntry,
+  permission,
   type Transaction,
   type Value,
 } from "@meridian/tree";
@@ -19,7 +21,7 @@ export interface KeyEvent {
   readonly before: () => KeyValue | undefined;
 }
 
-/** What a transaction did to keys, in the order in which it did it. */
+/** What a transaction did to keys that no ACL hides, in the order in which it did it. */
 export function eventsOf(
   store: Store,
   { index: revision, transaction }: HistoryEntry,
@@ -38,6 +40,7 @@ export function eventsOf(
     const isTold = !isDeletion || (known.get(path) ?? hadValue(store, change, since));
     known.set(path, !isDeletion);
     if (key === undefined || !isTold) continue;
+    if (!aclPermits(store.tree, [], permission.read, change)) continue;
     const isNew = !isDeletion && change.stat.czxid === index;
     const written = isOwn ? change : writtenHere(change, revision, isNew);
     const kv = isDeletion

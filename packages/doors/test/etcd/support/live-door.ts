@@ -1,10 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
+import type { GroupMember } from "@meridian/replica";
 import { Scene } from "@meridian/replica/harness";
 import { EtcdDoor, type EtcdDoorOptions } from "../../../src/etcd/door.ts";
 
 /** Doors of a cluster in this process, for real clients: its clock goes as fast as the real one. */
 export interface LiveDoors {
   readonly doors: readonly EtcdDoor[];
+  /** The members behind the doors. */
+  readonly members: readonly GroupMember[];
   close(): Promise<void>;
 }
 
@@ -29,6 +32,7 @@ export async function openDoors(
   );
   return {
     doors,
+    members: group.members,
     async close() {
       await Promise.all(doors.map((door) => door.close()));
       isOpen = false;
