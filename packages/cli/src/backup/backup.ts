@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
@@ -7,6 +8,7 @@ import { counted, makeDirectory, syncDirectory } from "@meridian/input";
 import { restoreGuarded } from "@meridian/migrate/restore";
 
 import type { Output } from "../command/options.ts";
+import { commandCertificates } from "../connection/certificates.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
@@ -68,7 +70,9 @@ export async function create(choice: CreateChoice): Promise<ExitCode> {
   const told = new Set<string>();
   let leftOut: readonly string[] = [];
   const manifest = await withMeridian(choice, async (meridian) => {
-    leftOut = withheldFrom(meridian.region, await meridian.zones.list(), choice.path);
+    const settings = await meridian.zones.list();
+    leftOut = withheldFrom(meridian.region, settings, choice.path);
+    await checkCertificate(meridian.region, settings, choice.path);
     const zones = leftOut.join(", ");
     if (zones !== "") note(`left out, as they may not be in ${meridian.region}: ${zones}`);
     else await checkThere(meridian, choice);
@@ -109,6 +113,29 @@ async function checkThere(
   const message = `there is no node ${path}`;
   if (follow !== true) throw new CommandError(exitCodes.noNode, "NO_NODE", message);
   note(`${message} yet`);
+}
+
+/**
+ * Nodes go by the region of the caller's certificate, and may withhold more zones than the named
+ * region lacks.
+ * @throws {CommandError} RESIDENCY_DENIED.
+ */
+async function checkCertificate(
+  region: string,
+  zones: readonly ZoneSettings[],
+  path: string,
+): Promise<void> {
+  const { certificate } = commandCertificates() ?? {};
+  if (certificate === undefined) return;
+  const { identityOfNames } = await import("@meridian/transport");
+  const own = identityOfNames(new X509Certificate(certificate).subjectAltName)?.region ?? region;
+  const leftOut = withheldFrom(region, zones, path);
+  const more = withheldFrom(own, zones, path).filter((prefix) => !leftOut.includes(prefix));
+  if (more.length === 0) return;
+  const message =
+    `the backup would lack ${more.join(", ")}, which may not be in ${own}, the region of your ` +
+    `certificate; use one from \`meridian certs issue NAME --role admin --region ${region}\``;
+  throw new CommandError(exitCodes.denied, "RESIDENCY_DENIED", message);
 }
 
 /** Lists the zones under a backup's path whose residency excludes the caller's region. */

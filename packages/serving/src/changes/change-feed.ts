@@ -19,7 +19,7 @@ import {
 } from "@meridian/wire";
 import { CallAudit, type RecordAct } from "../access/call-audit.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
-import { mayHide } from "../access/visibility.ts";
+import { mayHide, refuseHidden } from "../access/visibility.ts";
 import type { CallerAccount } from "../callers/caller-account.ts";
 import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import { ChangePacker, type FrameContent } from "./change-packer.ts";
@@ -399,7 +399,9 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const { tree } = this.#member;
     if (!mayHide(tree)) return true;
     for (const root of access.roots) {
-      const refusal = refuseOutdated(this.#member, access.identities) ?? access.refuse(tree, root);
+      const refusal =
+        refuseOutdated(this.#member, access.identities) ??
+        refuseHidden(tree, access, "changes", { path: root });
       if (refusal === undefined) continue;
       this.#refuse(refusal, root);
       return false;

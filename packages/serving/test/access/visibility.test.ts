@@ -1,5 +1,5 @@
 import type { Caller } from "@meridian/transport";
-import type { AccessList } from "@meridian/tree";
+import { type AccessList, Tree } from "@meridian/tree";
 import {
   type Encodable,
   HiddenNodes,
@@ -9,6 +9,7 @@ import {
   WatchKind,
 } from "@meridian/wire";
 import { describe, expect, test } from "vitest";
+import { readEphemerals } from "../../src/reads/read-access.ts";
 import { certified, GuardedNode, onlyAnn, type Received } from "./guarded-node.ts";
 
 const ann = certified("eu", "client", "ann");
@@ -262,17 +263,6 @@ describe("a complete change stream", () => {
     }
   });
 
-  test("is refused if the certificate's region lacks a zone that the named region has", () => {
-    const node = new GuardedNode();
-    node.restrictVault("routed");
-    const admin = certified("any", "admin", "root");
-    const { code, text } = node.follow(admin, 0, { region: "eu" });
-    expect(code).toBe("RESIDENCY_DENIED");
-    expect(text).toMatch(/\/app\/vault .* certificate of the region eu/);
-    expect(node.follow(admin, 0, { region: "eu", prefixes: ["/meridian"] }).code).toBe("");
-    expect(node.follow(admin, 0, { region: "ap" }).code).toBe("");
-  });
-
   test("is the only one that passes ACLs", async () => {
     const node = new GuardedNode();
     node.put(secret, "", onlyAnn);
@@ -318,4 +308,32 @@ test("the digest of a zone needs the right to read the zone, or to move it", asy
   node.setRules({ prefix: "/meridian", verbs: ["admin"] });
   node.restrictVault("refused");
   expect(await code()).toBe("");
+});
+
+test("a session's ephemeral nodes are listed while its caller may read or lock them", () => {
+  const node = new GuardedNode();
+  node.apply({ kind: "open-session", session: 7, secret: Buffer.alloc(16), timeoutMs: 10_000 });
+  const lock = { path: secret, data: Buffer.alloc(0), ttlMs: 0, parents: false };
+  node.apply({ kind: "create", mode: "ephemeral", ...lock }, 7);
+  const listed = (): unknown => {
+    const reader = { identities: [], region: "ap", session: 7 };
+    return readEphemerals(node.tree, reader, { prefix: "/" }).paths?.paths;
+  };
+  node.setRules({ prefix: "/app", verbs: ["list"] });
+  expect(listed()).toEqual([]);
+  node.setRules({ prefix: "/app", verbs: ["lock"] });
+  expect(listed()).toEqual([secret]);
+  node.restrictVault("refused");
+  expect(listed()).toEqual([]);
+});
+
+test("a tree that is restored from a snapshot knows that it has ACLs", () => {
+  const node = new GuardedNode();
+  node.put("/app/open", "", [{ permissions: 31, scheme: "world", id: "anyone" }]);
+  expect(node.tree.isGuarded).toBe(false);
+  node.put(secret, "", onlyAnn);
+  const restorer = Tree.restorer();
+  const snapshot = node.tree.snapshot();
+  while (snapshot.pour({ add: (record) => restorer.add(record), addPlain: () => false }));
+  expect(restorer.finish().isGuarded).toBe(true);
 });

@@ -34,13 +34,12 @@ export function eventsOf(
   for (const change of changes) {
     const { path } = change;
     if (!store.holds(path) || !(isOwn || isMoved(store, transaction, change))) continue;
-    const key = store.keyAt(path);
+    const key = shownKey(store, change);
     const isDeletion = change.kind === "deleted" || !hasValueIn(change);
     const since = isOwn ? change.stat.mzxid : revision;
     const isTold = !isDeletion || (known.get(path) ?? hadValue(store, change, since));
     known.set(path, !isDeletion);
     if (key === undefined || !isTold) continue;
-    if (!aclPermits(store.tree, [], permission.read, change)) continue;
     const isNew = !isDeletion && change.stat.czxid === index;
     const written = isOwn ? change : writtenHere(change, revision, isNew);
     const kv = isDeletion
@@ -55,6 +54,11 @@ export function eventsOf(
   // One request may delete many: etcd tells of them in the order of their keys.
   if (!events.every(({ isDeletion }) => isDeletion)) return events;
   return events.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** The key of a change; undefined if there is none, or if an ACL hides it. */
+function shownKey(store: Store, change: Change): Key | undefined {
+  return aclPermits(store.tree, [], permission.read, change) ? store.keyAt(change.path) : undefined;
 }
 
 /** Whether another cluster wrote the value of a key that has moved there. */
