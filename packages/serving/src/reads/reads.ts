@@ -115,37 +115,27 @@ export class Reads {
     this.#follow(this.#plan(pathOf(open.request), open.request), open);
   }
 
-  /** Answers from state that only a regional cluster has, with a linearizable read. */
+  /** Answers from state that only a regional cluster has, or checks a zone table, linearizably. */
   #report({ request, reader, deadlineAtMs, respond }: OpenRead): void {
     const { place } = this.#member;
-    const { losses, receipts, fitZones } = request;
-    const refusal = fitZones && refuseZoneWork(this.#member.tree, reader);
-    if (refusal !== undefined) return refuse(request, respond, refusal);
-    if (fitZones?.everywhere === true) return this.#checkZones(request, deadlineAtMs, respond);
-    if (place.tier !== "regional") {
+    const { id, losses, receipts, fitZones } = request;
+    if (place.tier !== "regional" && fitZones?.everywhere !== true) {
       const message = `${place.node} belongs to no regional cluster, and only those know`;
       return refuse(request, respond, { code: "UNSUPPORTED", message });
     }
     this.#member.barrier(deadlineAtMs, (passed) => {
-      if (!passed) return refuse(request, respond, this.#unconfirmed());
       const { tree } = this.#member;
+      const refusal = passed ? fitZones && refuseZoneWork(tree, reader) : this.#unconfirmed();
+      if (refusal !== undefined) return refuse(request, respond, refusal);
+      if (fitZones?.everywhere === true) {
+        void checkZones(this.#member, fitZones.table).then((answer) => respond({ id, ...answer }));
+        return;
+      }
       const report =
         (fitZones && listMisfits(tree, fitZones)) ??
         (receipts && listReceipts(tree, receipts, reader)) ??
         (losses && listLosses(tree, losses, reader));
-      const index = tree.appliedIndex;
-      respond({ id: request.id, index, consistency: Consistency.REGIONAL, ...report });
-    });
-  }
-
-  /** Says whether a write of a zone table would be refused now, without doing it. */
-  #checkZones(request: IRequest, deadlineAtMs: number, respond: Respond): void {
-    this.#member.barrier(deadlineAtMs, (passed) => {
-      if (!passed) return refuse(request, respond, this.#unconfirmed());
-      const table = request.fitZones?.table ?? Buffer.alloc(0);
-      void checkZones(this.#member, table).then((answer) => {
-        respond({ id: request.id, ...answer });
-      });
+      respond({ id, index: tree.appliedIndex, consistency: Consistency.REGIONAL, ...report });
     });
   }
 

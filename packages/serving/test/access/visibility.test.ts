@@ -337,3 +337,14 @@ test("a tree that is restored from a snapshot knows that it has ACLs", () => {
   while (snapshot.pour({ add: (record) => restorer.add(record), addPlain: () => false }));
   expect(restorer.finish().isGuarded).toBe(true);
 });
+
+test.each([true, false])(
+  "checking a zone table needs admin (everywhere: %s)",
+  async (everywhere) => {
+    const node = new GuardedNode();
+    node.setRules({ prefix: "/", verbs: all });
+    const fitZones = { table: node.tree.get("/meridian/zones")?.data, everywhere };
+    expect((await node.call(bob, { fitZones })).code).toBe(denied);
+    expect((await node.call(ann, { fitZones })).code).not.toBe(denied);
+  },
+);
