@@ -132,3 +132,17 @@ test("a cached subtree asks for every node, and fails where data is withheld", a
   const watches = servers.flatMap(({ seen }) => seen.flatMap(({ watch }) => watch ?? []));
   expect(new Set(watches.map(({ hidden }) => hidden))).toEqual(new Set([HiddenNodes.REFUSE]));
 });
+
+test("a lock stays held through an error of its watch that denies nothing", async () => {
+  const { fleet, client, other } = await scene();
+  const error = { code: errorCodeNumber("CAUSALITY_LOST"), message: "" };
+  const servers = fleet.select(() => true);
+  for (const server of servers) server.script = ({ watch }) => watch && { error };
+  const held = await fleet.runtime.until(client.lock(path).acquire());
+  await fleet.runtime.run(3_000);
+  expect(held.isHeld).toBe(true);
+  for (const server of servers) server.script = undefined;
+  await fleet.runtime.until(other.delete(held.path));
+  await fleet.runtime.run(3_000);
+  expect(held.lost.reason).toMatchObject({ code: "NO_NODE" });
+});

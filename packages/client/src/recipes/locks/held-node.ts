@@ -19,6 +19,8 @@ export interface MadeNode {
 
 /** Pause between two attempts to delete a node. */
 const retryMs = 500;
+/** Errors by which a node tells the client that it may not watch. */
+const denials = ["PERMISSION_DENIED", "UNAUTHENTICATED", "RESIDENCY_DENIED"] as const;
 /** A node that is released sooner is not watched. */
 const watchAfterMs = 1_000;
 
@@ -171,7 +173,9 @@ export class HeldNode {
       } catch (error) {
         if (signal.aborted) return;
         // Without its watch, the holder would not hear that another client has deleted the node.
-        if (!mayPass(error)) return this.#lose(error as MeridianError);
+        if (hasCode(error, ...denials)) return this.#lose(error as MeridianError);
+        // The end of the session reports itself. Other errors, as during a move, say nothing of it.
+        if (!mayPass(error) && !this.#hasSession) return;
         from = undefined;
         await pause(this.#context.runtime, retryMs);
       }
