@@ -2,6 +2,7 @@ import type { Replica } from "@meridian/replica";
 import {
   ChangeFollower,
   type Clock,
+  invariant,
   type LinkTraffic,
   type Log,
   type OpenFollow,
@@ -81,6 +82,7 @@ const bareCursorIndexes = 10_000;
 export class Puller {
   readonly #options: PullerOptions;
   readonly #follower: ChangeFollower;
+  readonly #term: number;
   /** Index up to which this leader has proposed changes; the cursor if nothing is pending. */
   #proposed: { readonly index: number; readonly incarnation: number };
   readonly #unapplied: Proposed[] = [];
@@ -108,6 +110,8 @@ export class Puller {
   constructor(options: PullerOptions) {
     this.#options = options;
     const { origin, region, producers, clock, random, log } = options;
+    invariant(options.replica.isSettled, "a puller starts on a settled leader");
+    this.#term = options.replica.soft.term;
     this.#proposed = this.#cursor();
     this.#follower = new ChangeFollower({
       consumer: `${region} from ${origin}`,
@@ -357,6 +361,9 @@ export class Puller {
       this.#follower.restart("the region's log takes nothing now");
       return false;
     }
+    invariant(replica.soft.term === this.#term, "a puller proposes only in the term of its start");
+    const lastIndex = this.#unapplied.at(-1)?.logIndex ?? 0;
+    invariant(logIndex > lastIndex, "pulled changes enter the log in their order");
     this.#unapplied.push({ logIndex, to, costBytes, bytes: costBytes, atMs: clock.nowMs() });
     return true;
   }

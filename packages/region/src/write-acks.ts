@@ -1,6 +1,7 @@
 import {
   type Clock,
   decodeCommand,
+  invariant,
   type OfferedWrite,
   type Place,
   type WriteOutcome,
@@ -42,6 +43,7 @@ interface Waiting {
   readonly outcome: AppliedOutcome;
   readonly demands: readonly Demand[];
   cancelDeadline: () => void;
+  isAnswered: boolean;
 }
 
 /** Maximum margin before the deadline, so that the response still reaches the client. */
@@ -96,7 +98,7 @@ export class WriteAcks {
     }
     const demands = this.#demandsOf(write);
     if (demands.length === 0) return write.done(outcome);
-    const one: Waiting = { write, outcome, demands, cancelDeadline: () => {} };
+    const one: Waiting = { write, outcome, demands, cancelDeadline: () => {}, isAnswered: false };
     if (this.#settle(one)) return;
     const leftMs = Math.max(0, write.deadlineAtMs - this.#clock.nowMs());
     const waitMs = leftMs - Math.min(answerMsMax, leftMs / 4);
@@ -134,12 +136,11 @@ export class WriteAcks {
 
   /** Completes or fails a write if its outcome is decided. Returns true if so. */
   #settle(one: Waiting): boolean {
-    const { write, outcome, demands } = one;
+    const { outcome, demands } = one;
     const zones = demands.filter((demand) => !isOfBackends(demand));
     const acks = zones.map((demand) => this.#count(demand, outcome.applied.index));
     if (demands.every((demand) => this.#count(demand, outcome.applied.index) >= demand.count)) {
-      one.cancelDeadline();
-      write.done(acks.length === 0 ? outcome : { ...outcome, acks: Math.min(...acks) });
+      answer(one, acks.length === 0 ? outcome : { ...outcome, acks: Math.min(...acks) });
       return true;
     }
     // Reachability is unknown until the leader's first report.
@@ -151,15 +152,14 @@ export class WriteAcks {
     return true;
   }
 
-  #fail({ write, outcome, demands, cancelDeadline }: Waiting, why: string): void {
-    cancelDeadline();
+  #fail(one: Waiting, why: string): void {
+    const { outcome, demands } = one;
     const { applied } = outcome;
     const short = demands.find((demand) => this.#count(demand, applied.index) < demand.count);
     if (short !== undefined && isOfBackends(short)) {
       const { region } = this.#member.place;
       const message = `the write is on disk in ${region}, and follows in ${short.prefix} (${why})`;
-      write.done({ kind: "short", applied, message });
-      return;
+      return answer(one, { kind: "short", applied, message });
     }
     const { prefix, count } = short ?? { prefix: "", count: 0 };
     const found = short === undefined ? 0 : this.#count(short, applied.index);
@@ -167,7 +167,7 @@ export class WriteAcks {
     const message =
       `the write is on disk in ${region} and ${found} of the ${count} other regions ` +
       `that zone ${prefix} asks for (${why}): it is lost if ${region} is`;
-    write.done({ kind: "short", applied, message });
+    answer(one, { kind: "short", applied, message });
   }
 
   #count(demand: Demand, index: number): number {
@@ -185,6 +185,13 @@ export class WriteAcks {
   #isReached(region: string): boolean {
     return (this.#taken.get(region)?.index ?? 0) > 0;
   }
+}
+
+function answer(one: Waiting, outcome: WriteOutcome): void {
+  invariant(!one.isAnswered, "a write that waits for acknowledgements is answered once");
+  one.isAnswered = true;
+  one.cancelDeadline();
+  one.write.done(outcome);
 }
 
 function isOfBackends({ holders: [first = ""] }: Demand): boolean {

@@ -1,4 +1,5 @@
 import type { Message, Persist, PersistMark } from "@meridian/consensus";
+import { invariant } from "@meridian/serving";
 import { type Storage, StorageError, type Write } from "@meridian/storage";
 
 /**
@@ -33,6 +34,8 @@ export class Persister {
   readonly #onFailure: (error: unknown) => void;
   readonly #later: (task: () => void) => void;
   readonly #queue: Batch[] = [];
+  /** Sequence number of the newest queued write. */
+  #sequence = 0;
   #busy = false;
   #stalled = false;
   #stopped = false;
@@ -62,6 +65,8 @@ export class Persister {
   /** Queues a write. The callbacks come in the order of the calls. */
   push(persist: Persist): void {
     const { hardState, entries, reset, send, mark } = persist;
+    invariant(mark.sequence > this.#sequence, "writes reach the disk in the order of the core");
+    this.#sequence = mark.sequence;
     const last = this.#queue.at(-1);
     let bytes = 0;
     for (const { data } of entries) bytes += data.byteLength;

@@ -1,4 +1,5 @@
 import type { ReadState } from "@meridian/consensus";
+import { invariant } from "@meridian/serving";
 
 /** A read that must see everything committed before it arrived. */
 interface Barrier {
@@ -86,6 +87,7 @@ export class ReadBarriers {
     const question = this.#questions.get(read.context);
     if (question === undefined || read.index === undefined) return;
     const { round, askedAtMs } = question;
+    invariant(this.#rounds.has(round), "a round of reads gets one read index");
     this.#end(round);
     this.#onProof(read.index, askedAtMs);
     if (round.barriers.length === 0) return;
@@ -100,6 +102,7 @@ export class ReadBarriers {
       if (first.index > index) return;
       this.#confirmed.shift();
       this.#count -= first.barriers.length;
+      invariant(this.#count >= 0, "a read passes once");
       for (const barrier of first.barriers) barrier.done(true);
     }
   }
@@ -116,6 +119,7 @@ export class ReadBarriers {
     for (const round of this.#rounds) round.barriers = round.barriers.filter(keep);
     for (const round of this.#confirmed) round.barriers = round.barriers.filter(keep);
     this.#count -= late.length;
+    invariant(this.#count >= 0, "only a waiting read expires");
     for (const barrier of late) barrier.done(false);
   }
 

@@ -19,7 +19,15 @@ import type {
   TakenPosition,
 } from "@meridian/transport";
 import type { Applied, Command, Tree } from "@meridian/tree";
-import { decodeCommand, encodeCommand, every, inStep, type OfferedWrite } from "@meridian/serving";
+import {
+  crash,
+  decodeCommand,
+  encodeCommand,
+  every,
+  inStep,
+  invariant,
+  type OfferedWrite,
+} from "@meridian/serving";
 import { ForwardInbox, type Intake } from "./forwarding/forward-inbox.ts";
 import { ForwardOutbox } from "./forwarding/forward-outbox.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
@@ -399,13 +407,15 @@ export class Replica implements PeerHandler {
     this.#scheduled = false;
     this.#isDue ||= isDue;
     if (this.#idle) return;
+    invariant(!this.#working, "a turn ends before the next one begins");
     this.#working = true;
     try {
       // Most ticks and acknowledgements only count; sweeps take care of what is overdue.
       const isNeeded = this.#isDue || !this.#outbox.isEmpty || this.#queue.hasUnsent;
       if (isNeeded || this.#raft.hasReady()) this.#work();
     } catch (error) {
-      if (!(error instanceof StorageError)) throw error;
+      // The core or the tree is half updated, and a caller may catch what a turn throws.
+      if (!(error instanceof StorageError)) crash(error);
       this.#fail(error);
     } finally {
       this.#working = false;
@@ -535,6 +545,10 @@ export class Replica implements PeerHandler {
     let [index, bytes] = [0, 0];
     for (const entry of entries) {
       index = entry.index;
+      invariant(
+        index === this.#tree.appliedIndex + 1,
+        "entries are applied in order, without gaps",
+      );
       bytes += entry.data.byteLength;
       this.#appliedTerm = entry.term;
       if (entry.kind !== "command" || this.#options.witness) {
@@ -551,6 +565,7 @@ export class Replica implements PeerHandler {
       this.#queue.applied(command, applied);
     }
     if (index === 0) return;
+    invariant(index <= this.#raft.commitIndex, "only committed entries are applied");
     this.#raft.applied(index);
     this.#expiry.applied(index);
     this.#snapshots.consider(this.#applied, this.contact.safeIndex, bytes);
@@ -562,6 +577,7 @@ export class Replica implements PeerHandler {
 
   #onSoftState(soft: SoftState): void {
     const before = this.#soft;
+    invariant(soft.term >= before.term, "the term of a member never decreases");
     this.#soft = soft;
     if (soft.term !== before.term || soft.role !== before.role) this.#outbox.restart(soft);
     if (soft.term !== before.term) this.traced?.restart();

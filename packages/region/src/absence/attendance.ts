@@ -1,5 +1,5 @@
 import type { GroupMember } from "@meridian/replica";
-import type { Log } from "@meridian/serving";
+import { invariant, type Log } from "@meridian/serving";
 import {
   type Absence,
   absencesPath,
@@ -77,6 +77,7 @@ export class Attendance {
 
   /** The replica must lead and be settled. */
   constructor(options: AttendanceOptions) {
+    invariant(options.member.replica.isSettled, "attendance starts on a settled leader");
     this.#options = options;
     this.#startedAtMs = options.member.clock.nowMs();
   }

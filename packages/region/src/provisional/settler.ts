@@ -1,6 +1,6 @@
 import { mergeLate } from "@meridian/merge";
 import type { Replica } from "@meridian/replica";
-import type { Clock, Log } from "@meridian/serving";
+import { type Clock, invariant, type Log } from "@meridian/serving";
 import {
   globalCluster,
   type Loss,
@@ -131,6 +131,10 @@ export class Settler {
     const index = replica.proposeBytes(Command.encode({ timeMs, settle: { settlements, losses } }));
     if (index === undefined) throw new Error("the region's log takes nothing now");
     if (replica.tree.appliedIndex >= index) return;
+    invariant(
+      this.#isStopped || this.#waiting === undefined,
+      "a settler awaits one entry at a time",
+    );
     await new Promise<void>((done) => {
       this.#waiting = { index, done };
     });

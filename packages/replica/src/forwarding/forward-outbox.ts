@@ -1,3 +1,4 @@
+import { invariant } from "@meridian/serving";
 import type { Forward, ForwardAnswer } from "@meridian/transport";
 import { firstEpochOf } from "./forward-inbox.ts";
 import type { PendingWrite, WriteQueue } from "./write-queue.ts";
@@ -123,6 +124,10 @@ export class ForwardOutbox {
     const kept = this.#window.findIndex((sent) => sent.number > number);
     const accepted = this.#window.splice(0, kept < 0 ? this.#window.length : kept);
     for (const { bytes } of accepted) this.#windowBytes -= bytes;
+    invariant(
+      this.#window.length > 0 || this.#windowBytes === 0,
+      "an empty window counts no bytes",
+    );
   }
 
   get #isFull(): boolean {

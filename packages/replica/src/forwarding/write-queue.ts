@@ -1,4 +1,4 @@
-import type { OfferedWrite, WriteOutcome } from "@meridian/serving";
+import { invariant, type OfferedWrite, type WriteOutcome } from "@meridian/serving";
 import { OpenRequests } from "@meridian/transport";
 import type { Applied, Command } from "@meridian/tree";
 import { DrainRate } from "./drain-rate.ts";
@@ -173,7 +173,10 @@ export class WriteQueue {
   /** The leader refused these writes: they and all later ones are sent again. */
   rewind(refused: readonly PendingWrite[]): void {
     const first = refused.find((write) => !write.settled);
+    const sentUpTo = this.#sentUpTo;
     if (first !== undefined) this.#sentUpTo = this.#order.indexOf(first);
+    invariant(this.#sentUpTo >= 0, "a write stays in the queue until it is answered");
+    invariant(this.#sentUpTo <= sentUpTo, "a rewind skips no unsent write");
   }
 
   /** The leader has changed or answers were lost: sends everything again that may be repeated. */
@@ -244,14 +247,18 @@ export class WriteQueue {
    */
   #leave({ writes }: Issued): void {
     for (const write of writes.values()) {
+      // The callback of an earlier write may have settled this one.
+      if (write.settled) continue;
       this.#settle(write, { kind: write.sent ? "unknown" : "unavailable" });
     }
   }
 
   #settle(write: PendingWrite, outcome: WriteOutcome): void {
+    invariant(!write.settled, "a write is answered once");
     write.settled = true;
     this.#bytes -= write.bytes.byteLength;
     this.#settledCount += 1;
+    invariant(this.size > 0 || this.#bytes === 0, "an empty write queue counts no bytes");
     const writes = this.#sessions.get(write.session)?.writes;
     writes?.delete(write.sequence);
     if (writes?.size === 0) {

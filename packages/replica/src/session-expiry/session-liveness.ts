@@ -1,3 +1,5 @@
+import { invariant } from "@meridian/serving";
+
 /** Maximum number of signs of life that wait for the next report to the leader. */
 const touchedMax = 50_000;
 /**
@@ -109,6 +111,7 @@ export class SessionLiveness {
 
   /** On the leader: the sessions that were silent for longer than their timeout. */
   overdue(sessions: Iterable<Timed>, nowMs: number, max: number): readonly number[] {
+    invariant(this.#leadsSinceMs !== undefined, "only the leader expires sessions");
     const overdue: number[] = [];
     const vouchedUntilMs = this.#vouchedUntilMs(nowMs);
     const lagMs = this.#reports.size > 0 ? reportMaxMs : 0;

@@ -1,7 +1,7 @@
 import type { Configuration, NodeId } from "@meridian/consensus";
 import { type PackedRecords, type Storage, StorageError } from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
-import type { Clock, Log } from "@meridian/serving";
+import { type Clock, invariant, type Log } from "@meridian/serving";
 import { breath } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
 import { SnapshotEncoder } from "./snapshot-encoder.ts";
@@ -217,6 +217,7 @@ export class SnapshotTaker {
     this.#entryBytes -= entryBytes;
     this.#largeBytesBefore = largeBytes;
     const limit = this.#limit(this.#dispensable(index), applied);
+    invariant(limit <= index, "the log keeps the entries after its snapshot");
     await storage.compact(Math.max(0, limit, this.#tree().residueIndex));
     log.info({ index, ms: Math.round(clock.nowMs() - startedAtMs) }, "snapshot taken");
   }
@@ -247,6 +248,7 @@ export class SnapshotTaker {
   }
 
   async #run(work: () => Promise<void>): Promise<void> {
+    invariant(!this.#busy, "one snapshot or compaction runs at a time");
     this.#busy = true;
     try {
       await work();

@@ -2,6 +2,7 @@ import type { IncarnationChange } from "@meridian/global";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { moveData, storedIncarnation } from "../data/member-data.ts";
+import { logCrashes } from "../observability/crash-log.ts";
 import type { Log } from "../observability/log.ts";
 import { loopDelay } from "../observability/loop-delay.ts";
 import { openDependencies } from "./dependencies.ts";
@@ -49,6 +50,7 @@ async function start(
   disposers: Disposers,
 ): Promise<RunningNode> {
   loopDelay(); // The first call starts the measurement.
+  disposers.defer(logCrashes(options.log));
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_, reject) => {
     fail = reject;

@@ -13,6 +13,7 @@ import {
   WireError,
 } from "@meridian/wire";
 import { type Clock, every, inTurn } from "../clock.ts";
+import { invariant } from "../invariant.ts";
 import type { Log } from "../log.ts";
 import type { PartReads } from "./popularity.ts";
 import type { TracedChange } from "../traces/traces.ts";
@@ -198,6 +199,7 @@ export class ChangeFollower {
 
   #connect(): void {
     if (this.#stopped) return;
+    invariant(this.#stream === undefined, "a follower has one change stream at a time");
     const { producers, clock, consumer, region, ownOnly, parts, onDemand, from } = this.#options;
     const producer = producers[this.#attempt % producers.length];
     if (producer === undefined) return;
@@ -362,6 +364,7 @@ export class ChangeFollower {
   }
 
   #lost(error: Error | undefined): void {
+    invariant(this.#stream !== undefined, "a lost change stream starts one reconnect");
     this.#stream = undefined;
     this.#frames = [];
     if (this.#stopped) return;

@@ -1,3 +1,4 @@
+import { invariant } from "../invariant.ts";
 import type { Proof } from "../staleness/freshness.ts";
 
 /** A read that waits until a cluster's history has been applied up to an index. */
@@ -62,6 +63,7 @@ export class PositionWaiters {
     if (kept.length === 0) this.#clusters.delete(cluster);
     else this.#clusters.set(cluster, kept);
     this.#count -= waiters.length - kept.length;
+    invariant(this.isEmpty === (this.#clusters.size === 0), "every waiting read is counted once");
     for (const waiter of waiters) if (due(waiter)) waiter.done(end);
   }
 }

@@ -1,4 +1,5 @@
 import type { Attached, Operation, Session } from "@meridian/tree";
+import { invariant } from "../invariant.ts";
 import type { Refusal } from "../refusal.ts";
 import type { WriteOutcome } from "../writes/offered-write.ts";
 
@@ -52,6 +53,8 @@ export class SessionHolders<Stream extends Holding> {
   take(stream: Stream, known: Session): boolean {
     const { session, attachment, isFirst } = stream;
     const older = this.get(session);
+    invariant(known.id === session, "a stream takes the session that it named");
+    invariant(older !== stream, "a stream takes its session once");
     const newest = Math.max(older?.attachment ?? 0, known.attachment);
     if (attachment < newest) {
       stream.farewell(movedFrom(stream, newest));

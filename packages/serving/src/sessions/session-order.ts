@@ -1,3 +1,5 @@
+import { invariant } from "../invariant.ts";
+
 /**
  * Holds a session's reads back until the writes issued before them have their answers, so that the
  * session sees its own writes. Writes may be answered in any order. Reads do not wait for reads,
@@ -17,8 +19,9 @@ export class SessionOrder {
     return this.#lastTicket;
   }
 
-  /** A write has its answer: runs the reads that waited for it. */
+  /** A write has its answer: runs the reads that waited for it. Call it once for each ticket. */
   end(ticket: number): void {
+    invariant(this.#isOpen(ticket), "a write that has begun gets one answer");
     if (ticket > this.#firstOpen) this.#ended.add(ticket);
     if (ticket !== this.#firstOpen) return;
     this.#firstOpen += 1;
@@ -44,5 +47,10 @@ export class SessionOrder {
   /** Forgets all waiting reads. */
   clear(): void {
     this.#held = [];
+  }
+
+  #isOpen(ticket: number): boolean {
+    if (ticket < this.#firstOpen || ticket > this.#lastTicket) return false;
+    return ticket === this.#firstOpen || !this.#ended.has(ticket);
   }
 }

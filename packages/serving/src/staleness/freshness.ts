@@ -1,3 +1,5 @@
+import { invariant } from "../invariant.ts";
+
 /** Everything an origin had committed at `asOfMs` of the local clock lies at or below `index`. */
 export interface Proof {
   readonly index: number;
@@ -68,7 +70,16 @@ function inserted(waiting: readonly Proof[], proof: Proof): Proof[] {
   if (waiting.some((known) => says(known, proof))) return [...waiting];
   const proofs = waiting.filter((known) => !says(proof, known));
   const place = proofs.findIndex(({ index }) => index > proof.index);
-  proofs.splice(place < 0 ? proofs.length : place, 0, proof);
+  const at = place < 0 ? proofs.length : place;
+  const isInOrder = precedes(proofs[at - 1], proof) && precedes(proof, proofs[at]);
+  invariant(isInOrder, "waiting proofs grow in index and in time");
+  proofs.splice(at, 0, proof);
   if (proofs.length > proofsMax) proofs.splice(proofsMax - 1, 1);
   return proofs;
+}
+
+/** Whether one proof is below another in index and in time. True if either is absent. */
+function precedes(one: Proof | undefined, other: Proof | undefined): boolean {
+  if (one === undefined || other === undefined) return true;
+  return one.index < other.index && one.asOfMs < other.asOfMs;
 }

@@ -1,4 +1,5 @@
 import type { Encodable, IChildrenResult, IResponse, IServerFrame, IWelcome } from "@meridian/wire";
+import { invariant } from "../invariant.ts";
 import { AddressedReport, encodeServerFrame, type Utterance } from "./server-frame.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
 
@@ -59,6 +60,7 @@ export class FramePacker {
    * Call it only while the packer is not empty.
    */
   take(roomBytes: number = Infinity): Buffer {
+    invariant(!this.isEmpty, "a frame has at least one item");
     return this.#takeFrame(Math.min(roomBytes, frameBytesMax));
   }
 
@@ -143,6 +145,8 @@ export class FramePacker {
       this.#reports -= 1;
       this.#reportBytes -= one.report.bytes;
     }
+    invariant(this.#reports <= this.#said.length, "every counted report waits in the packer");
+    invariant(this.#said.length > 0 || this.#bytes === 0, "an empty packer counts no bytes");
     return said;
   }
 

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { SessionOrder } from "../../src/sessions/session-order.ts";
 
 test("a read waits for every write before it, and for none after it", () => {
@@ -18,15 +18,27 @@ test("a read waits for every write before it, and for none after it", () => {
   expect(ran).toHaveLength(3);
 });
 
-test("a write ends once, and forgotten reads do not run", () => {
+test("forgotten reads do not run", () => {
   const order = new SessionOrder();
   let ran = 0;
   const [first, second] = [order.begin(), order.begin()];
   order.afterWrites(() => (ran += 1));
   order.end(first);
-  order.end(first);
   expect(ran).toBe(0);
   order.clear();
   order.end(second);
   expect(ran).toBe(0);
+});
+
+test("a second answer to a write, or an answer to none, breaks an invariant", () => {
+  // The microtask would end this process.
+  vi.stubGlobal("queueMicrotask", () => {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const order = new SessionOrder();
+  const [first, , third] = [order.begin(), order.begin(), order.begin()];
+  order.end(first);
+  order.end(third);
+  for (const ticket of [first, third, third + 1]) {
+    expect(() => order.end(ticket)).toThrow("broken invariant");
+  }
 });

@@ -1,0 +1,18 @@
+import type { Log } from "./log.ts";
+
+/**
+ * Logs the error that is about to end the process, such as a broken invariant. Node then prints its
+ * stack and exits with code 1. Returns a function that removes the listener.
+ */
+export function logCrashes(log: Log): () => void {
+  const onCrash = (error: unknown): void => {
+    log.error({ error: String(error) }, "stopping: internal error; the stack trace is on stderr");
+  };
+  // A process may run more nodes than Node expects listeners.
+  process.setMaxListeners(process.getMaxListeners() + 1);
+  process.on("uncaughtExceptionMonitor", onCrash);
+  return () => {
+    process.off("uncaughtExceptionMonitor", onCrash);
+    process.setMaxListeners(process.getMaxListeners() - 1);
+  };
+}
