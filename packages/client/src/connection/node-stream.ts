@@ -3,6 +3,7 @@ import {
   type Encodable,
   type IClientFrame,
   type IHello,
+  type IRenewal,
   type IRequest,
   type IResponse,
   type IServerFrame,
@@ -59,6 +60,8 @@ const frameBytesMax = 1 << 20;
 const frameRequestsMax = 1_024;
 /** While so much is on its way to the node, other frames may have to wait. */
 const transferBytesMin = 64 * 1024;
+/** Share of a duration by the server's clock that has certainly passed by that of the client. */
+const serverClockShare = 0.9;
 /** So many reads leave at once: the node begins with them while the client makes the next ones. */
 const eagerReads = 256;
 
@@ -85,6 +88,9 @@ export class NodeStream {
   hasStalled = false;
   /** Everything sent up to this time has reached the server. -Infinity: nothing is known. */
   confirmedAtMs: number = -Infinity;
+
+  /** The node has renewed the session at this time or later, without a heartbeat. */
+  renewedAtMs: number = -Infinity;
 
   readonly #runtime: Runtime;
   readonly #events: NodeStreamEvents;
@@ -263,6 +269,7 @@ export class NodeStream {
     this.pooled.heardAtMs = this.heardAtMs;
     if (frame.welcome !== undefined) this.#onWelcome(frame.welcome);
     if (frame.zonesVersion > 0) this.#events.onZones(frame.zonesVersion);
+    if (frame.renewal !== undefined) this.#onRenewal(frame.renewal);
     this.#onContent(frame);
     if (frame.farewell === undefined || this.#down) return;
     this.wasDismissed = true;
@@ -297,6 +304,13 @@ export class NodeStream {
     this.#confirm(0);
     if (welcome.zonesVersion > 0) this.#events.onZones(welcome.zonesVersion);
     this.#events.onWelcome(this, welcome);
+  }
+
+  /** The node read the request after it was sent, so the renewal is at least as late as this. */
+  #onRenewal({ request, afterMs }: IRenewal): void {
+    this.#confirm(request);
+    const sentAtMs = this.#frames[0]?.sentAtMs ?? -Infinity;
+    this.renewedAtMs = Math.min(this.heardAtMs, sentAtMs + afterMs * serverClockShare);
   }
 
   #note(response: IResponse): void {

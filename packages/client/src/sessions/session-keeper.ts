@@ -97,8 +97,9 @@ export class SessionKeeper {
       keeper === undefined ? undefined : new MoveWatch(this.#context.runtime, keeper, status);
   }
 
-  #confirm({ confirmedAtMs }: NodeStream): void {
-    this.#current.confirmed(Math.min(confirmedAtMs, this.#watch?.vouchedAtMs ?? Infinity));
+  #confirm({ confirmedAtMs, renewedAtMs }: NodeStream): void {
+    const heardAtMs = Math.max(confirmedAtMs, renewedAtMs);
+    this.#current.confirmed(Math.min(heardAtMs, this.#watch?.vouchedAtMs ?? Infinity));
   }
 
   /** Time between two pings. */

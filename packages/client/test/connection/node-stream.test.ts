@@ -176,3 +176,20 @@ test("a node that answers later requests of others ignores a silent stream", asy
   await upload(1_500);
   expect(down).toEqual(["second"]);
 });
+
+test("a renewal counts from the request that the node names, not from the future", async () => {
+  const { runtime, stream, receive } = scene({}, 60_000);
+  const ping = async (): Promise<number> => {
+    stream.ping();
+    const sentAtMs = runtime.nowMs();
+    await runtime.run(500);
+    return sentAtMs;
+  };
+  const [first, second] = [await ping(), await ping()];
+  receive({ welcome, renewal: { request: 1, afterMs: 800 } });
+  expect(stream.renewedAtMs).toBe(first + 720);
+  receive({ renewal: { request: 2, afterMs: 0 } });
+  expect(stream.renewedAtMs).toBe(second);
+  receive({ renewal: { request: 2, afterMs: 60_000 } });
+  expect(stream.renewedAtMs).toBe(runtime.nowMs());
+});

@@ -1753,6 +1753,8 @@ export interface IServerFrame {
   readonly farewell: IError | undefined;
   /** The zone table has changed: its version, as in the topology. 0: it has not. */
   readonly zonesVersion: number;
+  /** The server has renewed the session without a heartbeat. */
+  readonly renewal: IRenewal | undefined;
 }
 /** Codec of ServerFrame. */
 export const ServerFrame: Codec<IServerFrame> = codec(
@@ -1787,6 +1789,11 @@ export function writeServerFrame(m: Encodable<IServerFrame>, w: Writer): void {
   if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
     writeUint32(w.uint32(40), m.zonesVersion);
   }
+  if (m.renewal !== undefined) {
+    w.uint32(50).fork();
+    writeRenewal(m.renewal, w);
+    w.ldelim();
+  }
 }
 
 export function readServerFrame(r: Reader): IServerFrame {
@@ -1795,6 +1802,7 @@ export function readServerFrame(r: Reader): IServerFrame {
   const eventsValue: IWatchEvents[] = [];
   let farewellValue: IError | undefined;
   let zonesVersionValue = 0;
+  let renewalValue: IRenewal | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1813,6 +1821,9 @@ export function readServerFrame(r: Reader): IServerFrame {
       case 40:
         zonesVersionValue = r.uint32();
         break;
+      case 50:
+        renewalValue = readNested(r, readRenewal);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1823,7 +1834,49 @@ export function readServerFrame(r: Reader): IServerFrame {
     events: eventsValue,
     farewell: farewellValue,
     zonesVersion: zonesVersionValue,
+    renewal: renewalValue,
   };
+}
+
+/**
+ * Sent while the heartbeats of a client wait behind its other input. The client may count its
+ * session's timeout from the time at which it sent the request, plus `after_ms`.
+ */
+export interface IRenewal {
+  /** Id of the latest request that the server has read on this stream; 0: only the hello. */
+  readonly request: number;
+  /** Time from reading that request to the renewal, by the server's monotonic clock. */
+  readonly afterMs: number;
+}
+/** Codec of Renewal. */
+export const Renewal: Codec<IRenewal> = codec("Renewal", writeRenewal, readRenewal);
+
+export function writeRenewal(m: Encodable<IRenewal>, w: Writer): void {
+  if (m.request !== undefined && m.request !== 0) {
+    writeUint64(w.uint32(8), m.request);
+  }
+  if (m.afterMs !== undefined && m.afterMs !== 0) {
+    writeUint64(w.uint32(16), m.afterMs);
+  }
+}
+
+export function readRenewal(r: Reader): IRenewal {
+  let requestValue = 0;
+  let afterMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        requestValue = readUint64(r);
+        break;
+      case 16:
+        afterMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { request: requestValue, afterMs: afterMsValue };
 }
 
 /** What the stream is connected to. */

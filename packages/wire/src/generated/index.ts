@@ -227,6 +227,8 @@ export {
   type IPing,
   ServerFrame,
   type IServerFrame,
+  Renewal,
+  type IRenewal,
   Welcome,
   type IWelcome,
   Response,

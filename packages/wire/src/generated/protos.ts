@@ -1250,6 +1250,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 events: { rule: "repeated", type: "WatchEvents", id: 3 },
                 farewell: { type: "Error", id: 4 },
                 zonesVersion: { type: "uint32", id: 5, protoName: "zones_version" },
+                renewal: { type: "Renewal", id: 6 },
+              },
+            },
+            Renewal: {
+              fields: {
+                request: { type: "uint64", id: 1 },
+                afterMs: { type: "uint64", id: 2, protoName: "after_ms" },
               },
             },
             Welcome: {
