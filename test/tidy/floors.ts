@@ -25,7 +25,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   region: ["merge", "replica", "serving", "transport", "tree", "wire"],
   edge: ["serving", "transport", "tree", "wire"],
   dashboard: ["admin"],
-  doors: ["replica", "serving", "transport", "tree", "wire"],
+  doors: ["serving", "transport", "tree", "wire"],
   connectors: ["doors", "input", "region", "wire"],
   server: [
     "admin",

@@ -23,6 +23,7 @@ import {
   type TopologyNode,
   topologyResponse,
   type Traces,
+  type Pipeline,
 } from "@meridian/serving";
 import type { Services } from "@meridian/transport";
 import { type Position, Tree } from "@meridian/tree";
@@ -132,7 +133,7 @@ export class EdgeObserver implements ServingNode {
     this.sessions = new SessionService(this, clock, random, limits, options);
     this.#feed = new ChangeFeed(this, clock, {
       record: options.record,
-      accounts: this.sessions.accounts,
+      accounts: this.sessions.pipeline.accounts,
     });
     this.#follower = this.#follow();
     const [nearest = region] = upstreams;
@@ -215,6 +216,11 @@ export class EdgeObserver implements ServingNode {
 
   touch(): void {
     // An edge has no sessions.
+  }
+
+  /** The path of client requests. */
+  get pipeline(): Pipeline {
+    return this.sessions.pipeline;
   }
 
   /** The services of this edge. */

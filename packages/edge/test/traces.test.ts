@@ -35,7 +35,7 @@ class Notebook {
       return { traceparent, end: (code = "ok") => (span.end = code) };
     };
     return {
-      request: ({ traceparent }) => {
+      request: (_operation, traceparent) => {
         return traceparent === "" ? undefined : begin("request", traceparent);
       },
       step: begin,

@@ -5,6 +5,7 @@ import {
   type Replica,
   withFork,
 } from "@meridian/replica";
+import type { Pipeline } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import type { PeerMember, Services } from "@meridian/transport";
 import { findFork } from "./incarnations/fork.ts";
@@ -81,6 +82,11 @@ export class GlobalMember {
 
   get ready(): boolean {
     return this.member.ready;
+  }
+
+  /** The path of client requests. */
+  get pipeline(): Pipeline {
+    return this.member.sessions.pipeline;
   }
 
   /** The services of a group member, and those for promotions and manual elections. */

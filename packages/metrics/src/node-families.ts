@@ -1,4 +1,8 @@
-import { durationBoundsSeconds, type OperationMeter } from "@meridian/serving";
+import {
+  type AdmissionCounts,
+  durationBoundsSeconds,
+  type OperationMeter,
+} from "@meridian/serving";
 import { errorCodeName, type Encodable, type IStatusResponse } from "@meridian/wire";
 import { transferPrices } from "./cost/transfer-prices.ts";
 import type { Family, Sample } from "./family.ts";
@@ -18,6 +22,8 @@ export interface ProcessFacts {
   readonly isOpen: boolean;
   /** Number of events since startup, by kind. */
   readonly events?: ReadonlyMap<string, number> | undefined;
+  /** The queues of the admission controller. */
+  readonly admission?: AdmissionCounts | undefined;
   /** Traffic between this node's region and others. */
   readonly links?: readonly LinkBytes[] | undefined;
 }
@@ -40,6 +46,7 @@ export function nodeFamilies(
 ): readonly Family[] {
   return [
     ...operationFamilies(meter),
+    ...(facts.admission === undefined ? [] : admissionFamilies(facts.admission)),
     ...consensusFamilies(status),
     ...propagationFamilies(status),
     ...backendFamilies(status),
@@ -86,6 +93,36 @@ function operationFamilies(meter: OperationMeter): readonly Family[] {
       type: "histogram",
       samples: durations,
     },
+  ];
+}
+
+function admissionFamilies({ queues, inFlightBytes }: AdmissionCounts): readonly Family[] {
+  const samplesOf = (field: "waiting" | "delayed" | "delayedSeconds"): Sample[] =>
+    queues.map((counts) => ({ labels: { queue: counts.queue }, value: counts[field] }));
+  return [
+    {
+      name: "meridian_admission_waiting",
+      help: "Work of clients that waits in a queue of the admission controller.",
+      type: "gauge",
+      samples: samplesOf("waiting"),
+    },
+    {
+      name: "meridian_admission_delayed_total",
+      help: "Work that has waited in a queue of the admission controller.",
+      type: "counter",
+      samples: samplesOf("delayed"),
+    },
+    {
+      name: "meridian_admission_delay_seconds_total",
+      help: "Time that this work has waited.",
+      type: "counter",
+      samples: samplesOf("delayedSeconds"),
+    },
+    gauge(
+      "meridian_admission_in_flight_bytes",
+      "Bytes of large messages that are being read or have no answer yet.",
+      inFlightBytes,
+    ),
   ];
 }
 

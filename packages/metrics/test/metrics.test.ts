@@ -32,8 +32,7 @@ const facts = {
 function measured(): OperationMeter {
   let nowMs = 0;
   const meter = new OperationMeter(() => (nowMs += 2));
-  const request = { get: { path: "/secret/path" } } as never;
-  for (let count = 0; count < 17; count += 1) meter.begin(request)?.();
+  for (let count = 0; count < 17; count += 1) meter.begin("get")?.();
   meter.refuse(errorCodeNumber("NO_NODE"));
   return meter;
 }

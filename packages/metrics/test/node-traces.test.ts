@@ -1,13 +1,11 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { silentLog } from "@meridian/serving";
-import type { IRequest } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { NodeTraces } from "../src/index.ts";
 
 const node = { node: "a-1", region: "a", cluster: "a", version: "1" };
 const caller = `00-${"1".repeat(32)}-${"2".repeat(16)}-01`;
-const get = { get: { path: "/secret" }, traceparent: "" } as unknown as IRequest;
 
 function surroundings(warnings: string[] = []) {
   const warn = (_: object, message: string): number => warnings.push(message);
@@ -27,7 +25,7 @@ test("spans reach a collector with the caller's trace, and without paths", async
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   const traces = new NodeTraces({ endpoint, sample: 0 }, node, surroundings());
-  const span = traces.request({ ...get, traceparent: caller });
+  const span = traces.request("get", caller, "session");
   traces.step("arrive", span?.traceparent ?? "", 7).end();
   span?.end("NO_NODE");
   await traces.close();
@@ -61,12 +59,12 @@ test("the client decides what is recorded, else the share of the node", async ()
   const traces = new NodeTraces({ endpoint, sample: 0.1 }, node, surroundings());
   const eager = new NodeTraces({ endpoint, sample: 0.6 }, node, surroundings());
   const declined = caller.replace(/01$/, "00");
-  expect(traces.request(get)).toBeUndefined();
-  expect(traces.request({ ...get, traceparent: caller })).toBeDefined();
-  expect(eager.request(get)).toBeDefined();
-  expect(eager.request({ ...get, traceparent: declined })).toBeUndefined();
-  expect(eager.request({ ping: {}, traceparent: "" } as unknown as IRequest)).toBeUndefined();
-  const many = Array.from({ length: 1_000 }, () => eager.request(get));
+  expect(traces.request("get", "", "session")).toBeUndefined();
+  expect(traces.request("get", caller, "session")).toBeDefined();
+  expect(eager.request("get", "", "session")).toBeDefined();
+  expect(eager.request("get", declined, "session")).toBeUndefined();
+  expect(eager.request("other", "", "session")).toBeUndefined();
+  const many = Array.from({ length: 1_000 }, () => eager.request("get", "", "session"));
   expect(many.filter((span) => span !== undefined)).toHaveLength(249);
   await Promise.all([traces.close(), eager.close()]);
   close();
@@ -76,7 +74,7 @@ test("a collector that does not answer holds nothing up, and is logged once", as
   const { endpoint, close } = await brokenCollector();
   const warnings: string[] = [];
   const traces = new NodeTraces({ endpoint, sample: 1 }, node, surroundings(warnings));
-  for (let count = 0; count < 100; count += 1) traces.request(get)?.end();
+  for (let count = 0; count < 100; count += 1) traces.request("get", "", "session")?.end();
   await traces.close();
   expect(warnings.length).toBeLessThanOrEqual(1);
   close();

@@ -1,5 +1,12 @@
 import { GroupMember, type GroupMemberOptions } from "@meridian/replica";
-import { addressFor, every, inStep, type OpenFollow, type TopologyNode } from "@meridian/serving";
+import {
+  addressFor,
+  every,
+  inStep,
+  type OpenFollow,
+  type TopologyNode,
+  type Pipeline,
+} from "@meridian/serving";
 import type { Services } from "@meridian/transport";
 import {
   absencesPath,
@@ -121,6 +128,11 @@ export class RegionalMember {
 
   get ready(): boolean {
     return this.member.ready;
+  }
+
+  /** The path of client requests. */
+  get pipeline(): Pipeline {
+    return this.member.sessions.pipeline;
   }
 
   services(): Services {

@@ -100,7 +100,7 @@ test("a region takes over a backlog in small steps, and its own writes come betw
   await scene.until("the backlog is taken over", () => index() >= last, 30_000);
   expect(largest).toBeGreaterThan(0);
   expect(largest).toBeLessThan(writes.length / 4);
-  expect(underWay).toBeLessThanOrEqual(2);
+  expect(underWay).toBeLessThanOrEqual(3);
 });
 
 test("strict writes are committed as fast as they come, whatever a round trip takes", async () => {

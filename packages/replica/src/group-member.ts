@@ -213,7 +213,7 @@ export class GroupMember implements ServingNode {
     this.sessions = new SessionService(this, clock, random, limits, options);
     this.feed = new ChangeFeed(this, clock, {
       record: options.record,
-      accounts: this.sessions.accounts,
+      accounts: this.sessions.pipeline.accounts,
     });
     this.leaderHeard = new RecentLeader(this.replica, options);
     const { operate } = options;
@@ -316,7 +316,7 @@ export class GroupMember implements ServingNode {
   }
 
   submit(write: OfferedWrite): boolean {
-    return this.replica.submit(this.awaiting(this.sessions.largeWrites.paced(write)));
+    return this.replica.submit(this.awaiting(write));
   }
 
   get retryAfterMs(): number {

@@ -18,3 +18,4 @@ export {
 export { Replica } from "./replica.ts";
 export type { ReplicaListener, ReplicaOptions, ReplicaTiming } from "./replica-options.ts";
 export { restoreTree } from "./snapshots/restore-tree.ts";
+export { viewOf } from "./cluster-view.ts";

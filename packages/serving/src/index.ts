@@ -1,4 +1,4 @@
-export type { AuditedAct, RecordAct } from "./access/call-audit.ts";
+export type { AuditedAct, CallAudit, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
 export { withInspection } from "./access/inspection.ts";
 export { aclPermits } from "./access/visibility.ts";
@@ -29,7 +29,6 @@ export type { ServingNode, ForkPoint, Place } from "./serving-node.ts";
 export { Freshness } from "./staleness/freshness.ts";
 export {
   durationBoundsSeconds,
-  nameOf as operationNameOf,
   OperationMeter,
   type OperationCounts,
   type OperationName,
@@ -54,9 +53,19 @@ export {
   type TraceSpan,
   type TraceStep,
 } from "./traces/traces.ts";
-export { type HeldClient, LargeWrites, type StreamWrites } from "./writes/large-writes.ts";
+export type { UnnumberedOutcome } from "./writes/writes.ts";
+export type { AdmissionCounts } from "./admission/admission-controller.ts";
+export type { GivenAdmissionLimits } from "./admission/admission-limits.ts";
+export { type Call, type Principal, type Protocol, type WayIn, waysIn } from "./pipeline/call.ts";
+export type { ClusterView } from "./pipeline/cluster-view.ts";
+export type { Pipeline } from "./pipeline/pipeline.ts";
 export type { OfferedWrite, WriteOutcome } from "./writes/offered-write.ts";
-export { refuseUnreadable, writtenPaths } from "./writes/write-check.ts";
+export { writtenPaths } from "./writes/write-check.ts";
 export { type OperationChannel, ZoneCheck } from "./writes/zone-check.ts";
-export type { CallerAccount, CallerLimits, CallerStream } from "./callers/caller-account.ts";
+export type {
+  CallerAccount,
+  CallerLimits,
+  CallerStream,
+  RequestCost,
+} from "./callers/caller-account.ts";
 export type { CallerAccounts, CallerLimitsTable } from "./callers/caller-accounts.ts";

@@ -1,4 +1,4 @@
-import type { IRequest } from "@meridian/wire";
+import { invariant } from "./invariant.ts";
 
 /** Operations as metrics name them. */
 const operationNames = [
@@ -56,8 +56,9 @@ export class OperationMeter {
    * Counts an operation that begins. If it is one of those that are timed, returns what to call at
    * its end.
    */
-  begin(request: IRequest): (() => void) | undefined {
-    const counter = this.#counter(request);
+  begin(operation: OperationName): (() => void) | undefined {
+    const counter = this.#counted.get(operation);
+    invariant(counter !== undefined, "every operation has a counter");
     counter.count += 1;
     if (this.#untilTimed > 0) {
       this.#untilTimed -= 1;
@@ -87,12 +88,6 @@ export class OperationMeter {
       seconds,
     }));
   }
-
-  #counter(request: IRequest): Counter {
-    const counter = this.#counted.get(nameOf(request));
-    if (counter === undefined) throw new Error("every operation has a counter");
-    return counter;
-  }
 }
 
 class Counter {
@@ -106,17 +101,4 @@ class Counter {
     this.buckets[bucket] = (this.buckets[bucket] ?? 0) + 1;
     this.seconds += seconds;
   }
-}
-
-/** The name of a request's operation. */
-export function nameOf(request: IRequest): OperationName {
-  if (request.get !== undefined) return "get";
-  if (request.set !== undefined) return "set";
-  if (request.create !== undefined) return "create";
-  if (request.delete !== undefined) return "delete";
-  if (request.multi !== undefined) return "multi";
-  if (request.exists !== undefined) return "exists";
-  if (request.children !== undefined) return "children";
-  if (request.sync !== undefined) return "sync";
-  return request.watch === undefined ? "other" : "watch";
 }

@@ -9,11 +9,6 @@ export interface TransportClock {
   after(delayMs: number, callback: () => void): () => void;
 }
 
-/** A clock that can also run work after the input that has already arrived. */
-export interface TurnClock extends TransportClock {
-  defer(callback: () => void): void;
-}
-
 /** The machine's clock. Its timers do not keep a process alive. */
 export const machineClock: TransportClock = {
   nowMs: () => performance.now(),

@@ -85,10 +85,16 @@ export type {
   FrameHandler,
   FrameStream,
 } from "./streams/stream.ts";
-export { type BulkStep, BulkWork } from "./pace/bulk-work.ts";
-export { CallPace } from "./pace/call-pace.ts";
+export {
+  type AdmissionControl,
+  admitAll,
+  type Flow,
+  type FlowOwner,
+  largeMessageBytes,
+  requestCost,
+  type Ticket,
+} from "./flow.ts";
+export { admitBody, holdInput, isInputHeld } from "./grpc/input/held-input.ts";
 export { framedParts } from "./grpc/message-stream.ts";
 export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";
-export { ClientLoad } from "./pace/client-load.ts";
 export { BegunMessage } from "./grpc/input/begun-message.ts";
-export type { UploadSlot, UploadSlots } from "./pace/upload-slots.ts";

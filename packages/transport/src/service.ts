@@ -52,8 +52,8 @@ import type {
   IZonesRequest,
   IZonesResponse,
 } from "@meridian/wire";
+import type { AdmissionControl } from "./flow.ts";
 import type { PeerHandler } from "./peers/peer.ts";
-import type { BulkWork } from "./pace/bulk-work.ts";
 import type { Acceptor, Caller, FrameStream } from "./streams/stream.ts";
 
 /** A value, or a promise of it. A rejection with a MeridianError reaches the caller unchanged. */
@@ -82,8 +82,8 @@ export interface WatchHandler {
 /** The handlers of the service Coordination. */
 export interface CoordinationHandlers {
   readonly session: SessionAcceptor;
-  /** The node's bulk work, which includes reading large messages. Default: they are not paced. */
-  readonly bulk?: BulkWork | undefined;
+  /** Decides when calls start and large requests are read. Default: at once. */
+  readonly admission?: AdmissionControl | undefined;
   /** Executes one operation without a session. `caller.signal` aborts when the caller leaves. */
   execute(request: IRequest, caller: Caller): Eventually<Executed>;
   /** Opens a watch without a session. `stream.close` ends it. */

@@ -1,5 +1,4 @@
-import type { GroupMember } from "@meridian/replica";
-import type { Clock } from "@meridian/serving";
+import type { Clock, ClusterView, Pipeline } from "@meridian/serving";
 import { InputBudget, openChannel } from "@meridian/transport";
 import { Members } from "./cluster/members.ts";
 import { handlersOf } from "./handlers.ts";
@@ -15,7 +14,8 @@ import { WatchHub } from "./watch/watch-hub.ts";
 
 /** What a door is made of. */
 export interface EtcdDoorOptions {
-  readonly member: GroupMember;
+  readonly node: ClusterView;
+  readonly pipeline: Pipeline;
   /** Path that clients know as the place of their keys; the node's cluster owns it. */
   readonly root: string;
   readonly host: string;
@@ -35,9 +35,6 @@ export interface EtcdDoorOptions {
 
 /** How often watches that want to know hear how far everything has been told, as in etcd. */
 const progressMs = 10 * 60_000;
-
-/** Longest wait of a new connection for its turn. etcdctl gives up after two seconds. */
-const admitMsMax = 1_500;
 
 /** Lets unmodified clients of etcd v3 work on a node. */
 export class EtcdDoor {
@@ -71,46 +68,30 @@ export class EtcdDoor {
 
   /** Opens a door. Rejects when its address cannot be had. */
   static async open(options: EtcdDoorOptions): Promise<EtcdDoor> {
-    const { member, host } = options;
+    const { node, pipeline, host } = options;
     const tls = options.security?.tls;
     const { connect = (address) => openChannel(address, { tls, isFar: true }) } = options;
     const store = new Store({ ...options, connect });
     const hub = new WatchHub(store);
-    member.replica.listen({
+    node.onTurnEnd(() => {
       // What fails for a door must not reach the loop of the node.
-      onTurnEnd: () => {
-        try {
-          hub.onTurnEnd();
-          store.conditions.onTurnEnd();
-        } catch (error) {
-          hub.close(error as Error);
-        }
-      },
+      try {
+        hub.onTurnEnd();
+        store.conditions.onTurnEnd();
+      } catch (error) {
+        hub.close(error as Error);
+      }
     });
     const members = new Members(store);
     const wallMs = (): number => options.clock.wallMs();
     const handlers = handlersOf({ store, hub, members, random: options.random, wallMs });
     const methods = loadMethods();
-    const input = options.input ?? new InputBudget();
-    const gateway = new Gateway(
-      methods,
-      handlers,
-      { input, bulk: member.sessions.bulk },
-      pagesOf(store, () => port.connections),
-    );
-    const grpc = new GrpcServer(
-      methods,
-      handlers,
-      { input, pace: member.sessions },
-      (stream, head) => {
-        gateway.adoptStream(stream, head);
-      },
-    );
+    const bounds = { input: options.input ?? new InputBudget(), admission: pipeline.admission };
+    const pages = pagesOf(store, () => port.connections);
+    const gateway = new Gateway(methods, handlers, bounds, pages);
+    const grpc = new GrpcServer(methods, handlers, bounds, gateway.adoptStream.bind(gateway));
     const port: Port = new Port(
-      {
-        http2: (socket) => member.sessions.bulk.admit(admitMsMax, () => grpc.adopt(socket)),
-        http1: (socket) => member.sessions.bulk.admit(admitMsMax, () => gateway.adopt(socket)),
-      },
+      { http2: (socket) => grpc.adopt(socket), http1: (socket) => gateway.adopt(socket) },
       options.security,
     );
     const listened = await port.listen(host, options.port);

@@ -1,8 +1,9 @@
 import { AccountBook } from "./auth/accounts.ts";
 import { AuthService } from "./auth/auth.ts";
 import { Guard } from "./auth/guard.ts";
-import { Ration } from "./auth/ration.ts";
 import { RuleGuard } from "./auth/rule-guard.ts";
+import { EtcdCalls } from "./calls/calls.ts";
+import type { EtcdCall } from "./calls/meaning.ts";
 import { ClusterService } from "./cluster/cluster.ts";
 import { MaintenanceService } from "./cluster/maintenance.ts";
 import type { Members } from "./cluster/members.ts";
@@ -10,7 +11,8 @@ import { KeyValueService } from "./kv/kv.ts";
 import { LeaseService } from "./lease/lease.ts";
 import { ElectionService } from "./recipes/election.ts";
 import { LockService } from "./recipes/lock.ts";
-import type { Handlers, StreamHandler, UnaryHandler } from "./server/call.ts";
+import { refusal } from "./protocol/status.ts";
+import type { Caller, Handlers, StreamCall, StreamHandler } from "./server/call.ts";
 import type { Store } from "./store/store.ts";
 import type { WatchHub } from "./watch/watch-hub.ts";
 
@@ -23,20 +25,19 @@ export interface ServiceParts {
   readonly wallMs: () => number;
 }
 
-/** All methods of etcd that the door offers, each behind the guard. */
+/** All methods of etcd that the door offers, each behind the node's pipeline. */
 export function handlersOf(parts: ServiceParts): Handlers {
   const { store, hub, members, random, wallMs } = parts;
   const book = new AccountBook(store);
   const guard = new Guard(book, new RuleGuard(store), wallMs);
+  const calls = new EtcdCalls(store, guard, wallMs);
   const kv = new KeyValueService(store);
   const lease = new LeaseService(store, guard, random);
   const cluster = new ClusterService(store, members);
   const maintenance = new MaintenanceService(store, members);
   const lock = new LockService(store, kv, lease);
-  const election = new ElectionService(store, kv, lease, guard);
+  const election = new ElectionService(store, kv, lease, calls);
   const auth = new AuthService(store, book, wallMs);
-  const { accounts } = store.member.sessions;
-  const ration = new Ration(accounts, (caller) => guard.identitiesOf(caller));
   const unary: UnaryHandlers = {
     ...authHandlers(auth),
     ...recipeHandlers(lock, election),
@@ -44,38 +45,39 @@ export function handlersOf(parts: ServiceParts): Handlers {
     ...clusterHandlers(cluster, maintenance),
   };
   const streams: Record<string, StreamHandler> = {
-    "v3electionpb.Election/Observe": ration.stream(election.observe.bind(election)),
-    "Watch/Watch": (call) => hub.accept(call, guard, ration.accountOf(call.caller)),
-    "Lease/LeaseKeepAlive": ration.stream(lease.keepAlive.bind(lease)),
-    "Maintenance/Snapshot": ration.stream(maintenance.snapshot.bind(maintenance)),
+    "v3electionpb.Election/Observe": election.observe.bind(election),
+    "Watch/Watch": (call) => hub.accept(call, calls),
+    "Lease/LeaseKeepAlive": lease.keepAlive.bind(lease),
+    "Maintenance/Snapshot": maintenance.snapshot.bind(maintenance),
   };
-  const guarded = Object.entries(unary).map(([name, handler]): [string, UnaryHandler] => {
-    return [
-      name,
-      ration.unary((request, caller) => {
-        guard.check(name, request, caller);
-        return handler(request, caller);
-      }),
-    ];
-  });
-  const guardedStreams = Object.entries(streams).map(([name, handler]): [string, StreamHandler] => {
-    return [
-      name,
-      (call) => {
-        const refused = refusedBy(() => guard.check(name, undefined, call.caller));
-        if (refused === undefined) handler(call);
-        else call.end(refused);
-      },
-    ];
-  });
   return {
-    unary: pathsOf(Object.fromEntries(guarded)),
-    streams: pathsOf(Object.fromEntries(guardedStreams)),
+    unary: byPath(unary, (name, handler) => (request: never, caller: Caller) => {
+      return calls.serve(name, request, caller, (call) => handler(request, call));
+    }),
+    streams: byPath(streams, (name, handler) => (stream: StreamCall<never, unknown>) => {
+      try {
+        calls.serve(name, undefined, stream.caller, (call) => {
+          // A stream of watches counts itself, with its watches.
+          if (name !== "Watch/Watch") countStream(call);
+          handler(stream);
+        });
+      } catch (error) {
+        stream.end(error as Error);
+      }
+    }),
   };
 }
 
+/** Counts a stream against the limits of its caller until it ends. @throws {EtcdError} */
+function countStream({ caller: { account }, request }: EtcdCall): void {
+  if (account === undefined) return;
+  const use = { watchCount: 0 };
+  if (account.enter(use) !== undefined) throw refusal("tooManyRequests");
+  request.caller.signal.addEventListener("abort", () => account.leave(use), { once: true });
+}
+
 /** By name, as in `KV/Range`. */
-type UnaryHandlers = Readonly<Record<string, UnaryHandler>>;
+type UnaryHandlers = Readonly<Record<string, (request: never, call: EtcdCall) => unknown>>;
 
 function authHandlers(auth: AuthService): UnaryHandlers {
   return {
@@ -140,20 +142,14 @@ function clusterHandlers(cluster: ClusterService, maintenance: MaintenanceServic
   };
 }
 
-function refusedBy(check: () => void): Error | undefined {
-  try {
-    check();
-    return undefined;
-  } catch (error) {
-    return error as Error;
-  }
-}
-
 /** Methods of etcd's main package are named without it. */
-function pathsOf<T>(handlers: Readonly<Record<string, T>>): ReadonlyMap<string, T> {
+function byPath<Own, Served>(
+  handlers: Readonly<Record<string, Own>>,
+  served: (name: string, handler: Own) => Served,
+): ReadonlyMap<string, Served> {
   return new Map(
     Object.entries(handlers).map(([name, handler]) => {
-      return [name.startsWith("v3") ? `/${name}` : `/etcdserverpb.${name}`, handler];
+      return [name.startsWith("v3") ? `/${name}` : `/etcdserverpb.${name}`, served(name, handler)];
     }),
   );
 }

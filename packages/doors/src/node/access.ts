@@ -27,8 +27,6 @@ export interface Visitor {
 export interface NodeStream extends FrameStream<Encodable<IClientFrame>> {
   /** The client has taken all its answers. */
   drained?(): void;
-  /** A large request of the client is still arriving, and its heartbeats wait behind it. */
-  noteArriving?(): void;
 }
 
 /**

@@ -11,6 +11,7 @@ import {
 import type { NodeAccess, NodeStream, Visitor } from "./access.ts";
 import { OwnStream } from "./own-stream.ts";
 
+const door = "zookeeper" as const;
 const defaultDeadlineMs = 10_000;
 
 /** The node of this process, reached without a socket. */
@@ -28,7 +29,7 @@ export class OwnNode implements NodeAccess {
     const stream = new OwnStream(handler, visitor);
     const { address, identities = [] } = visitor;
     const region = this.#region;
-    const own = { address, identities, region };
+    const own = { door, address, identities, region };
     const caller: Caller = { ...own, signal: stream.over, deadlineMs: undefined };
     stream.attach(this.#coordination.session(stream.nodeSide, caller));
     return stream;
@@ -39,6 +40,7 @@ export class OwnNode implements NodeAccess {
     { deadlineMs = defaultDeadlineMs, signal }: CallOptions = {},
   ): Promise<IExecuteResponse> {
     const caller: Caller = {
+      door,
       address: "",
       region: this.#region,
       signal: signal ?? never,

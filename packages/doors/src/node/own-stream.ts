@@ -75,10 +75,6 @@ export class OwnStream implements NodeStream {
     if (this.#end === undefined) this.#node?.onDrain?.();
   }
 
-  noteArriving(): void {
-    if (this.#end === undefined) this.#node?.onPart?.();
-  }
-
   #say(frame: IServerFrame, bytes: number): void {
     if (this.#end !== undefined) return;
     this.#untold.push(frame);

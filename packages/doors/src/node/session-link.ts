@@ -20,8 +20,6 @@ export interface SessionEvents {
   welcome(welcome: IWelcome): void;
   /** Events of watches between two answers, in their order. */
   events(events: readonly IWatchEvents[]): void;
-  /** The node keeps the session alive while its client waits. */
-  reassured?(): void;
   /** The stream has ended, perhaps with a reason. Nothing follows. */
   ended(reason: IError | undefined): void;
   /** A fault of the door itself. The stream has ended; no other session is disturbed. */
@@ -122,11 +120,6 @@ export class SessionLink {
     this.#stream.drained?.();
   }
 
-  /** A large request of the client is still arriving. The session must not expire meanwhile. */
-  noteArriving(): void {
-    this.#stream.noteArriving?.();
-  }
-
   /** Ends the session itself. `ended` follows. */
   goodbye(): void {
     this.flush();
@@ -160,8 +153,6 @@ export class SessionLink {
       this.#lastSequence = welcome.appliedSequence + sequenceGap;
       this.#events.welcome(welcome);
     }
-    const isEmpty = (welcome ?? farewell) === undefined && responses.length + events.length === 0;
-    if (isEmpty) return this.#events.reassured?.();
     let next = 0;
     let between: IWatchEvents[] = [];
     for (const told of events) {

@@ -1,3 +1,4 @@
+import type { Ticket } from "@meridian/transport";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 
@@ -10,6 +11,8 @@ export interface Place {
   readonly openedMs: number;
   /** Size of the request. */
   readonly bytes: number;
+  /** The memory of a large request. */
+  readonly ticket: Ticket | undefined;
 }
 
 /**
@@ -44,13 +47,14 @@ export class AnswerQueue {
   }
 
   /** Takes the next place, for a request of this size. */
-  open(bytes = 0): Place {
+  open(bytes = 0, ticket?: Ticket): Place {
     this.#bytes += bytes;
     const place: Place = {
       answer: undefined,
       after: undefined,
       openedMs: performance.now(),
       bytes,
+      ticket,
     };
     this.#places.push(place);
     return place;
@@ -59,6 +63,7 @@ export class AnswerQueue {
   /** Gives the packets of a place, in order. `isWatch`: by them the client has a watch. */
   settle(place: Place, answer: readonly Packet[], isWatch: boolean): void {
     place.answer = answer;
+    place.ticket?.release();
     this.#traffic.note(performance.now() - place.openedMs);
     if (isWatch) this.#latest = place;
     this.#send();

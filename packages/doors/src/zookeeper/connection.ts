@@ -1,10 +1,14 @@
 import type { Socket } from "node:net";
 import {
-  type BulkWork,
+  type AdmissionControl,
+  type Flow,
+  type FlowOwner,
   type InputAccount,
   type InputBudget,
+  largeMessageBytes,
   ownerOfSocket,
-  type UploadSlot,
+  requestCost,
+  type Ticket,
 } from "@meridian/transport";
 import type { NodeAccess } from "../node/access.ts";
 import { ClientIdentities } from "./client-identities.ts";
@@ -12,21 +16,15 @@ import { expired, type Greeting, readGreeting } from "./handshake.ts";
 import { JuteError } from "./jute/reader.ts";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
-import { PacketReader } from "./packet-reader.ts";
+import { PacketReader, type Received } from "./packet-reader.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 import { ZookeeperSession } from "./session.ts";
 
 /** Requests of a connection that may be under way; beyond it the client is not read. */
 const openRequestsMax = 4_000;
-/** The same beside interactive clients, where further ones would only wait in the node. */
-const contendedRequestsMax = 256;
 /** The same bound for their size. */
 const openBytesMax = 1024 * 1024;
-/** Input up to this size is handled as it arrives. More is bulk work. */
-const atOnceBytesMax = 4 * 1024;
-/** With so much of a packet, the rest is read when the node has a slot for it. */
-const slotBytesMin = 32 * 1024;
-/** Requests between two readings of the clock. */
+/** Requests that start in one piece of work. */
 const stepRequests = 16;
 /** A connection that has not said what it wants by then is ended. */
 const greetingMaxMs = 10_000;
@@ -38,7 +36,7 @@ export interface ConnectionOptions {
   readonly traffic: Traffic;
   /** Counts packets that are not whole. */
   readonly input: InputBudget;
-  readonly bulk: BulkWork;
+  readonly admission: AdmissionControl;
   /** Longest packet; ZooKeeper calls it `jute.maxbuffer`. */
   readonly packetBytesMax: number;
   /** The answer to a four-letter word; undefined: there is no such word. */
@@ -51,8 +49,10 @@ export interface ConnectionOptions {
 }
 
 /** One client's connection, from its first byte on. */
-export class ZookeeperConnection {
+export class ZookeeperConnection implements FlowOwner {
   readonly address: string;
+  /** What the client's certificate proves. */
+  readonly identities: readonly string[];
   readonly sinceMs: number = Date.now();
   /** Packets received and sent. */
   received = 0;
@@ -67,8 +67,12 @@ export class ZookeeperConnection {
   #isOver = false;
   #isCorked = false;
   #writtenAtMs = 0;
-  /** Undefined while no packet has a slot or waits for one. */
-  #slot: UploadSlot | undefined;
+  readonly #flow: Flow;
+  /** A step of reading waits for its turn. It costs what the one before it has started. */
+  #isQueued = false;
+  #cost = requestCost;
+  /** Memory for the next packet, if that is large. */
+  #ticket: Ticket | undefined;
   readonly #account: InputAccount;
   readonly #unread = {
     bytes: 0,
@@ -80,7 +84,10 @@ export class ZookeeperConnection {
       this.#packets.clear();
     },
   };
-  readonly #step = (untilMs: number): void => this.#handleInput(untilMs);
+  readonly #step = (): void => {
+    this.#isQueued = false;
+    this.#handleInput();
+  };
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
@@ -88,12 +95,18 @@ export class ZookeeperConnection {
     this.#packets = new PacketReader(options.packetBytesMax);
     this.#account = options.input.account();
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
+    this.identities = ownerOfSocket(socket)?.identities ?? [];
+    this.#flow = options.admission.flow(this);
     socket.setNoDelay(true);
     socket.setTimeout(greetingMaxMs, () => this.end("it said nothing"));
     socket.on("data", (chunk) => this.#receive(chunk));
     socket.on("drain", () => this.session?.drained());
     socket.on("error", () => this.#close("the connection broke"));
     socket.on("close", () => this.#close("the client went away"));
+  }
+
+  onDelayed(): void {
+    this.session?.keepAlive();
   }
 
   /** Counts packets from now on. */
@@ -122,7 +135,7 @@ export class ZookeeperConnection {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#account.set(this.#unread, 0);
-    this.#releaseSlot();
+    this.#flow.close();
     this.session?.close();
     this.#options.onEnd(reason);
   }
@@ -130,23 +143,29 @@ export class ZookeeperConnection {
   #receive(chunk: Buffer): void {
     if (this.#isOver) return;
     this.#packets.push(chunk);
-    if (!this.#isBegun || chunk.byteLength <= atOnceBytesMax) return this.#handleInput(Infinity);
-    this.#hold(true);
-    this.#options.bulk.add(this.#step);
+    this.#advance();
   }
 
-  #handleInput(untilMs: number): void {
+  /** Goes on reading in the connection's turn. Until then, the rest waits in the client. */
+  #advance(): void {
+    if (this.#isQueued || this.#isOver) return;
+    this.#isQueued = true;
+    // The first packet may be that of a client whose session timeout is running.
+    const priority = this.#isBegun ? "request" : "heartbeat";
+    if (!this.#flow.run(this.#cost, this.#step, priority)) this.#hold(true);
+  }
+
+  #handleInput(): void {
     if (this.#isOver) return;
     try {
-      if (this.#isBegun || this.#begin()) this.#read(untilMs);
+      if (this.#isBegun || this.#begin()) this.#read();
+      else this.#hold(false);
     } catch (error) {
       if (error instanceof JuteError) this.end(`its packets cannot be read: ${error.message}`);
       else this.fail(error);
     }
     if (this.#isOver) return;
-    const { unreadBytes } = this.#packets;
-    this.#options.bulk.charge(Math.max(0, unreadBytes - this.#unread.bytes));
-    this.#account.set(this.#unread, unreadBytes);
+    this.#account.set(this.#unread, this.#packets.unreadBytes);
   }
 
   /** Stops reading from the client, or goes on. */
@@ -160,8 +179,7 @@ export class ZookeeperConnection {
   /** Whether the client has to wait for some answers before more of its requests start. */
   get #isFull(): boolean {
     const { openRequests = 0, openBytes = 0 } = this.session ?? {};
-    const isCrowded = openRequests >= contendedRequestsMax && this.#options.bulk.isContended;
-    return isCrowded || openRequests >= openRequestsMax || openBytes >= openBytesMax;
+    return openRequests >= openRequestsMax || openBytes >= openBytesMax;
   }
 
   /** Monitoring programs and probes speak HTTP. */
@@ -228,50 +246,51 @@ export class ZookeeperConnection {
       },
       outlet: {
         write: (packet) => this.#write(packet),
-        silenceMs: () => this.#options.bulk.nowMs() - this.#writtenAtMs,
+        silenceMs: () => performance.now() - this.#writtenAtMs,
         end: (reason) => this.end(reason),
         fail: (error) => this.fail(error),
       },
     });
   }
 
-  /** Starts the requests that are whole, until the time is over or too many are open. */
-  #read(untilMs: number): void {
+  /** Starts some of the requests that are whole, unless too many are open. */
+  #read(): void {
     const { session } = this;
     if (session === undefined) return;
-    const { bulk, traffic } = this.#options;
     let hasMore = true;
-    for (let count = 1; !this.#isFull; count += 1) {
+    this.#cost = 0;
+    for (let count = 0; count < stepRequests && !this.#isFull && this.#hasMemory(); count += 1) {
       const next = this.#packets.next();
       hasMore = next !== undefined;
       if (next === undefined) break;
-      this.#releaseSlot();
-      this.received += 1;
-      traffic.received += 1;
-      if (next.kind === "packet") session.take(next.bytes);
-      else if (next.length < 0) throw new JuteError(`a packet of ${next.length} bytes`);
-      else session.refuse(next.head);
+      this.#start(session, next);
       if (this.#isOver) return;
-      if (count % stepRequests === 0 && bulk.nowMs() >= untilMs) break;
     }
+    this.#cost ||= requestCost;
     session.flush();
-    if (!hasMore && this.#packets.unreadBytes >= slotBytesMin) this.#awaitSlot();
-    this.#hold(hasMore || this.#slot?.isAwaited === true);
-    if (hasMore && !this.#isFull) bulk.add(this.#step);
+    if (this.#ticket !== undefined) session.keepAlive();
+    this.#hold(hasMore);
+    if (hasMore && !this.#isFull && this.#ticket?.isGranted !== false) this.#advance();
   }
 
-  #awaitSlot(): void {
-    const { bulk } = this.#options;
-    this.session?.noteArriving();
-    this.#slot ??= bulk.uploads.take({
-      begin: () => bulk.add(this.#step),
-      reassure: () => this.session?.noteArriving(),
-    });
+  /** Whether the next packet may be read. A large one needs a ticket. */
+  #hasMemory(): boolean {
+    const { nextLength } = this.#packets;
+    if (nextLength < largeMessageBytes) return true;
+    this.#ticket ??= this.#flow.reserve(nextLength, () => this.#advance());
+    return this.#ticket.isGranted;
   }
 
-  #releaseSlot(): void {
-    this.#slot?.release();
-    this.#slot = undefined;
+  #start(session: ZookeeperSession, next: Received): void {
+    const ticket = this.#ticket;
+    this.#ticket = undefined;
+    ticket?.arrived();
+    this.received += 1;
+    this.#options.traffic.received += 1;
+    this.#cost += requestCost + (next.kind === "packet" ? next.bytes.byteLength : 0);
+    if (next.kind === "packet") session.take(next.bytes, ticket);
+    else if (next.length < 0) throw new JuteError(`a packet of ${next.length} bytes`);
+    else session.refuse(next.head);
   }
 
   /** Packets of one turn leave together. */
@@ -280,15 +299,15 @@ export class ZookeeperConnection {
     this.#options.traffic.sent += 1;
     if (!this.#isCorked) {
       this.#isCorked = true;
-      this.#writtenAtMs = this.#options.bulk.nowMs();
+      this.#writtenAtMs = performance.now();
       this.#socket.cork();
       process.nextTick(() => {
         this.#isCorked = false;
         this.#socket.uncork();
+        if (this.#unread.isHeld && !this.#isFull) this.#advance();
       });
     }
     if (Buffer.isBuffer(packet)) this.#socket.write(packet);
     else for (const part of packet) this.#socket.write(part);
-    if (this.#unread.isHeld && !this.#isFull) this.#options.bulk.add(this.#step);
   }
 }

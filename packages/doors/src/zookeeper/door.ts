@@ -1,7 +1,6 @@
 import type { Server } from "node:net";
-import { systemClock } from "@meridian/serving";
 import {
-  BulkWork,
+  type AdmissionControl,
   createSocketServer,
   InputBudget,
   type SocketServerOptions,
@@ -55,8 +54,7 @@ export interface ZookeeperDoorOptions {
   readonly log: DoorLog;
   /** Counts unfinished packets together with other servers. Default: those of this door alone. */
   readonly input?: InputBudget | undefined;
-  /** The bulk work of the node. Default: that of this door alone. */
-  readonly bulk?: BulkWork | undefined;
+  readonly admission: AdmissionControl;
   /** Certificates of the door. Default: plain text. */
   readonly security?: Omit<SocketServerOptions, "onSocket"> | undefined;
 }
@@ -70,13 +68,11 @@ export class ZookeeperDoor {
   readonly #words: FourLetterWords;
   readonly #pages: AdminPages;
   readonly #input: InputBudget;
-  readonly #bulk: BulkWork;
   readonly #connections = new Set<ZookeeperConnection>();
 
   private constructor(options: ZookeeperDoorOptions) {
     this.#options = options;
     this.#input = options.input ?? new InputBudget();
-    this.#bulk = options.bulk ?? new BulkWork(systemClock);
     this.#paths = new RootedPaths(options.root);
     const facts = new DoorFacts(this.#connections, this.#traffic, options);
     this.#words = new FourLetterWords(facts);
@@ -128,13 +124,13 @@ export class ZookeeperDoor {
   }
 
   #accept(socket: ConstructorParameters<typeof ZookeeperConnection>[0]): void {
-    const { node, log } = this.#options;
+    const { node, log, admission } = this.#options;
     const connection = new ZookeeperConnection(socket, {
       node,
       paths: this.#paths,
       traffic: this.#traffic,
       input: this.#input,
-      bulk: this.#bulk,
+      admission,
       packetBytesMax,
       answerWord: (word) => this.#words.answer(word),
       serveHttp: (http) => this.#pages.adopt(http),

@@ -51,9 +51,16 @@ export class PacketReader {
     return this.#take(this.#bytes);
   }
 
+  /** Length of the next packet, whole or not; 0 if it is not known yet, or will not be kept. */
+  get nextLength(): number {
+    if (!this.#begun.isEmpty) return this.#begun.wantedBytes - 4;
+    this.#skip();
+    return this.#bytes < 4 || this.isTooLong ? 0 : this.#rest.readInt32BE(0);
+  }
+
   /** Whether the next packet cannot be one, which its length alone tells. */
   get isTooLong(): boolean {
-    const length = this.peek()?.readInt32BE(0) ?? 0;
+    const length = this.#bytes < 4 ? 0 : this.#rest.readInt32BE(0);
     return length < 0 || length > this.#bytesMax;
   }
 

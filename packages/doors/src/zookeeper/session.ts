@@ -1,3 +1,4 @@
+import type { Ticket } from "@meridian/transport";
 import {
   type Encodable,
   errorCodeName,
@@ -69,8 +70,9 @@ export class ZookeeperSession {
   #welcome: IWelcome | undefined;
   /** The client was told that its session is open. */
   #isAccepted = false;
+  #pingedAtMs = -Infinity;
   /** Packets that wait for the session to be open, or for the answer to a `#fence`. */
-  #held: Buffer[] = [];
+  #held: (readonly [Buffer, Ticket | undefined])[] = [];
   #heldBytes = 0;
   /** The request that the others wait for. */
   #fence: Place | undefined;
@@ -86,7 +88,6 @@ export class ZookeeperSession {
       new SessionLink(node, visitor, hello, {
         welcome: (welcome) => this.#open(welcome),
         events: (events) => this.#tell(events),
-        reassured: () => this.#reassure(),
         ended: (reason) => this.#end(reason),
         failed: (error) => outlet.fail(error),
       });
@@ -122,9 +123,9 @@ export class ZookeeperSession {
   }
 
   /** Takes a request of the client; `flush` follows after the last of a turn. */
-  take(packet: Buffer): void {
-    if (this.#isAccepted && this.#fence === undefined) return this.#handle(packet);
-    this.#held.push(packet);
+  take(packet: Buffer, ticket: Ticket | undefined): void {
+    if (this.#isAccepted && this.#fence === undefined) return this.#handle(packet, ticket);
+    this.#held.push([packet, ticket]);
     this.#heldBytes += packet.byteLength;
   }
 
@@ -142,9 +143,22 @@ export class ZookeeperSession {
     this.#link.drained();
   }
 
-  /** A large packet of the client is still arriving. */
-  noteArriving(): void {
-    this.#link.noteArriving();
+  /**
+   * The client's pings wait behind its other input, so the door pings the node for it, and passes
+   * the answer on. A client pings after a third of its timeout, and leaves after two thirds.
+   */
+  keepAlive(): void {
+    const { timeoutMs = 0 } = this.#welcome ?? {};
+    const nowMs = performance.now();
+    if (!this.#isAccepted || nowMs - this.#pingedAtMs < timeoutMs / 6) return;
+    this.#pingedAtMs = nowMs;
+    this.#link.submit({ ping: {} }, ({ error }) => {
+      if (error !== undefined || this.#outlet.silenceMs() < timeoutMs / 3) return;
+      const to = new JuteWriter();
+      replyHeader.write(to, { xid: xid.ping, zxid: this.lastZxid, error: 0 });
+      this.#outlet.write(to.packet());
+    });
+    this.#link.flush();
   }
 
   /** The connection is gone. The session goes on until its timeout. */
@@ -173,29 +187,18 @@ export class ZookeeperSession {
     this.#goOn();
   }
 
-  /**
-   * Answers the ping that waits behind a large packet. A client sends it after a third of its
-   * timeout, and leaves after two thirds.
-   */
-  #reassure(): void {
-    if (!this.#isAccepted || this.#outlet.silenceMs() < (this.#welcome?.timeoutMs ?? 0) / 3) return;
-    const to = new JuteWriter();
-    replyHeader.write(to, { xid: xid.ping, zxid: this.lastZxid, error: 0 });
-    this.#outlet.write(to.packet());
-  }
-
   #goOn(): void {
     const held = this.#held;
     this.#held = [];
     this.#heldBytes = 0;
-    for (const packet of held) this.take(packet);
+    for (const [packet, ticket] of held) this.take(packet, ticket);
     this.#link.flush();
   }
 
-  #handle(packet: Buffer): void {
+  #handle(packet: Buffer, ticket: Ticket | undefined): void {
     const from = new JuteReader(packet);
     const { xid: id, type } = requestHeader.read(from);
-    const place = this.#answers.open(packet.byteLength);
+    const place = this.#answers.open(packet.byteLength, ticket);
     if (type === opcode.closeSession) {
       this.#closing = { place, xid: id };
       return this.#closeWhenIdle();

@@ -99,3 +99,13 @@ test("hidden values stay hidden in watches, prev_kv and earlier revisions", asyn
   const earlier = await answer("KV/Range", { key: base64("/c/gone"), revision });
   expect(earlier).toContain("permission denied");
 });
+
+test("the watch of one key ends when an ACL hides that key", async () => {
+  const exchange = client.exchange("Watch/Watch");
+  exchange.send({ create_request: { key: base64("/d") } });
+  await expect.poll(() => exchange.messages.length).toBe(1);
+  await create("/d", "SECRET", ann);
+  await expect.poll(() => exchange.messages[1]?.["cancel_reason"]).toContain("permission denied");
+  expect(JSON.stringify(exchange.messages)).not.toContain(secret);
+  exchange.close();
+});

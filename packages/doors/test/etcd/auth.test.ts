@@ -116,3 +116,18 @@ test("a token ends when its user changes password or is created again", async ()
   expect(await call("Auth/UserAdd", { name: "cat", password: "new" }, root)).toBe("");
   expect(await call("Lease/LeaseLeases", {}, renewed)).toBe(invalid);
 });
+
+test("watches and observers end when their user loses a role, and not before", async () => {
+  const { root, user } = await signIn("dan");
+  const watch = client.exchange("Watch/Watch", user);
+  watch.send({ create_request: { key: base64("/dan/a") } });
+  await expect.poll(() => watch.messages.length).toBe(1);
+  const observed = call("v3electionpb.Election/Observe", { name: base64("/dan/vote") }, user);
+  await call("Auth/RoleAdd", { name: "unused" }, root);
+  await call("KV/Put", { key: base64("/dan/a") }, user);
+  await expect.poll(() => watch.messages.length).toBe(2);
+  await call("Auth/UserRevokeRole", { name: "dan", role: "dan" }, root);
+  await expect.poll(() => watch.messages[2]?.["cancel_reason"]).toContain(denied);
+  expect(await observed).toBe(denied);
+  watch.close();
+});

@@ -6,18 +6,13 @@ import type { PutRequest, TxnRequest, WatchResponse } from "../../src/etcd/proto
 import type { Caller, StreamCall } from "../../src/etcd/server/call.ts";
 import { Store } from "../../src/etcd/store/store.ts";
 import { WatchHub } from "../../src/etcd/watch/watch-hub.ts";
+import { callerAt, nodeOf } from "./support/door-node.ts";
 
 const plan = { cluster: "us-west", voters: 1 };
 const callers = {
   default: { operationsPerSecond: 100, bytesPerSecond: 10_000, watchesMax: 2, streamsMax: 2 },
 };
 const everything = { key: Buffer.alloc(1), range_end: Buffer.alloc(1) };
-
-function callerAt(address: string): Caller & { readonly gone: AbortController } {
-  const gone = new AbortController();
-  const nothing = { token: "", certified: "", identities: [], agent: "" };
-  return { address, ...nothing, gone, signal: gone.signal };
-}
 
 /** The methods of a door on a node whose callers have limits. */
 async function started() {
@@ -26,7 +21,7 @@ async function started() {
   const member = await group.led();
   const { clock } = group.life(member.place.node);
   const random = Math.random;
-  const store = new Store({ member, root: "/regions/us-west/etcd", clock, random });
+  const store = new Store({ ...nodeOf(member), root: "/regions/us-west/etcd", clock });
   const hub = new WatchHub(store);
   member.replica.listen({ onTurnEnd: () => hub.onTurnEnd() });
   const wallMs = (): number => clock.wallMs();

@@ -7,19 +7,20 @@ import type { WatchRequest, WatchResponse } from "../../src/etcd/protocol/messag
 import type { StreamCall } from "../../src/etcd/server/call.ts";
 import { Store } from "../../src/etcd/store/store.ts";
 import { WatchHub } from "../../src/etcd/watch/watch-hub.ts";
+import { callerAt, callsOf, nodeOf } from "./support/door-node.ts";
 
 const root = "/regions/us-west/etcd";
 
 function storeOf(group: Group, member: GroupMember): Store {
   const { clock } = group.life(member.place.node);
-  return new Store({ member, root, clock, random: Math.random });
+  return new Store({ ...nodeOf(member), root, clock });
 }
 
 /** Keys with their revisions, as a watch of everything since a revision tells them. */
 function watched(store: Store, start: number): Map<string, number> {
   const told = new Map<string, number>();
   const call: StreamCall<WatchRequest, WatchResponse> = {
-    caller: { address: "", token: "", agent: "", signal: new AbortController().signal },
+    caller: callerAt("10.0.0.1:1"),
     send: ({ events = [], compact_revision: compacted }) => {
       expect(compacted).toBeUndefined();
       for (const { kv } of events) {
@@ -35,7 +36,7 @@ function watched(store: Store, start: number): Map<string, number> {
       listener.onMessage({ create_request: { ...everything, start_revision: start } });
     },
   };
-  new WatchHub(store).accept(call, { mayWatch: () => true });
+  new WatchHub(store).accept(call, callsOf(store));
   return told;
 }
 

@@ -6,6 +6,7 @@ import { LeaseService } from "../../src/etcd/lease/lease.ts";
 import type { LeaseRequest } from "../../src/etcd/protocol/messages.ts";
 import type { StreamCall, StreamListener } from "../../src/etcd/server/call.ts";
 import { Store } from "../../src/etcd/store/store.ts";
+import { nodeOf } from "./support/door-node.ts";
 
 const plan = { cluster: "us-west", voters: 3 };
 const root = "/regions/us-west/etcd";
@@ -19,7 +20,7 @@ function leasesAt(group: Group, member: GroupMember): LeaseService {
   const known = services.get(member);
   if (known !== undefined) return known;
   const { clock } = group.life(member.place.node);
-  const store = new Store({ member, root, clock, random: Math.random });
+  const store = new Store({ ...nodeOf(member), root, clock });
   const service = new LeaseService(store, {} as Guard, Math.random);
   services.set(member, service);
   return service;

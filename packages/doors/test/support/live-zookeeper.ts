@@ -37,6 +37,7 @@ export async function openZookeeperDoors(
       const state = { version: "0", state: "leader", appliedIndex, ...counts };
       return ZookeeperDoor.open({
         node: new OwnNode(coordination),
+        admission: member.sessions.pipeline.admission,
         host: "127.0.0.1",
         port: 0,
         root: "/regions/us-west",

@@ -1,13 +1,11 @@
 import type { Span, Tracer } from "@opentelemetry/api";
 import {
   type Log,
-  operationNameOf,
-  soundTraceparent,
+  type OperationName,
   type Traces,
   type TraceSpan,
   type TraceStep,
 } from "@meridian/serving";
-import type { IRequest } from "@meridian/wire";
 import { type Exporter, type Libraries, loadLibraries } from "./libraries.ts";
 
 /** The collector endpoint and sampling rate. */
@@ -96,11 +94,13 @@ export class NodeTraces implements Traces {
     this.#tracer = provider.getTracer("meridian", node.version);
   }
 
-  request(request: IRequest): TraceSpan | undefined {
-    const operation = operationNameOf(request);
-    const parent = soundTraceparent(request.traceparent);
+  request(operation: OperationName, parent: string, way: string): TraceSpan | undefined {
     if (!this.#isRecorded(parent, operation === "other")) return undefined;
-    const attributes = { "db.system.name": "meridian", "db.operation.name": operation };
+    const attributes = {
+      "db.system.name": "meridian",
+      "db.operation.name": operation,
+      "meridian.way_in": way,
+    };
     return this.#begin(operation, this.#api.SpanKind.SERVER, parent, attributes);
   }
 

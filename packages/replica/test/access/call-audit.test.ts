@@ -42,7 +42,7 @@ async function recording(seed: number, table: object) {
 
 test("refusals are recorded, and writes where the rules say so", async () => {
   const { execute, acts, taken, leader } = await recording(1, { audit: ["/global/a"] });
-  expect(taken()).toEqual([]);
+  expect(taken()).toEqual(["super:root create /meridian/access"]);
   await execute(ann, { get: { path: "/global/a" } });
   await execute(ann, { set: { path: "/global/b", version: -1 } });
   await execute(root, { get: { path: "/global/a" } });
@@ -62,8 +62,39 @@ test("refusals are recorded, and writes where the rules say so", async () => {
   expect(taken()).toEqual(["user:ann create /global/a/1 refused"]);
 });
 
+test("changes of the platform's tables are recorded without any rules", async () => {
+  const { execute, taken } = await recording(3, {});
+  await execute(root, { delete: { path: "/meridian/access", version: -1 } });
+  const data = Buffer.from("[]");
+  await execute(ann, { multi: { operations: [{ create: { path: "/meridian/quotas", data } }] } });
+  await execute(ann, { set: { path: "/global/a", version: -1 } });
+  expect(taken().slice(1)).toEqual([
+    "super:root delete /meridian/access",
+    "user:ann create /meridian/quotas",
+  ]);
+});
+
+test("a write is recorded although its client leaves before the answer", async () => {
+  const roles = { all: [{ prefix: "/", verbs: ["write"] }] };
+  const bindings = [{ role: "all", to: ["anyone"] }];
+  const { scene, leader, taken } = await recording(4, { roles, bindings, audit: ["/global"] });
+  const client = new SessionClient(scene, "client", 7);
+  await client.open(leader.place.node);
+  taken();
+  const submit = leader.submit.bind(leader);
+  leader.submit = (write) => {
+    const isTaken = submit(write);
+    leader.sessions.drain({ code: "NOT_LEADER", message: "the connection broke" });
+    return isTaken;
+  };
+  client.set("/global/a", "1");
+  await scene.run(1_000);
+  expect(taken()).toEqual([" set /global/a"]);
+});
+
 test("a session's refused writes, reads and watches are recorded", async () => {
   const { scene, leader, taken } = await recording(2, {});
+  taken();
   const client = new SessionClient(scene, "client", 7);
   await client.open(leader.place.node);
   const path = "/global/a";

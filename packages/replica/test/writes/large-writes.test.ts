@@ -5,7 +5,7 @@ const plan = { cluster: "us-west", voters: 1 };
 const root = "/regions/us-west";
 const value = "x".repeat(1_000_000);
 
-test("beside another client, large values go one by one, also before the welcome", async () => {
+test("beside another client, large values keep their order and let small ones pass", async () => {
   const scene = new Scene(1, [plan]);
   const group = await scene.group(plan);
   const { node } = (await group.led()).place;
@@ -24,9 +24,7 @@ test("beside another client, large values go one by one, also before the welcome
   expect(large.map(codeOf)).toEqual(large.map(() => ""));
   const order = answers.filter((answer) => answer !== "small");
   expect(order).toEqual(large.map(({ sequence }) => `large ${sequence}`));
-  // The first ones come before the node knows that others are there.
-  const together = answers.filter(
-    (answer, at) => at > 0 && answer !== "small" && answers[at - 1] !== "small",
-  );
-  expect(together.length).toBeLessThanOrEqual(2);
+  // No more of them are before a small write than the node has memory for.
+  const runs = answers.join("").split("small");
+  expect(Math.max(...runs.map((run) => run.split("large").length - 1))).toBeLessThanOrEqual(4);
 });

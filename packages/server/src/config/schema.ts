@@ -131,6 +131,14 @@ const callerLimits = z.strictObject({
   streamsMax: positive.optional(),
 });
 
+const admissionLimits = z.strictObject({
+  sliceMs: positive.optional(),
+  sliceBytes: positive.optional(),
+  inFlightBytes: positive.optional(),
+  uploadMs: positive.optional(),
+  answerMs: positive.optional(),
+});
+
 /** `limits` of a node's configuration. */
 export const limitsSchema: z.ZodType<Limits> = z.strictObject({
   streamsMax: positive.optional(),
@@ -143,6 +151,7 @@ export const limitsSchema: z.ZodType<Limits> = z.strictObject({
   historyBytes: z.int().min(0).optional(),
   mirrorBytes: z.int().min(1_000_000).optional(),
   callers: z.record(caller, callerLimits).optional(),
+  admission: admissionLimits.optional(),
 });
 
 const door = z.strictObject({ listen: address, root: pathPrefix.optional() });

@@ -1,6 +1,6 @@
 import type { ConflictPolicy } from "@meridian/merge";
 import type { TlsFiles } from "@meridian/security";
-import type { CallerLimitsTable } from "@meridian/serving";
+import type { CallerLimitsTable, GivenAdmissionLimits } from "@meridian/serving";
 
 import type { Role } from "./role.ts";
 
@@ -93,6 +93,8 @@ export interface Limits {
   readonly mirrorBytes?: number | undefined;
   /** Per-caller limits by identity. The `default` entry applies to all other callers. */
   readonly callers?: CallerLimitsTable | undefined;
+  /** Settings of the admission controller. */
+  readonly admission?: GivenAdmissionLimits | undefined;
 }
 
 /** A listener for another system's clients, and the subtree that they see. */

@@ -1,6 +1,6 @@
 import { parseAddress } from "@meridian/input";
-import type { GroupMember } from "@meridian/replica";
-import { systemClock } from "@meridian/serving";
+import { type GroupMember, viewOf } from "@meridian/replica";
+import { type Pipeline, systemClock } from "@meridian/serving";
 import type { InputBudget, OnRefusal, RenewedTls, Services } from "@meridian/transport";
 import type { Encodable, IDoorClient, IDoorStatus } from "@meridian/wire";
 
@@ -11,6 +11,7 @@ import { type DoorWays, waysOf } from "./door-owner.ts";
 /** What the doors of a node lead to. */
 export interface DoorNode {
   readonly services: Services;
+  readonly pipeline: Pipeline;
   /** Undefined for an edge. */
   readonly member?: GroupMember | undefined;
   readonly channelTo: DoorWays["channelTo"];
@@ -35,11 +36,11 @@ export class Doors {
   }
 
   /** Opens the configured doors. Rejects if an address is taken; `close` is needed even then. */
-  async open({ services, member, channelTo, tls, onRefusal, input }: DoorNode): Promise<void> {
+  async open({ services, pipeline, member, channelTo, ...ports }: DoorNode): Promise<void> {
+    const { input, ...security } = ports;
     const [config, log] = [this.#config, this.#log];
     const { doors, region } = config;
     const { coordination } = services;
-    const security = { tls, onRefusal };
     if (Object.keys(doors).length === 0) return;
     // Most nodes have no doors, and need no memory for them.
     const { EtcdDoor, OwnerNode, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
@@ -58,7 +59,7 @@ export class Doors {
         tellsPaths: () => member !== undefined && member.tree.rules === undefined,
         security,
         input,
-        bulk: coordination.bulk,
+        admission: pipeline.admission,
         log,
       });
       log.info({ listen: door.address, root: place.root }, "ZooKeeper clients may connect");
@@ -69,7 +70,8 @@ export class Doors {
       const { host, port, root } = placeOf(place, region, "/etcd");
       const random = Math.random;
       const door = await EtcdDoor.open({
-        member,
+        node: viewOf(member),
+        pipeline,
         host,
         port,
         root,

@@ -8,7 +8,7 @@ import {
   serveMetrics,
   type ProcessFacts,
 } from "@meridian/metrics";
-import type { OperationMeter } from "@meridian/serving";
+import type { OperationMeter, Pipeline } from "@meridian/serving";
 import {
   createSocketServer,
   type OnRefusal,
@@ -24,6 +24,7 @@ import { isOpen } from "./certificates.ts";
 export interface MeasuredNode {
   readonly services: Services;
   readonly meter: OperationMeter;
+  readonly pipeline: Pipeline;
   readonly tls: RenewedTls | undefined;
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
@@ -51,7 +52,11 @@ export async function openMetrics(
         const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
         const status = await node.services.admin?.status(caller);
         const usage = await node.services.admin?.usage?.(caller);
-        const facts = { ...factsOf(config, node), links: usage?.links };
+        const facts = {
+          ...factsOf(config, node),
+          links: usage?.links,
+          admission: node.pipeline.admission.counts(),
+        };
         return nodeFamilies(status ?? {}, node.meter, facts);
       },
     },

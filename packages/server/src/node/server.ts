@@ -48,7 +48,7 @@ export async function startServer(
   const context = { ...dependencies, meter, channels };
   const tier = data === undefined ? startEdge(config, context) : startMember(config, data, context);
   const stopTier = disposers.defer(() => tier.stop());
-  const { member } = tier;
+  const { member, pipeline } = tier;
   const events = watchEvents(journal, member, (it) => growth?.look(it, meter));
   const stopEvents = disposers.defer(() => events.stop());
 
@@ -70,11 +70,11 @@ export async function startServer(
   });
 
   disposers.defer(() => doors.close());
-  await doors.open({ ...ports, services, member, channelTo: channels.to });
+  await doors.open({ ...ports, services, pipeline, member, channelTo: channels.to });
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const metrics = await openMetrics(config, { ...context, services, isReady });
+  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();

@@ -93,6 +93,7 @@ export function limitsOf({ limits, timeouts }: NodeConfig): typeof memberLimits 
     snapshotEntries: limits.snapshotEntries ?? memberLimits.snapshotEntries,
     keptEntries: limits.keptEntries ?? memberLimits.keptEntries,
     callers: limits.callers,
+    admission: limits.admission,
   };
 }
 

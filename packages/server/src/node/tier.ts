@@ -7,7 +7,7 @@ import {
   type GroupMemberOptions,
   type MemberData,
 } from "@meridian/replica";
-import { type OperationMeter, systemClock } from "@meridian/serving";
+import { type OperationMeter, type Pipeline, systemClock } from "@meridian/serving";
 import {
   createPeerTransport,
   type PeerHandler,
@@ -35,6 +35,8 @@ export interface Tier {
   /** Whether it can serve clients. */
   readonly ready: boolean;
   services(): Services;
+  /** The path of client requests, which the doors share with the services. */
+  readonly pipeline: Pipeline;
   /** The tree of an edge. A member's tree is `member.tree`. */
   readonly tree?: Tree;
   /** Undefined for an edge. */

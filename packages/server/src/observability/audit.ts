@@ -51,11 +51,13 @@ export function withAudit(services: Services, trail: AuditTrail, config: NodeCon
   const recorded = <Request, Answer>(
     action: string,
     call: (request: Request, caller: Caller) => Eventually<Answer>,
+    pathOf: (request: Request) => string = () => "",
   ): ((request: Request, caller: Caller) => Promise<Answer>) => {
     return async (request, caller) => {
       const answer = await call(request, caller);
       const { identities: who = [], address: from } = caller;
-      trail.record({ who, from, action, path: "", isRefused: false, cluster, index: 0 });
+      const path = pathOf(request);
+      trail.record({ who, from, action, path, isRefused: false, cluster, index: 0 });
       return answer;
     };
   };
@@ -75,8 +77,16 @@ export function withAudit(services: Services, trail: AuditTrail, config: NodeCon
     ...(zones && {
       zones: {
         ...zones,
-        put: recorded("putZone", (request, caller) => zones.put(request, caller)),
-        remove: recorded("removeZone", (request, caller) => zones.remove(request, caller)),
+        put: recorded(
+          "putZone",
+          (request, caller) => zones.put(request, caller),
+          ({ zone }) => zone?.prefix ?? "",
+        ),
+        remove: recorded(
+          "removeZone",
+          (request, caller) => zones.remove(request, caller),
+          ({ prefix }) => prefix,
+        ),
       },
     }),
     ...(roster && {

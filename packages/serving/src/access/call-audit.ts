@@ -1,11 +1,4 @@
-import type { Tree } from "@meridian/tree";
-import {
-  type Encodable,
-  errorCodeNumber,
-  type IRequest,
-  type IResponse,
-  MultiOutcome,
-} from "@meridian/wire";
+import { systemPath, type Tree } from "@meridian/tree";
 import { isHeldAt } from "../residency.ts";
 import type { Place } from "../serving-node.ts";
 
@@ -35,9 +28,11 @@ export interface AuditedCaller {
   readonly address: string;
 }
 
-const denied = errorCodeNumber("PERMISSION_DENIED");
+/** A refused request may name a path of any length. */
+const pathLengthMax = 4_096;
+const systemPrefix = `${systemPath}/`;
 
-/** Chooses the calls of clients that are recorded: refusals, and writes where the rules say so. */
+/** Records refusals, changes of the platform's own tables, and writes where the rules say so. */
 export class CallAudit {
   readonly #member: { readonly tree: Tree; readonly place: Place };
   readonly #record: RecordAct;
@@ -47,39 +42,16 @@ export class CallAudit {
     this.#record = record;
   }
 
-  /** Records a call with its response, if it is to be recorded. */
-  note(caller: AuditedCaller, request: IRequest, response: Encodable<IResponse>): void {
-    const { error } = response;
-    if (error === undefined) {
-      if (this.#member.tree.rules?.table?.audit !== undefined) {
-        this.#noteWrites(caller, request, response);
-      }
-    } else if (error.code === denied) this.#noteRefusal(caller, request, response);
+  /** Whether writes of a path are recorded. Those of access rules, quotas and zones always are. */
+  records(path: string): boolean {
+    return path.startsWith(systemPrefix) || this.#member.tree.rules?.records(path) === true;
   }
 
-  /** Records the part of a call that was refused. */
-  #noteRefusal(caller: AuditedCaller, request: IRequest, { multi }: Encodable<IResponse>): void {
-    const acts = actsOf(request);
-    const failed = multi?.parts?.findIndex(({ outcome }) => outcome === MultiOutcome.FAILED) ?? 0;
-    const act = acts[Math.max(0, failed)];
-    if (act !== undefined) this.refuse(caller, act.action, act.path);
-  }
-
-  /** Records the writes of a call at paths where the rules say so. */
-  #noteWrites(
-    caller: AuditedCaller,
-    request: IRequest,
-    { node, multi, index = 0 }: Encodable<IResponse>,
-  ): void {
-    const { rules } = this.#member.tree;
-    const written = multi?.parts?.map((part) => part.node) ?? [node];
-    for (const [place, { action, path: asked }] of actsOf(request).entries()) {
-      if (!writes.has(action)) continue;
-      // A sequential node has another path than its client asked for.
-      const { path = asked, stat } = written[place] ?? {};
-      if (rules?.records(path) !== true) continue;
-      this.#keep(caller, { action, path, isRefused: false }, stat?.mzxid ?? index);
-    }
+  /** Records a write with its index in the log. Without an index, it may have been applied. */
+  wrote(caller: AuditedCaller, action: string, path: string, index: number | undefined): void {
+    const act = { action, path, isRefused: false };
+    if (index !== undefined) return this.#keep(caller, act, index);
+    this.#keep(caller, { ...act, reason: "outcome unknown" }, this.#member.tree.appliedIndex);
   }
 
   /** Records a refusal. */
@@ -89,33 +61,15 @@ export class CallAudit {
 
   #keep(
     { identities: who, address: from }: AuditedCaller,
-    act: Pick<AuditedAct, "action" | "path" | "isRefused">,
+    act: Pick<AuditedAct, "action" | "path" | "isRefused" | "reason">,
     index: number,
   ): void {
     const { tree, place } = this.#member;
     const ownership = tree.ownership(act.path);
     // Records stay for long, so they name no node that may not be in this region.
-    const path = isHeldAt(place, ownership) ? act.path : ownership.zone.prefix;
+    const path = isHeldAt(place, ownership)
+      ? act.path.slice(0, pathLengthMax)
+      : ownership.zone.prefix;
     this.#record({ who, from, ...act, path, cluster: place.cluster, index });
   }
-}
-
-const writes: ReadonlySet<string> = new Set(["create", "set", "delete", "setAccess"]);
-
-interface Act {
-  readonly action: string;
-  readonly path: string;
-}
-
-/** The operations in a request, one for each part of a multi. */
-function actsOf({ multi, ...single }: IRequest): readonly Act[] {
-  return multi === undefined ? actIn(single) : multi.operations.flatMap(actIn);
-}
-
-function actIn(request: object): readonly Act[] {
-  for (const [action, operation] of Object.entries(request)) {
-    if (typeof operation !== "object" || operation === null || !("path" in operation)) continue;
-    return [{ action, path: String(operation.path) }];
-  }
-  return [];
 }

@@ -1,6 +1,4 @@
-import type { Encodable, IRequest, IResponse } from "@meridian/wire";
 import type { Refusal } from "../refusal.ts";
-import { writtenBytes } from "../writes/large-writes.ts";
 import { Allowance } from "./allowance.ts";
 
 /** Bounds of what one caller may use of a node. Left out: none. */
@@ -11,6 +9,13 @@ export interface CallerLimits {
   readonly watchesMax?: number | undefined;
   /** Streams, of which a client has one or two to each node that it uses. */
   readonly streamsMax?: number | undefined;
+}
+
+/** What a request uses of its caller's limits. */
+export interface RequestCost {
+  readonly operations: number;
+  /** Data that it writes. */
+  readonly bytes: number;
 }
 
 /** An open stream of a caller. */
@@ -62,17 +67,8 @@ export class CallerAccount {
     this.#streams.delete(stream);
   }
 
-  /**
-   * Counts a request, or says why it has to wait. Signs of life and ends of watches always pass, so
-   * that a caller at its limits keeps its sessions.
-   */
-  take(request: IRequest): Refusal | undefined {
-    if (request.ping !== undefined || request.unwatch !== undefined) return undefined;
-    return this.use(request.multi?.operations.length ?? 1, writtenBytes(request));
-  }
-
-  /** Counts operations that write so many bytes of data, or says why they have to wait. */
-  use(operations: number, writtenBytes: number): Refusal | undefined {
+  /** Counts a request, or says why it has to wait. */
+  take(cost: RequestCost): Refusal | undefined {
     const nowMs = this.#nowMs();
     const { operationsPerSecond, bytesPerSecond } = this.#limits;
     const operationsMs = this.#operations?.waitMs(nowMs) ?? 0;
@@ -83,17 +79,9 @@ export class CallerAccount {
     if (bytesMs > 0) {
       return this.#refusal(`moved ${bytesPerSecond} bytes in a second`, bytesMs);
     }
-    this.#operations?.spend(operations, nowMs);
-    this.#bytes?.spend(writtenBytes, nowMs);
+    this.#operations?.spend(cost.operations, nowMs);
+    this.#bytes?.spend(cost.bytes, nowMs);
     return undefined;
-  }
-
-  /** Counts the data in an answer. */
-  answered({ node, children }: Encodable<IResponse>): void {
-    if (this.#bytes === undefined) return;
-    let bytes = node?.data?.byteLength ?? 0;
-    for (const child of children?.children ?? []) bytes += child.data?.byteLength ?? 0;
-    this.#bytes.spend(bytes, this.#nowMs());
   }
 
   /** Whether more may be sent to the caller now. If not, what follows it waits. */

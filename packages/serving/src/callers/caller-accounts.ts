@@ -27,7 +27,7 @@ export class CallerAccounts {
     const named = identities.find((identity) => identity in this.#table) ?? "default";
     const limits = this.#table[named];
     if (limits === undefined) return undefined;
-    const name = identities.find(isProved) ?? `ip:${address.replace(/:\d+$/, "")}`;
+    const name = callerName(identities, address);
     const known = this.#accounts.get(name);
     if (known !== undefined) return known;
     if (this.#accounts.size >= accountsMax) this.#forgetIdle();
@@ -39,6 +39,11 @@ export class CallerAccounts {
   #forgetIdle(): void {
     for (const [name, account] of this.#accounts) if (account.isIdle) this.#accounts.delete(name);
   }
+}
+
+/** Names a caller by an identity that it has proved, or else by the host in its host:port. */
+export function callerName(identities: readonly string[], address: string): string {
+  return identities.find(isProved) ?? `ip:${address.replace(/:\d+$/, "")}`;
 }
 
 /** Whether an identity is one that its owner cannot choose. Anybody can invent a digest. */

@@ -1,3 +1,4 @@
+import { requestCost } from "@meridian/transport";
 import { type Attached, isSameSecret, type Operation } from "@meridian/tree";
 import {
   type Encodable,
@@ -12,7 +13,7 @@ import type { ServingNode } from "../serving-node.ts";
 import { isPassing, noLeader, notAdmitted } from "../redirect.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Writes } from "../writes/writes.ts";
-import { OpeningQueue } from "./opening-queue.ts";
+import { Redirects } from "./redirects.ts";
 import { SessionHolders } from "./session-holders.ts";
 import type { SessionStream } from "./session-stream.ts";
 
@@ -34,7 +35,7 @@ export class SessionOpening {
   readonly #writes: Writes;
   readonly #limits: TimeoutLimits;
   readonly #holders: SessionHolders<SessionStream>;
-  readonly #queue: OpeningQueue<SessionStream>;
+  readonly #redirects: Redirects;
 
   constructor(
     member: ServingNode,
@@ -52,12 +53,16 @@ export class SessionOpening {
       submit: (operation, done) => writes.submit(operation, done),
       noLeader: () => noLeader(member),
     });
-    this.#queue = new OpeningQueue(clock, random, (stream, hello) => this.#open(stream, hello));
+    this.#redirects = new Redirects(clock, random);
   }
 
   /** Opens or resumes the session of a hello when its turn comes. */
   add(stream: SessionStream, hello: IHello): void {
-    this.#queue.add(stream, hello);
+    const open = (): void => {
+      if (!stream.closed) this.#open(stream, hello);
+    };
+    // After a failover the timeouts of these sessions are running.
+    stream.flow.run(requestCost, open, "heartbeat");
   }
 
   /** The stream that holds a session at this node. */
@@ -76,7 +81,7 @@ export class SessionOpening {
   }
 
   stop(): void {
-    this.#queue.stop();
+    this.#redirects.stop();
   }
 
   /**
@@ -133,11 +138,11 @@ export class SessionOpening {
 
   #open(stream: SessionStream, hello: IHello): void {
     const { tree, takesPart } = this.#member;
-    if (!takesPart) return this.#queue.refuse(stream, notAdmitted(this.#member));
+    if (!takesPart) return this.#redirect(stream, hello, notAdmitted(this.#member));
     if (hello.sessionId === 0) return this.#welcome(stream, hello);
     const refusal = this.#refuse(hello);
     if (refusal !== undefined) {
-      if (isPassing(refusal)) return this.#queue.refuse(stream, refusal);
+      if (isPassing(refusal)) return this.#redirect(stream, hello, refusal);
       return stream.farewell(refusal);
     }
     if (tree.session(hello.sessionId) !== undefined) return this.#resume(stream, hello);
@@ -149,6 +154,10 @@ export class SessionOpening {
       if (passed) this.#resume(stream, hello);
       else stream.farewell(noLeader(this.#member));
     });
+  }
+
+  #redirect(stream: SessionStream, hello: IHello, refusal: Refusal): void {
+    this.#redirects.refuse(stream, refusal, hello.timeoutMs, () => this.add(stream, hello));
   }
 
   #resume(stream: SessionStream, hello: IHello): void {

@@ -1,6 +1,5 @@
 import {
   type AcceptedStream,
-  BulkWork,
   type Caller,
   type CoordinationHandlers,
   type Executed,
@@ -18,16 +17,17 @@ import {
   type IServerFrame,
   type IWatch,
   type IWatchEvents,
+  Request,
 } from "@meridian/wire";
-import { CallAudit, type RecordAct } from "../access/call-audit.ts";
+import type { CallAudit } from "../access/call-audit.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
 import { identitiesOf } from "../access/identities.ts";
 import { type Clock, inStep } from "../clock.ts";
 import { operationOf } from "../codec/command-codec.ts";
 import { type ServingNode, positionOf } from "../serving-node.ts";
-import { CallerAccounts, type CallerLimitsTable } from "../callers/caller-accounts.ts";
-import type { OperationMeter } from "../operation-meter.ts";
-import { Reads } from "../reads/reads.ts";
+import { meridianProtocol } from "../pipeline/meridian-protocol.ts";
+import { Pipeline, type PipelineLimits, type PipelineRecorders } from "../pipeline/pipeline.ts";
+import type { Reads } from "../reads/reads.ts";
 import { noLeader, notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { refuseElsewhere, regionOf } from "../residency.ts";
@@ -37,21 +37,18 @@ import { isKnownKind } from "../watches/watch-events.ts";
 import { WatchRegistry } from "../watches/watch-registry.ts";
 import { WatchReport } from "../watches/watch-report.ts";
 import { StandaloneWatch } from "../watches/standalone-watch.ts";
-import { traceCall, type Traces } from "../traces/traces.ts";
 import type { WriteOutcome } from "../writes/offered-write.ts";
-import { LargeWrites } from "../writes/large-writes.ts";
-import { defaultDeadlineMs, Writes } from "../writes/writes.ts";
+import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
 import { identityOf, SessionOpening, type TimeoutLimits } from "./session-opening.ts";
 import { SessionStream, type StreamHost } from "./session-stream.ts";
 
 /** Bounds of a node's client streams and sessions. */
-export interface SessionLimits extends TimeoutLimits {
+export interface SessionLimits extends TimeoutLimits, PipelineLimits {
   /** Client streams of this node. */
   readonly streamsMax: number;
-  /** Bounds for each caller, by identity. Default: none. */
-  readonly callers?: CallerLimitsTable | undefined;
 }
 
+const noRequest = Request.decode(new Uint8Array(0));
 const sweepPeriodMs = 100;
 /**
  * Sessions that one sweep sends to another member. The remaining clients of a crowd leave on their
@@ -61,16 +58,6 @@ const redirectsPerSweep = 25;
 /** Clients that one sweep tells of a new zone table. */
 const toldPerSweep = 1_000;
 
-/** Notifications about the calls of clients. */
-export interface ServiceWitnesses {
-  /** Counts operations. */
-  readonly meter?: OperationMeter | undefined;
-  /** Records traces. */
-  readonly traces?: Traces | undefined;
-  /** Keeps refusals, and writes where the access rules say so. */
-  readonly record?: RecordAct | undefined;
-}
-
 /** The client-facing service of a node: sessions, reads, writes and watches over its tree. */
 export class SessionService implements StreamHost {
   readonly member: ServingNode;
@@ -78,17 +65,10 @@ export class SessionService implements StreamHost {
   readonly writes: Writes;
   readonly watches: WatchRegistry = new WatchRegistry();
   readonly scheduler: StreamScheduler;
-  readonly bulk: BulkWork;
-  readonly largeWrites: LargeWrites;
+  readonly pipeline: Pipeline;
   readonly clock: Clock;
-  /** Counts operations; undefined when nothing measures them. */
-  readonly meter: OperationMeter | undefined;
-  /** Records traces; undefined when nothing does. */
-  readonly traces: Traces | undefined;
   /** Records what clients do; undefined when nothing keeps it. */
   readonly audit: CallAudit | undefined;
-  /** What each caller uses; undefined when callers have no limits of their own. */
-  readonly accounts: CallerAccounts | undefined;
   readonly #limits: SessionLimits;
   readonly #opening: SessionOpening;
   readonly #streams = new Set<SessionStream>();
@@ -101,8 +81,6 @@ export class SessionService implements StreamHost {
   /** The access rules and zones under which the open watches were last checked. */
   #rules: AccessRules | undefined;
   #residency: readonly Zone[] = [];
-  /** The access rules were older than they allow when this was last looked at. */
-  isOutdated = false;
   /** The zone table that clients know, and those that are still to be told of it. */
   #zones: readonly Zone[] = [];
   #untold: Iterator<SessionStream, undefined> | undefined;
@@ -112,22 +90,16 @@ export class SessionService implements StreamHost {
     clock: Clock,
     random: () => number,
     limits: SessionLimits,
-    { meter, record, traces }: ServiceWitnesses = {},
+    recorders: PipelineRecorders = {},
   ) {
     this.member = member;
-    this.meter = meter;
-    this.traces = traces;
-    this.audit = record && new CallAudit(member, record);
-    this.reads = new Reads(member, clock);
-    this.writes = new Writes(member, clock, random);
+    this.pipeline = new Pipeline(member, clock, random, limits, recorders);
+    this.audit = this.pipeline.audit;
+    this.reads = this.pipeline.reads;
+    this.writes = this.pipeline.writes;
     this.scheduler = new StreamScheduler(clock);
-    this.bulk = new BulkWork(clock);
     this.clock = clock;
-    this.largeWrites = new LargeWrites(clock, this.bulk.uploads);
     this.#limits = limits;
-    const { callers } = limits;
-    this.accounts =
-      callers === undefined ? undefined : new CallerAccounts(callers, () => clock.nowMs());
     this.#opening = new SessionOpening(member, clock, random, this.writes, limits);
     this.#cancelSweeps = inStep(clock, sweepPeriodMs, () => this.#sweep());
   }
@@ -143,7 +115,7 @@ export class SessionService implements StreamHost {
       session: (stream, caller) => this.accept(stream, caller),
       execute: (request, caller) => this.answer(request, caller),
       watch: (watch, stream, caller) => this.watch(watch, stream, caller),
-      bulk: this.bulk,
+      admission: this.pipeline.admission,
     };
   }
 
@@ -163,7 +135,6 @@ export class SessionService implements StreamHost {
     const { tree } = this.member;
     if (tree.rules !== this.#rules || tree.zonesInForce !== this.#residency) this.#revoke();
     for (const transaction of applied.transactions) this.watches.notify(transaction, tree);
-    if (this.largeWrites.busy.size > 0) this.largeWrites.onApplied(applied, tree.cluster);
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
     for (const session of applied.endedSessions) {
       const message = `session ${session} has ended`;
@@ -179,7 +150,6 @@ export class SessionService implements StreamHost {
   /** A turn has ended: sends what was collected. */
   onTurnEnd(): void {
     this.reads.settle();
-    if (this.largeWrites.isHolding) this.largeWrites.reassure();
     if (this.#awaitingLeader.size > 0 && this.member.vouches) this.#releaseAnswers();
     // Writes may wait for the new owner of their zone.
     if (this.member.tree.zonesInForce !== this.#zones) this.#tellZones();
@@ -230,33 +200,27 @@ export class SessionService implements StreamHost {
   async answer(request: IRequest, caller: Caller): Promise<Executed> {
     const deadlineAtMs = this.clock.nowMs() + (caller.deadlineMs ?? defaultDeadlineMs);
     const operation = operationOf(request);
+    const { pipeline } = this;
     const identities = identitiesOf(caller, request.ownWork);
-    const timed = this.meter?.begin(request);
-    const traced = traceCall(this.traces, request, caller.traceparent);
-    const account = this.accounts?.of(identities, caller.address);
     const region = regionOf(caller, request.region);
-    const outdated = this.isOutdated ? refuseOutdated(this.member, identities) : undefined;
-    const refused = outdated ?? account?.take(request);
+    const principal = pipeline.identify(caller.door ?? "unary", identities, caller.address, region);
+    const parent = request.traceparent || caller.traceparent || "";
+    const call = pipeline.begin(meridianProtocol, principal, request, parent);
+    const refused = call.refusal ?? (this.member.takesPart ? undefined : notAdmitted(this.member));
     const response = await new Promise<Executed["response"]>((resolve) => {
-      if (refused !== undefined) return resolve({ error: encodeRefusal(refused) });
-      if (!this.member.takesPart) resolve({ error: encodeRefusal(notAdmitted(this.member)) });
+      if (refused !== undefined) resolve({ error: encodeRefusal(refused) });
       else if (request.keepSessions !== undefined) {
         void this.#opening.keep(request.keepSessions).then((refusal) => {
           resolve(refusal === undefined ? {} : { error: encodeRefusal(refusal) });
         });
       } else if (operation === undefined) {
-        this.reads.execute(request, { identities, region }, deadlineAtMs, resolve);
+        this.reads.execute(request, principal, deadlineAtMs, resolve);
       } else {
-        const { traceparent } = traced;
-        const write = { operation, identities, region, traceparent };
+        const write = { operation, identities, region, traceparent: call.traceparent };
         this.writes.execute(write, deadlineAtMs, resolve);
       }
     });
-    timed?.();
-    traced.end(response);
-    account?.answered(response);
-    if (response.error?.code !== undefined) this.meter?.refuse(response.error.code);
-    this.audit?.note({ identities, address: caller.address }, request, response);
+    call.end(response);
     return { response, servedBy: identityOf(this.member) };
   }
 
@@ -266,19 +230,21 @@ export class SessionService implements StreamHost {
     stream: FrameStream<Encodable<IWatchEvents>>,
     caller: Partial<Caller> = {},
   ): WatchHandler {
-    const { identities = [], address = "" } = caller;
-    const account = this.accounts?.of(identities, address);
+    const { identities = [], address = "", traceparent = "" } = caller;
+    const principal = this.pipeline.identify("unary", identities, address, regionOf(caller, ""));
+    const request = { ...noRequest, watch };
+    const call = this.pipeline.begin(meridianProtocol, principal, request, traceparent);
+    const { account } = principal;
     const use = { watchCount: 1 };
-    const onEnd = (): void => {
+    const watcher = new StandaloneWatch(this, stream, caller, () => {
       this.#watchers.delete(watcher);
       account?.leave(use);
-    };
-    const watcher = new StandaloneWatch(this, stream, caller, onEnd);
-    const refused = this.#refuseWatch(watch) ?? account?.refuseWatch() ?? account?.enter(use);
-    if (refused === undefined) {
-      this.#watchers.add(watcher);
-      watcher.open(watch);
-    } else watcher.close(refused);
+    });
+    const unfit = call.refusal ?? this.#refuseWatch(watch);
+    this.#watchers.add(watcher);
+    const refused = unfit ?? account?.refuseWatch() ?? account?.enter(use) ?? watcher.open(watch);
+    call.end(refused === undefined ? {} : { error: encodeRefusal(refused) });
+    if (refused !== undefined) watcher.close(refused);
     return watcher;
   }
 
@@ -299,8 +265,8 @@ export class SessionService implements StreamHost {
   /** Ends watches when the access rules have become older than they allow. */
   #checkAge(): void {
     const isOutdated = refuseOutdated(this.member, []) !== undefined;
-    if (isOutdated && !this.isOutdated) this.#revoke();
-    this.isOutdated = isOutdated;
+    if (isOutdated && !this.pipeline.isOutdated) this.#revoke();
+    this.pipeline.isOutdated = isOutdated;
   }
 
   /** Ends watches that new access rules or zones do not permit any more. */

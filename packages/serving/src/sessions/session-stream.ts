@@ -1,10 +1,10 @@
 import {
   type AcceptedStream,
-  type BulkWork,
+  admitAll,
   type Caller,
-  ClientLoad,
+  type Flow,
+  type FlowOwner,
   type FrameHandler,
-  OpenRequests,
 } from "@meridian/transport";
 import {
   type Encodable,
@@ -19,12 +19,12 @@ import {
 } from "@meridian/wire";
 import type { CallAudit } from "../access/call-audit.ts";
 import { identitiesFor } from "../access/identities.ts";
-import { refuseOutdated } from "../access/outdated-rules.ts";
-import type { CallerAccount } from "../callers/caller-account.ts";
-import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import type { Clock } from "../clock.ts";
+import { invariant } from "../invariant.ts";
 import type { ServingNode } from "../serving-node.ts";
-import type { OperationMeter } from "../operation-meter.ts";
+import type { Principal } from "../pipeline/call.ts";
+import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protocol.ts";
+import type { Pipeline } from "../pipeline/pipeline.ts";
 import { PacedReads } from "../reads/paced-reads.ts";
 import { readEphemerals } from "../reads/read-access.ts";
 import type { Reads } from "../reads/reads.ts";
@@ -33,18 +33,11 @@ import { regionOf } from "../residency.ts";
 import { FramePacker } from "../streams/frame-packer.ts";
 import type { ScheduledStream, StreamScheduler } from "../streams/stream-scheduler.ts";
 import { stuckMs } from "../streams/stuck.ts";
-import { endSpan, type Traces, type TraceSpan } from "../traces/traces.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { WatchRegistry } from "../watches/watch-registry.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
-import {
-  largeBytesMin,
-  type LargeWrites,
-  patienceMs,
-  writtenBytes,
-} from "../writes/large-writes.ts";
 import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
-import { type BacklogOwner, RequestBacklog } from "./request-backlog.ts";
+import { type InputOwner, SessionInput } from "./session-input.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 
@@ -55,19 +48,10 @@ export interface StreamHost {
   readonly writes: Writes;
   readonly watches: WatchRegistry;
   readonly scheduler: StreamScheduler;
-  readonly bulk: BulkWork;
-  readonly largeWrites: LargeWrites;
+  readonly pipeline: Pipeline;
   readonly clock: Clock;
-  /** Counts operations; undefined when nothing measures them. */
-  readonly meter: OperationMeter | undefined;
-  /** Records traces; undefined when nothing does. */
-  readonly traces: Traces | undefined;
   /** Records what clients do; undefined when nothing keeps it. */
   readonly audit: CallAudit | undefined;
-  /** What each caller uses; undefined when callers have no limits of their own. */
-  readonly accounts: CallerAccounts | undefined;
-  /** The access rules are older than they allow: only nodes of the platform are served. */
-  readonly isOutdated: boolean;
   /** Opens or resumes the session of the stream's hello; ends in `welcome` or `farewell`. */
   open(stream: SessionStream, hello: IHello): void;
   /** Ends the stream's session, as its client asked. */
@@ -88,15 +72,7 @@ const pacedBytesMin = 1024 * 1024;
 const loadedBytesMin = 64 * 1024;
 /** Parts of its missed events that a resuming watch gets in one turn. */
 const catchUpsMax = 4;
-/** Requests that start as they arrive, until answers leave. Further ones are bulk work. */
-const atOnceMax = 64;
-/** The same while no interactive client is served. */
-const aloneMax = 128;
-/** While so many requests wait to start, further frames are not decoded. */
-const waitingRequestsMax = 1_024;
-/** Frames of this size may wait in memory, then the rest waits in the client. */
-const earlyBytesMax = 1024 * 1024;
-/** Time between two signs to a client whose large frame arrives in parts. */
+/** Time between two signs to a client whose input is delayed. Clients ask after longer silence. */
 const noticeMs = 500;
 /** Requests of one stream that may be open at a time. */
 const openRequestsMax = 16_384;
@@ -105,11 +81,12 @@ const openRequestsMax = 16_384;
  * One client stream: a session, or reads and watches only. A session's writes keep the order in
  * which the client issued them, and its reads wait for the writes before them.
  */
-export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStream, BacklogOwner {
+export class SessionStream
+  implements FrameHandler<IClientFrame>, ScheduledStream, FlowOwner, InputOwner
+{
   /** host:port of the client. */
   readonly address: string;
-  /** Who the client is, as `scheme:id`. The list may grow while the stream lasts. */
-  identities: readonly string[];
+  readonly flow: Flow;
   readonly #caller: Partial<Caller>;
   /** The session was opened for this very stream. */
   isFirst = false;
@@ -120,38 +97,21 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
   readonly #watches: SessionWatches;
   readonly #writes: SessionWrites;
   #hello: IHello | undefined;
-  #account: CallerAccount | undefined;
-  /** Frames that arrived before the welcome was sent, or while the client is held. */
-  #early: IClientFrame[] = [];
-  #earlyBytes = 0;
-  /** These frames and their requests. */
-  #earlyItems = 0;
-  #isHeld = false;
-  /** When the client last heard that a part of a frame has arrived. */
+  #principal: Principal;
+  readonly #input: SessionInput;
+  /** The latest request that was read, and when. */
+  #readId = 0;
+  #readAtMs = 0;
+  /** When the client last heard that its input is delayed. */
   #noticedAtMs = -Infinity;
-  /** When a request last started, and how long the next may wait without risk for the session. */
-  #startedAtMs = 0;
-  #patienceMs = Infinity;
   #welcomed = false;
-  #admitted = false;
   #open = 0;
-  readonly #load: ClientLoad;
-  /** Requests that have arrived since answers last left. */
-  #burst = 0;
-  /** Undefined until the first burst, which most streams never send. */
-  #backlog: RequestBacklog | undefined;
-  /** The client said goodbye behind its backlog. */
-  #isLeaving = false;
-  /** Ends of the operations that are timed, by request. */
-  readonly #timed = new OpenRequests<() => void>();
-  /** Spans of the operations that are recorded, by request; undefined until there is one. */
-  #spans: Map<number, TraceSpan> | undefined;
+  /** Open calls with a span; undefined until there is one. */
+  #traced: Set<MeridianCall> | undefined;
   /** Reads that wait until the client has taken what was sent before. */
   readonly #paced = new PacedReads(() => this.#holdsReads);
   /** Reads that have waited for a read index or a position, and then had to wait too. */
   readonly #ready = new PacedReads(() => this.#holdsReads);
-  /** Large answers wait for their turn as bulk work. */
-  #awaitsTurn = false;
   #closed = false;
   /** Unsent bytes when they last changed, while the client takes nothing. */
   #stuckBytes = 0;
@@ -166,13 +126,20 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.#caller = caller;
     this.#host = host;
     this.address = address;
-    this.identities = identities;
+    const way = caller.door ?? "session";
+    this.#principal = { way, identities, address, region: "", account: undefined };
     this.#stream = stream;
-    this.#load = new ClientLoad(host.bulk);
+    this.flow = (caller.door === undefined ? host.pipeline.admission : admitAll).flow(this);
+    this.#input = new SessionInput(this.flow, this);
     this.#watches = new SessionWatches(host, this.#packer, () => this.#flushSoon(), this);
-    this.#writes = new SessionWrites(host, this, this.#order, (id, response) =>
-      this.#settle(id, response),
+    this.#writes = new SessionWrites(host, this, this.#order, (call, response) =>
+      this.#settle(call, response),
     );
+  }
+
+  /** Who the client is, as `scheme:id`. The list may grow while the stream lasts. */
+  get identities(): readonly string[] {
+    return this.#principal.identities;
   }
 
   /** The session; 0 for a stream without one. */
@@ -187,16 +154,12 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   /** Region of the client: that of its certificate, or the one that it says it is in. */
   get region(): string {
-    return regionOf(this.#caller, this.#hello?.region ?? "");
+    return this.#principal.region;
   }
 
   /** Watches on this stream. */
   get watchCount(): number {
     return this.#watches.size;
-  }
-
-  get hasAnswers(): boolean {
-    return !this.#packer.isEmpty;
   }
 
   get isLoaded(): boolean {
@@ -210,39 +173,53 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   onFrame(frame: IClientFrame, byteLength = 0): void {
     if (this.#closed) return;
-    if (this.#hello === undefined) {
-      if (frame.hello === undefined) {
-        return this.farewell({
-          code: "BAD_ARGUMENTS",
-          message: "the first frame of a session stream must carry hello",
-        });
-      }
-      this.#hello = frame.hello;
-      this.identities = identitiesFor(this.identities, frame.hello);
-      this.#account = this.#host.accounts?.of(this.identities, this.address);
-      const refused = this.#account?.enter(this);
-      if (refused !== undefined) return this.farewell(refused);
-      this.#early.push(frame);
-      this.#earlyItems = 1 + frame.requests.length;
-      this.#host.open(this, frame.hello);
-    } else if (this.#admitted && !this.#isHeld && this.#early.length === 0) this.#handle(frame);
-    else this.#keepEarly(frame, byteLength);
+    const last = frame.requests.at(-1);
+    if (last !== undefined || this.#hello === undefined) {
+      this.#readId = last?.id ?? 0;
+      this.#readAtMs = this.#host.clock.nowMs();
+    }
+    if (this.#hello === undefined) this.#greet(frame.hello);
+    if (this.#closed) return;
+    this.#input.add(frame, byteLength);
+    if (this.#input.isOpen || this.#input.size <= openRequestsMax) return;
+    this.farewell({ code: "OVERLOADED", message: "wait for the welcome", retryAfterMs: 100 });
+  }
+
+  #greet(hello: IHello | undefined): void {
+    if (hello === undefined) {
+      const message = "the first frame of a session stream must carry hello";
+      return this.farewell({ code: "BAD_ARGUMENTS", message });
+    }
+    this.#hello = hello;
+    const { way, identities, address } = this.#principal;
+    const [own, region] = [identitiesFor(identities, hello), regionOf(this.#caller, hello.region)];
+    this.#principal = this.#host.pipeline.identify(way, own, address, region);
+    const refused = this.#principal.account?.enter(this);
+    if (refused === undefined) this.#host.open(this, hello);
+    else this.farewell(refused);
+  }
+
+  onPart(frameBytes: number): void {
+    if (this.#closed) return;
+    this.#input.onPart(frameBytes);
+    this.onDelayed();
   }
 
   /**
-   * A part of a large frame has arrived. On a slow link the rest takes many seconds, and the
-   * client's heartbeats wait behind it. So the session lives on, and the client hears that the node
-   * receives something. A node without a leader says nothing, so that the client tries another.
+   * The client's heartbeats wait behind other input: a large frame on a slow link, or work that is
+   * not admitted yet. So the node renews the session itself, and tells the client when it did. A
+   * node without a leader says nothing, so that the client tries another.
    */
-  onPart(): void {
+  onDelayed(): void {
     const { clock, member } = this.#host;
     const nowMs = clock.nowMs();
     if (this.#closed || nowMs - this.#noticedAtMs < noticeMs || !member.vouches) return;
     this.#noticedAtMs = nowMs;
-    // Only a client that was admitted has proved that the session is its own.
-    if (this.#admitted && this.session !== 0) member.touch(this.session);
-    this.#hurryIfLate(nowMs);
-    if (!this.#isBlocked) this.hold();
+    // Only a client that was welcomed has proved that the session is its own.
+    const isRenewed = this.#input.isOpen && this.session !== 0;
+    if (isRenewed) member.touch(this.session);
+    const renewal = { request: this.#readId, afterMs: Math.floor(nowMs - this.#readAtMs) };
+    if (!this.#isBlocked) this.#stream.send(isRenewed ? { renewal } : {});
   }
 
   /** The client has taken what was sent: the next part follows. */
@@ -253,18 +230,16 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   onClose(): void {
     this.#closed = true;
-    this.#account?.leave(this);
+    this.#principal.account?.leave(this);
     this.#watches.clear();
     this.#order.clear();
     this.#writes.close();
     this.#packer.clear();
     this.#paced.clear();
     this.#ready.clear();
-    this.#early = [];
-    this.#backlog?.clear();
-    this.#timed.clear();
-    for (const span of this.#spans?.values() ?? []) span.end("CONNECTION_LOST");
-    this.#spans = undefined;
+    this.#input.close();
+    for (const call of this.#traced ?? []) call.abandon();
+    this.#traced = undefined;
     this.#host.forget(this);
   }
 
@@ -279,43 +254,26 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     if (this.#closed) return;
     this.#packer.welcome(welcome);
     this.#welcomed = true;
-    this.#startedAtMs = this.#host.clock.nowMs();
-    this.#patienceMs = patienceMs(welcome.timeoutMs || Infinity);
     // Sent with the stream's next slice, as one turn may open a thousand sessions.
     this.#flushSoon();
   }
 
   /** Sends an empty frame, so that a client that waits knows it was heard. */
-  hold(): void {
+  keepWaiting(): void {
     if (!this.#closed) this.#stream.send({});
   }
 
-  /** Reads nothing more from the client, or goes on. */
   holdInput(isHeld: boolean): void {
-    if (this.#closed) return;
-    this.#isHeld = isHeld;
-    this.reassure();
-    if (isHeld) this.#paceInput();
-    // Not at once: other requests of the same frame may still have to be looked at.
-    else this.#host.clock.defer(() => this.#takeEarly());
+    if (!this.#closed) this.#stream.hold?.(isHeld);
   }
 
-  /** Heartbeats of a client that is held are not read, but that is no silence of either side. */
-  reassure(): void {
-    if (!this.#mayAnswer) return;
-    if (this.session !== 0) this.#host.member.touch(this.session);
-    this.#hurryIfLate(this.#host.clock.nowMs());
-    this.hold();
-  }
-
-  /** Only answers extend the lease that the client counts for itself. */
-  #hurryIfLate(nowMs: number): void {
-    if (nowMs - this.#startedAtMs > this.#patienceMs) this.#host.bulk.uploads.hurry();
+  afterWrites(run: () => void): void {
+    this.#order.afterWrites(run);
   }
 
   /** Tells the client that the zone table has a new version. A busy one hears of it by itself. */
   tellZones(zonesVersion: number): void {
-    if (this.#closed || !this.#admitted || !this.#mayAnswer || this.#isBlocked) return;
+    if (!this.#input.isOpen || !this.#mayAnswer || this.#isBlocked) return;
     this.#stream.send({ zonesVersion });
   }
 
@@ -334,23 +292,7 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
 
   /** Sends as much of what was collected as the client takes. */
   flush(): void {
-    if (this.#awaitsTurn) return this.#bound();
-    if (this.#packer.bytes - this.#packer.reportBytes <= loadedBytesMin) return this.#flushNow();
-    const { bulk } = this.#host;
-    this.#load.noteBulk();
-    if (!bulk.isContended || this.#isBlocked) return this.#flushNow();
-    this.#awaitsTurn = true;
-    bulk.add(() => {
-      this.#awaitsTurn = false;
-      const before = this.#stream.bufferedBytes;
-      this.#flushNow();
-      bulk.charge(Math.max(0, this.#stream.bufferedBytes - before));
-    });
-  }
-
-  #flushNow(): void {
     if (this.#closed) return;
-    this.#burst = 0;
     const { scheduler } = this.#host;
     this.#admit();
     if (!this.#mayAnswer) {
@@ -405,25 +347,9 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
    * welcome takes its early requests for not executed, and may repeat them in another session.
    */
   #admit(): void {
-    if (this.#admitted || !this.#welcomed || !this.#mayAnswer) return;
-    this.#admitted = true;
+    if (this.#input.isOpen || !this.#welcomed || !this.#mayAnswer) return;
     this.#send();
-    this.#takeEarly();
-  }
-
-  /** Handles the frames that had to wait, until one of them holds the client again. */
-  #takeEarly(): void {
-    if (!this.#admitted) return;
-    while (!this.#closed && !this.#isHeld) {
-      const frame = this.#early.shift();
-      if (frame === undefined) {
-        this.#earlyBytes = 0;
-        this.#earlyItems = 0;
-        return this.#paceInput();
-      }
-      this.#earlyItems -= 1 + frame.requests.length;
-      this.#handle(frame);
-    }
+    if (!this.#closed) this.#input.open();
   }
 
   /**
@@ -467,110 +393,46 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     this.onClose();
   }
 
-  #keepEarly(frame: IClientFrame, byteLength: number): void {
-    this.#early.push(frame);
-    this.#earlyBytes += byteLength;
-    this.#earlyItems += 1 + frame.requests.length;
-    this.#paceInput();
-    if (this.#earlyItems <= openRequestsMax) return;
-    this.farewell({ code: "OVERLOADED", message: "wait for the welcome", retryAfterMs: 100 });
-  }
-
-  /** Stops reading from the client while enough of its requests wait here, or goes on. */
-  #paceInput(): void {
-    const waiting = this.#earlyItems + (this.#backlog?.size ?? 0);
-    // Decoded requests that wait for long would be copied by every garbage collection.
-    const waitingMax = this.#host.bulk.isContended ? atOnceMax : waitingRequestsMax;
-    const isFull = waiting >= waitingMax || this.#earlyBytes > earlyBytesMax;
-    this.#stream.hold?.(this.#isHeld || isFull);
-  }
-
-  #handle(frame: IClientFrame): void {
+  start(frame: IClientFrame, requests: readonly IRequest[], isEnd: boolean): void {
     if (this.session !== 0) this.#host.member.touch(this.session);
     this.#writes.acknowledge(frame.acknowledged);
-    const { requests } = frame;
-    this.#burst += requests.length;
-    const first = requests.find(isWork);
-    if (first !== undefined && writtenBytes(first) >= largeBytesMin) this.#load.noteBulk();
-    else if (first !== undefined) this.#load.noteRequests(this.#open + requests.length);
-    if (this.#startsAtOnce) {
-      const nowMs = this.#host.clock.nowMs();
-      for (const request of requests) this.accept(request, nowMs);
-      if (frame.goodbye) this.#host.endSession(this);
-      return;
-    }
-    this.#isLeaving ||= frame.goodbye;
-    this.#backlog ??= new RequestBacklog(this.#host.bulk, this);
-    // What no stream may have open is refused at once, and does not pile up here.
-    this.#backlog.add(requests, openRequestsMax);
-    this.#paceInput();
+    const nowMs = this.#host.clock.nowMs();
+    for (const request of requests) this.#accept(request, nowMs);
+    if (isEnd && frame.goodbye) this.#host.endSession(this);
   }
 
-  /** Whether the requests that have just arrived are few enough to be no bulk work. */
-  get #startsAtOnce(): boolean {
-    if (this.#burst > aloneMax || (this.#backlog?.size ?? 0) > 0) return false;
-    const isFew = this.#burst <= atOnceMax && !this.#load.isNewBurst(this.#burst);
-    return isFew || !this.#host.bulk.isContended;
-  }
-
-  onBacklogStep(): void {
-    if (this.#closed) return;
-    // The client's heartbeats wait behind its backlog.
-    if (this.session !== 0) this.#host.member.touch(this.session);
-    this.#load.noteBulk();
-    this.#paceInput();
-    if (this.#isLeaving && this.#backlog?.size === 0) this.#host.endSession(this);
-  }
-
-  accept(asked: IRequest, nowMs: number): void {
-    this.#startedAtMs = nowMs;
-    const request =
-      this.#host.traces === undefined ? asked : this.#record(asked, this.#host.traces);
-    const timed = this.#host.meter?.begin(request);
-    if (timed !== undefined) this.#timed.set(request.id, timed);
-    const refused = this.#open >= openRequestsMax ? tooManyOpen : this.#account?.take(request);
-    const { isOutdated, member } = this.#host;
-    const denied = isOutdated ? refuseOutdated(member, this.identities) : undefined;
-    const refusal = denied ?? refused;
-    if (refusal !== undefined) return this.#refuse(request, refusal, denied !== undefined);
+  #accept(request: IRequest, nowMs: number): void {
+    const { pipeline, reads } = this.#host;
+    const call = pipeline.begin(meridianProtocol, this.#principal, request, request.traceparent);
+    if (call.isTraced) (this.#traced ??= new Set()).add(call);
+    const refusal = call.refusal ?? (this.#open >= openRequestsMax ? tooManyOpen : undefined);
     this.#open += 1;
-    if (this.#host.largeWrites.busy.size > 0) this.#writes.noteArrival(request);
-    if (isWrite(request)) return this.#writes.write(request);
-    if (request.ping !== undefined) return this.#settle(request.id, {});
-    const deadlineAtMs = this.#host.reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
-    if (this.#order.isSettled && !this.#paced.isHolding) this.#read(request, deadlineAtMs);
-    else this.#readLater(request, deadlineAtMs);
+    if (refusal !== undefined) return this.#refuse(call, refusal);
+    if (isWrite(request)) return this.#writes.write(call);
+    if (request.ping !== undefined) return this.#settle(call, {});
+    const deadlineAtMs = reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
+    if (this.#order.isSettled && !this.#paced.isHolding) this.#read(call, deadlineAtMs);
+    else this.#readLater(call, deadlineAtMs);
   }
 
-  #refuse(request: IRequest, refusal: Refusal, isDenied: boolean): void {
+  #refuse(call: MeridianCall, refusal: Refusal): void {
+    const { request } = call;
     if (isWrite(request)) {
       // A denied write does not come again, so no later one has to wait for it.
-      if (isDenied) this.#writes.letOthersPass(request);
+      if (refusal.code === "PERMISSION_DENIED") this.#writes.letOthersPass(request);
       else this.#writes.noteRefused(request);
     }
-    this.#answer(request.id, { error: encodeRefusal(refusal) });
+    this.#settle(call, { error: encodeRefusal(refusal) });
   }
 
-  #readLater(request: IRequest, deadlineAtMs: number): void {
+  #readLater(call: MeridianCall, deadlineAtMs: number): void {
     this.#order.afterWrites(() => {
       // The end of a watch that is still catching up goes first, or it would wait for itself.
-      const { unwatch } = request;
+      const { unwatch } = call.request;
       const isAtOnce = unwatch !== undefined && this.#watches.isLate(unwatch.watch);
-      if (!isAtOnce && this.#paced.isHolding) {
-        this.#paced.add(() => this.#read(request, deadlineAtMs));
-        return;
-      }
-      this.#read(request, deadlineAtMs);
+      if (!isAtOnce && this.#paced.isHolding) this.#paced.add(() => this.#read(call, deadlineAtMs));
+      else this.#read(call, deadlineAtMs);
     });
-  }
-
-  /** Begins the span of a request that is recorded: what is done for it belongs below that. */
-  #record(request: IRequest, traces: Traces): IRequest {
-    const span = traces.request(request);
-    if (span === undefined) return request;
-    this.#spans ??= new Map();
-    this.#spans.set(request.id, span);
-    return { ...request, traceparent: span.traceparent };
   }
 
   /** Whether missed events have to leave first, or the client takes its answers slowly. */
@@ -579,79 +441,50 @@ export class SessionStream implements FrameHandler<IClientFrame>, ScheduledStrea
     return this.#packer.bytes + this.#stream.bufferedBytes > pacedBytesMin;
   }
 
-  #read(request: IRequest, deadlineAtMs: number): void {
-    const { id, watch, unwatch } = request;
-    if (unwatch !== undefined) return this.#unwatch(id, unwatch.watch);
-    const { reads } = this.#host;
-    const { tree } = this.#host.member;
-    if (watch === undefined) {
-      if (request.ephemerals !== undefined) {
-        const own = readEphemerals(tree, this, request.ephemerals);
-        return this.#settleRead(request, own);
-      }
-      const respond = (response: Encodable<IResponse>): void => this.#settleRead(request, response);
-      return reads.execute(request, this, deadlineAtMs, respond, this.#ready);
+  #read(call: MeridianCall, deadlineAtMs: number): void {
+    const { watch, unwatch, ephemerals, after } = call.request;
+    const { reads, member } = this.#host;
+    if (unwatch !== undefined) {
+      this.#watches.end(unwatch.watch);
+      return this.#settle(call, {});
     }
-    const refused = this.#watches.refuse(watch) ?? this.#account?.refuseWatch();
-    if (refused !== undefined) return this.#settle(id, { error: encodeRefusal(refused) });
-    reads.reach(watch.path, request.after, deadlineAtMs, (refusal) => {
+    if (ephemerals !== undefined) {
+      return this.#settle(call, readEphemerals(member.tree, this, ephemerals));
+    }
+    if (watch === undefined) {
+      const respond = (response: Encodable<IResponse>): void => this.#settle(call, response);
+      return reads.execute(call.request, call.caller, deadlineAtMs, respond, this.#ready);
+    }
+    const refused = this.#watches.refuse(watch) ?? call.caller.account?.refuseWatch();
+    if (refused !== undefined) return this.#refuse(call, refused);
+    reads.reach(watch.path, after, deadlineAtMs, (refusal) => {
       if (this.#closed) return;
-      if (refusal === undefined) this.#watch(id, watch);
-      else this.#settle(id, { error: encodeRefusal(refusal) });
+      if (refusal !== undefined) this.#refuse(call, refusal);
+      // Another watch may have been opened while this one waited for a position.
+      else if (this.#watches.isCatchingUp) this.#paced.add(() => this.#openWatch(call, watch));
+      else this.#openWatch(call, watch);
     });
   }
 
-  #settleRead(request: IRequest, response: Encodable<IResponse>): void {
-    if (response.error !== undefined) this.#host.audit?.note(this, request, response);
-    this.#settle(request.id, response);
-  }
-
-  #watch(id: number, watch: IWatch): void {
-    if (this.#watches.isCatchingUp) {
-      // Another watch was opened while this one waited for a position.
-      this.#paced.add(() => this.#openWatch(id, watch));
-      return;
-    }
-    this.#openWatch(id, watch);
-  }
-
-  #openWatch(id: number, watch: IWatch): void {
+  #openWatch(call: MeridianCall, watch: IWatch): void {
     const { member, scheduler, reads } = this.#host;
+    const { id } = call.request;
     const refusal = this.#watches.open(id, watch);
-    if (refusal !== undefined) return this.#settle(id, { error: encodeRefusal(refusal) });
-    this.#settle(id, { index: member.tree.appliedIndex });
+    if (refusal !== undefined) return this.#refuse(call, refusal);
+    this.#settle(call, { index: member.tree.appliedIndex });
     this.#watches.catchUp(scheduler.windowBytes);
     reads.doubt(watch.path, watch.from, () => this.#watches.fork(id, watch.path));
   }
 
-  #unwatch(id: number, watched: number): void {
-    this.#watches.end(watched);
-    this.#settle(id, {});
-  }
-
-  #settle(id: number, response: Encodable<IResponse>): void {
+  #settle(call: MeridianCall, response: Encodable<IResponse>): void {
     this.#open -= 1;
-    this.#answer(id, response);
-  }
-
-  #answer(id: number, response: Encodable<IResponse>): void {
+    invariant(this.#open >= 0, "a request has one response");
+    this.#traced?.delete(call);
+    call.end(response);
     if (this.#closed) return;
-    this.#meter(id, response);
-    this.#account?.answered(response);
+    const { id } = call.request;
     this.#packer.respond(response.id === id ? response : { ...response, id });
     this.#flushSoon();
-  }
-
-  #meter(id: number, response: Encodable<IResponse>): void {
-    const { error } = response;
-    if (error?.code !== undefined) this.#host.meter?.refuse(error.code);
-    if (this.#spans !== undefined) {
-      endSpan(this.#spans.get(id), response);
-      this.#spans.delete(id);
-    }
-    if (this.#timed.size === 0) return;
-    this.#timed.get(id)?.();
-    this.#timed.delete(id);
   }
 }
 
@@ -660,10 +493,6 @@ const tooManyOpen: Refusal = {
   message: `more than ${openRequestsMax} operations are open on this stream`,
   retryAfterMs: 50,
 };
-
-function isWork({ ping }: IRequest): boolean {
-  return ping === undefined;
-}
 
 function isWrite(request: IRequest): boolean {
   return (

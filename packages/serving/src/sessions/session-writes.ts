@@ -1,22 +1,13 @@
 import type { Command, Operation } from "@meridian/tree";
 import type { Encodable, IRequest, IResponse } from "@meridian/wire";
-import type { CallAudit } from "../access/call-audit.ts";
+import type { MeridianCall } from "../pipeline/meridian-protocol.ts";
 import { encodeResult } from "../codec/answer-codec.ts";
 import { encodeCommand, operationOf } from "../codec/command-codec.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { Reads } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
-import { soundTraceparent } from "../traces/traces.ts";
 import type { WriteOutcome } from "../writes/offered-write.ts";
 import type { WriteGate } from "../writes/write-gate.ts";
-import {
-  type HeldClient,
-  largeBytesMin,
-  type LargeWrites,
-  type StreamWrites,
-  withoutData,
-  writtenBytes,
-} from "../writes/large-writes.ts";
 import { encodeWriteRefusal, type WriteRefusal } from "../writes/write-check.ts";
 import { defaultDeadlineMs, queueFull, refuseSize, type Writes } from "../writes/writes.ts";
 import type { SessionOrder } from "./session-order.ts";
@@ -26,19 +17,12 @@ export interface WritingNode {
   readonly member: ServingNode;
   readonly reads: Reads;
   readonly writes: Writes;
-  readonly audit: CallAudit | undefined;
-  readonly largeWrites: LargeWrites;
 }
 
 /** The stream that a session's writes come by. */
-export interface WritingStream extends HeldClient {
+export interface WritingStream {
   readonly session: number;
   readonly attachment: number;
-  readonly region: string;
-  /** Who the client is, as `scheme:id`. */
-  readonly identities: readonly string[];
-  /** host:port of the client. */
-  readonly address: string;
 }
 
 const unknownWrite: Refusal = {
@@ -60,9 +44,8 @@ export class SessionWrites {
   readonly #node: WritingNode;
   readonly #stream: WritingStream;
   readonly #order: SessionOrder;
-  readonly #settle: (id: number, response: Encodable<IResponse>) => void;
+  readonly #settle: (call: MeridianCall, response: Encodable<IResponse>) => void;
   readonly #gate: WriteGate;
-  readonly #large: StreamWrites;
   #acknowledged = 0;
   /** First write that was refused for now; Infinity if there is none. */
   #refusedFrom = Infinity;
@@ -80,14 +63,13 @@ export class SessionWrites {
     node: WritingNode,
     stream: WritingStream,
     order: SessionOrder,
-    settle: (id: number, response: Encodable<IResponse>) => void,
+    settle: (call: MeridianCall, response: Encodable<IResponse>) => void,
   ) {
     this.#node = node;
     this.#stream = stream;
     this.#order = order;
     this.#settle = settle;
     this.#gate = node.writes.gate();
-    this.#large = node.largeWrites.of(stream);
   }
 
   /** The session was opened for this very stream, so all its writes are new. */
@@ -100,11 +82,10 @@ export class SessionWrites {
     this.#acknowledged = Math.max(this.#acknowledged, sequence);
   }
 
-  /** The stream has ended: nothing more is submitted or answered. */
+  /** The stream has ended: nothing more is submitted. */
   close(): void {
     this.#closed = true;
     this.#gate.clear();
-    this.#large.close();
   }
 
   /** Notes a write that was refused for now, so that no later one overtakes it. */
@@ -112,25 +93,20 @@ export class SessionWrites {
     if (sequence > 0) this.#refusedFrom = Math.min(this.#refusedFrom, sequence);
   }
 
-  /** A request has come while large writes are on their way. */
-  noteArrival(request: IRequest): void {
-    const isSmall = request.ping === undefined && bytesOf(request) < largeBytesMin;
-    if (isSmall) this.#large.noteSmall();
-  }
-
   /** Checks a write and submits it. */
-  write(request: IRequest): void {
+  write(call: MeridianCall): void {
+    const { request, caller } = call;
     const operation = operationOf(request);
-    const refusal = this.#refuse(request, operation);
+    const refusal = this.#refuse(call, operation);
     if (refusal !== undefined || operation === undefined) {
       this.letOthersPass(request);
-      return this.#settle(request.id, encodeWriteRefusal(refusal ?? unknownWrite, operation));
+      return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
     }
     const { sequence } = request;
     // A repeated write may still be in the log through another node: only the log knows its fate.
     const isNew = sequence >= this.#newFrom;
     if (isNew) this.#newFrom = sequence + 1;
-    const { session, attachment, identities } = this.#stream;
+    const { session, attachment } = this.#stream;
     // Written out, because a copy by spread takes as long as all checks of a write.
     const command: Command = {
       session,
@@ -138,29 +114,31 @@ export class SessionWrites {
       acknowledged: this.#acknowledged,
       timeMs: this.#node.writes.wallMs(),
       attachment,
-      identities,
+      identities: caller.identities,
       operation,
     };
     const ticket = this.#order.begin();
-    this.#large.begin(bytesOf(request));
-    if (this.#gate.concerns(command)) this.#offer(request, command, ticket, isNew);
-    else this.#submit(request, command, ticket);
+    if (this.#gate.concerns(command)) this.#offer(call, command, ticket, isNew);
+    else this.#submit(call, command, ticket);
   }
 
   /** Submits a write once the gate lets it pass. */
-  #offer(request: IRequest, command: Command, ticket: number, isNew: boolean): void {
+  #offer(call: MeridianCall, command: Command, ticket: number, isNew: boolean): void {
     this.#gate.offer({
       command,
       mayRefuse: () => isNew && this.#submitted === 0,
-      pass: () => this.#submit(request, command, ticket),
+      pass: () => this.#submit(call, command, ticket),
       refuse: (refused) => {
-        this.letOthersPass(request);
-        this.#end(request, ticket, encodeResult(refused));
+        this.letOthersPass(call.request);
+        this.#end(call, ticket, encodeResult(refused));
       },
     });
   }
 
-  #refuse(request: IRequest, operation: Operation | undefined): WriteRefusal | undefined {
+  #refuse(
+    { request, caller }: MeridianCall,
+    operation: Operation | undefined,
+  ): WriteRefusal | undefined {
     if (this.#stream.session === 0) {
       const message = "writes need a session: say hello with a session id, or use unary methods";
       return { code: "BAD_ARGUMENTS", message };
@@ -168,7 +146,7 @@ export class SessionWrites {
     const overtaking = this.#refuseOvertaking(request);
     if (overtaking !== undefined) return overtaking;
     if (operation === undefined || request.sequence === 0) return unknownWrite;
-    const refusal = this.#node.writes.check(operation, this.#stream.region);
+    const refusal = this.#node.writes.check(operation, caller.region);
     // A repeated write may have been applied before its zone moved: only the log knows its fate.
     const isNew = request.sequence >= this.#newFrom;
     if (refusal?.code !== "MOVED" || isNew) return refusal;
@@ -189,14 +167,15 @@ export class SessionWrites {
     return { code: "OVERLOADED", message, retryAfterMs: 50 };
   }
 
-  #submit(request: IRequest, command: Command, ticket: number): void {
+  #submit(call: MeridianCall, command: Command, ticket: number): void {
     if (this.#closed) return;
+    const { request, traceparent } = call;
     const { member, reads } = this.#node;
     const { sequence, session, attachment = 0 } = command;
     const bytes = encodeCommand(command, member.lacking);
     const refused = this.#refuseOvertaking(request) ?? refuseSize(bytes);
     if (refused !== undefined) {
-      return this.#end(request, ticket, { error: encodeRefusal(refused) });
+      return this.#end(call, ticket, { error: encodeRefusal(refused) });
     }
     const isTaken = member.submit({
       session,
@@ -204,9 +183,9 @@ export class SessionWrites {
       attachment,
       repeatable: true,
       bytes,
-      traceparent: request.traceparent === "" ? "" : soundTraceparent(request.traceparent),
+      traceparent,
       deadlineAtMs: reads.deadlineAtMs(request, defaultDeadlineMs),
-      done: this.#outcomeOf(request, ticket),
+      done: (outcome) => this.#onOutcome(call, ticket, outcome),
     });
     if (isTaken) {
       this.#submitted += 1;
@@ -214,42 +193,21 @@ export class SessionWrites {
       return;
     }
     this.noteRefused(request);
-    this.#end(request, ticket, { error: encodeRefusal(queueFull(member)) });
+    this.#end(call, ticket, { error: encodeRefusal(queueFull(member)) });
   }
 
-  /** What to do with the outcome. It must not keep a large frame in memory until then. */
-  #outcomeOf(request: IRequest, ticket: number): (outcome: WriteOutcome) => void {
-    if (bytesOf(request) >= largeBytesMin) return this.#outcomeOfLarge(request, ticket);
-    return (outcome) => this.#onOutcome(request, ticket, outcome);
-  }
-
-  #outcomeOfLarge(request: IRequest, ticket: number): (outcome: WriteOutcome) => void {
-    const bytes = bytesOf(request);
-    const rest = withoutData(request);
-    return (outcome) => {
-      this.#large.end(bytes);
-      this.#onOutcome(rest, ticket, outcome);
-    };
-  }
-
-  #onOutcome(request: IRequest, ticket: number, outcome: WriteOutcome): void {
+  /** A write is audited even if its stream has ended meanwhile. */
+  #onOutcome(call: MeridianCall, ticket: number, outcome: WriteOutcome): void {
+    const { request } = call;
     this.#submitted -= 1;
-    if (this.#closed) return;
     // The client will repeat it under its number, and no later write may overtake it until then.
     const isDone = outcome.kind === "applied" || outcome.kind === "short";
     if (!isDone) this.noteRefused(request);
-    this.#end(request, ticket, this.#node.writes.responseOf(outcome, request.id));
+    this.#end(call, ticket, this.#node.writes.responseOf(outcome, request.id));
   }
 
-  #end(request: IRequest, ticket: number, response: Encodable<IResponse>): void {
-    this.#large.end(bytesOf(request));
-    this.#node.audit?.note(this.#stream, request, response);
-    this.#settle(request.id, response);
+  #end(call: MeridianCall, ticket: number, response: Encodable<IResponse>): void {
+    this.#settle(call, response);
     this.#order.end(ticket);
   }
-}
-
-/** Data that a request writes. Most writes set one node, and take no further look. */
-function bytesOf(request: IRequest): number {
-  return request.set === undefined ? writtenBytes(request) : request.set.data.byteLength;
 }

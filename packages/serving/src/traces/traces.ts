@@ -1,4 +1,4 @@
-import { type Encodable, errorCodeName, type IRequest, type IResponse } from "@meridian/wire";
+import type { OperationName } from "../operation-meter.ts";
 
 /** A span that is being recorded: some work on one operation, and its place in the trace. */
 export interface TraceSpan {
@@ -26,8 +26,8 @@ export type TraceStep =
  * They never hold paths or data, which may have to stay in their region.
  */
 export interface Traces {
-  /** Begins the span of a client's request; undefined if it is not recorded. */
-  request(request: IRequest): TraceSpan | undefined;
+  /** Begins the span of a request that came by a way in; undefined if it is not recorded. */
+  request(operation: OperationName, traceparent: string, way: string): TraceSpan | undefined;
   /** Begins the span of a step. `index` is that of the log entry. */
   step(step: TraceStep, traceparent: string, index?: number): TraceSpan;
 }
@@ -37,33 +37,6 @@ export interface TracedChange {
   /** Index in the log of the node's own cluster. */
   readonly index: number;
   readonly traceparent: string;
-}
-
-/** The trace of a call, whether this node records it or only hands it on. */
-export interface TracedCall {
-  /** Context for what is done for the call; "" if nothing is recorded. */
-  readonly traceparent: string;
-  /** Ends the span of the call. */
-  end(response: Encodable<IResponse>): void;
-}
-
-/** Begins the span of a call without a session. Its trace may come as the header `traceparent`. */
-export function traceCall(
-  traces: Traces | undefined,
-  request: IRequest,
-  header: string = "",
-): TracedCall {
-  const given = soundTraceparent(request.traceparent === "" ? header : request.traceparent);
-  const span = traces?.request({ ...request, traceparent: given });
-  return {
-    traceparent: span?.traceparent ?? given,
-    end: (response) => endSpan(span, response),
-  };
-}
-
-/** Ends the span of a request with the outcome of its response. */
-export function endSpan(span: TraceSpan | undefined, { error }: Encodable<IResponse>): void {
-  span?.end(error?.code === undefined ? undefined : errorCodeName(error.code));
 }
 
 const form = /^00-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;

@@ -143,7 +143,7 @@ export class SessionWatches implements WatchSink {
   /** Ends the watches that the caller may not have any more. */
   revoke(): void {
     for (const watch of this.#watches.values()) {
-      const refusal = this.access.refuse(watch);
+      const refusal = this.access.revoke(watch);
       if (refusal !== undefined) this.fail(watch, refusal);
     }
   }

@@ -44,22 +44,23 @@ export class StandaloneWatch implements WatchSink, WatchHandler, ScheduledStream
     this.#onEnd = onEnd;
   }
 
-  /** Opens the watch. */
-  open(request: IWatch): void {
+  /** Opens the watch, or says why it cannot be opened. */
+  open(request: IWatch): Refusal | undefined {
     const { watches, member } = this.#source;
     const refused = this.access.refuse(request);
-    if (refused !== undefined) return this.close(refused);
+    if (refused !== undefined) return refused;
     const own = positionOf(this.#source.member);
     const outcome = watches.open(watchId, request, member.tree, own, this);
-    if (!outcome.ok) return this.close(outcome.refusal);
+    if (!outcome.ok) return outcome.refusal;
     this.#watch = outcome.watch;
     this.#catchUp = outcome.catchUp;
     this.flush();
+    return undefined;
   }
 
   /** Ends the watch if the caller may not have it any more. */
   revoke(): void {
-    const refused = this.#watch && this.access.refuse(this.#watch);
+    const refused = this.#watch && this.access.revoke(this.#watch);
     if (refused !== undefined) this.close(refused);
   }
 

@@ -30,10 +30,15 @@ export class WatchAccess {
     this.#caller = caller;
   }
 
-  /** The refusal to open a watch now, or to keep it open. */
+  /** The refusal to open a watch. The pipeline audits it with the request. */
   refuse(watch: GuardedWatch): Refusal | undefined {
     const outdated = refuseOutdated(this.#source.member, this.#caller.identities);
-    return this.#audited(watch, outdated ?? this.#refuseOwn(watch, watch));
+    return outdated ?? this.#refuseOwn(watch, watch);
+  }
+
+  /** The refusal to keep a watch open. */
+  revoke(watch: GuardedWatch): Refusal | undefined {
+    return this.#audited(watch, this.refuse(watch));
   }
 
   /** Whether a watch may not report a node. */

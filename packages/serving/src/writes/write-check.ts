@@ -99,7 +99,7 @@ function refuseOwner(
 }
 
 /** Refuses a write that a member of an earlier release could not read in the log. */
-export function refuseUnreadable(
+function refuseUnreadable(
   { place, lacking }: Pick<ServingNode, "place" | "lacking">,
   operation: Operation,
 ): Refusal | undefined {

@@ -16,11 +16,18 @@ import { checkWrite, encodeWriteRefusal, type WriteRefusal, writtenPaths } from 
 export const defaultDeadlineMs = 30_000;
 
 /** A write without a session, and the caller's region. */
-interface UnnumberedWrite extends Pick<Command, "operation" | "identities"> {
+export interface UnnumberedWrite extends Pick<Command, "operation" | "identities"> {
   readonly region: string;
   /** Context of the recorded trace that it belongs to. Default "": none. */
   readonly traceparent?: string | undefined;
 }
+
+/** The outcome of a write without a session, which may be refused before it is proposed. */
+export type UnnumberedOutcome =
+  | WriteOutcome
+  | { readonly kind: "refused"; readonly refusal: WriteRefusal }
+  /** The tree would refuse it. */
+  | Refused;
 
 /** Takes writes for the log of a node's cluster, and turns their outcomes into responses. */
 export class Writes {
@@ -90,27 +97,37 @@ export class Writes {
     }
   }
 
-  /** Executes a write of a caller in `region` without a session. It is tried once. */
+  /** Executes a write without a session, and responds in Meridian's protocol. */
   execute(
-    { operation, identities = [], region, traceparent }: UnnumberedWrite,
+    write: UnnumberedWrite,
     deadlineAtMs: number,
     done: (response: Encodable<IResponse>) => void,
   ): void {
-    const refusal = this.check(operation, region);
-    if (refusal !== undefined) return done(encodeWriteRefusal(refusal, operation));
-    const finish = (outcome: WriteOutcome): void => done(this.responseOf(outcome, 0));
+    this.propose(write, deadlineAtMs, (outcome) => {
+      if (outcome.kind === "refused") done(encodeWriteRefusal(outcome.refusal, write.operation));
+      else done(outcome.kind === "failed" ? encodeResult(outcome) : this.responseOf(outcome, 0));
+    });
+  }
+
+  /** Checks a write of a caller in `region` without a session, and tries it once. */
+  propose(
+    { operation, identities = [], region, traceparent }: UnnumberedWrite,
+    deadlineAtMs: number,
+    done: (outcome: UnnumberedOutcome) => void,
+  ): void {
+    const unfit = this.check(operation, region);
+    if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     const pass = (): void => {
-      const refused = this.#member.serving
-        ? this.#submit({ operation, identities, traceparent }, deadlineAtMs, finish)
+      const refusal = this.#member.serving
+        ? this.#submit({ operation, identities, traceparent }, deadlineAtMs, done)
         : noLeader(this.#member);
-      if (refused !== undefined) done({ error: encodeRefusal(refused) });
+      if (refusal !== undefined) done({ kind: "refused", refusal });
     };
     const timeMs = this.wallMs();
     const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs, identities };
     const command = { ...issued, operation };
-    const refuse = (refused: Refused): void => done(encodeResult(refused));
     // Writes without a session have no order among each other, so each gets its own gate.
-    this.gate().offer({ command, mayRefuse: () => true, pass, refuse });
+    this.gate().offer({ command, mayRefuse: () => true, pass, refuse: done });
   }
 
   /** Puts a command of the node itself into the log, such as the opening of a session. */

@@ -1,8 +1,9 @@
-import { type AcceptedStream, BulkWork } from "@meridian/transport";
+import type { AcceptedStream } from "@meridian/transport";
 import type { Encodable, IClientFrame, IServerFrame } from "@meridian/wire";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
+import { Pipeline } from "../../src/pipeline/pipeline.ts";
+import type { ServingNode } from "../../src/serving-node.ts";
 import { SessionStream, type StreamHost } from "../../src/sessions/session-stream.ts";
-import { LargeWrites } from "../../src/writes/large-writes.ts";
 import { VirtualClock } from "../harness/index.ts";
 
 const session = 7;
@@ -19,11 +20,10 @@ function scene() {
     vouches: true,
     touch: (id: number) => void (id === session && touchedAtMs.push(clock.nowMs())),
   };
-  const bulk = new BulkWork(clock);
+  const pipeline = new Pipeline(member as ServingNode, clock as never, Math.random, {}, {});
   const host = {
     member,
     clock,
-    largeWrites: new LargeWrites(clock, bulk.uploads),
     writes: { gate: () => ({ clear: () => undefined }) },
     scheduler: {
       windowBytes: 1_000,
@@ -31,7 +31,7 @@ function scene() {
       sent: () => undefined,
       block: () => undefined,
     },
-    bulk,
+    pipeline,
     open: () => undefined,
     forget: () => undefined,
   } as unknown as StreamHost;
@@ -52,7 +52,7 @@ function scene() {
   /** Parts of a large frame arrive for so long. */
   const receive = (forMs: number): void => {
     for (let passedMs = 0; passedMs < forMs; passedMs += 50) {
-      own.onPart();
+      own.onPart(1_000_000);
       clock.jump(50);
     }
   };
@@ -66,7 +66,7 @@ function scene() {
     }
     return clock.nowMs() - sinceMs;
   };
-  return { bulk, member, sent, touchedAtMs, admit, receive, noticeStuck };
+  return { member, sent, touchedAtMs, admit, receive, noticeStuck };
 }
 
 test("a session lives while a large frame arrives, and its client hears of it", () => {
@@ -74,7 +74,7 @@ test("a session lives while a large frame arrives, and its client hears of it", 
   admit();
   receive(2_000);
   expect(touchedAtMs).toEqual([0, 500, 1_000, 1_500]);
-  expect(sent).toEqual([{}, {}, {}, {}]);
+  expect(sent).toEqual(touchedAtMs.map((afterMs) => ({ renewal: { request: 0, afterMs } })));
 });
 
 test("before its hello, a client hears that its frame arrives, and no session lives by it", () => {
@@ -82,16 +82,6 @@ test("before its hello, a client hears that its frame arrives, and no session li
   receive(1_000);
   expect(touchedAtMs).toEqual([]);
   expect(sent).toEqual([{}, {}]);
-});
-
-test("large messages stop yielding long before the session of a waiting client ends", () => {
-  const { bulk, admit, receive } = scene();
-  const hurry = vi.spyOn(bulk.uploads, "hurry");
-  admit(8_500);
-  receive(1_500);
-  expect(hurry).not.toHaveBeenCalled();
-  receive(600);
-  expect(hurry).toHaveBeenCalled();
 });
 
 test("a node without a leader lets clients with large frames leave", () => {

@@ -7,6 +7,7 @@ import {
   type IExecuteResponse,
   type IRequest,
 } from "@meridian/wire";
+import { largeMessageBytes } from "../flow.ts";
 import type { CoordinationHandlers } from "../service.ts";
 import type { Caller } from "../streams/stream.ts";
 import { unaryCall, type UnaryCall } from "./unary-call.ts";
@@ -42,8 +43,6 @@ export function coordinationCalls(handlers: CoordinationHandlers): readonly Unar
 
 type Answer = Encodable<IExecuteResponse>;
 
-/** Values of this size are sent as bulk work. */
-const largeBytesMin = 32 * 1024;
 const DEADLINE_MS_MAX = 0xffff_ffff;
 const NO_OPERATION = Request.decode(new Uint8Array(0));
 
@@ -67,7 +66,7 @@ async function answer(
 }
 
 function hasLargeValue({ response }: Answer): boolean {
-  return (response?.node?.data?.byteLength ?? 0) >= largeBytesMin;
+  return (response?.node?.data?.byteLength ?? 0) >= largeMessageBytes;
 }
 
 /** Whether a request contains an operation with a single answer. */

@@ -66,7 +66,7 @@ export class ClientBytes implements ByteStream {
     if (internals === undefined || internals.unpushedReadMessages.length > 0) return;
     this.#direct = new MessageStream(internals.http2Stream, this.#messageBytesMax, {
       received: (bytes) => events.received(bytes),
-      moved: () => events.moved?.(),
+      moved: (messageBytes) => events.moved?.(messageBytes),
       refused: (why) => {
         const { code, details } = faultStatus(why, this.#messageBytesMax);
         internals.cancelWithStatus(code, details);

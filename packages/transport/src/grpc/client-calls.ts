@@ -1,8 +1,9 @@
-import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
 import { CoordinationService, type Method } from "@meridian/wire";
 import { machineClock } from "../clock.ts";
-import type { BulkWork } from "../pace/bulk-work.ts";
-import { CallPace } from "../pace/call-pace.ts";
+import { type AdmissionControl, type Flow, requestCost } from "../flow.ts";
+import { provedBy } from "../identity/proved-identities.ts";
+import { proofOf } from "./admission/proof.ts";
 import { serverInternals } from "./internals.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
 
@@ -12,33 +13,36 @@ const briefPaths: ReadonlySet<string> = new Set(
     .filter(({ responseStream }) => !responseStream)
     .map(({ path }) => path),
 );
-/** Watches that follow each other within this time count as one burst. */
-const burstMs = 250;
 
 type StreamEvent = [stream: ServerHttp2Stream, headers: IncomingHttpHeaders, ...rest: unknown[]];
 
 /**
- * Lets bursts of calls without a session, and their large answers, take turns as bulk work. A call
- * waits before grpc-js sees it, because grpc-js causes most of its cost. Streams of sessions never
- * wait here: after a failover, their timeouts are running.
+ * Admits calls without a session, and their large answers. A call waits before grpc-js sees it,
+ * because grpc-js causes most of its cost. Streams of peers never wait, and a session stream has a
+ * flow of its own.
  */
 export class ClientCalls {
-  readonly #paces = new WeakMap<Http2Session, CallPace>();
-  readonly #bulk: BulkWork | undefined;
+  readonly #flows = new WeakMap<object, Flow>();
+  readonly #admission: AdmissionControl;
 
-  /** Without `bulk`, everything runs at once. */
-  constructor(bulk: BulkWork | undefined) {
-    this.#bulk = bulk;
+  constructor(admission: AdmissionControl) {
+    this.#admission = admission;
+  }
+
+  /** Opens the flow of a new connection. */
+  flowOf(session: ServerHttp2Session): Flow {
+    const { from, identity } = proofOf(session);
+    const address = `${from}:${session.socket.remotePort ?? 0}`;
+    const flow = this.#admission.flow({ address, identities: provedBy(identity) });
+    this.#flows.set(session, flow);
+    session.once("close", () => flow.close());
+    return flow;
   }
 
   /** Takes over the streams of a new connection. Call it after all others have begun to listen. */
-  watch(session: Http2Session, bounds: StreamBounds): void {
+  watch(session: ServerHttp2Session, flow: Flow, bounds: StreamBounds): void {
     const streams = new OpenStreams(session, bounds, () => machineClock.nowMs());
-    const pace = this.#bulk && new CallPace(this.#bulk);
-    if (pace !== undefined) this.#paces.set(session, pace);
-    session.once("close", () => pace?.clear());
     const listeners = session.rawListeners("stream");
-    const burst = { atMs: -Infinity, watches: 0 };
     session.removeAllListeners("stream").on("stream", (...event: StreamEvent) => {
       const [stream, { ":path": path = "" }] = event;
       const isBrief = briefPaths.has(path);
@@ -49,23 +53,15 @@ export class ClientCalls {
         if (isWatch) streams.countGradually(stream);
         for (const listener of listeners) listener.apply(session, event);
       };
-      if (pace === undefined || !(isBrief || isWatch)) return begin();
-      if (isWatch) {
-        const nowMs = machineClock.nowMs();
-        burst.watches = nowMs - burst.atMs < burstMs ? burst.watches + 1 : 1;
-        burst.atMs = nowMs;
-      }
-      stream.on("error", ignore);
-      pace.start(isBrief ? streams.brief : burst.watches, begin);
+      if (!isBrief && !isWatch) begin();
+      else if (!flow.run(requestCost, begin)) stream.on("error", ignore);
     });
   }
 
-  /** Sends a large answer of a call in its turn. */
+  /** Sends a large answer of a call in its turn. Does nothing if the connection is gone. */
   later(call: object, send: () => void, bytes: number): void {
     const { session } = serverInternals(call).stream;
-    const pace = session && this.#paces.get(session);
-    if (pace === undefined) send();
-    else pace.later(send, bytes);
+    if (session !== undefined) this.#flows.get(session)?.run(bytes, send);
   }
 }
 

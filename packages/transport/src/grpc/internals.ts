@@ -8,7 +8,6 @@ import type {
   Settings,
 } from "node:http2";
 import type { Socket } from "node:net";
-import { types } from "node:util";
 import type { Server } from "@grpc/grpc-js";
 
 /**
@@ -78,30 +77,6 @@ interface SocketHandle {
   readonly writeQueueSize: number;
   /** The handle below the encryption. */
   readonly _parent?: SocketHandle;
-  readStart(): number;
-  readStop(): number;
-}
-
-/** Whether the bytes of a connection are read from the operating system. */
-export interface SocketReading {
-  /** Something that was written waits to be sent. */
-  readonly isWriting: boolean;
-  stop(): void;
-  start(): void;
-}
-
-/** Controls the reading of a connection, which HTTP/2 sessions of Node keep to themselves. */
-export function readingOf(session: Http2Session): SocketReading {
-  const handle = (): SocketHandle | undefined =>
-    session.destroyed ? undefined : handleOf(session);
-  return {
-    get isWriting() {
-      const own = handle();
-      return ((own?._parent ?? own)?.writeQueueSize ?? 0) > 0;
-    },
-    stop: () => void handle()?.readStop(),
-    start: () => void handle()?.readStart(),
-  };
 }
 
 /**
@@ -113,28 +88,10 @@ export function trafficOf(session: Http2Session): {
   readonly taken: number;
   readonly waiting: number;
 } {
-  const handle = handleOf(session);
+  const { _handle: handle } = session.socket as { readonly _handle?: SocketHandle | null };
   const { bytesWritten = 0, writeQueueSize = 0 } = handle?._parent ?? handle ?? {};
   const taken = bytesWritten - writeQueueSize;
   return { read: session.socket.bytesRead, taken, waiting: writeQueueSize };
-}
-
-function handleOf({ socket }: Http2Session): SocketHandle | undefined {
-  return (socket as Socket & { readonly _handle?: SocketHandle | null })._handle ?? undefined;
-}
-
-/**
- * Replaces the `Map` in which a session of Node keeps its streams. As `OpenRequests` explains, a
- * long-lived one keeps every stream that it ever held until the next full garbage collection.
- * Returns false, and does nothing, if this version of Node has no such map.
- */
-export function renewStreamTable(session: Http2Session): boolean {
-  const key = Object.getOwnPropertySymbols(session).find((each) => each.description === "state");
-  const state = key && (Reflect.get(session, key) as { streams?: unknown } | undefined);
-  if (!state || !types.isMap(state.streams)) return false;
-  // Node has a class of its own for maps, which programs cannot change.
-  state.streams = new (state.streams.constructor as MapConstructor)(state.streams);
-  return true;
 }
 
 /** The socket below an encrypted one, or the socket itself. */

@@ -1,4 +1,5 @@
 import type { Http2Stream } from "node:http2";
+import { largeMessageBytes } from "../flow.ts";
 import { BegunMessage } from "./input/begun-message.ts";
 import { removeReader } from "./internals.ts";
 
@@ -6,14 +7,12 @@ import { removeReader } from "./internals.ts";
  * Length of the prefix of a gRPC message: a flag for compression, and the length of the message.
  */
 export const prefixBytes = 5;
-/** From this size on, a message is kept in several parts rather than copied where possible. */
-const largeBytes = 16 * 1024;
 
 /** Events of a message stream. */
 export interface MessageEvents {
   received(bytes: Buffer): void;
-  /** Another part of a message has arrived, and still not all of it. */
-  moved?(): void;
+  /** A part of a message of this length has arrived, and still not all of it. */
+  moved?(messageBytes: number): void;
   /** The stream received a message that it cannot accept, and reads no further. */
   refused(why: MessageFault): void;
   /** The operating system has accepted everything written. */
@@ -64,7 +63,7 @@ export class MessageStream {
   /** Writes a message. Does nothing if the stream has ended. */
   write(message: Buffer): void {
     const { byteLength } = message;
-    if (byteLength >= largeBytes) return this.writeParts([message]);
+    if (byteLength >= largeMessageBytes) return this.writeParts([message]);
     const bytes = Buffer.allocUnsafe(prefixBytes + byteLength);
     bytes[0] = 0;
     bytes.writeUInt32BE(byteLength, 1);
@@ -95,7 +94,7 @@ export class MessageStream {
     if (!this.#isReading) return;
     if (this.#begun.isEmpty) return this.#split(arrived, false);
     const whole = this.#begun.add(arrived);
-    if (whole === undefined) this.#events.moved?.();
+    if (whole === undefined) this.#events.moved?.(this.#begun.wantedBytes);
     else this.#split(whole, true);
   }
 
@@ -110,7 +109,7 @@ export class MessageStream {
       if (bytes.byteLength - at < wanted) break;
       let message = bytes.subarray(at + prefixBytes, at + wanted);
       // Received bytes are part of a larger buffer, which a message must not keep alive.
-      if (!isOwn || wanted < largeBytes || wanted * 2 < bytes.byteLength) {
+      if (!isOwn || wanted < largeMessageBytes || wanted * 2 < bytes.byteLength) {
         const copy = Buffer.allocUnsafe(message.byteLength);
         copy.set(message);
         message = copy;

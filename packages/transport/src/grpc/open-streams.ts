@@ -1,5 +1,4 @@
 import type { Http2Session, Http2Stream } from "node:http2";
-import { renewStreamTable } from "./internals.ts";
 
 /**
  * Streams that a new connection may open. Further calls wait in the client, as HTTP/2 prescribes.
@@ -10,8 +9,6 @@ export const streamsAtFirst = 128;
 const growth = { streams: 64, everyMs: 250 };
 /** Lasting calls that come in turns get further streams in such steps, while few are free. */
 const gradual = { streams: 32, freeMin: 64 };
-/** Calls between two renewals of the session's table of streams. */
-const renewalCalls = 256;
 
 /** How far the limit of a connection may rise. */
 export interface StreamBounds {
@@ -30,7 +27,6 @@ export class OpenStreams {
   readonly #nowMs: () => number;
   readonly #onBriefClose = (): void => void (this.brief -= 1);
   #lasting = 0;
-  #calls = 0;
   /** All streams were in use, and later none: the node waited for the client's round trip. */
   #wasFull = false;
   #hasDrained = false;
@@ -56,7 +52,6 @@ export class OpenStreams {
       if (2 * this.#lasting > this.#limit) this.#raise(2 * this.#limit);
       return;
     }
-    this.#addCall();
     this.#hasDrained ||= this.brief === 0 && this.#wasFull;
     this.brief += 1;
     stream.on("close", this.#onBriefClose);
@@ -75,14 +70,8 @@ export class OpenStreams {
   }
 
   #addLasting(stream: Http2Stream): void {
-    this.#addCall();
     this.#lasting += 1;
     stream.on("close", () => (this.#lasting -= 1));
-  }
-
-  #addCall(): void {
-    this.#calls += 1;
-    if (this.#calls % renewalCalls === 0) renewStreamTable(this.#session);
   }
 
   #raise(wanted: number): void {

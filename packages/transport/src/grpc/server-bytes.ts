@@ -3,7 +3,7 @@ import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
 import { MeridianError } from "@meridian/wire";
 import type { ByteStream, ByteStreamEvents } from "../streams/byte-stream.ts";
 import { resetCall, serverInternals, type ServerCallInternals } from "./internals.ts";
-import { holdInput, onDelayed } from "./input/held-input.ts";
+import { holdInput } from "./input/held-input.ts";
 import { MessageStream } from "./message-stream.ts";
 import { faultStatus, statusOf } from "./status.ts";
 
@@ -29,7 +29,9 @@ export class ServerBytes implements ByteStream {
       received: (bytes) => {
         if (!this.#over) this.#events?.received(bytes);
       },
-      moved: () => this.#moved(),
+      moved: (messageBytes) => {
+        if (!this.#over) this.#events?.moved?.(messageBytes);
+      },
       refused: (why) => {
         this.#internals.sendStatus({ ...faultStatus(why, messageBytesMax), metadata: null });
       },
@@ -52,7 +54,6 @@ export class ServerBytes implements ByteStream {
     const call = this.#call;
     if (!("read" in call)) return;
     const { stream, incomingEncoding } = this.#internals;
-    onDelayed(stream, () => this.#moved());
     // A client that cancels first reports the end of its messages, as if it ended successfully.
     if (incomingEncoding === "identity") {
       stream.once("end", () => this.#end(undefined));
@@ -115,10 +116,6 @@ export class ServerBytes implements ByteStream {
 
   defer(task: () => void): void {
     process.nextTick(task);
-  }
-
-  #moved(): void {
-    if (!this.#over) this.#events?.moved?.();
   }
 
   #end(error: MeridianError | undefined): void {

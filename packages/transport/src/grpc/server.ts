@@ -6,6 +6,7 @@ import grpc, {
   type UntypedServiceImplementation as Handlers,
 } from "@grpc/grpc-js";
 import { parseAddress } from "../address.ts";
+import { admitAll } from "../flow.ts";
 import { InputBudget } from "../input-budget.ts";
 import { SERVER_LIMITS, type ServerLimits } from "../limits.ts";
 import { ListenError } from "../listen-error.ts";
@@ -83,7 +84,7 @@ export async function serve(options: ServeOptions): Promise<Server> {
   });
   const { onFault = warn, onRefusal = () => undefined } = options;
   const serving = { messageBytesMax: limits.messageBytesMax, onFault, onRefusal };
-  const calls = new ClientCalls(options.coordination?.bulk);
+  const calls = new ClientCalls(options.coordination?.admission ?? admitAll);
   const services = servedServices(options, serving, calls);
   const health = new Health(services.map(({ name }) => name));
   const admission = new Admission(options.tls, options.tokens, onRefusal);
@@ -108,16 +109,17 @@ export async function serve(options: ServeOptions): Promise<Server> {
   admission.watch(server, limits);
   const gate = new ConnectionGate(connectionsMax(limits), (path) => peerPaths.has(path));
   const input = options.input ?? new InputBudget(limits);
-  const unfinished = new UnfinishedInput(input, streamKinds, options.coordination?.bulk);
+  const unfinished = new UnfinishedInput(input, streamKinds);
   const connections = new Connections(server, FAR_WINDOW_BYTES, (session) => {
     gate.admit(session);
     if (session.destroyed) return;
     admission.admit(session);
     const signs = new SignsOfLife(session, limits, FAR_WINDOW_BYTES).begin();
-    const unread = unfinished.watch(session, (bytes) => signs.arrived(bytes));
+    const flow = calls.flowOf(session);
+    const unread = unfinished.watch(session, flow, (bytes) => signs.arrived(bytes));
     // Each further stream of a client with large requests would hold a window in memory.
     const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
-    calls.watch(session, { streamsMax: limits.streamsPerConnectionMax, mayGrow });
+    calls.watch(session, flow, { streamsMax: limits.streamsPerConnectionMax, mayGrow });
   });
   const leave = options.peers && options.neighbours?.serve(`${host}:${port}`, options.peers);
   let closing: Promise<void> | undefined;

@@ -41,8 +41,8 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
     this.#handler = handler;
     this.#bytes.listen({
       received: (bytes) => this.#received(bytes),
-      moved: () => {
-        if (!this.#closed) this.#handler?.onPart?.();
+      moved: (messageBytes) => {
+        if (!this.#closed) this.#handler?.onPart?.(messageBytes);
       },
       drained: () => {
         if (!this.#closed) this.#handler?.onDrain?.();

@@ -39,8 +39,8 @@ export interface AcceptedStream<Out> extends FrameStream<Out> {
 export interface FrameHandler<In> {
   /** `byteLength` is the length of the frame as it came over the network. */
   onFrame(frame: In, byteLength?: number): void;
-  /** Another part of a frame has arrived: on a slow link, a large one takes many seconds. */
-  onPart?(): void;
+  /** Another part of a frame of this length has arrived. On a slow link it takes many seconds. */
+  onPart?(frameBytes: number): void;
   /** The operating system has accepted everything sent: `bufferedBytes` is 0 again. */
   onDrain?(): void;
   /**
@@ -60,6 +60,8 @@ export interface Caller {
   readonly address: string;
   /** The identity in the caller's certificate. Undefined without certificates. */
   readonly identity?: Identity | undefined;
+  /** Set by a door, which admits the work of its clients itself. Default: a port of gRPC. */
+  readonly door?: "zookeeper";
   /** Region of a caller that is part of the node itself. Others name theirs in what they send. */
   readonly region?: string;
   /**

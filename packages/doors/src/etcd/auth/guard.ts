@@ -1,16 +1,15 @@
 import type { AccessRules } from "@meridian/tree";
 import { bytesOf, keyOf } from "../keys/key-path.ts";
 import type {
-  Compare,
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
-  RequestOperation,
   TxnRequest,
 } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
-import type { AccountBook, Grant } from "./accounts.ts";
+import type { AccountBook, Accounts, Grant } from "./accounts.ts";
+import { DeniedKeys } from "./denied-keys.ts";
 import { userOfToken } from "./password.ts";
 import type { Keys, KeyUse, RuleGuard } from "./rule-guard.ts";
 
@@ -41,6 +40,11 @@ export class Guard {
     return this.#rules.rules;
   }
 
+  /** etcd's current users and roles. */
+  get accounts(): Accounts {
+    return this.#book.present;
+  }
+
   /** The caller's authenticated identities as `scheme:id`, with the etcd user first. */
   identitiesOf(caller: Caller): readonly string[] {
     const { enabled } = this.#book.present;
@@ -52,30 +56,27 @@ export class Guard {
     }
   }
 
-  /** Refuses a request that its caller may not make. @throws {EtcdError} */
-  check(name: string, request: unknown, caller: Caller): void {
+  /**
+   * Refuses a request that its caller may not make. Its token must not have expired before `atMs`,
+   * which is now by default.
+   * @throws {EtcdError}
+   */
+  check(name: string, request: unknown, caller: Caller, atMs?: number): void {
     if (open.has(name)) return;
     const { enabled, users } = this.#book.present;
-    const user = enabled ? this.#userOf(caller) : "";
-    if (this.#rules.isEnforcing) {
-      const { identities } = caller;
-      const who = user === "" ? identities : [`etcd:${user}`, ...identities];
-      this.#checkRules(name, request, who);
-    }
+    const user = enabled ? this.#userOf(caller, atMs) : "";
+    const identities = user === "" ? caller.identities : [`etcd:${user}`, ...caller.identities];
     const roles = users[user]?.roles ?? [];
-    if (!enabled || roles.includes(rootRole)) return;
-    const isAllowed = (use: KeyUse, keys: Keys): boolean => this.#allows(roles, use, keys);
+    const isRoot = !enabled || roles.includes(rootRole);
     const test = tests[name];
-    if (test === undefined || !test(request as never, isAllowed)) throw refusal("permissionDenied");
-  }
-
-  #checkRules(name: string, request: unknown, identities: readonly string[]): void {
-    const test = tests[name];
-    const isPermitted =
-      test === undefined
-        ? this.#rules.mayManage(identities)
-        : test(request as never, (use, keys) => this.#rules.mayUse(identities, use, keys));
-    if (!isPermitted) throw refusal("permissionDenied");
+    if (test === undefined) {
+      if (!isRoot || !this.#rules.mayManage(identities)) throw refusal("permissionDenied");
+      return;
+    }
+    test(request as never, (use, keys) => {
+      const isGranted = isRoot || this.#allows(roles, use, keys);
+      if (!isGranted || !this.#rules.mayUse(identities, use, keys)) throw new DeniedKeys(use, keys);
+    });
   }
 
   /** Whether etcd roles or access rules are in force. */
@@ -88,22 +89,12 @@ export class Guard {
     this.check("Lease/Keys", { use, keys }, caller);
   }
 
-  /** Whether a caller may watch some keys. */
-  mayWatch(keys: Keys, caller: Caller): boolean {
-    try {
-      this.check("Watch/Create", keys, caller);
-      return true;
-    } catch {
-      return false;
-    }
-  }
-
-  #userOf({ token, certified }: Caller): string {
+  #userOf({ token, certified }: Caller, atMs?: number): string {
     const accounts = this.#book.present;
     const { users } = accounts;
     if (token === "" && users[certified] !== undefined) return certified;
     if (token === "") throw refusal("userEmpty");
-    const user = userOfToken(token, this.#wallMs(), accounts);
+    const user = userOfToken(token, atMs ?? this.#wallMs(), accounts);
     if (user === undefined || users[user] === undefined) throw refusal("invalidToken");
     return user;
   }
@@ -119,56 +110,60 @@ export class Guard {
   }
 }
 
-type IsAllowed = (use: KeyUse, keys: Keys) => boolean;
+/** @throws {DeniedKeys} if the caller may not use the keys. */
+type Demand = (use: KeyUse, keys: Keys) => void;
 
 /** Methods that need no authentication. */
 const open = new Set(["Auth/Authenticate", "Auth/AuthStatus", "Maintenance/Status"]);
 
-const signedIn = (): boolean => true;
-const mayPut = (request: PutRequest, may: IsAllowed): boolean => {
-  return (
-    may("write", { key: request.key }) && (!request.prev_kv || may("read", { key: request.key }))
-  );
-};
-const mayDelete = (request: DeleteRangeRequest, may: IsAllowed): boolean => {
-  return may("erase", request) && (!request.prev_kv || may("read", request));
-};
-const mayDo = (operation: RequestOperation, may: IsAllowed): boolean => {
-  const { request_range: range, request_put: put, request_delete_range: remove } = operation;
-  if (range) return may("read", range);
-  if (put) return mayPut(put, may);
-  return remove ? mayDelete(remove, may) : mayTxn(operation.request_txn as TxnRequest, may);
-};
-const mayTxn = ({ compare, success, failure }: TxnRequest, may: IsAllowed): boolean => {
-  const isReadable = compare.every((one: Compare) => may("read", one));
-  return isReadable && [...success, ...failure].every((operation) => mayDo(operation, may));
-};
+const signedIn = (): void => undefined;
+
+function checkPut({ key, prev_kv }: PutRequest, demand: Demand): void {
+  demand("write", { key });
+  if (prev_kv) demand("read", { key });
+}
+
+function checkDelete(request: DeleteRangeRequest, demand: Demand): void {
+  demand("erase", request);
+  if (request.prev_kv) demand("read", request);
+}
+
+function checkTxn({ compare, success, failure }: TxnRequest, demand: Demand): void {
+  for (const one of compare) demand("read", one);
+  for (const operation of [...success, ...failure]) {
+    const { request_range: range, request_put: put, request_delete_range: remove } = operation;
+    if (range) demand("read", range);
+    else if (put) checkPut(put, demand);
+    else if (remove) checkDelete(remove, demand);
+    else if (operation.request_txn) checkTxn(operation.request_txn, demand);
+  }
+}
 
 /** Methods that non-root users may call, each with its key permission check. */
-const tests: Readonly<Record<string, (request: never, may: IsAllowed) => boolean>> = {
-  "KV/Range": (request: RangeRequest, may) => may("read", request),
-  "KV/Put": mayPut,
-  "KV/DeleteRange": mayDelete,
-  "KV/Txn": mayTxn,
+const tests: Readonly<Record<string, (request: never, demand: Demand) => void>> = {
+  "KV/Range": (request: RangeRequest, demand) => demand("read", request),
+  "KV/Put": checkPut,
+  "KV/DeleteRange": checkDelete,
+  "KV/Txn": checkTxn,
   "Watch/Watch": signedIn,
-  "Watch/Create": (request: Keys, may) => may("watch", request),
+  "Watch/Create": (request: Keys, demand) => demand("watch", request),
   // Lease requests name no keys, so `LeaseService` looks them up and calls `checkKeys`.
-  "Lease/Keys": ({ use, keys }: LeaseKeys, may) => keys.every((key) => may(use, { key })),
+  "Lease/Keys": ({ use, keys }: LeaseKeys, demand) => keys.forEach((key) => demand(use, { key })),
   "Lease/LeaseGrant": signedIn,
   "Lease/LeaseRevoke": signedIn,
   "Lease/LeaseKeepAlive": signedIn,
   "Lease/LeaseTimeToLive": signedIn,
   "Lease/LeaseLeases": signedIn,
   "Cluster/MemberList": signedIn,
-  "v3lockpb.Lock/Lock": ({ name }: Named, may) => may("write", queueOf(name)),
-  "v3lockpb.Lock/Unlock": ({ key }: Keys, may) => may("erase", { key }),
-  "v3electionpb.Election/Campaign": ({ name }: Named, may) => may("write", queueOf(name)),
-  "v3electionpb.Election/Leader": ({ name }: Named, may) => may("read", queueOf(name)),
+  "v3lockpb.Lock/Lock": ({ name }: Named, demand) => demand("write", queueOf(name)),
+  "v3lockpb.Lock/Unlock": ({ key }: Keys, demand) => demand("erase", { key }),
+  "v3electionpb.Election/Campaign": ({ name }: Named, demand) => demand("write", queueOf(name)),
+  "v3electionpb.Election/Leader": ({ name }: Named, demand) => demand("read", queueOf(name)),
   // The stream opens without a request. `ElectionService` checks again when the name arrives.
-  "v3electionpb.Election/Observe": (request: Named | undefined, may) =>
-    request === undefined || may("read", queueOf(request.name)),
-  "v3electionpb.Election/Proclaim": ({ leader }: Led, may) => may("write", leader ?? noKey),
-  "v3electionpb.Election/Resign": ({ leader }: Led, may) => may("erase", leader ?? noKey),
+  "v3electionpb.Election/Observe": (request: Named | undefined, demand) =>
+    request && demand("read", queueOf(request.name)),
+  "v3electionpb.Election/Proclaim": ({ leader }: Led, demand) => demand("write", leader ?? noKey),
+  "v3electionpb.Election/Resign": ({ leader }: Led, demand) => demand("erase", leader ?? noKey),
 };
 
 interface LeaseKeys {

@@ -63,6 +63,7 @@ export class RuleGuard {
 
   /** Whether a caller may use keys. `identities` says who it is, as `scheme:id`. */
   mayUse(identities: readonly string[], use: KeyUse, keys: Keys): boolean {
+    if (!this.isEnforcing) return true;
     if (!this.#permits(identities, verbsFor[use], this.#pathOf(keys))) return false;
     return !this.#store.tree.isGuarded || this.#aclsPermit(use, keys);
   }

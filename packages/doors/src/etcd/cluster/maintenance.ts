@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
+import type { EtcdCall } from "../calls/meaning.ts";
 import { bytesOf } from "../keys/key-path.ts";
 import { visitKeys } from "../keys/key-walk.ts";
 import { readAt } from "../kv/range.ts";
 import { checkRevision } from "../kv/request.ts";
 import { bigintOf, bitsOf, type Int64, numberOf } from "../protocol/integers.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import type { Caller, StreamCall } from "../server/call.ts";
+import type { StreamCall } from "../server/call.ts";
 import { identifierOf } from "../store/identifier.ts";
 import type { Store } from "../store/store.ts";
 import type { Members } from "./members.ts";
@@ -24,9 +25,8 @@ export class MaintenanceService {
   }
 
   status(): object {
-    const { member, tree } = this.#store;
-    const { leader = "", replica } = member;
-    const { lastIndex, configuration } = replica.status();
+    const { node, tree } = this.#store;
+    const { leader = "", lastIndex, term, learners, place } = node;
     const errors = leader === "" ? ["etcdserver: no leader"] : [];
     return {
       header: this.#store.header(),
@@ -35,10 +35,10 @@ export class MaintenanceService {
       dbSizeInUse: tree.dataBytes,
       leader: leader === "" ? 0 : bitsOf(identifierOf(leader)),
       raftIndex: lastIndex,
-      raftTerm: replica.soft.term,
+      raftTerm: term,
       raftAppliedIndex: tree.appliedIndex,
       errors,
-      isLearner: configuration.learners.includes(member.place.node),
+      isLearner: learners.includes(place.node),
     };
   }
 
@@ -65,14 +65,14 @@ export class MaintenanceService {
     return { header: this.#store.header(), hash, compact_revision: this.#store.compacted || -1 };
   }
 
-  async moveLeader(request: { readonly targetID?: Int64 }, { signal }: Caller): Promise<object> {
-    const { replica } = this.#store.member;
-    if (!replica.isLeader) throw refusal("notLeader");
+  async moveLeader(request: { readonly targetID?: Int64 }, call: EtcdCall): Promise<object> {
+    const { node } = this.#store;
+    if (node.leader !== node.place.node) throw refusal("notLeader");
     const target = this.#members.nameOf(bigintOf(request.targetID));
-    if (target === undefined || replica.transferLeadership(target) !== "started") {
+    if (target === undefined || !node.transferLeadership(target)) {
       throw refusal("badTransferee");
     }
-    await this.#store.conditions.until(() => replica.soft.leader === target, signal);
+    await this.#store.conditions.until(() => node.leader === target, call.request.caller.signal);
     return { header: this.#store.header() };
   }
 

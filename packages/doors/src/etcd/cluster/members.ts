@@ -26,7 +26,7 @@ export class Members {
   async register(url: string, signal: AbortSignal): Promise<void> {
     const store = this.#store;
     for (let triedAt = 0; !signal.aborted; triedAt = store.revision) {
-      const isTime = (): boolean => store.member.ready && store.revision > triedAt;
+      const isTime = (): boolean => store.node.ready && store.revision > triedAt;
       // oxlint-disable-next-line no-await-in-loop -- it is tried until it is done
       await store.conditions.until(isTime, signal).catch(() => undefined);
       // oxlint-disable-next-line no-await-in-loop -- likewise
@@ -35,7 +35,7 @@ export class Members {
   }
 
   async #write(url: string): Promise<boolean> {
-    const path = this.#pathOf(this.#store.member.place.node);
+    const path = this.#pathOf(this.#store.node.place.node);
     const known = this.#store.tree.values.get(path);
     if (known !== undefined && Buffer.from(known.data).toString() === url) return true;
     const data = Buffer.from(url);
@@ -46,8 +46,8 @@ export class Members {
 
   /** Lists the registered members, sorted by name. */
   list(): readonly MemberEntry[] {
-    const { tree, member } = this.#store;
-    const { learners } = member.replica.configuration;
+    const { tree, node } = this.#store;
+    const { learners } = node;
     return tree.values.list(this.#pathOf(""), "", 1_000).map(({ name, value }) => {
       const url = Buffer.from(value?.data ?? []).toString();
       return {

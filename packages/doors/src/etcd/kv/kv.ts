@@ -1,4 +1,5 @@
 import { type Applied, clearedMax, type ValueOperation } from "@meridian/tree";
+import type { EtcdCall } from "../calls/meaning.ts";
 import { bytesOf, type Key, keyOf } from "../keys/key-path.ts";
 import { spansOf } from "../keys/key-spans.ts";
 import type { KeyRange } from "../keys/key-walk.ts";
@@ -57,26 +58,26 @@ export class KeyValueService {
     return this.#store.catchUpWith(ranges).then(() => this.#range(request));
   }
 
-  async put(request: PutRequest): Promise<PutResponse> {
+  async put(request: PutRequest, call: EtcdCall): Promise<PutResponse> {
     checkPut(request);
-    const applied = await this.#store.write([putOf(this.#store, request)]);
+    const applied = await this.#store.write([putOf(this.#store, request)], call);
     refuse(applied);
     const header = this.#store.header(applied.index);
     if (request.prev_kv !== true) return { header };
     return { header, prev_kv: this.#store.before(keyOf(request.key), applied.index) };
   }
 
-  async deleteRange(request: DeleteRangeRequest): Promise<DeleteRangeResponse> {
+  async deleteRange(request: DeleteRangeRequest, call: EtcdCall): Promise<DeleteRangeResponse> {
     checkDelete(request);
     const range = rangeOf(request.key, request.range_end);
     const { deleted, header } = await (range === undefined
-      ? this.#deleteKey(keyOf(request.key))
-      : this.#deleteEverywhere(range));
+      ? this.#deleteKey(keyOf(request.key), call)
+      : this.#deleteEverywhere(range, call));
     const before = request.prev_kv === true ? deleted : [];
     return { header, deleted: deleted.length, prev_kvs: before };
   }
 
-  async txn(request: TxnRequest): Promise<TxnResponse> {
+  async txn(request: TxnRequest, call: EtcdCall): Promise<TxnResponse> {
     checkTxn(request);
     // Local state may be stale. Writes are validated when applied; reads must catch up first.
     let isCurrent = isSerializable(request);
@@ -84,7 +85,7 @@ export class KeyValueService {
       const draft = this.#draft(request, isCurrent);
       if (draft !== undefined && !draft.isRead) {
         // oxlint-disable-next-line no-await-in-loop -- each try depends on the one before
-        const applied = await this.#store.write(draft.operations);
+        const applied = await this.#store.write(draft.operations, call);
         if (isOvertaken(applied)) continue;
         refuse(applied);
         return draft.answer(applied.index);
@@ -97,12 +98,15 @@ export class KeyValueService {
     throw refusal("tooManyRequests");
   }
 
-  async compact(request: { readonly revision?: Int64 }): Promise<{ readonly header: Header }> {
+  async compact(
+    request: { readonly revision?: Int64 },
+    call: EtcdCall,
+  ): Promise<{ readonly header: Header }> {
     const revision = numberOf(request.revision);
     await this.#store.catchUp();
     if (revision <= this.#store.compacted) throw refusal("compacted");
     if (revision > this.#store.revision) throw refusal("futureRevision");
-    await this.#store.compact(revision);
+    await this.#store.compact(revision, call);
     return { header: this.#store.header() };
   }
 
@@ -129,18 +133,21 @@ export class KeyValueService {
     return { header: store.header(revision), kvs, more: found.more, count: found.count };
   }
 
-  async #deleteKey(key: Key): Promise<Deleted> {
+  async #deleteKey(key: Key, call: EtcdCall): Promise<Deleted> {
     if (this.#store.moved.zones.clusterOf(this.#store.pathOf(key)) !== undefined) {
-      return await this.#deleteMoved([key]);
+      return await this.#deleteMoved([key], call);
     }
-    const applied = await this.#store.write([{ kind: "clear", path: this.#store.pathOf(key) }]);
+    const applied = await this.#store.write(
+      [{ kind: "clear", path: this.#store.pathOf(key) }],
+      call,
+    );
     refuse(applied);
     return { deleted: this.#deletedBy(applied), header: this.#store.header(applied.index) };
   }
 
   /** Deletes the keys of a range here, and then those that have moved to other clusters. */
-  async #deleteEverywhere(range: KeyRange): Promise<Deleted> {
-    let { deleted, header } = await this.#deleteRange(range);
+  async #deleteEverywhere(range: KeyRange, call: EtcdCall): Promise<Deleted> {
+    let { deleted, header } = await this.#deleteRange(range, call);
     const { moved } = this.#store;
     const foreign = moved.zones.meeting(range);
     if (foreign.length > 0) await moved.catchUp([range]);
@@ -150,7 +157,10 @@ export class KeyValueService {
         const { entries } = readNow(this.#store)(common, movedMax);
         if (entries.length === 0) break;
         // oxlint-disable-next-line no-await-in-loop -- the rest is deleted after this portion
-        const portion = await this.#deleteMoved(entries.map(({ key }) => key));
+        const portion = await this.#deleteMoved(
+          entries.map(({ key }) => key),
+          call,
+        );
         deleted = [...deleted, ...portion.deleted];
         header = portion.header;
       }
@@ -160,18 +170,18 @@ export class KeyValueService {
   }
 
   /** Deletes keys whose home is another cluster. */
-  async #deleteMoved(keys: readonly Key[]): Promise<Deleted> {
+  async #deleteMoved(keys: readonly Key[], call: EtcdCall): Promise<Deleted> {
     const success = keys.map((key) => {
       const one = { key: bytesOf(key), range_end: new Uint8Array(0), prev_kv: true };
       return { request_delete_range: one };
     });
-    const { responses, header } = await this.txn({ compare: [], success, failure: [] });
+    const { responses, header } = await this.txn({ compare: [], success, failure: [] }, call);
     const deleted = responses.flatMap((each) => each.response_delete_range?.prev_kvs ?? []);
     return { deleted, header };
   }
 
   /** Deletes a range, in batches if it is large. */
-  async #deleteRange(range: KeyRange): Promise<Deleted> {
+  async #deleteRange(range: KeyRange, call: EtcdCall): Promise<Deleted> {
     const deleted: KeyValue[] = [];
     for (;;) {
       const { tree, root } = this.#store;
@@ -180,7 +190,7 @@ export class KeyValueService {
         ? [{ kind: "clear-spans", spans } as const]
         : this.#clearing(range, { kind: "expect-spans", spans, census: tree.values.census(spans) });
       // oxlint-disable-next-line no-await-in-loop -- the rest is deleted after this portion
-      const applied = await this.#store.write(operations);
+      const applied = await this.#store.write(operations, call);
       if (isOvertaken(applied)) continue;
       refuse(applied);
       const portion = this.#deletedBy(applied);

@@ -1,6 +1,7 @@
 import type { Session } from "@meridian/tree";
 import type { Guard } from "../auth/guard.ts";
-import type { Caller, StreamCall } from "../server/call.ts";
+import type { EtcdCall } from "../calls/meaning.ts";
+import type { StreamCall } from "../server/call.ts";
 import { bytesOf } from "../keys/key-path.ts";
 import { readNow } from "../kv/range.ts";
 import { bigintOf, bitsOf, type LongBits, numberOf } from "../protocol/integers.ts";
@@ -44,23 +45,27 @@ export class LeaseService {
     this.#random = random;
   }
 
-  async grant(request: LeaseGrantRequest): Promise<LeaseGrantResponse> {
+  async grant(request: LeaseGrantRequest, call: EtcdCall): Promise<LeaseGrantResponse> {
     const wanted = numberOf(request.TTL);
     if (wanted > ttlSecondsMax) throw refusal("leaseTooLong");
     const ttlSeconds = Math.min(Math.max(wanted, ttlSecondsMin), sessionSecondsMax);
     const id = bigintOf(request.ID) || BigInt(1 + Math.floor(this.#random() * 2 ** 52));
-    const { isOpened, index } = await this.#store.submit({
-      kind: "open-session",
-      session: sessionOf(id),
-      secret: secretOf({ id, ttlSeconds }),
-      timeoutMs: ttlSeconds * 1_000,
-    });
+    const { isOpened, index } = await this.#store.submit(
+      {
+        kind: "open-session",
+        session: sessionOf(id),
+        secret: secretOf({ id, ttlSeconds }),
+        timeoutMs: ttlSeconds * 1_000,
+      },
+      call,
+    );
     if (isOpened !== true) throw refusal("leaseExists");
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
   }
 
   /** Ends a lease, if the caller may delete all of its keys. */
-  async revoke(request: LeaseRequest, caller: Caller): Promise<object> {
+  async revoke(request: LeaseRequest, call: EtcdCall): Promise<object> {
+    const { caller } = call.request;
     const { isEnforcing } = this.#guard;
     // A follower may know the lease but not yet its latest keys.
     if (isEnforcing) await this.#store.catchUp();
@@ -69,7 +74,10 @@ export class LeaseService {
     if (found === undefined) throw refusal("leaseNotFound");
     if (isEnforcing) this.#guard.checkKeys("erase", this.#keysOf(found.session), caller);
     const session = sessionOf(id);
-    const { endedSessions, index } = await this.#store.submit({ kind: "close-session", session });
+    const { endedSessions, index } = await this.#store.submit(
+      { kind: "close-session", session },
+      call,
+    );
     if (!endedSessions.includes(session)) throw refusal("leaseNotFound");
     await this.#store.moved.end(found.session);
     return { header: this.#store.header(index) };
@@ -101,15 +109,15 @@ export class LeaseService {
     });
   }
 
-  async timeToLive(request: LeaseTimeToLiveRequest, caller: Caller): Promise<object> {
+  async timeToLive(request: LeaseTimeToLiveRequest, call: EtcdCall): Promise<object> {
     const id = bigintOf(request.ID);
     const found = await this.#find(id);
     const header = this.#store.header();
     if (found === undefined) return { header, ID: bitsOf(id), TTL: -1 };
     const { session, lease } = found;
     const keys = request.keys === true ? this.#keysOf(session) : [];
-    this.#guard.checkKeys("read", keys, caller);
-    const leftMs = session.timeoutMs - this.#store.member.silenceMs(session.id);
+    this.#guard.checkKeys("read", keys, call.request.caller);
+    const leftMs = session.timeoutMs - this.#store.node.silenceMs(session.id);
     return {
       header,
       ID: bitsOf(id),
@@ -130,14 +138,14 @@ export class LeaseService {
    * require a leader abandon their leases.
    */
   async #renew(id: bigint): Promise<object> {
-    const { member } = this.#store;
+    const { node } = this.#store;
     // A node that cannot reach its leader must not confirm a renewal.
-    if (!member.vouches) throw refusal("leaderFailed");
+    if (!node.vouches) throw refusal("leaderFailed");
     const found = await this.#find(id, renewalMs).catch(() => {
       throw refusal("leaderFailed");
     });
-    if (!member.vouches) throw refusal("leaderFailed");
-    if (found !== undefined) member.touch(found.session.id);
+    if (!node.vouches) throw refusal("leaderFailed");
+    if (found !== undefined) node.touch(found.session.id);
     const TTL = found?.lease.ttlSeconds ?? 0;
     return { header: this.#store.header(), ID: bitsOf(id), TTL };
   }

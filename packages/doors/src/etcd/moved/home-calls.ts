@@ -1,5 +1,4 @@
-import type { GroupMember } from "@meridian/replica";
-import { addressFor } from "@meridian/serving";
+import { addressFor, type ClusterView } from "@meridian/serving";
 import { type Channel, saysNeverSent } from "@meridian/transport";
 import { secretAbroad, type Session } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
@@ -22,7 +21,7 @@ const visitor = { identities: ["super:etcd"] };
 
 /** Sends requests to the clusters that own moved keys, failing over between their nodes. */
 export class HomeCalls {
-  readonly #member: GroupMember;
+  readonly #node: ClusterView;
   readonly #connect: ConnectNode;
   readonly #channels = new Map<string, ReturnType<ConnectNode>>();
   /** Last write of each session. Writes are serialized, as a new stream closes the previous one. */
@@ -30,8 +29,8 @@ export class HomeCalls {
   /** Number of failed attempts, used to rotate through the nodes. */
   #failures = 0;
 
-  constructor(member: GroupMember, connect: ConnectNode) {
-    this.#member = member;
+  constructor(node: ClusterView, connect: ConnectNode) {
+    this.#node = node;
     this.#connect = connect;
   }
 
@@ -40,7 +39,7 @@ export class HomeCalls {
    * @throws {MeridianError} if the cluster rejects the request or the call fails.
    */
   execute(cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
-    const { region } = this.#member.place;
+    const { region } = this.#node.place;
     return this.#try(cluster, async (channel) => {
       const own = { ...request, region, ownWork: true };
       const { response, servedBy } = await channel.execute(own, { deadlineMs });
@@ -77,7 +76,7 @@ export class HomeCalls {
     cluster: string,
     call: (channel: ReturnType<ConnectNode>) => Promise<HomeAnswer>,
   ): Promise<HomeAnswer> {
-    const nodes = this.#member.topology.filter((node) => {
+    const nodes = this.#node.topology.filter((node) => {
       return node.cluster === cluster && node.role !== "witness" && node.role !== "edge";
     });
     let reason = new MeridianError("REGION_UNAVAILABLE", `no node of ${cluster} is known`);
@@ -86,7 +85,7 @@ export class HomeCalls {
       if (node === undefined) break;
       try {
         // oxlint-disable-next-line no-await-in-loop -- the next node is asked if this one fails
-        return await call(this.#channelTo(addressFor(node, this.#member.place.region)));
+        return await call(this.#channelTo(addressFor(node, this.#node.place.region)));
       } catch (error) {
         if (!isUndone(error)) throw error;
         this.#failures += 1;
@@ -102,7 +101,7 @@ export class HomeCalls {
     request: Encodable<IRequest>,
   ): Promise<HomeAnswer> {
     const { id: sessionId, timeoutMs } = session;
-    const { region } = this.#member.place;
+    const { region } = this.#node.place;
     const secret = Buffer.from(secretAbroad(session));
     const hello = { sessionId, secret, timeoutMs, create: true, region, visitor };
     const node = {

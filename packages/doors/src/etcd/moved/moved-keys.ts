@@ -1,4 +1,4 @@
-import type { GroupMember } from "@meridian/replica";
+import type { ClusterView } from "@meridian/serving";
 import {
   type Applied,
   type HistoryEntry,
@@ -16,7 +16,7 @@ import { planOf } from "./node-plan.ts";
 
 /** The door's view of its local node. */
 export interface OwnCopy extends KeyPlace {
-  readonly member: GroupMember;
+  readonly node: ClusterView;
   readonly conditions: Conditions;
 }
 
@@ -141,13 +141,13 @@ export class MovedKeys {
 
   /** Waits until the local mirror reaches `index` of the home cluster's log. */
   async #copied(cluster: string, { incarnation }: HomeAnswer, index: number): Promise<void> {
-    const { member, conditions } = this.#own;
+    const { node, conditions } = this.#own;
     const holds = (): boolean => {
       const cursor = this.#own.tree.cursors().get(cluster);
       if (cursor === undefined || cursor.incarnation !== incarnation) {
         return (cursor?.incarnation ?? 0) > incarnation;
       }
-      return member.reach(cursor) >= index;
+      return node.reach(cursor) >= index;
     };
     await conditions.until(holds, AbortSignal.timeout(copyMsMax));
   }

@@ -1,3 +1,6 @@
+import type { Refusal } from "@meridian/serving";
+import type { MeridianErrorCode } from "@meridian/wire";
+
 /** Codes of gRPC that the door answers with. */
 export const StatusCode = {
   OK: 0,
@@ -20,10 +23,17 @@ export const StatusCode = {
 export class EtcdError extends Error {
   override readonly name = "EtcdError";
   readonly code: number;
+  /** The same refusal in Meridian's protocol, for metrics and traces. */
+  readonly meridianCode: MeridianErrorCode;
 
-  constructor(code: number, message: string, options?: ErrorOptions) {
+  constructor(
+    code: number,
+    message: string,
+    options?: ErrorOptions & { readonly meridianCode?: MeridianErrorCode | undefined },
+  ) {
     super(message, options);
     this.code = code;
+    this.meridianCode = options?.meridianCode ?? byStatus.get(code) ?? "BAD_ARGUMENTS";
   }
 }
 
@@ -115,8 +125,45 @@ const texts: Readonly<Record<RefusalReason, readonly [code: number, text: string
   invalidManagement: [INVALID_ARGUMENT, "invalid auth management"],
 };
 
+/** Meridian's codes that etcd has words for. */
+const reasons: readonly (readonly [MeridianErrorCode, RefusalReason])[] = [
+  ["NO_NODE", "keyNotFound"],
+  ["SESSION_EXPIRED", "leaseNotFound"],
+  ["TOO_LARGE", "requestTooLarge"],
+  ["QUOTA_EXCEEDED", "noSpace"],
+  ["OVERLOADED", "tooManyRequests"],
+  ["NOT_LEADER", "noLeader"],
+  ["GLOBAL_UNAVAILABLE", "noLeader"],
+  ["UNKNOWN", "timeout"],
+  ["COMPACTED", "compacted"],
+  ["PERMISSION_DENIED", "permissionDenied"],
+  ["UNAUTHENTICATED", "authFailed"],
+  ["UNAUTHENTICATED", "userEmpty"],
+];
+
+const byStatus = new Map<number, MeridianErrorCode>([
+  [StatusCode.PERMISSION_DENIED, "PERMISSION_DENIED"],
+  [StatusCode.UNAUTHENTICATED, "UNAUTHENTICATED"],
+  [StatusCode.UNIMPLEMENTED, "UNSUPPORTED"],
+  [UNAVAILABLE, "REGION_UNAVAILABLE"],
+]);
+
 /** Makes one of etcd's own refusals. */
 export function refusal(reason: RefusalReason): EtcdError {
   const [code, text] = texts[reason];
-  return new EtcdError(code, `etcdserver: ${text}`);
+  const [meridianCode] = reasons.find(([, known]) => known === reason) ?? [];
+  return new EtcdError(code, `etcdserver: ${text}`, { meridianCode });
+}
+
+/** A refusal of the node, in etcd's words if there are any. */
+export function errorOfRefusal({ code, message }: Pick<Refusal, "code" | "message">): EtcdError {
+  const [, reason] = reasons.find(([known]) => known === code) ?? [];
+  if (reason !== undefined) return refusal(reason);
+  const status = code === "BAD_PATH" ? INVALID_ARGUMENT : FAILED_PRECONDITION;
+  return new EtcdError(status, `meridian: ${message}`, { meridianCode: code });
+}
+
+/** The code by which metrics and traces know an error. */
+export function meridianCodeOf(error: unknown): MeridianErrorCode {
+  return error instanceof EtcdError ? error.meridianCode : "UNKNOWN";
 }

@@ -1,11 +1,12 @@
-import type { Guard } from "../auth/guard.ts";
+import type { EtcdCalls } from "../calls/calls.ts";
+import type { EtcdCall } from "../calls/meaning.ts";
 import { bytesOf, keyOf } from "../keys/key-path.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import type { LeaseService } from "../lease/lease.ts";
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { KeyValue } from "../protocol/messages.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import type { Caller, StreamCall } from "../server/call.ts";
+import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { leaseFor } from "./lock.ts";
 import { TurnQueue } from "./turn-queue.ts";
@@ -36,49 +37,52 @@ export class ElectionService {
   readonly #store: Store;
   readonly #kv: KeyValueService;
   readonly #leases: LeaseService;
-  readonly #guard: Guard;
+  readonly #calls: EtcdCalls;
 
-  constructor(store: Store, kv: KeyValueService, leases: LeaseService, guard: Guard) {
+  constructor(store: Store, kv: KeyValueService, leases: LeaseService, calls: EtcdCalls) {
     this.#store = store;
     this.#kv = kv;
     this.#leases = leases;
-    this.#guard = guard;
+    this.#calls = calls;
   }
 
   /** Waits until the caller leads. */
-  async campaign(request: CampaignRequest, { signal }: Caller): Promise<object> {
+  async campaign(request: CampaignRequest, call: EtcdCall): Promise<object> {
     const { name, value } = request;
-    const queue = this.#queue(name);
-    const lease = await leaseFor(this.#leases, request.lease);
+    const queue = this.#queue(name, call);
+    const lease = await leaseFor(this.#leases, request.lease, call);
     const created = await queue.enter(lease, value);
     const key = queue.keyFor(lease);
     // An earlier campaign of this lease may have had another value.
     await queue.write(key, created, value);
-    await queue.turn(lease, created, signal);
+    await queue.turn(lease, created);
     const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) });
     if (count === 0) throw refusal("leaseNotFound");
     return { header: this.#store.header(), leader: { name, key, rev: created, lease } };
   }
 
-  async proclaim({ leader, value }: ProclaimRequest): Promise<object> {
+  async proclaim({ leader, value }: ProclaimRequest, call: EtcdCall): Promise<object> {
     if (!leader)
       throw new EtcdError(StatusCode.INVALID_ARGUMENT, '"leader" field must be provided');
-    const answer = await this.#queue(leader.name).write(leader.key, leader.rev, value);
+    const answer = await this.#queue(leader.name, call).write(leader.key, leader.rev, value);
     if (!answer.succeeded) throw notLeader();
     return { header: answer.header };
   }
 
-  async leader({ name }: { readonly name: Uint8Array }): Promise<object> {
+  async leader({ name }: { readonly name: Uint8Array }, call: EtcdCall): Promise<object> {
     await this.#store.catchUp();
-    const kv = this.#leaderOf(name);
+    const kv = this.#leaderOf(name, call);
     if (kv === undefined) throw noLeader();
     return { header: this.#store.header(), kv };
   }
 
-  async resign({ leader }: { readonly leader?: LeaderKey | null }): Promise<object> {
+  async resign(
+    { leader }: { readonly leader?: LeaderKey | null },
+    call: EtcdCall,
+  ): Promise<object> {
     if (!leader)
       throw new EtcdError(StatusCode.INVALID_ARGUMENT, '"leader" field must be provided');
-    const { header } = await this.#queue(leader.name).leave(leader.key, numberOf(leader.rev));
+    const { header } = await this.#queue(leader.name, call).leave(leader.key, numberOf(leader.rev));
     return { header };
   }
 
@@ -101,24 +105,30 @@ export class ElectionService {
     name: Uint8Array,
     signal: AbortSignal,
   ): Promise<void> {
-    this.#guard.check("v3electionpb.Election/Observe", { name }, call.caller);
+    const calls = this.#calls;
+    const asked = calls.serve("v3electionpb.Election/Observe", { name }, call.caller, (it) => it);
+    const permit = calls.permitOf(asked);
     for (let told = 0; !signal.aborted;) {
-      const isNew = (): boolean => (this.#leaderOf(name)?.mod_revision ?? told) !== told;
+      const { authority } = calls;
+      const isNew = (): boolean =>
+        calls.authority !== authority ||
+        (this.#leaderOf(name, asked)?.mod_revision ?? told) !== told;
       // oxlint-disable-next-line no-await-in-loop -- each leader follows the one before
       await this.#store.conditions.until(isNew, signal);
-      const kv = this.#leaderOf(name);
-      if (kv === undefined) continue;
+      permit.confirm();
+      const kv = this.#leaderOf(name, asked);
+      if (kv === undefined || kv.mod_revision === told) continue;
       told = kv.mod_revision;
       call.send({ header: this.#store.header(), kv });
     }
   }
 
-  #leaderOf(name: Uint8Array): KeyValue | undefined {
-    const first = this.#queue(name).first();
+  #leaderOf(name: Uint8Array, call: EtcdCall): KeyValue | undefined {
+    const first = this.#queue(name, call).first();
     return first && this.#store.keyValue(first.key, first.value);
   }
 
-  #queue(name: Uint8Array): TurnQueue {
-    return new TurnQueue(this.#store, this.#kv, bytesOf(keyOf(name)));
+  #queue(name: Uint8Array, call: EtcdCall): TurnQueue {
+    return new TurnQueue(this.#store, this.#kv, bytesOf(keyOf(name)), call);
   }
 }

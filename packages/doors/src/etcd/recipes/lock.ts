@@ -1,8 +1,8 @@
+import type { EtcdCall } from "../calls/meaning.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import type { LeaseService } from "../lease/lease.ts";
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import { refusal } from "../protocol/status.ts";
-import type { Caller } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { TurnQueue } from "./turn-queue.ts";
 
@@ -26,11 +26,11 @@ export class LockService {
     this.#leases = leases;
   }
 
-  async lock(request: LockRequest, { signal }: Caller): Promise<object> {
-    const queue = new TurnQueue(this.#store, this.#kv, request.name);
-    const lease = await leaseFor(this.#leases, request.lease);
+  async lock(request: LockRequest, call: EtcdCall): Promise<object> {
+    const queue = new TurnQueue(this.#store, this.#kv, request.name, call);
+    const lease = await leaseFor(this.#leases, request.lease, call);
     const created = await queue.enter(lease, new Uint8Array(0));
-    await queue.turn(lease, created, signal);
+    await queue.turn(lease, created);
     const key = queue.keyFor(lease);
     // The lease may have expired during the wait.
     const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) });
@@ -38,15 +38,19 @@ export class LockService {
     return { header: this.#store.header(), key };
   }
 
-  async unlock({ key }: { readonly key: Uint8Array }): Promise<object> {
-    const { header } = await this.#kv.deleteRange({ key, range_end: new Uint8Array(0) });
+  async unlock({ key }: { readonly key: Uint8Array }, call: EtcdCall): Promise<object> {
+    const { header } = await this.#kv.deleteRange({ key, range_end: new Uint8Array(0) }, call);
     return { header };
   }
 }
 
 /** The lease of a request, or a new one when it names none. */
-export async function leaseFor(leases: LeaseService, wanted: Int64 | undefined): Promise<Int64> {
+export async function leaseFor(
+  leases: LeaseService,
+  wanted: Int64 | undefined,
+  call: EtcdCall,
+): Promise<Int64> {
   if (wanted !== undefined && numberOf(wanted) !== 0) return wanted;
-  const { ID } = await leases.grant({ TTL: ttlSeconds });
+  const { ID } = await leases.grant({ TTL: ttlSeconds }, call);
   return ID;
 }

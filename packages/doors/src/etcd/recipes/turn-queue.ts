@@ -1,3 +1,4 @@
+import type { EtcdCall } from "../calls/meaning.ts";
 import { bytesOf, keyOf } from "../keys/key-path.ts";
 import type { KeyRange } from "../keys/key-walk.ts";
 import { type Entry, readNow } from "../kv/range.ts";
@@ -20,8 +21,11 @@ export class TurnQueue {
   readonly #kv: KeyValueService;
   readonly #range: KeyRange;
   readonly #name: string;
+  readonly #call: EtcdCall;
 
-  constructor(store: Store, kv: KeyValueService, name: Uint8Array) {
+  /** `call` is the one for which the queue is read and written. */
+  constructor(store: Store, kv: KeyValueService, name: Uint8Array, call: EtcdCall) {
+    this.#call = call;
     this.#store = store;
     this.#kv = kv;
     this.#name = `${keyOf(name)}/`;
@@ -40,11 +44,14 @@ export class TurnQueue {
     const key = this.keyFor(lease);
     const put = { key, value, ...(lease !== undefined && { lease }) };
     const range = { key, range_end: nothing };
-    const answer = await this.#kv.txn({
-      compare: [{ ...createdAt, key, target_union: "create_revision", create_revision: 0 }],
-      success: [{ request_put: put }],
-      failure: [{ request_range: range }],
-    });
+    const answer = await this.#kv.txn(
+      {
+        compare: [{ ...createdAt, key, target_union: "create_revision", create_revision: 0 }],
+        success: [{ request_put: put }],
+        failure: [{ request_range: range }],
+      },
+      this.#call,
+    );
     const found = answer.responses[0]?.response_range?.kvs[0];
     return found?.create_revision ?? answer.header.revision;
   }
@@ -56,20 +63,26 @@ export class TurnQueue {
     value: Uint8Array,
   ): Promise<TxnResponse> {
     const create_revision = numberOf(created);
-    return this.#kv.txn({
-      compare: [{ ...createdAt, key, target_union: "create_revision", create_revision }],
-      success: [{ request_put: { key, value, ignore_lease: true } }],
-      failure: [],
-    });
+    return this.#kv.txn(
+      {
+        compare: [{ ...createdAt, key, target_union: "create_revision", create_revision }],
+        success: [{ request_put: { key, value, ignore_lease: true } }],
+        failure: [],
+      },
+      this.#call,
+    );
   }
 
   /** Deletes a queue key if it still has the create revision `created`. */
   async leave(key: Uint8Array, created: number): Promise<TxnResponse> {
-    return this.#kv.txn({
-      compare: [{ ...createdAt, key, target_union: "create_revision", create_revision: created }],
-      success: [{ request_delete_range: { key, range_end: nothing } }],
-      failure: [],
-    });
+    return this.#kv.txn(
+      {
+        compare: [{ ...createdAt, key, target_union: "create_revision", create_revision: created }],
+        success: [{ request_delete_range: { key, range_end: nothing } }],
+        failure: [],
+      },
+      this.#call,
+    );
   }
 
   /** The entry at the head of the queue. */
@@ -79,10 +92,11 @@ export class TurnQueue {
   }
 
   /**
-   * Waits until no earlier key remains or the lease ends. If `signal` aborts, leaves the queue and
+   * Waits until no earlier key remains or the lease ends. If the caller goes, leaves the queue and
    * rejects.
    */
-  async turn(lease: Int64 | undefined, created: number, signal: AbortSignal): Promise<void> {
+  async turn(lease: Int64 | undefined, created: number): Promise<void> {
+    const { signal } = this.#call.request.caller;
     const key = this.keyFor(lease);
     const session = sessionOf(bigintOf(lease));
     const isFirst = (): boolean => (this.first()?.value.stat.czxid ?? Infinity) >= created;

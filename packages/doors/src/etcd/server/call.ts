@@ -1,5 +1,6 @@
 /** What a client says besides its request. */
 export interface Caller {
+  readonly way: "etcd-grpc" | "etcd-json";
   /** host:port. */
   readonly address: string;
   /** What `Authenticate` gave the client; "": nothing. */
@@ -8,8 +9,8 @@ export interface Caller {
   readonly certified: string;
   /** What the client's certificate proves, as `scheme:id`. */
   readonly identities: readonly string[];
-  /** User that the client's certificate or address stands for, for messages. */
-  readonly agent: string;
+  /** The header `traceparent`; "": none. */
+  readonly traceparent: string;
   /** Aborted when the client has gone or does not wait any longer. */
   readonly signal: AbortSignal;
 }

@@ -1,15 +1,22 @@
 import http from "node:http";
 import http2 from "node:http2";
 import type { Socket } from "node:net";
-import { type BulkWork, CallPace, type InputBudget, ownerOfSocket } from "@meridian/transport";
+import {
+  admitBody,
+  type Flow,
+  largeMessageBytes,
+  ownerOfSocket,
+  requestCost,
+} from "@meridian/transport";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener } from "./call.ts";
 import { certifiedName } from "./certified-name.ts";
-import { GatewayClients } from "./gateway-clients.ts";
-import { requestBytesMax, statusOf, waitingMethods } from "./grpc.ts";
+import type { PortBounds } from "./client-connection.ts";
+import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
-import { largeBytesMin, largeBytesOf } from "./large-values.ts";
+import { largeBytesOf } from "./large-values.ts";
+import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
 
 /** Pages that are answered to GET, by their paths. */
@@ -21,6 +28,20 @@ export type Pages = Readonly<
 const prefix = /^\/v3(?:beta|alpha)?\/(?:kv\/(?=lease\/))?/;
 const json = "application/json";
 const text = "text/plain; charset=utf-8";
+/** Requests that may wait behind another on one connection. Node reads all that are sent. */
+const pipelinedMax = 64;
+/** Text of a large answer that is made in one piece of work. */
+const stepLength = 64 * 1024;
+
+/** One request. Clients of HTTP/1.1 open a connection for each parallel one, so it is a flow. */
+interface Exchange {
+  readonly request: http.IncomingMessage;
+  readonly response: http.ServerResponse;
+  readonly method: Method;
+  readonly caller: Caller;
+  readonly unread: UnreadInput;
+  readonly flow: Flow;
+}
 
 /** Status of HTTP for a code of gRPC, as etcd's gateway has it; 500 for others. */
 const httpStatus = new Map<number, number>([
@@ -43,22 +64,19 @@ export class Gateway {
   readonly #handlers: Handlers;
   readonly #pages: Pages;
   readonly #server: http.Server;
-  readonly #input: InputBudget;
-  readonly #bulk: BulkWork;
-  readonly #clients: GatewayClients;
+  readonly #bounds: PortBounds;
+  /** Number of requests that wait behind another, by connection. */
+  readonly #pipelined = new WeakMap<object, number>();
   /** Only for the streams that `adoptStream` takes over. */
   readonly #streams: http2.Http2Server;
 
-  /** `input` counts the requests that are not whole. */
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    { input, bulk }: { readonly input: InputBudget; readonly bulk: BulkWork },
+    bounds: PortBounds,
     pages: Pages,
   ) {
-    this.#input = input;
-    this.#bulk = bulk;
-    this.#clients = new GatewayClients(bulk);
+    this.#bounds = bounds;
     const byPath = [...methods.values()].map((method) => [method.httpPath, method] as const);
     this.#methods = new Map(byPath);
     this.#handlers = handlers;
@@ -99,53 +117,90 @@ export class Gateway {
     if (method === undefined) return send(response, 404, text, "404 page not found\n");
     if (request.method !== "POST") return send(response, 405, text, "Method Not Allowed\n");
     const stream = this.#handlers.streams.get(method.path);
-    const unread = new UnreadInput(request, this.#input.account());
-    if (stream !== undefined) {
-      const pace = new CallPace(this.#bulk);
-      return stream(new HttpStream(request, response, { method, unread, pace }) as never);
-    }
-    this.#answer(request, response, method, unread).catch((error) => fail(response, error));
+    const { input, admission } = this.#bounds;
+    const unread = new UnreadInput(request, input.account());
+    const caller = new HttpCaller(request, response);
+    const exchange = { request, response, method, caller, unread, flow: admission.flow(caller) };
+    if (stream !== undefined) return stream(new HttpStream(exchange) as never);
+    this.#answer(exchange).catch((error) => fail(response, error));
   }
 
-  async #answer(
-    request: http.IncomingMessage,
-    response: http.ServerResponse,
-    method: Method,
-    unread: UnreadInput,
-  ): Promise<void> {
+  async #answer(exchange: Exchange): Promise<void> {
+    const { response, method, caller, flow } = exchange;
     const handler = this.#handlers.unary.get(method.path);
     if (handler === undefined) {
       throw new EtcdError(StatusCode.UNIMPLEMENTED, `${method.path} is not offered by this door`);
     }
-    if (response.socket === null) await this.#clients.behindOthers(request, response);
-    const caller = new HttpCaller(request, response);
-    const paced = waitingMethods.has(method.path)
-      ? undefined
-      : this.#clients.begin(request.socket.remoteAddress ?? "", response);
-    const bytes = Number(request.headers["content-length"]);
-    await (bytes >= largeBytesMin ? paced?.upload(bytes) : paced?.turn());
-    const message = fromJson(method.request, (await bodyOf(request, unread)) || "{}");
-    const answer = (await handler(message as never, caller)) as object;
-    if (paced === undefined || largeBytesOf(answer) === 0) {
-      return send(response, 200, json, toJson(method.response, answer));
-    }
-    if (response.destroyed) return;
-    response.writeHead(200, { "content-type": json });
-    paced.download(toJsonPieces(method.response, answer));
+    if (response.socket === null) await this.#behindOthers(exchange);
+    const body = await bodyOf(exchange);
+    const answer = await new Promise<object>((resolve, reject) => {
+      flow.run(requestCost + body.byteLength, () => {
+        try {
+          const message = fromJson(method.request, body.toString() || "{}");
+          resolve(handler(message as never, caller) as object);
+        } catch (error) {
+          reject(error as Error);
+        }
+      });
+    });
+    if (largeBytesOf(answer) > 0) download(exchange, toJsonPieces(method.response, answer));
+    else send(response, 200, json, toJson(method.response, answer));
+  }
+
+  /**
+   * Resolves when the requests before this one on its connection are answered, as at etcd. Never
+   * settles if the connection ends before.
+   * @throws {EtcdError} when too many wait.
+   */
+  async #behindOthers({ request: { socket }, response }: Exchange): Promise<void> {
+    const waiting = (): number => this.#pipelined.get(socket) ?? 0;
+    if (waiting() >= pipelinedMax) throw refusal("tooManyRequests");
+    this.#pipelined.set(socket, waiting() + 1);
+    await new Promise((resolve) => response.once("socket", resolve));
+    this.#pipelined.set(socket, waiting() - 1);
   }
 }
 
-async function bodyOf(request: http.IncomingMessage, unread: UnreadInput): Promise<string> {
+/** Reads the body of a request. Never settles if the client goes before it is whole. */
+function bodyOf({ request, response, unread, flow }: Exchange): Promise<Buffer> {
+  const bytesMax = 2 * requestBytesMax;
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of request) {
-    bytes += (chunk as Buffer).byteLength;
-    if (bytes > requestBytesMax * 2) throw refusal("requestTooLarge");
-    chunks.push(chunk as Buffer);
-    unread.keep(bytes);
-  }
-  unread.keep(0);
-  return Buffer.concat(chunks).toString();
+  return new Promise((resolve, reject) => {
+    request.on("data", (chunk: Buffer) => {
+      const wasSmall = bytes < largeMessageBytes;
+      bytes += chunk.byteLength;
+      if (bytes > bytesMax) chunks.length = 0;
+      else chunks.push(chunk);
+      unread.keep(bytes > bytesMax ? 0 : bytes);
+      if (bytes > bytesMax) return reject(refusal("requestTooLarge"));
+      if (!wasSmall || bytes < largeMessageBytes) return;
+      const announced = Number(request.headers["content-length"] ?? requestBytesMax);
+      admitBody(flow, request, Math.min(announced, bytesMax), response);
+    });
+    request.on("end", () => {
+      unread.keep(0);
+      resolve(Buffer.concat(chunks.splice(0)));
+    });
+  });
+}
+
+/** Writes the pieces of a large answer as the client takes them, and ends the response. */
+function download({ response, flow }: Exchange, pieces: Iterator<string, undefined>): void {
+  const step = (): void => {
+    if (response.destroyed) return;
+    if (!response.headersSent) response.writeHead(200, { "content-type": json });
+    let part = "";
+    while (part.length < stepLength) {
+      const { value } = pieces.next();
+      if (value === undefined) return void response.end(part);
+      part += value;
+    }
+    if (response.write(part)) next();
+    else response.once("drain", next);
+  };
+  const next = (): void => void flow.run(stepLength, step);
+  next();
 }
 
 /** A stream over HTTP/1.1: answers are lines of JSON. */
@@ -155,20 +210,17 @@ class HttpStream implements StreamCall<object, object> {
   readonly #response: http.ServerResponse;
   readonly #method: Method;
   readonly #counted: UnreadInput;
-  readonly #pace: CallPace;
+  readonly #input: StreamInput;
   #unread = "";
+  #isClosed = false;
 
-  constructor(
-    request: http.IncomingMessage,
-    response: http.ServerResponse,
-    { method, unread, pace }: { method: Method; unread: UnreadInput; pace: CallPace },
-  ) {
+  constructor({ request, response, method, caller, unread, flow }: Exchange) {
     this.#counted = unread;
-    this.#pace = pace;
+    this.#input = new StreamInput(flow, request, method, () => false);
     this.#request = request;
     this.#response = response;
     this.#method = method;
-    this.caller = new HttpCaller(request, response);
+    this.caller = caller;
   }
 
   listen(listener: StreamListener<object>): void {
@@ -182,11 +234,11 @@ class HttpStream implements StreamCall<object, object> {
     request.on("end", () => {
       this.#take(listener, true);
       // Behind the requests that wait for their turn.
-      this.#pace.start(0, () => listener.onEnd());
+      this.#input.add(0, () => listener.onEnd());
     });
     this.#response.on("drain", () => listener.onDrain?.());
     this.#response.on("close", () => {
-      this.#pace.clear();
+      this.#isClosed = true;
       listener.onClose();
     });
   }
@@ -224,12 +276,7 @@ class HttpStream implements StreamCall<object, object> {
       this.#whole(this.#unread.length, isAll) ??
       this.#whole(this.#unread.lastIndexOf("\n") + 1, false) ??
       [];
-    for (const request of requests) {
-      this.#pace.start(requests.length, () => this.#deliver(listener, request));
-    }
-    if (!this.#pace.hasWaiting) return;
-    this.#request.pause();
-    this.#pace.later(() => this.#request.resume());
+    for (const request of requests) this.#input.add(0, () => this.#deliver(listener, request));
   }
 
   /** Removes the requests in the first characters; undefined if the last of them is not whole. */
@@ -247,7 +294,7 @@ class HttpStream implements StreamCall<object, object> {
   }
 
   #deliver(listener: StreamListener<object>, request: () => object): void {
-    if (this.#response.writableEnded) return;
+    if (this.#isClosed || this.#response.writableEnded) return;
     try {
       listener.onMessage(request());
     } catch (error) {
@@ -263,9 +310,10 @@ class HttpStream implements StreamCall<object, object> {
 
 /** A class for the same reason as `UnreadInput`. */
 class HttpCaller implements Caller {
+  readonly way = "etcd-json";
   readonly address: string;
   readonly token: string;
-  readonly agent: string;
+  readonly traceparent: string;
   readonly #socket: http.IncomingMessage["socket"];
   #gone: AbortController | undefined;
   #isGone = false;
@@ -273,7 +321,7 @@ class HttpCaller implements Caller {
   constructor({ headers, socket }: http.IncomingMessage, response: http.ServerResponse) {
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
     this.token = String(headers.authorization ?? headers["grpc-metadata-token"] ?? "");
-    this.agent = headers["user-agent"] ?? "";
+    this.traceparent = String(headers["traceparent"] ?? "");
     this.#socket = socket;
     response.once("close", () => {
       this.#isGone = true;

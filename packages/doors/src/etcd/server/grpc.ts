@@ -1,26 +1,30 @@
 import http2 from "node:http2";
 import type { Socket } from "node:net";
-import { framedParts, type InputBudget, ownerOfSocket, streamsAtFirst } from "@meridian/transport";
+import {
+  admitBody,
+  framedParts,
+  largeMessageBytes,
+  requestCost,
+  streamsAtFirst,
+} from "@meridian/transport";
 import { encode, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
 import { certifiedName } from "./certified-name.ts";
-import { ClientConnection } from "./client-connection.ts";
-import type { ConnectionPace, NodePace } from "./connection-pace.ts";
+import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { frameOf, FrameReader } from "./frames.ts";
-import { largeBytesMin, largeBytesOf } from "./large-values.ts";
+import { largeBytesOf } from "./large-values.ts";
+import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
 
 /** Largest request; etcd takes as much. */
 export const requestBytesMax: number = 2 * 1024 * 1024;
 
-/** Messages of a stream that are handled as they arrive. */
-const atOnceMax = 16;
 /** While so many bytes wait for a client, its stream is not read. */
 const unsentBytesMax = 4 * 1024 * 1024;
 /** Unary methods that wait for another client. */
-export const waitingMethods: ReadonlySet<string> = new Set([
+const waitingMethods: ReadonlySet<string> = new Set([
   "/v3lockpb.Lock/Lock",
   "/v3electionpb.Election/Campaign",
 ]);
@@ -50,14 +54,11 @@ export class GrpcServer {
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
 
-  /**
-   * `others` takes the streams that are not of gRPC. `input` counts the requests that are not
-   * whole.
-   */
+  /** `others` takes the streams that are not of gRPC. */
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    { input, pace }: { readonly input: InputBudget; readonly pace: NodePace },
+    bounds: PortBounds,
     others: StreamTaker,
   ) {
     this.#others = others;
@@ -69,7 +70,7 @@ export class GrpcServer {
     });
     this.#server.on("stream", (stream, head) => this.#accept(stream, head));
     this.#server.on("session", (session) => {
-      this.#sessions.set(session, new ClientConnection(session, input, pace));
+      this.#sessions.set(session, new ClientConnection(session, bounds));
       session.on("error", () => session.destroy());
       session.on("close", () => this.#sessions.delete(session));
     });
@@ -128,28 +129,14 @@ function receive(call: Call, handler: UnaryHandler): void {
     try {
       const [message] = reader.add(chunk);
       unread.keep(message === undefined ? reader.unreadBytes : 0);
-      if (message !== undefined) {
-        isReceived = true;
-        connection.pace.start(
-          connection.streams.brief,
-          () => answer(call, handler, message),
-          isLarge,
-        );
-      } else if (
-        !isLarge &&
-        reader.announcedBytes >= largeBytesMin &&
-        !waitingMethods.has(call.method.path)
-      ) {
+      if (!isLarge && reader.announcedBytes >= largeMessageBytes) {
         isLarge = true;
-        stream.pause();
-        const end = connection.pace.upload(reader.announcedBytes, () => stream.resume());
-        // Node closes a stream that the client has cancelled only when it is read to its end.
-        stream.once("aborted", () => stream.resume());
-        stream.once("close", () => {
-          reader.clear();
-          end();
-        });
+        admitBody(connection.flow, stream, reader.announcedBytes, stream);
+        stream.once("close", () => reader.clear());
       }
+      if (message === undefined) return;
+      isReceived = true;
+      connection.flow.run(requestCost + message.byteLength, () => answer(call, handler, message));
     } catch (error) {
       isReceived = true;
       fail(stream, error);
@@ -162,10 +149,10 @@ function receive(call: Call, handler: UnaryHandler): void {
 }
 
 function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
-  const { stream, head, method } = call;
+  const { stream, method } = call;
   if (stream.destroyed || stream.aborted) return;
   try {
-    const value = handler(requestOf(method, message) as never, callerOf(stream, head));
+    const value = handler(requestOf(method, message) as never, new GrpcCaller(call));
     if (!(value instanceof Promise)) return reply(call, value as object);
     value.then((later: object) => reply(call, later)).catch((error) => fail(stream, error));
   } catch (error) {
@@ -180,17 +167,19 @@ class GrpcStream implements StreamCall<object, object> {
   readonly #method: Method;
   readonly #reader: FrameReader;
   readonly #unread: UnreadInput;
-  readonly #pace: ConnectionPace;
+  readonly #input: StreamInput;
   #listener: StreamListener<object> | undefined;
   #isOver = false;
 
-  constructor({ stream, head, method, unread, connection }: Call) {
-    this.#pace = connection.pace;
+  constructor(call: Call) {
+    const { stream, head, method, unread, connection } = call;
+    const isFull = (): boolean => !this.#isOver && stream.writableLength > unsentBytesMax;
+    this.#input = new StreamInput(connection.flow, stream, method, isFull);
     this.#stream = stream;
     this.#reader = readerOf(head);
     this.#unread = unread;
     this.#method = method;
-    this.caller = callerOf(stream, head);
+    this.caller = new GrpcCaller(call);
     stream.respond(headers, trailing);
   }
 
@@ -199,9 +188,11 @@ class GrpcStream implements StreamCall<object, object> {
     const stream = this.#stream;
     stream.on("data", (chunk: Buffer) => this.#take(chunk));
     // Behind the messages that wait for their turn.
-    stream.on("end", () => this.#pace.start(0, () => listener.onEnd()));
-    stream.on("aborted", () => stream.resume());
-    stream.on("drain", () => listener.onDrain?.());
+    stream.on("end", () => this.#input.add(0, () => listener.onEnd()));
+    stream.on("drain", () => {
+      this.#input.update();
+      listener.onDrain?.();
+    });
     stream.on("close", () => {
       this.#isOver = true;
       listener.onClose();
@@ -227,25 +218,11 @@ class GrpcStream implements StreamCall<object, object> {
     try {
       const messages = this.#reader.add(chunk);
       this.#unread.keep(this.#reader.unreadBytes);
-      if (messages.length <= atOnceMax && !this.#isFull) {
-        for (const message of messages) this.#deliver(message);
-        return;
-      }
-      this.#stream.pause();
-      for (const message of messages) this.#pace.later(() => this.#deliver(message));
-      this.#pace.later(() => this.#resume());
+      for (const message of messages)
+        this.#input.add(message.byteLength, () => this.#deliver(message));
     } catch (error) {
       this.end(error as Error);
     }
-  }
-
-  get #isFull(): boolean {
-    return this.#stream.writableLength > unsentBytesMax;
-  }
-
-  #resume(): void {
-    if (this.#isFull && !this.#isOver) this.#stream.once("drain", () => this.#stream.resume());
-    else this.#stream.resume();
   }
 
   #deliver(message: Buffer): void {
@@ -280,12 +257,12 @@ function reply({ stream, method, connection }: Call, value: object): void {
     return finish(stream, okay, frame);
   }
   const parts = framedParts(encodeParts(method.response, value));
-  connection.pace.later(() => {
+  connection.flow.run(largeBytes, () => {
     if (stream.destroyed || stream.closed) return;
     stream.respond(headers, trailing);
     for (const part of parts) stream.write(part);
     finish(stream, okay);
-  }, largeBytes);
+  });
 }
 
 const okay = { code: StatusCode.OK as number, message: "" };
@@ -332,24 +309,20 @@ function encoded(message: string): string {
   );
 }
 
-function callerOf(stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders): Caller {
-  return new GrpcCaller(stream, head);
-}
-
 /** Most calls never ask for any of it. */
 class GrpcCaller implements Caller {
+  readonly way = "etcd-grpc";
+  readonly address: string;
+  readonly identities: readonly string[];
   readonly #stream: http2.ServerHttp2Stream;
   readonly #head: http2.IncomingHttpHeaders;
   #signal: AbortSignal | undefined;
 
-  constructor(stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders) {
+  constructor({ stream, head, connection }: Call) {
+    this.address = connection.address;
+    this.identities = connection.identities;
     this.#stream = stream;
     this.#head = head;
-  }
-
-  get address(): string {
-    const { remoteAddress = "", remotePort = 0 } = this.#stream.session?.socket ?? {};
-    return `${remoteAddress}:${remotePort}`;
   }
 
   get token(): string {
@@ -361,13 +334,8 @@ class GrpcCaller implements Caller {
     return socket === undefined ? "" : certifiedName(socket);
   }
 
-  get identities(): readonly string[] {
-    const { socket } = this.#stream.session ?? {};
-    return (socket && ownerOfSocket(socket))?.identities ?? [];
-  }
-
-  get agent(): string {
-    return this.#head["user-agent"] ?? "";
+  get traceparent(): string {
+    return String(this.#head["traceparent"] ?? "");
   }
 
   get signal(): AbortSignal {

@@ -1,7 +1,7 @@
+import { largeMessageBytes } from "@meridian/transport";
 import type { Type } from "protobufjs";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import { readMessage } from "./json-fields.ts";
-import { largeBytesMin } from "./large-values.ts";
 
 const form = { longs: String, enums: String, bytes: String, defaults: false };
 /** Bytes of a large value in one piece. Base64 needs a multiple of three. */
@@ -24,7 +24,7 @@ function shown(type: Type, value: object): object {
 }
 
 function isLarge(value: unknown): value is Uint8Array {
-  return value instanceof Uint8Array && value.byteLength >= largeBytesMin;
+  return value instanceof Uint8Array && value.byteLength >= largeMessageBytes;
 }
 
 function withoutLarge(value: unknown): unknown {

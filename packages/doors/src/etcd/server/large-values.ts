@@ -1,7 +1,5 @@
+import { largeMessageBytes } from "@meridian/transport";
 import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
-
-/** Requests and values of this size move as bulk work. */
-export const largeBytesMin: number = 32 * 1024;
 
 /** The fields of answers that hold values. */
 interface Valued {
@@ -14,7 +12,7 @@ interface Valued {
 export function largeBytesOf({ kvs, events, responses = [] }: Valued): number {
   let bytes = 0;
   for (const { value } of kvs ?? events?.map(({ kv }) => kv) ?? []) {
-    if (value !== undefined && value.byteLength >= largeBytesMin) bytes += value.byteLength;
+    if (value !== undefined && value.byteLength >= largeMessageBytes) bytes += value.byteLength;
   }
   for (const { response_range: range = {} } of responses) bytes += largeBytesOf(range);
   return bytes;

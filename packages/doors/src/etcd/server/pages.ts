@@ -6,7 +6,7 @@ const json = "application/json";
 
 /** The pages that monitoring and clients of the gateway ask for. */
 export function pagesOf(store: Store, connections: () => number): Pages {
-  const isHealthy = (): boolean => store.member.ready;
+  const isHealthy = (): boolean => store.node.ready;
   const version = JSON.stringify({ etcdserver: apiVersion, etcdcluster: apiVersion });
   return {
     "/version": () => ({ type: json, text: version }),
@@ -16,10 +16,14 @@ export function pagesOf(store: Store, connections: () => number): Pages {
 }
 
 /** A few metrics under etcd's names; the node's own page has the rest. */
-function metricsOf({ member, tree }: Store, connections: () => number): string {
+function metricsOf({ node, tree }: Store, connections: () => number): string {
   const rows: [name: string, help: string, value: number][] = [
-    ["etcd_server_has_leader", "Whether a leader exists.", Number(member.leader !== undefined)],
-    ["etcd_server_is_leader", "Whether this member leads.", Number(member.replica.isLeader)],
+    ["etcd_server_has_leader", "Whether a leader exists.", Number(node.leader !== undefined)],
+    [
+      "etcd_server_is_leader",
+      "Whether this member leads.",
+      Number(node.leader === node.place.node),
+    ],
     ["etcd_mvcc_db_total_size_in_bytes", "Bytes of data in all nodes.", tree.dataBytes],
     ["etcd_network_client_connections", "Connections of clients.", connections()],
     ["process_resident_memory_bytes", "Resident memory of the node.", process.memoryUsage.rss()],

@@ -1,5 +1,5 @@
 import type { Readable } from "node:stream";
-import type { InputAccount, UnfinishedMessage } from "@meridian/transport";
+import { type InputAccount, isInputHeld, type UnfinishedMessage } from "@meridian/transport";
 
 /**
  * Counts the part of a request that has come. If it is too much, its stream ends.
@@ -26,7 +26,7 @@ export class UnreadInput implements UnfinishedMessage {
   }
 
   get isHeld(): boolean {
-    return this.#stream.isPaused();
+    return isInputHeld(this.#stream);
   }
 
   /** So many bytes are kept until the request is whole. */

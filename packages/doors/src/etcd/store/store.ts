@@ -1,21 +1,27 @@
-import type { GroupMember } from "@meridian/replica";
-import { type Clock, encodeCommand, refuseUnreadable } from "@meridian/serving";
+import type { Clock, ClusterView, Pipeline, UnnumberedOutcome } from "@meridian/serving";
 import { openChannel } from "@meridian/transport";
 import {
   type Applied,
   type FormerValues,
   isWithin,
   type Operation,
+  type Refused,
   type Tree,
-  type TreeErrorCode,
   type Value,
   type ValueOperation,
 } from "@meridian/tree";
 import { isHidden } from "../auth/rule-guard.ts";
-import { type Key, bytesOf, keyAt, pathOf } from "../keys/key-path.ts";
+import type { EtcdCall } from "../calls/meaning.ts";
+import { type Key, bytesOf, keyAt, keyOf, pathOf } from "../keys/key-path.ts";
 import { bitsOf, type LongBits } from "../protocol/integers.ts";
 import type { Header, KeyValue } from "../protocol/messages.ts";
-import { EtcdError, refusal, type RefusalReason, StatusCode } from "../protocol/status.ts";
+import {
+  EtcdError,
+  errorOfRefusal,
+  meridianCodeOf,
+  refusal,
+  StatusCode,
+} from "../protocol/status.ts";
 import { type ConnectNode, HomeCalls } from "../moved/home-calls.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
 import type { KeyRange } from "../keys/key-walk.ts";
@@ -25,11 +31,11 @@ import { LeaseNumbers } from "./lease-id.ts";
 
 /** What the door needs besides the node. */
 export interface StoreOptions {
-  readonly member: GroupMember;
+  readonly node: ClusterView;
+  readonly pipeline: Pipeline;
   /** Path that clients know as the place of their keys. */
   readonly root: string;
-  readonly random: () => number;
-  readonly clock: Pick<Clock, "nowMs" | "wallMs">;
+  readonly clock: Pick<Clock, "nowMs">;
   /** Connects to a node of another cluster, where keys may move. Default: in plain text. */
   readonly connect?: ConnectNode | undefined;
 }
@@ -46,7 +52,8 @@ const compactionName = "%!compacted";
 /** The node's tree as etcd's clients see it: keys with revisions, which are indexes of its log. */
 export class Store {
   readonly root: string;
-  readonly member: GroupMember;
+  readonly node: ClusterView;
+  readonly pipeline: Pipeline;
   /** Calls that wait for the state to change. */
   readonly conditions: Conditions = new Conditions();
   /** Keys that other clusters own. */
@@ -59,14 +66,15 @@ export class Store {
   #former: FormerValues;
 
   constructor(options: StoreOptions) {
-    const { member, root } = options;
+    const { node, pipeline, root } = options;
     this.#options = options;
-    this.member = member;
+    this.node = node;
+    this.pipeline = pipeline;
     this.root = root;
-    this.#clusterId = bitsOf(identifierOf(`${member.place.cluster} ${root}`));
-    this.#memberId = bitsOf(identifierOf(member.place.node));
-    this.moved = new MovedKeys(this, new HomeCalls(member, options.connect ?? openChannel));
-    this.#tree = member.tree;
+    this.#clusterId = bitsOf(identifierOf(`${node.place.cluster} ${root}`));
+    this.#memberId = bitsOf(identifierOf(node.place.node));
+    this.moved = new MovedKeys(this, new HomeCalls(node, options.connect ?? openChannel));
+    this.#tree = node.tree;
     this.#former = this.#tree.values.remember(root, formerLimits);
   }
 
@@ -103,7 +111,7 @@ export class Store {
       cluster_id: this.#clusterId,
       member_id: this.#memberId,
       revision,
-      raft_term: this.member.replica.soft.term,
+      raft_term: this.node.term,
     };
   }
 
@@ -144,9 +152,9 @@ export class Store {
   /** Waits until the node has all that was written before the call. */
   catchUp(waitMs: number = deadlineMs): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.member.barrier(this.#options.clock.nowMs() + waitMs, (passed) => {
+      this.node.barrier(this.#options.clock.nowMs() + waitMs, (passed) => {
         if (passed) resolve();
-        else reject(refusal(this.member.leader === undefined ? "noLeader" : "timeout"));
+        else reject(refusal(this.node.leader === undefined ? "noLeader" : "timeout"));
       });
     });
   }
@@ -159,16 +167,54 @@ export class Store {
 
   /**
    * Writes values, all or none, wherever their home is. The result may be a refusal. BAD_VERSION:
-   * something that the write expects has changed.
+   * something that the write expects has changed. Without `call`, it is the door's own write.
    */
-  async write(operations: readonly ValueOperation[]): Promise<Applied> {
+  write(operations: readonly ValueOperation[], call?: EtcdCall): Promise<Applied> {
+    return this.#audited(this.#write(operations, call), operations, call);
+  }
+
+  /** Opens or closes the session of a lease. The result may be a refusal. */
+  submit(operation: Operation, call?: EtcdCall): Promise<Applied> {
+    return this.#audited(this.#propose(operation, call), [], call);
+  }
+
+  /** Tells the audit which keys a write has changed, or may have. */
+  async #audited(
+    written: Promise<Applied>,
+    operations: readonly ValueOperation[],
+    call: EtcdCall | undefined,
+  ): Promise<Applied> {
+    const { audit } = this.pipeline;
+    if (audit === undefined || call === undefined) return await written;
+    const report = (action: string, path: string, index?: number): void => {
+      if (audit.records(path)) audit.wrote(call.caller, action, path, index);
+    };
+    try {
+      const applied = await written;
+      for (const { changes } of applied.transactions) {
+        for (const { kind, path } of changes) report(actions[kind], path, applied.index);
+      }
+      return applied;
+    } catch (error) {
+      for (const step of meridianCodeOf(error) === "UNKNOWN" ? operations : []) {
+        if (step.kind === "put") report("set", step.path);
+        else if (step.kind === "clear") report("delete", step.path);
+        else if (step.kind === "clear-spans") {
+          report("delete", this.pathOf(keyOf(call.request.message?.key ?? nothing)));
+        }
+      }
+      throw error;
+    }
+  }
+
+  async #write(operations: readonly ValueOperation[], call?: EtcdCall): Promise<Applied> {
     const isExpecting = operations.some(({ kind }) => kind.startsWith("expect"));
     const untilMs = this.#deadline();
     for (;;) {
       const home = this.moved.homeOf(operations);
       // oxlint-disable-next-line no-await-in-loop -- each try depends on the one before
       const applied = await (home === undefined
-        ? this.submit({ kind: "values", operations })
+        ? this.#propose({ kind: "values", operations }, call)
         : this.moved.write(home, operations));
       const code = applied.result.kind === "failed" ? applied.result.code : undefined;
       const isOvertaken = code === "BAD_VERSION" && !isExpecting;
@@ -180,43 +226,28 @@ export class Store {
     }
   }
 
-  /** Sends an operation through the log. The result may be a refusal. */
-  submit(operation: Operation): Promise<Applied> {
-    const { random, clock } = this.#options;
-    const sequence = 1 + Math.floor(random() * 2 ** 52);
-    const timeMs = Math.floor(clock.wallMs());
-    const unreadable = refuseUnreadable(this.member, operation);
-    if (unreadable !== undefined) {
-      return Promise.reject(new EtcdError(StatusCode.UNIMPLEMENTED, unreadable.message));
-    }
-    const issued = { session: 0, sequence, acknowledged: 0, timeMs, identities: decided };
-    const bytes = encodeCommand({ ...issued, operation }, this.member.lacking);
+  #propose(operation: Operation, call: EtcdCall | undefined): Promise<Applied> {
+    const { region } = this.node.place;
+    const write = { operation, identities: decided, region, traceparent: call?.traceparent };
     return new Promise((resolve, reject) => {
-      const isTaken = this.member.submit({
-        session: 0,
-        sequence,
-        repeatable: operation.kind.endsWith("-session"),
-        bytes,
-        deadlineAtMs: this.#deadline(),
-        done: (outcome) => {
-          if (outcome.kind === "applied") resolve(outcome.applied);
-          else reject(refusal(outcome.kind === "unavailable" ? "noLeader" : "timeout"));
-        },
+      this.pipeline.writes.propose(write, this.#deadline(), (outcome) => {
+        const applied = appliedOf(outcome, this.revision);
+        if (applied instanceof Error) reject(applied);
+        else resolve(applied);
       });
-      if (!isTaken) reject(refusal("tooManyRequests"));
     });
   }
 
   /** Gives the history up to a revision up. */
-  async compact(revision: number): Promise<void> {
+  async compact(revision: number, call: EtcdCall): Promise<void> {
     const data = Buffer.from(String(revision));
     const operation = { kind: "put", path: this.#compactionPath, data, owner: 0 } as const;
-    refuse(await this.write([operation]));
+    refuse(await this.write([operation], call));
   }
 
   /** A snapshot replaces the tree: what was remembered of the old one is gone. */
   #adopt(): void {
-    const { tree } = this.member;
+    const { tree } = this.node;
     if (tree === this.#tree) return;
     this.#tree = tree;
     this.#former = tree.values.remember(this.root, formerLimits);
@@ -235,20 +266,33 @@ const nothing = new Uint8Array(0);
 /** The guard has decided who may do what: a span of keys has no single path to decide by. */
 const decided = ["super:etcd"];
 
-/** What the tree refuses that etcd has words for. */
-const reasons = new Map<TreeErrorCode, RefusalReason>([
-  ["NO_NODE", "keyNotFound"],
-  ["SESSION_EXPIRED", "leaseNotFound"],
-  ["TOO_LARGE", "requestTooLarge"],
-  ["QUOTA_EXCEEDED", "noSpace"],
-]);
+const actions = { created: "create", changed: "set", deleted: "delete" } as const;
+
+/** What the tree made of a write or would have, at this index; else why it is not known. */
+function appliedOf(outcome: UnnumberedOutcome, index: number): Applied | EtcdError {
+  const unchanged = (result: Refused): Applied => {
+    return { result, index, transactions: [], endedSessions: [] };
+  };
+  switch (outcome.kind) {
+    case "applied":
+      return outcome.applied;
+    case "failed":
+      return unchanged(outcome);
+    case "unavailable":
+      return refusal("noLeader");
+    case "short":
+    case "unknown":
+      return refusal("timeout");
+    case "refused": {
+      const { code, message, hint = "" } = outcome.refusal;
+      if (code === "MOVED") return unchanged({ kind: "failed", code, message, hint, parts: [] });
+      if (code === "UNSUPPORTED") return new EtcdError(StatusCode.UNIMPLEMENTED, message);
+      return errorOfRefusal(outcome.refusal);
+    }
+  }
+}
 
 /** Tells a client why the tree refused a write. @throws {EtcdError} when it did. */
 export function refuse({ result }: Applied): void {
-  if (result.kind !== "failed") return;
-  const { code, message } = result;
-  const reason = reasons.get(code);
-  if (reason !== undefined) throw refusal(reason);
-  const status = code === "BAD_PATH" ? StatusCode.INVALID_ARGUMENT : StatusCode.FAILED_PRECONDITION;
-  throw new EtcdError(status, `meridian: ${message}`);
+  if (result.kind === "failed") throw errorOfRefusal(result);
 }

@@ -21,20 +21,21 @@ export interface KeyEvent {
   readonly before: () => KeyValue | undefined;
 }
 
-/** What a transaction did to keys that no ACL hides, in the order in which it did it. */
+/** What a transaction did to keys, in its order. Keys that an ACL hides go to `hidden` instead. */
 export function eventsOf(
   store: Store,
   { index: revision, transaction }: HistoryEntry,
+  hidden: Set<Key>,
 ): readonly KeyEvent[] {
   const { index, changes } = transaction;
   const events: KeyEvent[] = [];
-  const isOwn = transaction.origin === store.member.place.cluster;
+  const isOwn = transaction.origin === store.node.place.cluster;
   /** Whether paths have a value, of those that the transaction has changed so far. */
   const known = new Map<string, boolean>();
   for (const change of changes) {
     const { path } = change;
     if (!store.holds(path) || !(isOwn || isMoved(store, transaction, change))) continue;
-    const key = shownKey(store, change);
+    const key = shownKey(store, change, hidden);
     const isDeletion = change.kind === "deleted" || !hasValueIn(change);
     const since = isOwn ? change.stat.mzxid : revision;
     const isTold = !isDeletion || (known.get(path) ?? hadValue(store, change, since));
@@ -57,8 +58,11 @@ export function eventsOf(
 }
 
 /** The key of a change; undefined if there is none, or if an ACL hides it. */
-function shownKey(store: Store, change: Change): Key | undefined {
-  return aclPermits(store.tree, [], permission.read, change) ? store.keyAt(change.path) : undefined;
+function shownKey(store: Store, change: Change, hidden: Set<Key>): Key | undefined {
+  const key = store.keyAt(change.path);
+  if (key === undefined || aclPermits(store.tree, [], permission.read, change)) return key;
+  hidden.add(key);
+  return undefined;
 }
 
 /** Whether another cluster wrote the value of a key that has moved there. */

@@ -1,5 +1,6 @@
-import type { CallerAccount } from "@meridian/serving";
 import type { HistoryEntry } from "@meridian/tree";
+import type { EtcdCalls } from "../calls/calls.ts";
+import type { Key } from "../keys/key-path.ts";
 import { spansOf } from "../keys/key-spans.ts";
 import type { WatchRequest, WatchResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
@@ -7,7 +8,7 @@ import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { eventsOf, type KeyEvent } from "./events.ts";
 import type { Watch } from "./watch.ts";
-import { type WatchFeed, type WatchGuard, WatchStream } from "./watch-stream.ts";
+import { type WatchFeed, WatchStream } from "./watch-stream.ts";
 
 /**
  * etcd's service `Watch`. Watches are told out of the history of the tree at the end of each of the
@@ -20,6 +21,11 @@ export class WatchHub implements WatchFeed {
   /** Streams whose clients may have no more data for now. */
   readonly #held = new Set<WatchStream>();
   #next: number;
+  /** Known once there is a stream, and the authority under which the watches were last checked. */
+  #calls: EtcdCalls | undefined;
+  #authority: unknown;
+  /** Keys whose events an ACL has hidden since the watches were last checked. */
+  readonly #hidden = new Set<Key>();
 
   constructor(store: Store) {
     this.#store = store;
@@ -30,16 +36,13 @@ export class WatchHub implements WatchFeed {
     return this.#next;
   }
 
-  /** `account` counts what the client uses; undefined: it has no limits. */
-  accept(
-    call: StreamCall<WatchRequest, WatchResponse>,
-    guard: WatchGuard,
-    account?: CallerAccount,
-  ): void {
+  accept(call: StreamCall<WatchRequest, WatchResponse>, calls: EtcdCalls): void {
     // Without streams nothing was read.
     if (this.#streams.size === 0) this.#next = this.#store.revision + 1;
-    const stream = new WatchStream(this.#store, this, call, { guard, account });
-    if (account?.enter(stream) !== undefined) return stream.close(refusal("tooManyRequests"));
+    const { account } = calls.identify(call.caller);
+    const stream = new WatchStream(this.#store, this, call, { calls, account });
+    if (account?.enter(stream) !== undefined) throw refusal("tooManyRequests");
+    this.#calls = calls;
     this.#streams.add(stream);
     stream.listen();
   }
@@ -55,15 +58,16 @@ export class WatchHub implements WatchFeed {
 
   /** The node has applied something, perhaps. */
   onTurnEnd(): void {
+    this.#confirmPermits();
     for (const stream of this.#held) if (stream.goOn()) this.#held.delete(stream);
     const { revision } = this.#store;
     if (this.#streams.size === 0 || revision < this.#next) return;
-    for (const stream of this.#streams) stream.checkRules();
     const first = this.#next;
     const events = this.#read(first, revision);
     // Ten thousand idle watches must not each go through all events of a turn.
     const keys = (events ?? []).map(({ key }) => key).toSorted();
     this.#next = revision + 1;
+    if (this.#hidden.size > 0) this.#endHidden();
     for (const stream of this.#streams) {
       for (const watch of stream.watches.values()) {
         // Behind: it reads for itself.
@@ -75,6 +79,20 @@ export class WatchHub implements WatchFeed {
       }
       stream.settle();
     }
+  }
+
+  /** A watch of a range skips hidden keys. That of one key would only fall silent. */
+  #endHidden(): void {
+    const isHidden = ({ from, to }: Watch): boolean => to === `${from}\0` && this.#hidden.has(from);
+    for (const stream of this.#streams) stream.confirmPermits(isHidden);
+    this.#hidden.clear();
+  }
+
+  #confirmPermits(): void {
+    const authority = this.#calls?.authority;
+    if (authority === this.#authority) return;
+    this.#authority = authority;
+    for (const stream of this.#streams) stream.confirmPermits();
   }
 
   /** Says how far everything has been told. */
@@ -141,6 +159,8 @@ export class WatchHub implements WatchFeed {
   }
 
   #eventsOf(entries: readonly HistoryEntry[], last: number): readonly KeyEvent[] {
-    return entries.flatMap((entry) => (entry.index > last ? [] : eventsOf(this.#store, entry)));
+    return entries.flatMap((entry) =>
+      entry.index > last ? [] : eventsOf(this.#store, entry, this.#hidden),
+    );
   }
 }

@@ -1,4 +1,5 @@
 import type { CallerAccount, CallerStream } from "@meridian/serving";
+import type { EtcdCalls, Permit } from "../calls/calls.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type {
   WatchCreateRequest,
@@ -6,7 +7,8 @@ import type {
   WatchRequest,
   WatchResponse,
 } from "../protocol/messages.ts";
-import type { Caller, StreamCall } from "../server/call.ts";
+import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import type { KeyEvent } from "./events.ts";
 import { Watch } from "./watch.ts";
@@ -29,23 +31,15 @@ export interface WatchFeed {
   forget(stream: WatchStream): void;
 }
 
-/** Tells whether a client may watch keys. */
-export interface WatchGuard {
-  /** The access rules by which it decides. Others may decide otherwise. */
-  readonly rules: unknown;
-  mayWatch(request: WatchCreateRequest, caller: Caller): boolean;
-}
-
 /** The watches of one client's stream. */
 export class WatchStream implements CallerStream {
   readonly watches: Map<number, Watch> = new Map();
   readonly #store: Store;
   readonly #feed: WatchFeed;
   readonly #call: StreamCall<WatchRequest, WatchResponse>;
-  readonly #guard: WatchGuard;
+  readonly #calls: EtcdCalls;
   readonly #account: CallerAccount | undefined;
-  /** The access rules that permit the present watches. */
-  #rules: unknown;
+  readonly #permits = new WeakMap<Watch, Permit>();
   #lastId = -1;
   #isBlocked = false;
   /** The client has had as much data as its limits allow. */
@@ -56,11 +50,10 @@ export class WatchStream implements CallerStream {
     store: Store,
     feed: WatchFeed,
     call: StreamCall<WatchRequest, WatchResponse>,
-    { guard, account }: { readonly guard: WatchGuard; readonly account: CallerAccount | undefined },
+    { calls, account }: { readonly calls: EtcdCalls; readonly account: CallerAccount | undefined },
   ) {
-    this.#guard = guard;
+    this.#calls = calls;
     this.#account = account;
-    this.#rules = guard.rules;
     this.#store = store;
     this.#feed = feed;
     this.#call = call;
@@ -136,15 +129,16 @@ export class WatchStream implements CallerStream {
     }
   }
 
-  /** Ends watches that new access rules do not permit any more. */
-  checkRules(): void {
-    const { rules } = this.#guard;
-    if (rules === this.#rules) return;
-    this.#rules = rules;
-    for (const { id, request } of this.watches.values()) {
-      if (this.#guard.mayWatch(request, this.#call.caller)) continue;
-      this.watches.delete(id);
-      this.#send({ watch_id: id, canceled: true, cancel_reason: denied });
+  /** Ends the watches whose caller has lost the right to them. */
+  confirmPermits(isInDoubt: (watch: Watch) => boolean = () => true): void {
+    for (const watch of this.watches.values()) {
+      if (!isInDoubt(watch)) continue;
+      try {
+        this.#permits.get(watch)?.confirm();
+      } catch (error) {
+        this.watches.delete(watch.id);
+        this.#send({ watch_id: watch.id, canceled: true, cancel_reason: reasonOf(error) });
+      }
     }
   }
 
@@ -168,18 +162,17 @@ export class WatchStream implements CallerStream {
     const now = this.#feed.next;
     // What is applied already was before this watch, also where it has not been told yet.
     const watch = new Watch(id ?? -1, request, start > 0 ? start : this.#store.revision + 1);
-    const fault = !this.#guard.mayWatch(request, this.#call.caller)
-      ? denied
-      : id === undefined
-        ? "mvcc: duplicate watch ID provided on the WatchStream"
-        : watch.isEmpty
-          ? "mvcc: watcher range is empty"
-          : this.watches.size >= watchesMax || this.#account?.refuseWatch() !== undefined
-            ? "etcdserver: too many requests"
-            : undefined;
-    if (fault !== undefined) {
-      const refused = { watch_id: -1, created: true, canceled: true, cancel_reason: fault };
-      return this.#send(refused, now - 1);
+    try {
+      this.#calls.serve("Watch/Create", request, this.#call.caller, (call) => {
+        if (id === undefined) throw unfit("duplicate watch ID provided on the WatchStream");
+        if (watch.isEmpty) throw unfit("watcher range is empty");
+        const isFull = this.watches.size >= watchesMax || this.#account?.refuseWatch();
+        if (isFull) throw refusal("tooManyRequests");
+        this.#permits.set(watch, this.#calls.permitOf(call));
+      });
+    } catch (error) {
+      const refused = { created: true, canceled: true, cancel_reason: reasonOf(error) };
+      return this.#send({ watch_id: -1, ...refused }, now - 1);
     }
     this.watches.set(watch.id, watch);
     this.#send({ watch_id: watch.id, created: true }, now - 1);
@@ -248,6 +241,17 @@ export class WatchStream implements CallerStream {
     }
     this.settle();
   }
+}
+
+function unfit(why: string): EtcdError {
+  return new EtcdError(StatusCode.INVALID_ARGUMENT, `mvcc: ${why}`);
+}
+
+/** Why a watch is cancelled, as etcd says it. Errors that are no refusals end the stream. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof EtcdError)) throw error;
+  const { meridianCode: code, message } = error;
+  return code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED" ? denied : message;
 }
 
 function sizeOf({ kv, prev_kv: before }: WatchEvent): number {

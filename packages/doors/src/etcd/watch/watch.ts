@@ -16,15 +16,12 @@ export class Watch {
   readonly wantsFragments: boolean;
   /** First revision that it has not been told of. */
   next: number;
-  /** What the client asked for. */
-  readonly request: WatchCreateRequest;
   readonly #withBefore: boolean;
   readonly #filters: readonly number[];
 
   constructor(id: number, request: WatchCreateRequest, next: number) {
     const { key, range_end: rangeEnd } = request;
     this.id = id;
-    this.request = request;
     this.from = key.byteLength === 0 ? "\0" : keyOf(key);
     const end = keyOf(rangeEnd);
     this.to = end === "" ? `${this.from}\0` : end === "\0" ? undefined : end;

@@ -2,6 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { GroupMember } from "@meridian/replica";
 import { Scene } from "@meridian/replica/harness";
 import { EtcdDoor, type EtcdDoorOptions } from "../../../src/etcd/door.ts";
+import { nodeOf } from "./door-node.ts";
 
 /** Doors of a cluster in this process, for real clients: its clock goes as fast as the real one. */
 export interface LiveDoors {
@@ -27,7 +28,14 @@ export async function openDoors(
     group.members.map((member) => {
       const { clock } = group.life(member.place.node);
       const place = { host: "127.0.0.1", port: 0 };
-      return EtcdDoor.open({ member, root, ...place, security, random: Math.random, clock });
+      return EtcdDoor.open({
+        ...nodeOf(member),
+        root,
+        ...place,
+        security,
+        random: Math.random,
+        clock,
+      });
     }),
   );
   return {

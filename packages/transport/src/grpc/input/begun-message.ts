@@ -31,6 +31,11 @@ export class BegunMessage {
     return this.#bytes;
   }
 
+  /** Length of the whole message, or of its prefix until that has arrived. */
+  get wantedBytes(): number {
+    return this.#wantedBytes;
+  }
+
   /** Keeps the beginning of a message that needs `wantedBytes` in all. */
   begin(part: Buffer, wantedBytes: number): void {
     this.#wantedBytes = wantedBytes;

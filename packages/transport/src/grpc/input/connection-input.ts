@@ -1,67 +1,60 @@
 import type { Http2Session, ServerHttp2Stream } from "node:http2";
+import { type Flow, largeMessageBytes } from "../../flow.ts";
 import type { InputAccount } from "../../input-budget.ts";
-import type { BulkWork } from "../../pace/bulk-work.ts";
-import { keepListener, readingOf } from "../internals.ts";
+import { keepListener } from "../internals.ts";
 import { prefixBytes } from "../message-stream.ts";
-import { CallUploads } from "./call-uploads.ts";
-import { tellDelayed } from "./held-input.ts";
+import { admitBody } from "./held-input.ts";
 import { Intake, pieceBytes } from "./intake.ts";
-import { ReadTurns } from "./read-turns.ts";
-import { narrowWindowBytes, StreamWindow } from "./stream-window.ts";
+import { StreamWindow } from "./stream-window.ts";
 
 /** Requests of unary calls up to this size take far less memory than their stream. */
 const smallBytesMax = 1_024;
-/** Smaller requests of unary calls need no turn: the window lets half of them in anyway. */
-const uploadBytesMin = 2 * narrowWindowBytes;
 
-/** Counts and paces the input of one connection. */
+/**
+ * Counts the unfinished input of one connection. Node goes on receiving a held stream until its
+ * window is used up, so what may still arrive of its message counts as well.
+ */
 export class ConnectionInput {
   readonly window: StreamWindow;
   readonly #account: InputAccount;
-  readonly #turns: ReadTurns | undefined;
-  readonly #uploads: CallUploads | undefined;
-  /** Streams of many messages, and the bytes of their unfinished ones. */
-  readonly #streams = new Set<ServerHttp2Stream>();
-  #streamedBytes = 0;
+  readonly #flow: Flow;
   /** Calls whose one request is not whole. */
   #calls = 0;
 
-  /** Without `bulk`, nothing is paced. `senders` is for `StreamWindow`. */
+  /** `senders` is for `StreamWindow`. */
   constructor(
     session: Http2Session,
     account: InputAccount,
-    bulk: BulkWork | undefined,
+    flow: Flow,
     senders: Set<StreamWindow>,
   ) {
     this.#account = account;
+    this.#flow = flow;
     this.window = new StreamWindow(session, senders);
     session.once("close", () => this.window.close());
-    const reassure = (): void => this.#streams.forEach(tellDelayed);
-    this.#turns = bulk && new ReadTurns(readingOf(session), bulk, reassure);
-    this.#turns?.begin();
-    this.#uploads = bulk && new CallUploads(bulk);
   }
 
-  /** A stream of many messages. Large ones stop the reading of the whole connection. */
+  /** A stream of many messages. Its handler decides when it is held. */
   addStream(stream: ServerHttp2Stream): void {
     const intake = new Intake(stream);
-    let counted = 0;
-    const count = (arrivedBytes: number, bytes: number): void => {
-      this.#account.set(intake, bytes);
-      this.#streamedBytes += intake.bytes - counted;
-      counted = intake.bytes;
-      this.#turns?.arrived(arrivedBytes, this.#streamedBytes);
+    const count = (): void => {
+      if (intake.isRefused) return;
+      const { missingBytes } = intake;
+      const isDue = missingBytes > 0 && intake.isHeld;
+      const dueBytes = isDue ? Math.min(missingBytes, this.window.bytes) : 0;
+      this.#account.set(intake, intake.receivedBytes + dueBytes);
     };
     const take = keepListener((piece: Buffer) => {
-      this.window.arrived(piece.byteLength);
-      count(piece.byteLength, intake.bytes + intake.take(piece));
+      // Parallel messages would each fill a wide window while they wait.
+      if (this.#account.bytes === intake.bytes) this.window.arrived(piece.byteLength);
+      intake.take(piece);
+      count();
     });
     const end = (): void => {
-      this.#streams.delete(stream);
-      count(0, 0);
+      stream.off("pause", count);
+      this.#account.set(intake, 0);
     };
-    this.#streams.add(stream);
-    stream.on("data", take).once("end", end).once("close", end);
+    stream.on("data", take).on("pause", count).once("end", end).once("close", end);
   }
 
   /** A call with one request. gRPC keeps that until the client has signalled its end. */
@@ -76,11 +69,11 @@ export class ConnectionInput {
       receivedBytes += piece.byteLength + pieceBytes;
       const isWhole = announcedBytes + prefixBytes === piece.byteLength;
       if (isWhole && receivedBytes <= smallBytesMax) return;
-      // Parallel requests would each fill a wide window while they wait.
       if (this.#calls === 1) this.window.arrived(piece.byteLength);
-      const uploads = announcedBytes > uploadBytesMin ? this.#uploads : undefined;
-      uploads?.add(stream, announcedBytes);
-      const heldBytes = uploads === undefined ? 0 : Math.min(announcedBytes, this.window.bytes);
+      if (announcedBytes >= largeMessageBytes) {
+        admitBody(this.#flow, stream, announcedBytes, stream);
+      }
+      const heldBytes = intake.isHeld ? Math.min(announcedBytes, this.window.bytes) : 0;
       this.#account.set(intake, Math.max(receivedBytes, heldBytes));
     };
     const end = (): void => {

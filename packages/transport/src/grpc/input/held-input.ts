@@ -1,10 +1,11 @@
-import type { Http2Stream } from "node:http2";
+import type { EventEmitter } from "node:events";
+import type { Readable } from "node:stream";
+import type { Flow } from "../../flow.ts";
 
-const delayed = Symbol("delayed");
-const held = new WeakSet<Http2Stream>();
+const held = new WeakSet<Readable>();
 
 /** Stops reading a stream, or goes on. The sender's flow-control window then stays used up. */
-export function holdInput(stream: Http2Stream, isHeld: boolean): void {
+export function holdInput(stream: Readable, isHeld: boolean): void {
   if (isHeld) {
     held.add(stream);
     stream.pause();
@@ -12,16 +13,19 @@ export function holdInput(stream: Http2Stream, isHeld: boolean): void {
 }
 
 /** Whether this node, and not the sender, is the reason that nothing arrives. */
-export function isInputHeld(stream: Http2Stream): boolean {
+export function isInputHeld(stream: Readable): boolean {
   return held.has(stream);
 }
 
-/** Tells the reader of a stream that its input waits, because the node does not read the socket. */
-export function tellDelayed(stream: Http2Stream): void {
-  stream.emit(delayed);
-}
-
-/** Calls `listener` for each `tellDelayed`. */
-export function onDelayed(stream: Http2Stream, listener: () => void): void {
-  stream.on(delayed, listener);
+/**
+ * Holds the body of a call's one large request until the flow has memory for its `bytes`. The
+ * memory is released when `response` closes.
+ */
+export function admitBody(flow: Flow, body: Readable, bytes: number, response: EventEmitter): void {
+  const read = (): void => holdInput(body, false);
+  const ticket = flow.reserve(bytes, read);
+  holdInput(body, !ticket.isGranted);
+  // Node closes a stream that the client has cancelled only when it is read to its end.
+  body.once("aborted", read).once("end", () => ticket.arrived());
+  response.once("close", () => ticket.release());
 }

@@ -13,11 +13,13 @@ export class Intake implements UnfinishedMessage {
   bytes = 0;
   atMs = 0;
   isRefused = false;
+  /** Memory of the parts that have arrived. */
+  receivedBytes = 0;
   readonly #stream: ServerHttp2Stream;
   readonly #prefix = Buffer.alloc(prefixBytes);
   #prefixed = 0;
   /** Bytes of the message that have not arrived yet. */
-  #missing = 0;
+  missingBytes = 0;
 
   constructor(stream: ServerHttp2Stream) {
     this.#stream = stream;
@@ -27,9 +29,8 @@ export class Intake implements UnfinishedMessage {
     return isInputHeld(this.#stream);
   }
 
-  /** Processes a part of a stream of many messages, and returns the change of the count. */
-  take(piece: Buffer): number {
-    if (this.isRefused) return 0;
+  /** Processes a part of a stream of many messages. */
+  take(piece: Buffer): void {
     let at = 0;
     let begunAt = this.#prefixed > 0 ? -1 : 0;
     while (at < piece.byteLength) {
@@ -37,18 +38,17 @@ export class Intake implements UnfinishedMessage {
         const end = Math.min(piece.byteLength, at + prefixBytes - this.#prefixed);
         this.#prefixed += piece.copy(this.#prefix, this.#prefixed, at, end);
         at = end;
-        if (this.#prefixed === prefixBytes) this.#missing = this.#prefix.readUInt32BE(1);
+        if (this.#prefixed === prefixBytes) this.missingBytes = this.#prefix.readUInt32BE(1);
       }
-      const taken = Math.min(this.#missing, piece.byteLength - at);
+      const taken = Math.min(this.missingBytes, piece.byteLength - at);
       at += taken;
-      this.#missing -= taken;
-      if (this.#prefixed < prefixBytes || this.#missing > 0) break;
+      this.missingBytes -= taken;
+      if (this.#prefixed < prefixBytes || this.missingBytes > 0) break;
       this.#prefixed = 0;
       begunAt = at;
     }
-    if (begunAt === -1) return piece.byteLength + pieceBytes;
-    const begun = piece.byteLength - begunAt;
-    return (begun === 0 ? 0 : begun + pieceBytes) - this.bytes;
+    if (begunAt === -1) this.receivedBytes += piece.byteLength + pieceBytes;
+    else this.receivedBytes = begunAt === at ? 0 : at - begunAt + pieceBytes;
   }
 
   /** Ends the stream, with a status if the answer has not begun. */

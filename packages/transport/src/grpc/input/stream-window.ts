@@ -10,7 +10,10 @@ const sharedBytes = 8 * 1024 * 1024;
 const much = { bytes: narrowWindowBytes, periodMs: 2_000 };
 
 /** The part of an HTTP/2 session that announces windows. */
-type Announcer = Pick<Http2Session, "destroyed" | "pendingSettingsAck" | "settings">;
+type Announcer = Pick<
+  Http2Session,
+  "destroyed" | "localSettings" | "pendingSettingsAck" | "settings"
+>;
 
 /**
  * The flow-control window of one connection's streams. A stream that the node holds still receives
@@ -42,9 +45,9 @@ export class StreamWindow {
     this.#clock = clock;
   }
 
-  /** Most bytes that a stream receives while it is held. */
+  /** Most bytes that a held stream receives. A narrower window counts once it is acknowledged. */
   get bytes(): number {
-    return this.#windowBytes;
+    return Math.max(this.#windowBytes, this.#session.localSettings.initialWindowSize ?? 0);
   }
 
   /** Counts bytes that have arrived. */
@@ -52,8 +55,11 @@ export class StreamWindow {
     if (this.#isFixed) return;
     this.#bytes += bytes;
     if (this.#bytes < much.bytes) return;
+    const { size } = this.#senders;
     this.#senders.add(this);
-    this.#adapt();
+    // One sender more than a power of two halves the share of all.
+    const isHalved = this.#senders.size > size && Number.isInteger(Math.log2(size));
+    for (const sender of isHalved ? this.#senders : [this]) sender.#adapt();
   }
 
   /** The connection is that of a member, whose messages are never held. */

@@ -1,6 +1,6 @@
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
+import type { Flow } from "../../flow.ts";
 import type { InputAccount, InputBudget } from "../../input-budget.ts";
-import type { BulkWork } from "../../pace/bulk-work.ts";
 import { keepListener } from "../internals.ts";
 import { ConnectionInput } from "./connection-input.ts";
 import type { StreamWindow } from "./stream-window.ts";
@@ -17,19 +17,21 @@ export interface StreamKinds {
 export class UnfinishedInput {
   readonly #budget: InputBudget;
   readonly #kinds: StreamKinds;
-  readonly #bulk: BulkWork | undefined;
   readonly #senders = new Set<StreamWindow>();
 
-  constructor(budget: InputBudget, kinds: StreamKinds, bulk: BulkWork | undefined) {
-    this.#bulk = bulk;
+  constructor(budget: InputBudget, kinds: StreamKinds) {
     this.#budget = budget;
     this.#kinds = kinds;
   }
 
   /** Counts the bytes on a new connection. `arrived` receives the length of every part. */
-  watch(session: Http2Session, arrived: (bytes: number) => void): Pick<InputAccount, "bytes"> {
+  watch(
+    session: Http2Session,
+    flow: Flow,
+    arrived: (bytes: number) => void,
+  ): Pick<InputAccount, "bytes"> {
     const account = this.#budget.account();
-    const input = new ConnectionInput(session, account, this.#bulk, this.#senders);
+    const input = new ConnectionInput(session, account, flow, this.#senders);
     session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       const path = headers[":path"] ?? "";
       const count = keepListener((piece) => arrived(piece.byteLength));

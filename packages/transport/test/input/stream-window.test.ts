@@ -15,6 +15,7 @@ function connected(count: number) {
     const session = {
       destroyed: false,
       pendingSettingsAck: false,
+      localSettings: {},
       settings: ({ initialWindowSize = 0 }) => void announced.push(initialWindowSize / kibibyte),
     };
     return { announced, session, window: new StreamWindow(session, senders, clock) };
@@ -38,7 +39,7 @@ test("a client has a wide window while it sends much, and a narrow one afterward
 
 test("clients that send much divide eight mebibytes", () => {
   const { all } = connected(32);
-  for (let round = 0; round < 2; round += 1) for (const { window } of all) window.arrived(100_000);
+  for (const { window } of all) window.arrived(100_000);
   expect(new Set(all.map(({ announced }) => announced.at(-1)))).toEqual(new Set([256]));
 });
 

@@ -1,12 +1,9 @@
 import { once, setMaxListeners } from "node:events";
 import http2 from "node:http2";
-import type { AddressInfo } from "node:net";
 import { ClientFrame, CoordinationService } from "@meridian/wire";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { machineClock } from "../../src/clock.ts";
-import { renewStreamTable } from "../../src/grpc/internals.ts";
+import { expect, onTestFinished, test } from "vitest";
 import {
-  BulkWork,
+  type AdmissionControl,
   type CoordinationHandlers,
   framedParts,
   openChannel,
@@ -17,31 +14,48 @@ import { echo, Recorder } from "../networks.ts";
 const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
 const valueOf = (at: number): Buffer => Buffer.alloc(1_000_000, at);
 
-/** A server whose node always has an interactive client. */
+/** A server whose node lets all work wait for a turn, and reads one large message at a time. */
 async function contended(handlers: Partial<CoordinationHandlers>) {
-  const bulk = new BulkWork({ ...machineClock, defer: (step) => void setImmediate(step) });
-  vi.spyOn(bulk, "isContended", "get").mockReturnValue(true);
-  const coordination = { ...echo, ...handlers, bulk };
+  const asked = { runs: 0, tickets: 0 };
+  let turn = Promise.resolve();
+  const admission: AdmissionControl = {
+    flow: () => ({
+      run(_cost, work) {
+        asked.runs += 1;
+        setImmediate(work);
+        return false;
+      },
+      reserve(_bytes, onGranted) {
+        asked.tickets += 1;
+        const before = turn;
+        let release = (): void => undefined;
+        const released = new Promise<void>((resolve) => (release = resolve));
+        turn = before.then(onGranted).then(() => released);
+        return { isGranted: false, arrived: () => undefined, release };
+      },
+      close: () => undefined,
+    }),
+  };
+  const coordination = { ...echo, ...handlers, admission };
   const server = await serve({ listen: "127.0.0.1:0", coordination, limits: { graceMs: 20 } });
   const channel = openChannel(server.address);
   onTestFinished(() => server.close());
   onTestFinished(() => channel.close());
-  return { bulk, channel, address: server.address };
+  return { asked, channel, address: server.address };
 }
 
-test("a burst of calls starts as bulk work, in order", async () => {
+test("a burst of calls is admitted in order", async () => {
   const started: string[] = [];
-  const { bulk, channel } = await contended({
+  const { asked, channel } = await contended({
     execute: ({ exists }) => {
       started.push(exists?.path ?? "");
       return { response: {}, servedBy: {} };
     },
   });
-  const add = vi.spyOn(bulk, "add");
   const paths = upTo(600).map((at) => `/${at}`);
   await Promise.all(paths.map((path) => channel.execute({ exists: { path } })));
   expect(started).toEqual(paths);
-  expect(add.mock.calls.length).toBeGreaterThan(100);
+  expect(asked.runs).toBe(600);
 });
 
 test("a client writes and reads more large values at once than its connection holds", async () => {
@@ -61,11 +75,10 @@ test("a client writes and reads more large values at once than its connection ho
   expect(read.findIndex((data, at) => !valueOf(at).equals(data))).toBe(-1);
 });
 
-test("large calls wait for a slot also when their client has earned a wide window", async () => {
-  const { bulk, channel } = await contended({});
-  const take = vi.spyOn(bulk.uploads, "take");
+test("large calls need a ticket also when their client has earned a wide window", async () => {
+  const { asked, channel } = await contended({});
   for (const at of upTo(3)) await channel.execute({ set: { path: "/a", data: valueOf(at) } });
-  expect(take).toHaveBeenCalledTimes(3);
+  expect(asked.tickets).toBe(3);
 });
 
 test("large calls that a client cancels leave their turn to the next", async () => {
@@ -123,17 +136,4 @@ test("a stream that the node holds takes a narrow window from its client", async
   stream.write(framed({ requests: [{ set: { data: valueOf(1) } }] }));
   for (const _ of upTo(20)) await new Promise((answered) => session.ping(answered));
   expect(session.socket.bytesWritten).toBeLessThan(200_000);
-});
-
-test("the table of a session's streams can be renewed while they are open", async () => {
-  const server = http2.createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const session = http2.connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-  onTestFinished(() => void server.close());
-  session.request().on("error", () => undefined);
-  const [stream] = (await once(server, "stream")) as [http2.ServerHttp2Stream];
-  expect(renewStreamTable(stream.session!)).toBe(true);
-  stream.session?.destroy();
-  expect(stream.destroyed).toBe(true);
-  session.destroy();
 });

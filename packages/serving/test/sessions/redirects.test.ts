@@ -1,17 +1,8 @@
-import type { IHello } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { OpeningQueue } from "../../src/sessions/opening-queue.ts";
+import { Redirects } from "../../src/sessions/redirects.ts";
 import type { Refusal } from "../../src/refusal.ts";
 import { randomOf, VirtualClock } from "../harness/index.ts";
 
-const hello: IHello = {
-  sessionId: 1,
-  secret: new Uint8Array(16),
-  timeoutMs: 6_000,
-  create: false,
-  region: "r",
-  attachment: 1,
-};
 const refusal: Refusal = { code: "NOT_LEADER", message: "no leader" };
 
 class Client {
@@ -21,7 +12,7 @@ class Client {
 
   held = 0;
 
-  hold(): void {
+  keepWaiting(): void {
     this.held += 1;
   }
 
@@ -36,42 +27,20 @@ class Node {
   readonly time = new VirtualClock();
   hasLeader = true;
   looks = 0;
-  readonly arrivals: OpeningQueue<Client>;
-
-  constructor() {
-    const { time } = this;
-    const clock = {
-      nowMs: () => time.nowMs(),
-      wallMs: () => time.nowMs(),
-      after: (ms: number, run: () => void) => time.after(ms, run),
-      defer: (run: () => void) => void time.after(1, run),
-    };
-    this.arrivals = new OpeningQueue(clock, randomOf(1), (client) => {
-      this.looks += 1;
-      if (this.hasLeader) client.opened = true;
-      else this.arrivals.refuse(client, refusal);
-    });
-  }
+  readonly redirects = new Redirects(this.time as never, randomOf(1));
 
   come(count: number): readonly Client[] {
     const clients = Array.from({ length: count }, () => new Client());
-    for (const client of clients) this.arrivals.add(client, hello);
+    for (const client of clients) this.#open(client);
     return clients;
   }
-}
 
-test("clients that come at once are opened a part at a time, in their order", async () => {
-  const node = new Node();
-  const clients = node.come(3_000);
-  await node.time.run(1);
-  const opened = clients.filter((client) => client.opened).length;
-  expect(opened).toBeGreaterThan(0);
-  expect(opened).toBeLessThan(300);
-  expect(clients.slice(0, opened).every((client) => client.opened)).toBe(true);
-  await node.time.run(100);
-  expect(clients.every((client) => client.opened)).toBe(true);
-  node.arrivals.stop();
-});
+  #open(client: Client): void {
+    this.looks += 1;
+    if (this.hasLeader) client.opened = true;
+    else this.redirects.refuse(client, refusal, 6_000, () => this.#open(client));
+  }
+}
 
 test("a few clients are redirected at once; most of a crowd wait, and come back late", async () => {
   const node = new Node();
@@ -91,7 +60,6 @@ test("a few clients are redirected at once; most of a crowd wait, and come back 
   const inFirstSecond = delaysMs.filter((delayMs) => delayMs < 1_000).length;
   expect(inFirstSecond).toBeLessThan(1_500);
   expect(Math.max(...delaysMs)).toBeGreaterThan(3_000);
-  node.arrivals.stop();
 });
 
 test("waiting streams are opened as soon as there is a leader", async () => {
@@ -105,29 +73,23 @@ test("waiting streams are opened as soon as there is a leader", async () => {
   const refused = crowd.filter((client) => client.refusal !== undefined).length;
   expect(opened + refused).toBe(1_000);
   expect(opened).toBeGreaterThan(800);
-  node.arrivals.stop();
 });
 
-test("when too many wait, further clients are told to come back at different times", async () => {
+test("when too many are parked, further clients are told to come back at different times", () => {
   const node = new Node();
-  const clients = node.come(6_000);
-  const refused = clients.filter((client) => client.refusal?.code === "OVERLOADED");
-  expect(refused).toHaveLength(1_000);
+  node.hasLeader = false;
+  const refused = node.come(6_100).filter(({ closed }) => closed);
+  expect(refused).toHaveLength(1_100);
   expect(new Set(refused.map((client) => client.refusal?.retryAfterMs)).size).toBeGreaterThan(500);
-  await node.time.run(200);
-  expect(clients.filter((client) => client.opened)).toHaveLength(5_000);
-  node.arrivals.stop();
 });
 
-test("a client that has left is not opened, and nothing is left after the end", async () => {
+test("a client that has left is not tried again, and nothing is left after the end", async () => {
   const node = new Node();
-  const [client] = node.come(1);
-  if (client !== undefined) client.closed = true;
-  await node.time.run(50);
-  expect(node.looks).toBe(0);
-  node.come(10);
-  node.arrivals.stop();
-  await node.time.run(50);
-  expect(node.looks).toBe(0);
-  expect(node.arrivals.size).toBe(0);
+  node.hasLeader = false;
+  for (const client of node.come(200)) client.closed = true;
+  await node.time.run(2_000);
+  expect(node.looks).toBe(200);
+  node.come(200);
+  node.redirects.stop();
+  expect(node.time.pending).toBe(0);
 });

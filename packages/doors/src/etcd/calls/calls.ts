@@ -1,0 +1,91 @@
+import type { Pipeline, Principal, Protocol } from "@meridian/serving";
+import type { Guard } from "../auth/guard.ts";
+import { errorOfRefusal } from "../protocol/status.ts";
+import type { Caller } from "../server/call.ts";
+import type { Store } from "../store/store.ts";
+import {
+  type Answer,
+  type EtcdCall,
+  type EtcdOutcome,
+  etcdProtocol,
+  type EtcdRequest,
+} from "./meaning.ts";
+
+/** The right to an open watch or stream, which its caller may lose. */
+export interface Permit {
+  /** Throws, and audits the refusal, if the caller has lost the right. @throws {EtcdError} */
+  confirm(): void;
+}
+
+/** Takes the requests of etcd's clients through the node's pipeline. */
+export class EtcdCalls {
+  readonly #pipeline: Pipeline;
+  readonly #region: string;
+  readonly #guard: Guard;
+  readonly #protocol: Protocol<EtcdRequest, EtcdOutcome>;
+  readonly #wallMs: () => number;
+  #authority: readonly unknown[] = [];
+
+  constructor(store: Store, guard: Guard, wallMs: () => number) {
+    this.#pipeline = store.pipeline;
+    this.#region = store.node.place.region;
+    this.#guard = guard;
+    this.#protocol = etcdProtocol(store.root, (key) => store.pathOf(key));
+    this.#wallMs = wallMs;
+  }
+
+  /** Names a caller. */
+  identify(caller: Caller): Principal {
+    const identities = this.#guard.identitiesOf(caller);
+    return this.#pipeline.identify(caller.way, identities, caller.address, this.#region);
+  }
+
+  /** Executes a request if its caller may make it now. @throws {EtcdError} */
+  serve<T>(
+    name: string,
+    message: object | undefined,
+    caller: Caller,
+    run: (call: EtcdCall) => T,
+  ): T {
+    const request = { name, message, caller };
+    const principal = this.identify(caller);
+    const call = this.#pipeline.begin(this.#protocol, principal, request, caller.traceparent);
+    let result: T;
+    try {
+      if (call.refusal !== undefined) throw errorOfRefusal(call.refusal);
+      this.#guard.check(name, message, caller);
+      result = run(call);
+    } catch (error) {
+      call.end({ error });
+      throw error;
+    }
+    const succeed = (answer: unknown): void => call.end({ answer: answer as Answer | undefined });
+    if (result instanceof Promise) result.then(succeed, (error: unknown) => call.end({ error }));
+    else succeed(result);
+    return result;
+  }
+
+  /** Another value whenever an open permit may have been lost. */
+  get authority(): unknown {
+    const now = [this.#guard.rules, this.#guard.accounts, this.#pipeline.isOutdated];
+    if (now.some((part, at) => part !== this.#authority[at])) this.#authority = now;
+    return this.#authority;
+  }
+
+  /** The permit of a call that lasts. As in etcd, it outlasts the expiry of its token. */
+  permitOf({ caller: principal, request }: EtcdCall): Permit {
+    const sinceMs = this.#wallMs();
+    const confirm = (): void => {
+      try {
+        const outdated = this.#pipeline.refuseOutdated(principal);
+        if (outdated !== undefined) throw errorOfRefusal(outdated);
+        this.#guard.check(request.name, request.message, request.caller, sinceMs);
+      } catch (error) {
+        const { audit } = this.#pipeline;
+        if (audit !== undefined) this.#protocol.report(audit, principal, request, { error });
+        throw error;
+      }
+    };
+    return { confirm };
+  }
+}

@@ -1,0 +1,116 @@
+import type { Call, OperationName, Protocol, RequestCost } from "@meridian/serving";
+import { errorCodeNumber } from "@meridian/wire";
+import { DeniedKeys } from "../auth/denied-keys.ts";
+import type { KeyUse } from "../auth/rule-guard.ts";
+import { type Key, keyOf } from "../keys/key-path.ts";
+import type { KeyValue, ResponseOperation, TxnRequest } from "../protocol/messages.ts";
+import { meridianCodeOf } from "../protocol/status.ts";
+import type { Caller } from "../server/call.ts";
+
+/** A call of a method, such as `KV/Put`, or one message of a stream. */
+export interface EtcdRequest {
+  readonly name: string;
+  readonly message: Asked | undefined;
+  readonly caller: Caller;
+}
+
+/** The answer to a request, or why there is none. */
+export type EtcdOutcome = { readonly answer: Answer | undefined } | { readonly error: unknown };
+
+/** A request of an etcd client in the node's pipeline. */
+export type EtcdCall = Call<EtcdRequest, EtcdOutcome>;
+
+/** The request fields that name or carry data. */
+interface Asked extends Partial<TxnRequest> {
+  readonly key?: Uint8Array;
+  readonly value?: Uint8Array;
+}
+
+/** The response fields that carry data. */
+export interface Answer {
+  readonly header?: { readonly revision: number };
+  readonly kvs?: readonly KeyValue[];
+  readonly prev_kv?: KeyValue | undefined;
+  readonly prev_kvs?: readonly KeyValue[];
+  readonly responses?: readonly ResponseOperation[];
+}
+
+const operations: Readonly<Record<string, OperationName>> = {
+  "KV/Range": "get",
+  "KV/Put": "set",
+  "KV/DeleteRange": "delete",
+  "KV/Txn": "multi",
+  "Watch/Create": "watch",
+};
+
+const actions: Readonly<Record<KeyUse, string>> = {
+  read: "get",
+  write: "set",
+  erase: "delete",
+  watch: "watch",
+};
+
+/** Heartbeats and health checks. */
+const free = /^Lease\/LeaseKeepAlive|^Maintenance\/Status$/;
+/** Changes of etcd's own access rules, which are always audited. */
+const ruleChanges = /^Auth\/.*(?:able|Add|Delete|Password|Role|Permission)$/;
+
+/** Tells the pipeline what the requests of a door at `root` mean. */
+export function etcdProtocol(
+  root: string,
+  pathOf: (key: Key) => string,
+): Protocol<EtcdRequest, EtcdOutcome> {
+  return {
+    operationOf: ({ name }) => operations[name] ?? "other",
+    costOf: ({ name, message = {} }) => (free.test(name) ? undefined : costOf(message)),
+    bytesOf: (outcome) => ("answer" in outcome ? bytesOf(outcome.answer ?? {}) : 0),
+    errorOf: (outcome) =>
+      "error" in outcome ? errorCodeNumber(meridianCodeOf(outcome.error)) : undefined,
+    // `Store` reports the keys that are written, because a request does not name all of them.
+    report(audit, caller, { name, message }, outcome) {
+      if ("answer" in outcome) {
+        const index = outcome.answer?.header?.revision;
+        if (ruleChanges.test(name)) audit.wrote(caller, name, root, index);
+        return;
+      }
+      const { error } = outcome;
+      const code = meridianCodeOf(error);
+      if (code !== "PERMISSION_DENIED" && code !== "UNAUTHENTICATED") return;
+      const denied = error instanceof DeniedKeys ? error : undefined;
+      const key = denied?.key ?? message?.key;
+      const action = denied === undefined ? (operations[name] ?? name) : actions[denied.use];
+      audit.refuse(caller, action, key === undefined ? root : pathOf(keyOf(key)));
+    },
+  };
+}
+
+/** A transaction costs its larger branch, since only one runs. */
+function costOf({ success, failure, value }: Asked): RequestCost {
+  if (success === undefined || failure === undefined) {
+    return { operations: 1, bytes: value?.byteLength ?? 0 };
+  }
+  const [one, other] = [costOfAll(success), costOfAll(failure)];
+  return {
+    operations: Math.max(1, one.operations, other.operations),
+    bytes: Math.max(one.bytes, other.bytes),
+  };
+}
+
+function costOfAll(branch: TxnRequest["success"]): RequestCost {
+  const sum = { operations: 0, bytes: 0 };
+  for (const { request_put: put, request_txn: txn } of branch) {
+    const cost = costOf(txn ?? put ?? {});
+    sum.operations += cost.operations;
+    sum.bytes += cost.bytes;
+  }
+  return sum;
+}
+
+function bytesOf({ kvs = [], prev_kv: before, prev_kvs = [], responses = [] }: Answer): number {
+  let bytes = before?.value.byteLength ?? 0;
+  for (const list of [kvs, prev_kvs]) for (const { value } of list) bytes += value.byteLength;
+  for (const response of responses) {
+    for (const part of Object.values(response)) bytes += bytesOf(part as Answer);
+  }
+  return bytes;
+}

@@ -1,0 +1,38 @@
+import type { Readable } from "node:stream";
+import { type Flow, holdInput, requestCost } from "@meridian/transport";
+import type { Method } from "../protocol/protocol.ts";
+
+/** Admits the messages of one stream in their order. While any of them waits, it is not read. */
+export class StreamInput {
+  readonly #flow: Flow;
+  readonly #source: Readable;
+  readonly #priority: "heartbeat" | "request";
+  readonly #isFull: () => boolean;
+  #waiting = 0;
+
+  /** While `isFull`, the client has too many answers to take, and is not read either. */
+  constructor(flow: Flow, source: Readable, method: Method, isFull: () => boolean) {
+    this.#flow = flow;
+    this.#source = source;
+    this.#priority = method.path.endsWith("/LeaseKeepAlive") ? "heartbeat" : "request";
+    this.#isFull = isFull;
+    // Node closes a stream that the client has cancelled only when it is read to its end.
+    source.once("aborted", () => holdInput(source, false));
+  }
+
+  /** Delivers a message of so many bytes, or the end of the stream, in its turn. */
+  add(bytes: number, deliver: () => void): void {
+    this.#waiting += 1;
+    const work = (): void => {
+      this.#waiting -= 1;
+      deliver();
+      this.update();
+    };
+    if (!this.#flow.run(requestCost + bytes, work, this.#priority)) this.update();
+  }
+
+  /** Call it when the client has taken its answers. */
+  update(): void {
+    holdInput(this.#source, this.#waiting > 0 || this.#isFull());
+  }
+}

@@ -1,0 +1,25 @@
+import { type GroupMember, viewOf } from "@meridian/replica";
+import { AccountBook } from "../../../src/etcd/auth/accounts.ts";
+import { Guard } from "../../../src/etcd/auth/guard.ts";
+import { RuleGuard } from "../../../src/etcd/auth/rule-guard.ts";
+import { EtcdCalls } from "../../../src/etcd/calls/calls.ts";
+import type { Caller } from "../../../src/etcd/server/call.ts";
+import type { Store } from "../../../src/etcd/store/store.ts";
+
+/** What a door gets of a member. */
+export function nodeOf(member: GroupMember) {
+  return { node: viewOf(member), pipeline: member.sessions.pipeline };
+}
+
+/** The way of a store's requests through the pipeline. */
+export function callsOf(store: Store): EtcdCalls {
+  const guard = new Guard(new AccountBook(store), new RuleGuard(store), Date.now);
+  return new EtcdCalls(store, guard, Date.now);
+}
+
+/** A client without credentials. `gone` ends its calls. */
+export function callerAt(address: string): Caller & { readonly gone: AbortController } {
+  const gone = new AbortController();
+  const nothing = { token: "", certified: "", identities: [], traceparent: "" };
+  return { way: "etcd-grpc", address, ...nothing, gone, signal: gone.signal };
+}

@@ -1,0 +1,44 @@
+import type { ClusterView, ServingNode } from "@meridian/serving";
+import type { Replica } from "./replica.ts";
+
+/** The parts of a group member that a view shows. */
+type ViewedMember = ServingNode &
+  Pick<ClusterView, "ready" | "topology" | "silenceMs"> & { readonly replica: Replica };
+
+/** What a port may know of a group member. It has no way to the log. */
+export function viewOf(member: ViewedMember): ClusterView {
+  const { place, replica } = member;
+  return {
+    place,
+    get tree() {
+      return replica.tree;
+    },
+    get leader() {
+      return member.leader;
+    },
+    get vouches() {
+      return member.vouches;
+    },
+    get ready() {
+      return member.ready;
+    },
+    get topology() {
+      return member.topology;
+    },
+    get term() {
+      return replica.soft.term;
+    },
+    get lastIndex() {
+      return replica.status().lastIndex;
+    },
+    get learners() {
+      return replica.configuration.learners;
+    },
+    barrier: (deadlineAtMs, done) => member.barrier(deadlineAtMs, done),
+    reach: (cursor) => member.reach(cursor),
+    touch: (session) => member.touch(session),
+    silenceMs: (session) => member.silenceMs(session),
+    transferLeadership: (to) => replica.transferLeadership(to) === "started",
+    onTurnEnd: (onTurnEnd) => replica.listen({ onTurnEnd }),
+  };
+}

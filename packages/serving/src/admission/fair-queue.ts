@@ -1,0 +1,108 @@
+import { invariant } from "../invariant.ts";
+
+/** The place of an item in a queue. */
+export interface Place<Item> {
+  /** Undefined once it has left the queue. */
+  item: Item | undefined;
+  readonly flow: object;
+  /** Virtual time at which the item's flow has paid for it. */
+  readonly tag: number;
+  readonly order: number;
+}
+
+/**
+ * Orders the items of many flows so that all flows get the same number of bytes: self-clocked fair
+ * queueing (Golestani, 1994). Items of one flow keep their order.
+ *
+ * Suppose that flow A adds three items of 1,000 bytes, which get the tags 1,000, 2,000 and 3,000.
+ * When the first has left, flow B adds an item of 10 bytes. Its tag is 1,010, so it is next.
+ */
+export class FairQueue<Item> {
+  /** A binary heap by tag and order. */
+  #heap: Place<Item>[] = [];
+  /** The latest tag of each flow that has items here. */
+  readonly #tags = new Map<object, number>();
+  /** Tag of the item that left last. */
+  #virtualTime = 0;
+  #order = 0;
+  /** Number of items that wait. */
+  size = 0;
+
+  /** Adds an item behind the others of its flow. */
+  add(flow: object, cost: number, item: Item): Place<Item> {
+    invariant(cost >= 0, "work has a cost");
+    const tag = Math.max(this.#virtualTime, this.#tags.get(flow) ?? 0) + cost;
+    this.#tags.set(flow, tag);
+    this.#order += 1;
+    this.size += 1;
+    const place = { item, flow, tag, order: this.#order };
+    const heap = this.#heap;
+    let at = heap.length;
+    for (let above = heap[(at - 1) >> 1]; above && isBefore(place, above);) {
+      heap[at] = above;
+      at = (at - 1) >> 1;
+      above = heap[(at - 1) >> 1];
+    }
+    heap[at] = place;
+    return place;
+  }
+
+  /** The item whose turn it is; undefined if none waits. */
+  peek(): Item | undefined {
+    while (this.size > 0 && this.#heap[0]?.item === undefined) this.#pop();
+    return this.#heap[0]?.item;
+  }
+
+  /** Removes and returns the item whose turn it is. */
+  take(): Item | undefined {
+    const item = this.peek();
+    if (item === undefined) return undefined;
+    const place = this.#pop();
+    this.#virtualTime = place.tag;
+    this.cancel(place);
+    return item;
+  }
+
+  /** Removes an item before its turn. */
+  cancel(place: Place<Item>): void {
+    invariant(place.item !== undefined, "an item leaves its queue once");
+    place.item = undefined;
+    this.size -= 1;
+    if (this.size === 0) {
+      this.#heap.length = 0;
+      this.#tags.clear();
+      this.#virtualTime = 0;
+    } else if (this.#heap.length > 2 * this.size) this.#dropCancelled();
+  }
+
+  /** A sorted array is a heap. */
+  #dropCancelled(): void {
+    const waiting = this.#heap.filter(({ item }) => item !== undefined);
+    this.#heap = waiting.sort((a, b) => (isBefore(a, b) ? -1 : 1));
+    this.#tags.clear();
+    for (const { flow, tag } of this.#heap) this.#tags.set(flow, tag);
+  }
+
+  #pop(): Place<Item> {
+    const heap = this.#heap;
+    const [first] = heap;
+    const last = heap.pop();
+    invariant(first !== undefined && last !== undefined, "the heap holds every waiting item");
+    if (this.#tags.get(first.flow) === first.tag) this.#tags.delete(first.flow);
+    if (heap.length === 0) return first;
+    let at = 0;
+    for (;;) {
+      const [left, right] = [heap[2 * at + 1], heap[2 * at + 2]];
+      const lower = left && right && isBefore(right, left) ? right : left;
+      if (lower === undefined || isBefore(last, lower)) break;
+      heap[at] = lower;
+      at = 2 * at + (lower === left ? 1 : 2);
+    }
+    heap[at] = last;
+    return first;
+  }
+}
+
+function isBefore(a: Place<unknown>, b: Place<unknown>): boolean {
+  return a.tag < b.tag || (a.tag === b.tag && a.order < b.order);
+}

@@ -1,0 +1,96 @@
+import { CallAudit, type RecordAct } from "../access/call-audit.ts";
+import { refuseOutdated } from "../access/outdated-rules.ts";
+import { AdmissionController } from "../admission/admission-controller.ts";
+import { admissionLimits, type GivenAdmissionLimits } from "../admission/admission-limits.ts";
+import { CallerAccounts, type CallerLimitsTable } from "../callers/caller-accounts.ts";
+import type { Clock } from "../clock.ts";
+import type { OperationMeter } from "../operation-meter.ts";
+import { Reads } from "../reads/reads.ts";
+import type { Refusal } from "../refusal.ts";
+import type { ServingNode } from "../serving-node.ts";
+import { soundTraceparent, type Traces } from "../traces/traces.ts";
+import { Writes } from "../writes/writes.ts";
+import { Call, type CallRecorders, type Principal, type Protocol, type WayIn } from "./call.ts";
+
+/** Bounds of what clients may use of a node. */
+export interface PipelineLimits {
+  /** Bounds for each caller, by identity. Default: none. */
+  readonly callers?: CallerLimitsTable | undefined;
+  readonly admission?: GivenAdmissionLimits | undefined;
+}
+
+/** Where a node records the calls of clients. */
+export interface PipelineRecorders {
+  /** Counts operations. */
+  readonly meter?: OperationMeter | undefined;
+  /** Records traces. */
+  readonly traces?: Traces | undefined;
+  /** Keeps refusals, and the writes that are audited. */
+  readonly record?: RecordAct | undefined;
+}
+
+/**
+ * The path of every client request through a node, whatever port it came by:
+ *
+ * 1. `identify` names the caller.
+ * 2. `admission` gives the request its turn, and `begin` holds it against the caller's limits.
+ * 3. `begin` refuses it under outdated access rules. The rules themselves are checked when it is
+ *    executed: by `Visibility` for a read, and by the tree for a write.
+ * 4. `reads` or `writes` executes it.
+ * 5. `Call.end` counts, traces and audits it.
+ */
+export class Pipeline implements CallRecorders {
+  readonly admission: AdmissionController;
+  readonly reads: Reads;
+  readonly writes: Writes;
+  readonly meter: OperationMeter | undefined;
+  readonly traces: Traces | undefined;
+  readonly audit: CallAudit | undefined;
+  /** What each caller uses; undefined when callers have no limits of their own. */
+  readonly accounts: CallerAccounts | undefined;
+  readonly #member: ServingNode;
+  /** Whether the access rules were older than they allow at the last check of the node. */
+  isOutdated = false;
+
+  constructor(
+    member: ServingNode,
+    clock: Clock,
+    random: () => number,
+    { callers, admission }: PipelineLimits,
+    { meter, traces, record }: PipelineRecorders,
+  ) {
+    this.#member = member;
+    this.admission = new AdmissionController(clock, admissionLimits(admission));
+    this.reads = new Reads(member, clock);
+    this.writes = new Writes(member, clock, random);
+    this.meter = meter;
+    this.traces = traces;
+    this.audit = record && new CallAudit(member, record);
+    this.accounts = callers && new CallerAccounts(callers, () => clock.nowMs());
+  }
+
+  /** Names a caller by what it has proved, as `scheme:id`, and by its host:port. */
+  identify(way: WayIn, identities: readonly string[], address: string, region: string): Principal {
+    return { way, identities, address, region, account: this.accounts?.of(identities, address) };
+  }
+
+  /** Begins a call. The port executes it unless it has a `refusal`, and ends it in any case. */
+  begin<Request, Response>(
+    protocol: Protocol<Request, Response>,
+    caller: Principal,
+    request: Request,
+    traceparent: string,
+  ): Call<Request, Response> {
+    const parent = traceparent === "" ? "" : soundTraceparent(traceparent);
+    const call = new Call(this, protocol, caller, request, parent);
+    const cost = this.isOutdated || caller.account ? protocol.costOf(request) : undefined;
+    if (cost !== undefined)
+      call.refusal = this.refuseOutdated(caller) ?? caller.account?.take(cost);
+    return call;
+  }
+
+  /** The refusal of a caller while the access rules are older than they allow. */
+  refuseOutdated({ identities }: Principal): Refusal | undefined {
+    return this.isOutdated ? refuseOutdated(this.#member, identities) : undefined;
+  }
+}

@@ -1,0 +1,86 @@
+import { Allowance } from "../callers/allowance.ts";
+import type { Clock } from "../clock.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** A stream that has sent its hello. */
+export interface OpeningStream {
+  /** The stream has ended. */
+  readonly closed: boolean;
+  /** Tells the client that it was heard and has to wait. */
+  keepWaiting(): void;
+  farewell(refusal: Refusal): void;
+}
+
+/** Streams that may be parked. Further clients are told to come back. */
+const parkedMax = 5_000;
+/** Streams that may be redirected in a second. Others are parked. */
+const refusalsPerSecond = 100;
+/** Minimum pause before a parked stream is tried again; the maximum is twice as long. */
+const pauseMs = 700;
+/** Maximum time for which a stream is parked, absolute and as a share of its session timeout. */
+const parkedMaxMs = 4_000;
+const parkedTimeoutsMax = 1 / 3;
+/** Clients that were parked in vain are told to come back at a rate that a node can handle. */
+const returnsPerSecond = 200;
+const returnMinMs = 500;
+const returnMaxMs = 5_000;
+
+/**
+ * Sends new clients elsewhere while the cluster has no leader, and spreads their return.
+ *
+ * When a node dies, thousands of its clients reach the other nodes within a moment. Redirected
+ * clients would return at once, and each stream costs more than its answer: the members might find
+ * no time to elect a leader. So only a few clients are redirected immediately. The rest are parked
+ * first, and if that was in vain, they are told to come back later, at different times.
+ */
+export class Redirects {
+  readonly #clock: Clock;
+  readonly #random: () => number;
+  readonly #refusals = new Allowance(refusalsPerSecond);
+  /** When each stream was first parked. */
+  readonly #parkedAtMs = new WeakMap<OpeningStream, number>();
+  /** Cancels the pauses of the parked streams. */
+  readonly #parked = new Set<() => void>();
+
+  constructor(clock: Clock, random: () => number) {
+    this.#clock = clock;
+    this.#random = random;
+  }
+
+  /**
+   * Redirects a stream for a reason that may pass, or parks it and calls `retry` later. `timeoutMs`
+   * is that of its session.
+   */
+  refuse(stream: OpeningStream, refusal: Refusal, timeoutMs: number, retry: () => void): void {
+    const nowMs = this.#clock.nowMs();
+    if (this.#refusals.waitMs(nowMs) === 0) {
+      this.#refusals.spend(1, nowMs);
+      return stream.farewell(refusal);
+    }
+    const parkedAtMs = this.#parkedAtMs.get(stream) ?? nowMs;
+    const maxMs = Math.min(parkedMaxMs, timeoutMs * parkedTimeoutsMax);
+    if (nowMs - parkedAtMs >= maxMs || this.#parked.size >= parkedMax) {
+      return stream.farewell({ ...refusal, retryAfterMs: this.#returnMs });
+    }
+    this.#parkedAtMs.set(stream, parkedAtMs);
+    stream.keepWaiting();
+    const cancel = this.#clock.after(pauseMs * (1 + this.#random()), () => {
+      this.#parked.delete(cancel);
+      if (!stream.closed) retry();
+    });
+    this.#parked.add(cancel);
+  }
+
+  /** Forgets all parked streams. */
+  stop(): void {
+    for (const cancel of this.#parked) cancel();
+    this.#parked.clear();
+  }
+
+  /** Pause before a client should come back; it grows with the number of parked streams. */
+  get #returnMs(): number {
+    const evenMs = (1_000 * this.#parked.size) / returnsPerSecond;
+    const meanMs = Math.min(returnMaxMs, Math.max(returnMinMs, evenMs));
+    return Math.floor(meanMs * (0.5 + this.#random()));
+  }
+}

@@ -1,0 +1,141 @@
+import { type Flow, largeMessageBytes, requestCost, type Ticket } from "@meridian/transport";
+import type { IClientFrame, IRequest } from "@meridian/wire";
+import { invariant } from "../invariant.ts";
+
+/** The stream that an input belongs to. */
+export interface InputOwner {
+  /** Reads nothing more from the client, or goes on. */
+  holdInput(isHeld: boolean): void;
+  /** Starts requests of a frame. `isEnd`: they are its last ones. */
+  start(frame: IClientFrame, requests: readonly IRequest[], isEnd: boolean): void;
+  /** Calls `run` once the writes that have started have their answers. */
+  afterWrites(run: () => void): void;
+}
+
+/** A frame whose requests have not all started. */
+interface WaitingFrame {
+  readonly frame: IClientFrame;
+  readonly bytes: number;
+  readonly ticket: Ticket | undefined;
+  started: number;
+}
+
+/** Requests that start in one piece of work. */
+const stepRequests = 16;
+/** While so many requests or bytes wait here, the rest waits in the client. */
+const waitingMax = 1_024;
+const waitingBytesMax = 1024 * 1024;
+
+/**
+ * Hands the frames of one session stream to the admission controller, in their order. Only a
+ * heartbeat passes the frames before it.
+ */
+export class SessionInput {
+  readonly #flow: Flow;
+  readonly #owner: InputOwner;
+  #frames: WaitingFrame[] = [];
+  /** Frames and requests that have not started. */
+  size = 0;
+  #bytes = 0;
+  /** Ticket of the frame that is arriving, and the latest ticket of any frame. */
+  #upload: Ticket | undefined;
+  #latest: Ticket | undefined;
+  #isOpen = false;
+  #isQueued = false;
+
+  constructor(flow: Flow, owner: InputOwner) {
+    this.#flow = flow;
+    this.#owner = owner;
+  }
+
+  /** Whether requests may start. */
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Starts the frames that have come, and all further ones. */
+  open(): void {
+    this.#isOpen = true;
+    this.#advance();
+  }
+
+  /** Drops all frames. */
+  close(): void {
+    this.#isOpen = false;
+    this.#frames = [];
+    this.#flow.close();
+  }
+
+  /** A part of a frame has arrived. The rest of a large one is read when there is memory for it. */
+  onPart(frameBytes: number): void {
+    if (this.#upload !== undefined) return;
+    this.#upload = this.#reserve(frameBytes);
+    this.#advance();
+  }
+
+  /** Takes a whole frame. */
+  add(frame: IClientFrame, bytes: number): void {
+    const ticket = this.#upload ?? this.#reserve(bytes);
+    this.#upload = undefined;
+    ticket?.arrived();
+    if (this.#isOpen && ticket === undefined && isHeartbeat(frame)) this.#addHeartbeat(frame);
+    else {
+      this.#frames.push({ frame, bytes, ticket, started: 0 });
+      this.size += 1 + frame.requests.length;
+      this.#bytes += bytes;
+    }
+    this.#advance();
+  }
+
+  #reserve(bytes: number): Ticket | undefined {
+    if (bytes < largeMessageBytes) return undefined;
+    this.#latest = this.#flow.reserve(bytes, () => this.#advance());
+    return this.#latest;
+  }
+
+  #addHeartbeat(frame: IClientFrame): void {
+    const start = (): void => {
+      this.size -= 1;
+      if (this.#isOpen) this.#owner.start(frame, frame.requests, true);
+      this.#advance();
+    };
+    this.size += 1;
+    this.#flow.run(requestCost, start, "heartbeat");
+  }
+
+  #advance(): void {
+    const first = this.#frames[0];
+    if (this.#isOpen && !this.#isQueued && first && first.ticket?.isGranted !== false) {
+      const { frame, bytes, started } = first;
+      const count = Math.min(stepRequests, frame.requests.length - started);
+      this.#isQueued = true;
+      this.#flow.run((count || 1) * requestCost + (started === 0 ? bytes : 0), this.#step);
+    }
+    const isFull = this.size >= waitingMax || this.#bytes > waitingBytesMax;
+    this.#owner.holdInput(isFull || this.#latest?.isGranted === false);
+  }
+
+  readonly #step = (): void => {
+    const first = this.#frames[0];
+    if (first === undefined) return;
+    const { frame, ticket, started } = first;
+    const requests = frame.requests.slice(started, started + stepRequests);
+    first.started += requests.length;
+    this.size -= requests.length;
+    const isEnd = first.started === frame.requests.length;
+    if (isEnd) {
+      this.#frames.shift();
+      this.size -= 1;
+      this.#bytes -= first.bytes;
+    }
+    invariant(this.size >= 0 && this.#bytes >= 0, "a request starts once");
+    this.#owner.start(frame, requests, isEnd);
+    if (isEnd && ticket !== undefined) this.#owner.afterWrites(() => ticket.release());
+    this.#isQueued = false;
+    this.#advance();
+  };
+}
+
+function isHeartbeat({ requests, goodbye }: IClientFrame): boolean {
+  return requests.length === 1 && requests[0]?.ping !== undefined && !goodbye;
+}

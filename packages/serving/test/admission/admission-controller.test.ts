@@ -1,0 +1,190 @@
+import type { Flow, Ticket } from "@meridian/transport";
+import { expect, test } from "vitest";
+import { AdmissionController } from "../../src/admission/admission-controller.ts";
+import {
+  admissionLimits,
+  type GivenAdmissionLimits,
+} from "../../src/admission/admission-limits.ts";
+import { FairQueue, type Place } from "../../src/admission/fair-queue.ts";
+import { randomOf, VirtualClock } from "../harness/index.ts";
+
+const megabyte = 1_000_000;
+const times = <T>(length: number, make: (at: number) => T): T[] =>
+  Array.from({ length }, (_, at) => make(at));
+
+/** A node on which each piece of work takes a millisecond, and a turn of the event loop none. */
+function node(limits: GivenAdmissionLimits = {}) {
+  const time = new VirtualClock();
+  const done: string[] = [];
+  const clock = {
+    nowMs: () => time.nowMs(),
+    after: (ms: number, run: () => void) => time.after(ms, run),
+    defer(run: () => void) {
+      time.after(0, () => {
+        done.push("|");
+        run();
+      });
+    },
+  };
+  const controller = new AdmissionController(clock, admissionLimits(limits));
+  const flow = (address: string, identities: string[] = [], onDelayed = (): void => undefined) =>
+    controller.flow({ address, identities, onDelayed });
+  const work = (on: Flow, name: string, cost = 1_000, priority?: "heartbeat"): boolean => {
+    const run = (): void => {
+      done.push(name);
+      time.jump(1);
+    };
+    return on.run(cost, run, priority);
+  };
+  const reserve = (on: Flow, name: string, bytes = megabyte): Ticket =>
+    on.reserve(bytes, () => done.push(name));
+  const order = (): string => done.join("").replaceAll("|", "");
+  return { time, done, controller, flow, work, reserve, order };
+}
+
+const countOf = (name: string, text: string): number => text.split(name).length - 1;
+
+test("work starts at once until the slice is spent, and then leaves turns for input", async () => {
+  const { time, done, flow, work } = node();
+  const client = flow("a:1");
+  expect(times(6, (at) => work(client, String(at))).map(Number)).toEqual([1, 1, 0, 0, 0, 0]);
+  await time.run(100);
+  expect(done.join("")).toBe("01|23|45");
+});
+
+test("large answers end a slice by their bytes", async () => {
+  const { time, done, flow, work } = node({ sliceMs: 1_000 });
+  const client = flow("a:1");
+  times(5, (at) => work(client, String(at), 600_000));
+  await time.run(100);
+  expect(done.join("")).toBe("01|23|4");
+});
+
+test("a request beside a flood waits for one piece of it, not for all", async () => {
+  const { time, flow, work, order } = node();
+  const [flood, other] = [flow("a:1"), flow("a:2")];
+  times(1_000, () => work(flood, "f", 16_000));
+  time.after(50, () => work(other, "o"));
+  await time.run(2_000);
+  expect(order().indexOf("o")).toBeLessThanOrEqual(53);
+  expect(order()).toHaveLength(1_001);
+});
+
+test("callers get the same number of bytes, whatever the size of their requests", async () => {
+  const { time, flow, work, order } = node();
+  const [large, small] = [flow("a:1"), flow("b:1")];
+  times(500, () => work(large, "L", 10_000));
+  times(500, () => work(small, "s", 1_000));
+  await time.run(2_000);
+  expect(countOf("L", order().slice(2, 222))).toBe(20);
+});
+
+test.each([
+  ["a host", (at: number): [string, string[]] => [`a:${at}`, []]],
+  ["an identity", (at: number): [string, string[]] => [`host-${at}:1`, ["user:batch"]]],
+])("more connections give %s no larger share", async (_, ownerOf) => {
+  const { time, flow, work, order } = node();
+  const many = times(20, (at) => flow(...ownerOf(at)));
+  const single = flow("b:1");
+  times(100, () => many.map((each) => work(each, "m")));
+  times(1_000, () => work(single, "s"));
+  await time.run(5_000);
+  expect(countOf("s", order().slice(0, 1_000))).toBeGreaterThan(480);
+  expect(countOf("s", order().slice(0, 1_000))).toBeLessThan(520);
+});
+
+test("peers go before heartbeats, and heartbeats before requests", async () => {
+  const { time, flow, work, order } = node({ sliceMs: 4 });
+  const [client, peer] = [flow("a:1"), flow("b:1", ["super:node"])];
+  times(5, () => work(client, "r"));
+  times(2, () => work(client, "h", megabyte / 10, "heartbeat"));
+  times(2, () => work(peer, "p", megabyte / 10));
+  await time.run(100);
+  expect(order()).toBe("rrrrpphhr");
+});
+
+test("a flood of heartbeats stops no request", async () => {
+  const { time, flow, work, order } = node();
+  const flood = flow("a:1");
+  times(1_000, () => work(flood, "h", 1_000, "heartbeat"));
+  work(flow("b:1"), "r");
+  await time.run(2_000);
+  expect(order().indexOf("r")).toBe(4);
+});
+
+test("large messages are read while there is memory, the smallest share first", async () => {
+  const { time, flow, reserve, order } = node();
+  const flood = flow("a:1");
+  const tickets = times(10, (at) => reserve(flood, String(at)));
+  expect(tickets.filter(({ isGranted }) => isGranted)).toHaveLength(4);
+  reserve(flow("b:1"), "o", 20_000);
+  await time.run(1);
+  expect(order()).toBe("o");
+  tickets[5]?.release();
+  tickets[0]?.release();
+  tickets[1]?.release();
+  await time.run(1);
+  expect(order()).toBe("o46");
+});
+
+test("a message above the limit is read when it is alone", async () => {
+  const { time, flow, reserve } = node({ inFlightBytes: megabyte });
+  const [first, second] = times(2, (at) => reserve(flow(`a:${at}`), "", 3 * megabyte));
+  expect([first?.isGranted, second?.isGranted]).toEqual([true, false]);
+  first?.release();
+  await time.run(1);
+  expect(second?.isGranted).toBe(true);
+});
+
+test.each([
+  { what: "a sender that stalls", isWhole: false, ms: 300 },
+  { what: "a write that waits for another region", isWhole: true, ms: 1_000 },
+])("$what holds the memory of others for $ms ms", async ({ isWhole, ms }) => {
+  const { time, flow, reserve } = node({ inFlightBytes: megabyte });
+  const stuck = reserve(flow("a:1"), "");
+  if (isWhole) stuck.arrived();
+  const next = reserve(flow("b:1"), "");
+  await time.until("the next is granted", () => next.isGranted);
+  expect(time.nowMs()).toBe(ms);
+});
+
+test("a flow hears that it waits, and leaves nothing behind when it closes", async () => {
+  const { time, controller, flow, reserve, order } = node({ inFlightBytes: megabyte });
+  let heard = 0;
+  const [first, second] = [flow("a:1"), flow("b:1", [], () => (heard += 1))];
+  reserve(first, "").arrived();
+  times(3, () => reserve(second, "never"));
+  await time.run(550);
+  expect(heard).toBe(5);
+  expect(controller.counts()).toMatchObject({
+    inFlightBytes: megabyte,
+    queues: [{ waiting: 0 }, { waiting: 0 }, { waiting: 0 }, { queue: "memory", waiting: 3 }],
+  });
+  second.close();
+  first.close();
+  await time.run(200);
+  expect([order(), heard, time.pending, controller.counts().inFlightBytes]).toEqual(["", 5, 0, 0]);
+});
+
+test.each(times(20, (seed) => seed + 1))(
+  "a fair queue keeps each flow's order, and loses only what is cancelled: seed %i",
+  (seed) => {
+    const random = randomOf(seed);
+    const queue = new FairQueue<{ readonly flow: number }>();
+    const flows = times(5, () => [] as Place<{ readonly flow: number }>[]);
+    for (let step = 0; step < 2_000 || queue.size > 0; step += 1) {
+      const [chance, flow] = [step < 2_000 ? random() : 1, Math.floor(random() * flows.length)];
+      const own = flows[flow] ?? [];
+      if (chance < 0.55) own.push(queue.add(own, Math.floor(random() * 3) * 500, { flow }));
+      else if (chance < 0.8) {
+        for (const place of own.splice(Math.floor(random() * own.length), 1)) queue.cancel(place);
+      } else {
+        const firsts = flows.map((each) => each[0]?.item);
+        const taken = queue.take();
+        if (taken !== firsts[taken?.flow ?? 0]) throw new Error(`out of order at step ${step}`);
+        flows[taken?.flow ?? 0]?.shift();
+      }
+      expect(queue.size).toBe(flows.flat().length);
+    }
+  },
+);

@@ -1,0 +1,63 @@
+/**
+ * Messages of this size need memory from the admission controller before they are read, and values
+ * of this size are sent without a copy. It is the size of one HTTP/2 data frame.
+ */
+export const largeMessageBytes: number = 16 * 1024;
+
+/** What a request costs in bytes besides its data, so that many small requests are not free. */
+export const requestCost = 1024;
+
+/** Decides when the work of clients runs. All ports of a node share one. */
+export interface AdmissionControl {
+  /** Opens the flow of one connection or stream. */
+  flow(owner: FlowOwner): Flow;
+}
+
+/** The client behind a flow. The controller reads these fields only when work has to wait. */
+export interface FlowOwner {
+  /** host:port of the client. */
+  readonly address: string;
+  /** What the client has proved of itself, as `scheme:id`. */
+  readonly identities: readonly string[];
+  /** Called several times a second while work of the flow waits. */
+  onDelayed?(): void;
+}
+
+/** The work of one connection or stream, as its port hands it to the admission controller. */
+export interface Flow {
+  /**
+   * Runs `work` in its turn, after the flow's earlier work of the same priority. `cost` is in
+   * bytes. Returns whether the work ran within this call. Work that waits runs even after `close`.
+   */
+  run(cost: number, work: () => void, priority?: "heartbeat" | "request"): boolean;
+  /**
+   * Reserves memory for a large message. If the ticket is not granted at once, the port stops
+   * reading the message until `onGranted` is called, in a later turn.
+   */
+  reserve(bytes: number, onGranted: () => void): Ticket;
+  /** Releases all tickets of the flow. */
+  close(): void;
+}
+
+/** Memory for one large message, from its first bytes until it is answered. */
+export interface Ticket {
+  readonly isGranted: boolean;
+  /** The message is whole. */
+  arrived(): void;
+  /** The message is answered or given up. Further calls do nothing. */
+  release(): void;
+}
+
+const freeTicket: Ticket = { isGranted: true, arrived: () => undefined, release: () => undefined };
+
+const freeFlow: Flow = {
+  run(_cost, work) {
+    work();
+    return true;
+  },
+  reserve: () => freeTicket,
+  close: () => undefined,
+};
+
+/** Runs everything at once. It is for work that a port has admitted already. */
+export const admitAll: AdmissionControl = { flow: () => freeFlow };
