@@ -10,6 +10,7 @@ export const floodSizes = {
   "large-writes": 200,
   "large-writers": 50,
   "large-queues": 20,
+  "short-sessions": 60,
 } as const;
 
 /** The protocols in which a flood can arrive. */
@@ -23,8 +24,10 @@ export type FloodKind = keyof typeof floodSizes;
 /** Sends a flood to a server. Resolves with the requests whose answers are still to come. */
 type Flood = (address: string, count: number) => Promise<readonly Promise<unknown>[]>;
 
-/** All floods of one protocol. */
-export type Floods = Readonly<Record<FloodKind, Flood>>;
+/** The floods of one protocol. Only those with sessions have short ones. */
+export type Floods = Readonly<
+  Record<Exclude<FloodKind, "short-sessions">, Flood> & { "short-sessions"?: Flood }
+>;
 
 /** The flood that a process sends. */
 export interface FloodOrder {
@@ -48,6 +51,8 @@ export const largeKey = "/large";
 export const largeBytes = 1_000_000;
 /** Large values that each client of `large-queues` writes at once. */
 export const queuedWrites = 10;
+/** Each client of `short-sessions` has this timeout, and writes so many large values at once. */
+export const shortSession = { timeoutMs: 4_000, writes: 3 };
 /** Large values that each connection requests and never reads. */
 export const unreadAnswers = 20;
 

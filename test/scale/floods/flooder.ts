@@ -16,7 +16,7 @@ const floods = {
 
 async function send({ protocol, kind, address }: FloodOrder): Promise<FloodEnd> {
   const startedMs = performance.now();
-  const requests = await floods[protocol][kind](address, floodSizes[kind]);
+  const requests = (await floods[protocol][kind]?.(address, floodSizes[kind])) ?? [];
   const failures: Record<string, number> = {};
   for (const result of await Promise.allSettled(requests)) {
     if (result.status === "fulfilled") continue;

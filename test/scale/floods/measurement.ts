@@ -18,6 +18,7 @@ import {
   type Protocol,
   protocols,
   root,
+  shortSession,
 } from "./flood.ts";
 
 /** Which floods to send. */
@@ -69,11 +70,13 @@ const program = fileURLToPath(new URL("flooder.ts", import.meta.url));
 /**
  * Sends floods to one of three servers, and measures another client beside each. Every flood
  * gets new servers: memory that an earlier one left behind would hide their growth.
+ * @throws {Error} if a server dies or a client loses its session.
  */
 export async function measureFloods(options: FloodsOptions): Promise<readonly FloodMedians[]> {
   const only = new RegExp(options.only ?? "");
   const floods = protocols
     .flatMap((protocol) => kinds.map((kind) => [protocol, kind] as const))
+    .filter(([protocol, kind]) => kind !== "short-sessions" || protocol === "meridian")
     .filter((flood) => only.test(flood.join("/")));
   const reports: FloodReport[] = [];
   // One round after the other, so that a slow minute of the machine does not hit one flood only.
@@ -119,9 +122,13 @@ async function measureFlood(
     door === undefined ? {} : { doors: { [door]: { listen: doorOf(name), root } } },
   );
   const leader = await until("a server leads", 30_000, () => leaderOf(cluster));
-  await using client = await connect({ endpoints: [leader.address], region: "local" });
+  await using client = await connect({
+    endpoints: [leader.address],
+    region: "local",
+    sessionTimeoutMs: shortSession.timeoutMs,
+  });
   await client.create(root + largeKey, new Uint8Array(largeBytes), { parents: true });
-  await client.create("/regions/local/other", "");
+  await client.create("/regions/local/other", "", { ephemeral: true });
   // By `nice`, because `setPriority` would leave out the threads of V8.
   const command = ["-n", String(niceness), process.execPath, "--import", "tsx", program];
   const flooder = spawn("nice", command, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
@@ -136,7 +143,12 @@ async function measureFlood(
   flooder.send({ protocol, kind, address } satisfies FloodOrder);
   const over = end.then(() => sleep(afterMs));
   const during = await latenciesUntil(client, over);
-  return { flood: `${protocol}/${kind}`, quiet, during, grownMB: memory.grownMB(), end: await end };
+  const grownMB = memory.grownMB();
+  // Nothing restarts a server, so one that answers has not died.
+  await Promise.all(cluster.nodes.map((node) => node.status()));
+  const lost = (await end).failures["SESSION_EXPIRED"];
+  if (lost !== undefined) throw new Error(`${protocol}/${kind}: ${lost} sessions were lost`);
+  return { flood: `${protocol}/${kind}`, quiet, during, grownMB, end: await end };
 }
 
 function messageOf<T>(flooder: ChildProcess): Promise<T> {

@@ -8,6 +8,7 @@ import {
   linger,
   queuedWrites,
   root,
+  shortSession,
   times,
   unreadAnswers,
 } from "./flood.ts";
@@ -74,6 +75,20 @@ export const meridianFloods: Floods = {
     const data = new Uint8Array(largeBytes).fill(1);
     return clients.flatMap((client) => times(queuedWrites, () => client.set(path, data)));
   },
+
+  async "short-sessions"(address, count) {
+    const holding = async (at: number): Promise<Meridian> => {
+      const client = await clientOf(address, shortSession.timeoutMs);
+      await client.create(`${root}/holder-${at}`, "", { ephemeral: true });
+      return client;
+    };
+    const clients = await Promise.all(times(count, holding));
+    const data = new Uint8Array(largeBytes).fill(1);
+    return clients.map(async (client, at) => {
+      await Promise.all(times(shortSession.writes, () => client.set(path, data)));
+      await client.delete(`${root}/holder-${at}`);
+    });
+  },
 };
 
 /** A client that reads at this very node. Clients choose one at random. */
@@ -86,10 +101,11 @@ async function readerAt(address: string): Promise<Meridian> {
   }
 }
 
-function clientOf(address: string): Promise<Meridian> {
+function clientOf(address: string, sessionTimeoutMs = 20_000): Promise<Meridian> {
   return connect({
     endpoints: [address],
     region,
+    sessionTimeoutMs,
     deadlineMs: 120_000,
     limits: { outstandingBytesMax: 1e9 },
   });

@@ -8,14 +8,22 @@ export interface CollectedSpan {
   readonly traceId: string;
   readonly spanId: string;
   readonly parentSpanId?: string;
+  /** Milliseconds since 1970. */
+  readonly startMs: number;
+  readonly attributes: Readonly<Record<string, string | undefined>>;
+}
+
+type Attributes = readonly { key: string; value: { stringValue?: string } }[];
+
+interface SentSpan extends Omit<CollectedSpan, "node" | "startMs" | "attributes"> {
+  readonly startTimeUnixNano: string;
+  readonly attributes: Attributes;
 }
 
 interface Message {
   readonly resourceSpans: readonly {
-    readonly resource: {
-      readonly attributes: readonly { key: string; value: { stringValue?: string } }[];
-    };
-    readonly scopeSpans: readonly { readonly spans: readonly Omit<CollectedSpan, "node">[] }[];
+    readonly resource: { readonly attributes: Attributes };
+    readonly scopeSpans: readonly { readonly spans: readonly SentSpan[] }[];
   }[];
 }
 
@@ -50,11 +58,17 @@ export class TraceCollector implements AsyncDisposable {
 
   #take({ resourceSpans }: Message): void {
     for (const { resource, scopeSpans } of resourceSpans) {
-      const name = resource.attributes.find(({ key }) => key === "service.instance.id");
-      const node = name?.value.stringValue ?? "";
+      const node = valuesOf(resource.attributes)["service.instance.id"] ?? "";
       for (const { spans } of scopeSpans) {
-        for (const span of spans) this.spans.push({ ...span, node });
+        for (const span of spans) {
+          const startMs = Number(span.startTimeUnixNano) / 1e6;
+          this.spans.push({ ...span, node, startMs, attributes: valuesOf(span.attributes) });
+        }
       }
     }
   }
+}
+
+function valuesOf(attributes: Attributes): CollectedSpan["attributes"] {
+  return Object.fromEntries(attributes.map(({ key, value }) => [key, value.stringValue]));
 }
