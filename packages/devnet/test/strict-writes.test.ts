@@ -1,4 +1,4 @@
-import { bestPlacement, costOf, type Placement, strictWriteMs } from "@meridian/fleet/plan";
+import { bestPlacement, costOf, type Placement, strictWriteMs } from "@meridian/fleet/latency";
 import { measuredRoundTripTimes as times, roundTripMs } from "@meridian/fleet/wan";
 import { GlobalMember } from "@meridian/global";
 import { type GroupPlan, Scene, SessionClient } from "@meridian/replica/harness";

@@ -1,4 +1,4 @@
-import { parseScenario } from "@meridian/fleet/gameday";
+import { parseScenario } from "@meridian/fleet/scenario-file";
 import { scenarioText, shippedScenarios } from "@meridian/fleet/scenarios";
 
 import type { Output } from "../command/options.ts";

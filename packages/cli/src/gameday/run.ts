@@ -1,6 +1,7 @@
 import { createInterface } from "node:readline/promises";
 
-import { parseScenario, runGameday } from "@meridian/fleet/gameday";
+import { runGameday } from "@meridian/fleet/gameday";
+import { parseScenario } from "@meridian/fleet/scenario-file";
 import { scenarioText } from "@meridian/fleet/scenarios";
 
 import { onPlatform } from "../chaos/chaos.ts";

@@ -1,6 +1,6 @@
 import type { QuotaUsage } from "@meridian/admin";
 import type { SourceOptions } from "@meridian/connectors/address";
-import { leastMemory } from "@meridian/fleet/plan";
+import { leastMemory } from "@meridian/fleet/growth";
 import { counted } from "@meridian/input";
 import { memoryBytesOf, moveOf, overQuota, survey } from "@meridian/migrate";
 

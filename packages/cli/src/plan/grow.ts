@@ -4,7 +4,7 @@ import {
   type GrowingNode,
   type Measure,
   type Trend,
-} from "@meridian/fleet/plan";
+} from "@meridian/fleet/growth";
 import { bytesOf, counted } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";

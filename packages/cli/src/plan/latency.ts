@@ -4,7 +4,7 @@ import {
   type PlacementCost,
   type PlannedNode,
   writeLatency,
-} from "@meridian/fleet/plan";
+} from "@meridian/fleet/latency";
 import { line, listOf } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";

@@ -7,7 +7,7 @@ import {
   platformOfFile,
   type RegionLoss,
   runningPlatform,
-} from "@meridian/fleet/plan";
+} from "@meridian/fleet/loss";
 import { counted, line } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";

@@ -1,0 +1,8 @@
+export {
+  bestPlacement,
+  costOf,
+  type Placement,
+  type PlacementCost,
+  strictWriteMs,
+} from "./plan/strict-writes.ts";
+export { type PlannedNode, writeLatency } from "./plan/write-latency.ts";

@@ -1,0 +1,1 @@
+export { parseScenario } from "./gameday/scenario.ts";
