@@ -85,8 +85,11 @@ export const meridianFloods: Floods = {
     const clients = await Promise.all(times(count, holding));
     const data = new Uint8Array(largeBytes).fill(1);
     return clients.map(async (client, at) => {
-      await Promise.all(times(shortSession.writes, () => client.set(path, data)));
+      const writes = times(shortSession.writes, () => client.set(path, data));
+      await Promise.allSettled(writes);
+      // This fails with SESSION_EXPIRED if the session was lost meanwhile.
       await client.delete(`${root}/holder-${at}`);
+      await Promise.all(writes);
     });
   },
 };
