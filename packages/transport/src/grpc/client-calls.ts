@@ -3,8 +3,10 @@ import { CoordinationService, type Method } from "@meridian/wire";
 import { machineClock } from "../clock.ts";
 import { type AdmissionControl, type Flow, requestCost } from "../flow.ts";
 import { provedBy } from "../identity/proved-identities.ts";
+import type { ServerLimits } from "../limits.ts";
 import { proofOf } from "./admission/proof.ts";
 import { serverInternals } from "./internals.ts";
+import { LargeAnswers } from "./large-answers.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
 
 /** Operations without a session, each on a stream of its own. */
@@ -22,10 +24,12 @@ type StreamEvent = [stream: ServerHttp2Stream, headers: IncomingHttpHeaders, ...
  * flow of its own.
  */
 export class ClientCalls {
-  readonly #flows = new WeakMap<object, Flow>();
+  readonly #answers = new WeakMap<object, LargeAnswers>();
   readonly #admission: AdmissionControl;
+  readonly #unsentBytesMax: number;
 
-  constructor(admission: AdmissionControl) {
+  constructor(admission: AdmissionControl, { connectionMemoryMiB }: ServerLimits) {
+    this.#unsentBytesMax = (connectionMemoryMiB * 1024 * 1024) / 2;
     this.#admission = admission;
   }
 
@@ -34,7 +38,7 @@ export class ClientCalls {
     const { from, identity } = proofOf(session);
     const address = `${from}:${session.socket.remotePort ?? 0}`;
     const flow = this.#admission.flow({ address, identities: provedBy(identity) });
-    this.#flows.set(session, flow);
+    this.#answers.set(session, new LargeAnswers(flow, this.#unsentBytesMax));
     session.once("close", () => flow.close());
     return flow;
   }
@@ -60,8 +64,8 @@ export class ClientCalls {
 
   /** Sends a large answer of a call in its turn. Does nothing if the connection is gone. */
   later(call: object, send: () => void, bytes: number): void {
-    const { session } = serverInternals(call).stream;
-    if (session !== undefined) this.#flows.get(session)?.run(bytes, send);
+    const { stream } = serverInternals(call);
+    if (stream.session) this.#answers.get(stream.session)?.add(stream, bytes, send);
   }
 }
 

@@ -84,7 +84,7 @@ export async function serve(options: ServeOptions): Promise<Server> {
   });
   const { onFault = warn, onRefusal = () => undefined } = options;
   const serving = { messageBytesMax: limits.messageBytesMax, onFault, onRefusal };
-  const calls = new ClientCalls(options.coordination?.admission ?? admitAll);
+  const calls = new ClientCalls(options.coordination?.admission ?? admitAll, limits);
   const services = servedServices(options, serving, calls);
   const health = new Health(services.map(({ name }) => name));
   const admission = new Admission(options.tls, options.tokens, onRefusal);

@@ -75,6 +75,24 @@ test("a client writes and reads more large values at once than its connection ho
   expect(read.findIndex((data, at) => !valueOf(at).equals(data))).toBe(-1);
 });
 
+test("large answers that wait for their reader leave the connection room for new calls", async () => {
+  let answered = 0;
+  const node = { data: valueOf(1) };
+  const { address } = await contended({
+    execute: () => ((answered += 1), { response: { node }, servedBy: {} }),
+  });
+  const session = http2.connect(`http://${address}`).on("error", () => undefined);
+  const { path, request } = CoordinationService.get;
+  const message = Buffer.concat(framedParts([request.encode({ get: { path: "/a" } })]));
+  const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  const ask = () => session.request(head).end(message);
+  const unread = upTo(90).map(ask);
+  await expect.poll(() => answered, { timeout: 60_000 }).toBe(90);
+  for (const _ of upTo(5)) await new Promise((pong) => session.ping(pong));
+  const all = [...unread, ask()].map((stream) => once(stream.resume(), "trailers"));
+  expect((await Promise.all(all)).filter(([{ "grpc-status": code }]) => code !== "0")).toEqual([]);
+});
+
 test("large calls need a ticket also when their client has earned a wide window", async () => {
   const { asked, channel } = await contended({});
   for (const at of upTo(3)) await channel.execute({ set: { path: "/a", data: valueOf(at) } });

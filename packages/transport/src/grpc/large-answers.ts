@@ -1,0 +1,38 @@
+import type { Http2Stream } from "node:http2";
+import type { Flow } from "../flow.ts";
+
+/**
+ * Sends the large answers of one connection as its client takes them. Node counts unsent bytes as
+ * memory of the connection, and refuses new calls when that is used up.
+ */
+export class LargeAnswers {
+  readonly #flow: Flow;
+  /** The streams that may be open bound its length. */
+  readonly #waiting: (() => void)[] = [];
+  #roomBytes: number;
+
+  /** About `unsentBytesMax` are on their way at a time. */
+  constructor(flow: Flow, unsentBytesMax: number) {
+    this.#flow = flow;
+    this.#roomBytes = unsentBytesMax;
+  }
+
+  /** Calls `send` in its turn, to write so many bytes and end the stream. */
+  add(stream: Http2Stream, bytes: number, send: () => void): void {
+    const start = (): void => {
+      stream.off("close", cancel).once("close", () => this.#free(bytes));
+      this.#roomBytes -= bytes;
+      this.#flow.run(bytes, send);
+    };
+    const cancel = (): void => void this.#waiting.splice(this.#waiting.indexOf(start), 1);
+    if (stream.destroyed) return;
+    stream.once("close", cancel);
+    this.#waiting.push(start);
+    this.#free(0);
+  }
+
+  #free(bytes: number): void {
+    this.#roomBytes += bytes;
+    while (this.#roomBytes > 0 && this.#waiting.length > 0) this.#waiting.shift()?.();
+  }
+}
