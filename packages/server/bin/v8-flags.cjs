@@ -10,3 +10,7 @@ const { setFlagsFromString } = require("node:v8");
 // Almost everything that a server allocates is dead at the next young collection, which then takes
 // less time than waking other threads to help: a read costs a fifth more processor time with them.
 setFlagsFromString("--no-parallel-scavenge");
+
+// V8 lets a busy heap grow fourfold between full collections, but a heap that was idle hardly at
+// all. Buffers count as growth, so every second value of a megabyte would then cause a collection.
+setFlagsFromString("--heap-growing-percent=300");
