@@ -26,5 +26,5 @@ test("beside another client, large values keep their order and let small ones pa
   expect(order).toEqual(large.map(({ sequence }) => `large ${sequence}`));
   // No more of them are before a small write than the node has memory for.
   const runs = answers.join("").split("small");
-  expect(Math.max(...runs.map((run) => run.split("large").length - 1))).toBeLessThanOrEqual(4);
+  expect(Math.max(...runs.map((run) => run.split("large").length - 1))).toBeLessThanOrEqual(2);
 });

@@ -19,7 +19,7 @@ export type GivenAdmissionLimits = { readonly [Key in keyof AdmissionLimits]?: n
 export function admissionLimits({
   sliceMs = 2,
   sliceBytes = 1024 * 1024,
-  inFlightBytes = 4 * 1024 * 1024,
+  inFlightBytes = 2 * 1024 * 1024,
   uploadMs = 250,
   answerMs = 1_000,
 }: GivenAdmissionLimits = {}): AdmissionLimits {

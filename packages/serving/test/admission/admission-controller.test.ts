@@ -113,7 +113,7 @@ test("a flood of heartbeats stops no request", async () => {
 });
 
 test("large messages are read while there is memory, the smallest share first", async () => {
-  const { time, flow, reserve, order } = node();
+  const { time, flow, reserve, order } = node({ inFlightBytes: 4.1 * megabyte });
   const flood = flow("a:1");
   const tickets = times(10, (at) => reserve(flood, String(at)));
   expect(tickets.filter(({ isGranted }) => isGranted)).toHaveLength(4);
