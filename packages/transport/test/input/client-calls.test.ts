@@ -75,7 +75,7 @@ test("a client writes and reads more large values at once than its connection ho
   expect(read.findIndex((data, at) => !valueOf(at).equals(data))).toBe(-1);
 });
 
-test("large answers that wait for their reader leave the connection room for new calls", async () => {
+test("unread large answers leave their connection room for new calls", async () => {
   let answered = 0;
   const node = { data: valueOf(1) };
   const { address } = await contended({
