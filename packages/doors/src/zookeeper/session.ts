@@ -272,7 +272,8 @@ export class ZookeeperSession {
 
   #tell(told: readonly IWatchEvents[]): void {
     const events = this.watches.take(told);
-    if (events === undefined) return this.#outlet.end("the client did not take its events");
+    if (events === undefined)
+      return this.#outlet.end("a watch was denied, or its events were not taken");
     for (const event of events) this.#answers.tell(this.#packetOf(event));
     this.#link.flush();
   }

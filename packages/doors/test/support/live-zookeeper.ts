@@ -11,6 +11,8 @@ export interface LiveDoors {
   readonly doors: readonly ZookeeperDoor[];
   /** What the first member holds. */
   readonly tree: Tree;
+  /** Creates a node with JSON, anywhere in the tree. */
+  create(path: string, value: object): Promise<unknown>;
   /** Ends a member at once, as a crash does; its door stays. */
   crash(place: number): void;
   close(): Promise<void>;
@@ -20,8 +22,9 @@ export interface LiveDoors {
 export async function openZookeeperDoors(
   voters = 1,
   security?: ZookeeperDoorOptions["security"],
+  { cluster, root } = { cluster: "us-west", root: "/regions/us-west" },
 ): Promise<LiveDoors> {
-  const plan = { cluster: "us-west", voters };
+  const plan = { cluster, voters };
   const scene = new Scene(1, [plan]);
   const group = await scene.group(plan);
   await group.led();
@@ -40,7 +43,7 @@ export async function openZookeeperDoors(
         admission: member.sessions.pipeline.admission,
         host: "127.0.0.1",
         port: 0,
-        root: "/regions/us-west",
+        root,
         security,
         status: () => Promise.resolve(state),
         contents: member.tree,
@@ -53,6 +56,10 @@ export async function openZookeeperDoors(
   if (first === undefined) throw new Error("a cluster has members");
   return {
     doors,
+    create: (path, value) => {
+      const create = { path, data: Buffer.from(JSON.stringify(value)) };
+      return new OwnNode(first.sessions.handlers()).execute({ create, ownWork: true });
+    },
     crash: (place) => group.crash(names[place] ?? "", 0),
     tree: first.tree,
     addresses: doors.map(({ address }) => address).join(","),

@@ -17,7 +17,7 @@ import {
   pathWatch,
   statOnly,
 } from "../protocol/record.ts";
-import type { ClientEvent, WatchSort } from "../watch-book.ts";
+import { type ClientEvent, isDenied, type WatchSort } from "../watch-book.ts";
 import {
   codeOf,
   codeOfNode,
@@ -179,7 +179,7 @@ function watched(
   return {
     requests: [watch.request, request],
     reply: ([begun, answer]) => {
-      const made = reply(answer);
+      const made = isDenied(begun) ? { error: errorCode.noAuth } : reply(answer);
       const error = "error" in made ? made.error : 0;
       const stays = error === 0 || (keepsWatch && error === errorCode.noNode);
       return followed(made, watch.settle(begun?.error === undefined && stays));

@@ -9,7 +9,7 @@ import {
   setWatchesRequest,
   watchesRequest,
 } from "../protocol/record.ts";
-import type { ClientEvent, WatchSort } from "../watch-book.ts";
+import { type ClientEvent, isDenied, type WatchSort } from "../watch-book.ts";
 import { answered, codeOf, done, type Plan, type Translator } from "./plan.ts";
 
 /** ZooKeeper's `AddWatchMode`. */
@@ -102,7 +102,8 @@ interface Resumed {
 
 /**
  * Restores each watch and then reads its node. As in ZooKeeper, the watch fires at once if the node
- * changed after the client's last zxid.
+ * changed after the client's last zxid. A denied watch fires too, because the protocol has no error
+ * for it: the client reads again, and is refused then.
  */
 function resume({ paths, watches, positionOf }: Translator, once: Once, lasting: Lasting): Plan {
   const since = once.relativeZxid;
@@ -129,24 +130,33 @@ function resume({ paths, watches, positionOf }: Translator, once: Once, lasting:
     const watch = watches.add(sort, node);
     requests.push(watch.request);
     requests.push({ consistency: Consistency.EVENTUAL, exists: { path: node } });
-    return { node, watch, missed, place: requests.length - 1 };
+    return { node, sort, watch, missed, place: requests.length - 1 };
   });
   const sorts = ["persistent", "recursive"] as const;
   const lastingOnes = sorts.flatMap((sort) =>
-    lasting[sort].map((path) => watches.add(sort, paths.toNode(path), positionOf(since))),
+    lasting[sort].map((path) => {
+      const node = paths.toNode(path);
+      const watch = watches.add(sort, node, positionOf(since));
+      return { node, watch, place: requests.push(watch.request) - 1 };
+    }),
   );
-  requests.push(...lastingOnes.map(({ request }) => request));
   return {
     requests,
     reply: (answers) => {
       const events: ClientEvent[] = [];
-      const later = lastingOnes.flatMap(({ settle }) => settle(true));
-      for (const { node, watch, missed, place } of reads) {
+      const later: ClientEvent[] = [];
+      for (const { node, sort, watch, missed, place } of reads) {
         const answer = answers[place];
         codeOf(answer);
-        const type = missed(answer?.exists?.stat);
+        const changed = sort === "child" ? eventTypes.childrenChanged : eventTypes.dataChanged;
+        const type = isDenied(answers[place - 1]) ? changed : missed(answer?.exists?.stat);
         if (type !== undefined) events.push({ type, path: node });
         later.push(...watch.settle(type === undefined));
+      }
+      for (const { node, watch, place } of lastingOnes) {
+        const isKept = !isDenied(answers[place]);
+        if (!isKept) events.push({ type: eventTypes.dataChanged, path: node });
+        later.push(...watch.settle(isKept));
       }
       return { ...ok, events, later };
     },
