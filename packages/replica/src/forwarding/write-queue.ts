@@ -118,8 +118,8 @@ export class WriteQueue {
   }
 
   /**
-   * Adds a write. Returns false if the queue is full. A repeated write replaces the pending one's
-   * callback.
+   * Adds a write. Returns false if the queue is full. A repeated write gets the outcome of the
+   * pending one, whose first offer ends as unknown.
    */
   add(write: PendingWrite): boolean {
     const { attachment } = write;
@@ -134,8 +134,10 @@ export class WriteQueue {
     }
     const repeated = issued?.writes.get(write.sequence);
     if (repeated !== undefined) {
+      const { done } = repeated;
       repeated.done = write.done;
       repeated.deadlineAtMs = Math.max(repeated.deadlineAtMs, write.deadlineAtMs);
+      done({ kind: "unknown" });
       return true;
     }
     if (!this.#hasRoomFor(write, issued)) return false;

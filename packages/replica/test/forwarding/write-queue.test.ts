@@ -98,7 +98,7 @@ test("a repetition takes over the answer, and its deadline counts", () => {
   queue.expire(1_000);
   expect(queue.size).toBe(1);
   applied(queue, 1, 1);
-  expect(first.outcomes).toEqual([]);
+  expect(first.outcomes).toEqual([{ kind: "unknown" }]);
   expect(again.outcomes).toHaveLength(1);
 });
 

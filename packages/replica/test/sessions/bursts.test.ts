@@ -50,3 +50,14 @@ test("a burst of writes keeps its order beside an interactive client", async () 
   expect(new Set(writes.map(codeOf))).toEqual(new Set([""]));
   expect(textOf(read)).toBe("1999");
 });
+
+test("a write sent twice on one stream gets two answers, and holds up no read", async () => {
+  const { scene, client } = await started(1);
+  const twice = { set: { path, data: Buffer.from("new"), version: 0 } };
+  const first = client.write(twice);
+  client.numbersFrom(first.sequence - 1);
+  const answers = [first, client.write(twice), client.get(path, EVENTUAL)];
+  await scene.answered(...answers);
+  expect(answers.map(codeOf)).toEqual(["UNKNOWN", "", ""]);
+  expect(textOf(answers[2]!)).toBe("new");
+});
