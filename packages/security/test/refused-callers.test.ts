@@ -186,6 +186,14 @@ test.each(Object.entries(kinds))(
   },
 );
 
+test("the report of a caller with the wrong role names the caller", async () => {
+  const { server, refusals } = await node(await secure());
+  const channel = openChannel(server.address, { tls: tlsOf(await issue()) });
+  closing.push(() => channel.close());
+  await expect(channel.transferLeadership({ node: "n2" })).rejects.toThrow("PERMISSION_DENIED");
+  expect(refusals).toMatchObject([{ who: [expect.stringMatching(/\/client\/ann$/)] }]);
+});
+
 /** What only ports of Meridian's own protocol refuse: doors know callers by more than URIs. */
 const ofMethods = new Set([
   "TLS at a port in plain text",

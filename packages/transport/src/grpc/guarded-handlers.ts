@@ -7,6 +7,7 @@ import type {
 import { MeridianError } from "@meridian/wire";
 import type { Identity } from "../identity/identity.ts";
 import { methodRefusal } from "../identity/method-guard.ts";
+import { provedBy } from "../identity/proved-identities.ts";
 import { type Proof, proofOfCall } from "./admission/proof.ts";
 import type { OnRefusal } from "./admission/refusal.ts";
 import { identitiesOfToken, type TokenCall, type TokenGate } from "./admission/token-gate.ts";
@@ -78,9 +79,11 @@ function guardedHandler(
     return methodRefusal(path, identity, { own, proved });
   };
   const refuse = (call: GuardedCall, refusal: MeridianError, callback?: Callback): void => {
-    const { fault, from } = proofOfCall(call) ?? lost;
+    const { fault, from, identity } = proofOfCall(call) ?? lost;
+    const who = [...provedBy(identity), ...identitiesOfToken(call)];
     // `refuseUnproved` reports what is wrong with a certificate.
-    if (refusal.description !== fault) onRefusal({ from, reason: refusal.description });
+    if (refusal.description !== fault)
+      onRefusal({ from, reason: refusal.description, ...(who.length > 0 && { who }) });
     if (callback === undefined) call.emit("error", statusOf(refusal));
     else callback(statusOf(refusal));
   };
