@@ -10,7 +10,10 @@ export interface Refusal {
   readonly code: MeridianErrorCode;
   /** Says what was expected, what was found and what to do. */
   readonly message: string;
-  /** MOVED: the cluster that owns the path. NOT_LEADER: the leader. */
+  /**
+   * MOVED: the cluster that owns the path. NOT_LEADER: the leader. OVERLOADED: "watchesMax" if the
+   * caller has to end other watches first.
+   */
   readonly hint?: string;
   readonly retryAfterMs?: number;
 }

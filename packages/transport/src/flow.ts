@@ -42,13 +42,16 @@ export interface Flow {
 /** Memory for one large message, from its first bytes until it is answered. */
 export interface Ticket {
   readonly isGranted: boolean;
+  /** Another part of the message has arrived. */
+  moved(): void;
   /** The message is whole. */
   arrived(): void;
   /** The message is answered or given up. Further calls do nothing. */
   release(): void;
 }
 
-const freeTicket: Ticket = { isGranted: true, arrived: () => undefined, release: () => undefined };
+const ignore = (): void => undefined;
+const freeTicket: Ticket = { isGranted: true, moved: ignore, arrived: ignore, release: ignore };
 
 const freeFlow: Flow = {
   run(_cost, work) {
@@ -56,7 +59,7 @@ const freeFlow: Flow = {
     return true;
   },
   reserve: () => freeTicket,
-  close: () => undefined,
+  close: ignore,
 };
 
 /** Runs everything at once. It is for work that a port has admitted already. */

@@ -102,6 +102,8 @@ export class NodeStream {
   #sentBytes = 0;
   #arrivedBytes = 0;
   #isSending = false;
+  /** Time of the latest renewal on the node's clock. */
+  #renewalAtMs = 0;
   #pingIntervalMs: number;
   #hello: IHello | undefined;
   readonly #hasSession: boolean;
@@ -306,11 +308,16 @@ export class NodeStream {
     this.#events.onWelcome(this, welcome);
   }
 
-  /** The node read the request after it was sent, so the renewal is at least as late as this. */
-  #onRenewal({ request, afterMs }: IRenewal): void {
+  /**
+   * The node read the request after it was sent, so the renewal is at least `afterMs` later. A
+   * request that had to wait says little: then the previous renewal gives the better bound.
+   */
+  #onRenewal({ request, afterMs, atMs }: IRenewal): void {
     this.#confirm(request);
-    const sentAtMs = this.#frames[0]?.sentAtMs ?? -Infinity;
-    this.renewedAtMs = Math.min(this.heardAtMs, sentAtMs + afterMs * serverClockShare);
+    const byRequest = (this.#frames[0]?.sentAtMs ?? -Infinity) + afterMs * serverClockShare;
+    const byRenewal = this.renewedAtMs + (atMs - this.#renewalAtMs) * serverClockShare;
+    this.renewedAtMs = Math.min(this.heardAtMs, Math.max(byRequest, byRenewal));
+    this.#renewalAtMs = atMs;
   }
 
   #note(response: IResponse): void {

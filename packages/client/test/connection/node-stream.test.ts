@@ -185,11 +185,26 @@ test("a renewal counts from the request that the node names, not from the future
     await runtime.run(500);
     return sentAtMs;
   };
-  const [first, second] = [await ping(), await ping()];
-  receive({ welcome, renewal: { request: 1, afterMs: 800 } });
+  const first = await ping();
+  await ping();
+  receive({ welcome, renewal: { request: 1, afterMs: 800, atMs: 800 } });
   expect(stream.renewedAtMs).toBe(first + 720);
-  receive({ renewal: { request: 2, afterMs: 0 } });
-  expect(stream.renewedAtMs).toBe(second);
-  receive({ renewal: { request: 2, afterMs: 60_000 } });
+  receive({ renewal: { request: 2, afterMs: 0, atMs: 800 } });
+  expect(stream.renewedAtMs).toBe(first + 720);
+  receive({ renewal: { request: 2, afterMs: 60_000, atMs: 60_800 } });
   expect(stream.renewedAtMs).toBe(runtime.nowMs());
+});
+
+test("renewals go on counting when the node reads a request that has waited for long", async () => {
+  const { runtime, stream, receive } = scene({}, 60_000);
+  const sentAtMs = runtime.nowMs();
+  stream.ping();
+  await runtime.run(0);
+  stream.ping();
+  receive({ welcome });
+  await runtime.run(3_000);
+  receive({ renewal: { request: 1, afterMs: 3_000, atMs: 3_000 } });
+  await runtime.run(2_000);
+  receive({ renewal: { request: 2, afterMs: 1_000, atMs: 5_000 } });
+  expect(stream.renewedAtMs).toBe(sentAtMs + 4_500);
 });

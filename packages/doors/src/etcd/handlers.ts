@@ -71,8 +71,10 @@ export function handlersOf(parts: ServiceParts): Handlers {
 /** Counts a stream against the limits of its caller until it ends. @throws {EtcdError} */
 function countStream({ caller: { account }, request }: EtcdCall): void {
   if (account === undefined) return;
-  const use = { watchCount: 0 };
-  if (account.enter(use) !== undefined) throw refusal("tooManyRequests");
+  const isWatch = request.name.endsWith("/Observe");
+  const use = { watchCount: Number(isWatch) };
+  const refused = (isWatch ? account.refuseWatch() : undefined) ?? account.enter(use);
+  if (refused !== undefined) throw refusal("tooManyRequests");
   request.caller.signal.addEventListener("abort", () => account.leave(use), { once: true });
 }
 

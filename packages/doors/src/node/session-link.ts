@@ -20,6 +20,8 @@ export interface SessionEvents {
   welcome(welcome: IWelcome): void;
   /** Events of watches between two answers, in their order. */
   events(events: readonly IWatchEvents[]): void;
+  /** Requests that the node had no room for are about to be sent again. That renews the session. */
+  retrying?(): void;
   /** The stream has ended, perhaps with a reason. Nothing follows. */
   ended(reason: IError | undefined): void;
   /** A fault of the door itself. The stream has ended; no other session is disturbed. */
@@ -173,7 +175,11 @@ export class SessionLink {
     const open = response === undefined ? undefined : this.#open.get(response.id);
     if (open === undefined || response === undefined) return;
     const { error } = response;
-    if (error !== undefined && errorCodeName(error.code) === "OVERLOADED") {
+    if (
+      error !== undefined &&
+      errorCodeName(error.code) === "OVERLOADED" &&
+      error.hint !== "watchesMax"
+    ) {
       return this.#again(open.request, error.retryAfterMs);
     }
     this.#open.delete(response.id);
@@ -217,6 +223,7 @@ export class SessionLink {
     this.#refused.push(request);
     this.#retry ??= setTimeout(() => {
       this.#retry = undefined;
+      this.#events.retrying?.();
       const refused = this.#refused.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0));
       this.#refused = [];
       this.#unsent = [...refused, ...this.#unsent];

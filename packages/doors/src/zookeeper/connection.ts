@@ -67,6 +67,8 @@ export class ZookeeperConnection implements FlowOwner {
   #isOver = false;
   #isCorked = false;
   #writtenAtMs = 0;
+  /** When the client last sent something, or was read again. */
+  #heardAtMs = 0;
   readonly #flow: Flow;
   /** A step of reading waits for its turn. It costs what the one before it has started. */
   #isQueued = false;
@@ -143,6 +145,8 @@ export class ZookeeperConnection implements FlowOwner {
   #receive(chunk: Buffer): void {
     if (this.#isOver) return;
     this.#packets.push(chunk);
+    this.#heardAtMs = performance.now();
+    this.#ticket?.moved();
     this.#advance();
   }
 
@@ -172,6 +176,7 @@ export class ZookeeperConnection implements FlowOwner {
   #hold(isHeld: boolean): void {
     if (isHeld === this.#unread.isHeld) return;
     this.#unread.isHeld = isHeld;
+    this.#heardAtMs = performance.now();
     if (isHeld) this.#socket.pause();
     else this.#socket.resume();
   }
@@ -247,6 +252,7 @@ export class ZookeeperConnection implements FlowOwner {
       outlet: {
         write: (packet) => this.#write(packet),
         silenceMs: () => performance.now() - this.#writtenAtMs,
+        idleMs: () => (this.#unread.isHeld ? 0 : performance.now() - this.#heardAtMs),
         end: (reason) => this.end(reason),
         fail: (error) => this.fail(error),
       },

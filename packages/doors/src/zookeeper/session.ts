@@ -37,6 +37,8 @@ export interface SessionOutlet {
   write(packet: Packet): void;
   /** Time since the last packet was written. */
   silenceMs(): number;
+  /** Time for which the client has sent nothing although it was read. */
+  idleMs(): number;
   /** Ends the connection, after what was written. The client comes back by itself. */
   end(reason: string): void;
   /** Ends the session after a fault of the door. */
@@ -88,6 +90,7 @@ export class ZookeeperSession {
       new SessionLink(node, visitor, hello, {
         welcome: (welcome) => this.#open(welcome),
         events: (events) => this.#tell(events),
+        retrying: () => this.#onRetry(),
         ended: (reason) => this.#end(reason),
         failed: (error) => outlet.fail(error),
       });
@@ -185,6 +188,14 @@ export class ZookeeperSession {
     this.#outlet.write(accepted(this.#greeting, welcome, this.#isReadOnly));
     this.#isAccepted = true;
     this.#goOn();
+  }
+
+  /** Requests that wait for their caller's limits must not keep a dead client's session alive. */
+  #onRetry(): void {
+    const { timeoutMs = Infinity } = this.#welcome ?? {};
+    if (this.#outlet.idleMs() > timeoutMs)
+      this.#outlet.end("it was silent for its session timeout");
+    else this.keepAlive();
   }
 
   #goOn(): void {

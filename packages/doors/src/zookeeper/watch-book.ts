@@ -3,7 +3,6 @@ import {
   EventKind,
   HiddenNodes,
   errorCodeName,
-  type IError,
   type IPosition,
   type IRequest,
   type IWatchEvents,
@@ -134,7 +133,11 @@ export class WatchBook {
       if (entry === undefined) continue;
       const isOnce = entry.sort === "data" || entry.sort === "child";
       if (error !== undefined || (isOnce && events.length > 0)) this.#forget(entry);
-      if (error !== undefined && (isDenied({ error }) || !this.#goOn(entry))) return undefined;
+      if (
+        error !== undefined &&
+        (errorCodeName(error.code) === "PERMISSION_DENIED" || !this.#goOn(entry))
+      )
+        return undefined;
       for (const { kind, path, position, place } of events) {
         const type = eventTypes[kind];
         const index = position?.index ?? 0;
@@ -195,11 +198,6 @@ export class WatchBook {
     const key = keyOf(entry.sort, entry.path);
     if (this.#byKey.get(key) === entry) this.#byKey.delete(key);
   }
-}
-
-/** Whether the access rules have refused or ended a watch. */
-export function isDenied(answer: { readonly error?: IError | undefined } | undefined): boolean {
-  return errorCodeName(answer?.error?.code ?? 0) === "PERMISSION_DENIED";
 }
 
 function byPlace(a: PlacedEvent, b: PlacedEvent): number {

@@ -57,7 +57,14 @@ async function started() {
     handlers.streams.get("/etcdserverpb.Watch/Watch")?.(stream as never);
     return seen;
   };
-  return { scene, call, put, watch };
+  const observe = (caller: Caller): string => {
+    let refusal = "";
+    const end = (error: Error): string => (refusal = error.message);
+    const stream = { caller, end, listen: () => undefined };
+    handlers.streams.get("/v3electionpb.Election/Observe")?.(stream as never);
+    return refusal;
+  };
+  return { scene, call, put, watch, observe };
 }
 
 const refused = "etcdserver: too many requests";
@@ -79,6 +86,26 @@ test("a flood of one caller is refused with etcd's words, and harms no other", a
   const reader = callerAt("10.0.0.4:1");
   expect(await call(reader, "KV/Range", everything)).toBe("");
   expect(await call(reader, "KV/Range", everything)).toBe(refused);
+});
+
+test("ranges that have waited for the leader are read in their caller's turns", async () => {
+  const { scene, call } = await started();
+  const turns: (() => void)[] = [];
+  const caller = callerAt("10.0.0.1:1");
+  const flow = { ...caller.flow, run: (_: number, work: () => void) => turns.push(work) < 0 };
+  const txn = { compare: [], success: [{ request_range: everything }], failure: [] };
+  const answers = [everything, txn].map((request) => {
+    return call({ ...caller, flow }, request === txn ? "KV/Txn" : "KV/Range", request);
+  });
+  await scene.until("both wait for a turn", () => turns.length === 2);
+  for (const turn of turns) turn();
+  expect(await Promise.all(answers)).toEqual(["", ""]);
+});
+
+test("an observer of an election counts as a watch", async () => {
+  const { watch, observe } = await started();
+  watch(callerAt("10.0.0.1:1"), 2);
+  expect([observe(callerAt("10.0.0.1:2")), observe(callerAt("10.0.0.2:1"))]).toEqual([refused, ""]);
 });
 
 test("watches and streams of a caller are bounded, and their events wait", async () => {

@@ -22,11 +22,11 @@ export interface LiveDoors {
 export async function openZookeeperDoors(
   voters = 1,
   security?: ZookeeperDoorOptions["security"],
-  { cluster, root } = { cluster: "us-west", root: "/regions/us-west" },
+  { cluster = "us-west", root = "/regions/us-west", limits = {} } = {},
 ): Promise<LiveDoors> {
   const plan = { cluster, voters };
   const scene = new Scene(1, [plan]);
-  const group = await scene.group(plan);
+  const group = await scene.group(plan, { limits });
   await group.led();
   let isOpen = true;
   const running = run(scene, () => isOpen);

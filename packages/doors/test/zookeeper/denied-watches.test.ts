@@ -13,8 +13,12 @@ import { openZookeeperDoors } from "../support/live-zookeeper.ts";
 import { RawClient, request } from "../support/raw-zookeeper.ts";
 
 /** A client whose access rules permit these verbs everywhere. */
-async function clientWith(verbs: readonly string[]) {
-  const live = await openZookeeperDoors(1, undefined, { cluster: "global", root: "/global" });
+async function clientWith(verbs: readonly string[], limits = {}) {
+  const live = await openZookeeperDoors(1, undefined, {
+    cluster: "global",
+    root: "/global",
+    limits,
+  });
   onTestFinished(() => live.close());
   const table = { version: 1, roles: { all: [{ prefix: "/", verbs }] } };
   await live.create("/meridian/access", { ...table, bindings: [{ role: "all", to: ["anyone"] }] });
@@ -50,6 +54,15 @@ test("a read whose watch the access rules deny is refused", async () => {
   }
   const unwatched = { path: "/", watch: false };
   expect(await ask(opcode.getData, (to) => pathWatch.write(to, unwatched))).toEqual([0]);
+});
+
+test("a watch beyond the caller's limit is refused, and holds up nothing", async () => {
+  const ask = await clientWith(["read", "watch"], { callers: { default: { watchesMax: 1 } } });
+  const exists = (path: string, watch: boolean) =>
+    ask(opcode.exists, (to) => pathWatch.write(to, { path, watch }));
+  expect(await exists("/", true)).toEqual([0]);
+  expect(await exists("/a", true)).toEqual([errorCode.quotaExceeded]);
+  expect(await exists("/", false)).toEqual([0]);
 });
 
 test.each([[["read", "list"]], [["write"]]])(

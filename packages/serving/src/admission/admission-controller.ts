@@ -1,10 +1,10 @@
 import type { AdmissionControl, Flow, FlowOwner, Ticket } from "@meridian/transport";
 import type { Clock } from "../clock.ts";
-import { invariant } from "../invariant.ts";
 import type { AdmissionLimits } from "./admission-limits.ts";
+import { type Grant, MemoryWindow } from "./memory-window.ts";
 import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 
-/** While something waits, its flow hears so and tickets expire, with this period. */
+/** While something waits, its flow hears so and tickets expire, at least this often. */
 const tickMs = 100;
 
 /** The metrics of an admission controller. */
@@ -23,20 +23,19 @@ export class AdmissionController implements AdmissionControl {
   readonly #clock: Pick<Clock, "nowMs" | "after" | "defer">;
   readonly #limits: AdmissionLimits;
   readonly #queues: WorkQueues;
+  readonly #window: MemoryWindow;
   /** What work has used of the current slice. */
   #spentMs = 0;
   #spentBytes = 0;
   #isRunning = false;
   #isScheduled = false;
   #isTicking = false;
-  /** Granted tickets that count, with their bytes and the time until which they do. */
-  readonly #held = new Map<Ticket, { readonly bytes: number; readonly untilMs: number }>();
-  #heldBytes = 0;
 
   constructor(clock: Pick<Clock, "nowMs" | "after" | "defer">, limits: AdmissionLimits) {
     this.#clock = clock;
     this.#limits = limits;
     this.#queues = new WorkQueues(clock);
+    this.#window = new MemoryWindow(limits, () => clock.nowMs());
   }
 
   flow(owner: FlowOwner): Flow {
@@ -53,8 +52,7 @@ export class AdmissionController implements AdmissionControl {
 
   /** The current metrics. */
   counts(): AdmissionCounts {
-    this.#expire();
-    return { queues: this.#queues.counts(), inFlightBytes: this.#heldBytes };
+    return { queues: this.#queues.counts(), inFlightBytes: this.#window.bytes };
   }
 
   #run(owner: FlowOwner, cost: number, work: () => void, asked: "heartbeat" | "request"): boolean {
@@ -109,9 +107,7 @@ export class AdmissionController implements AdmissionControl {
       this.#isScheduled = false;
       this.#spentMs = 0;
       this.#spentBytes = 0;
-      while (this.#hasRoomFor(this.#queues.peek("memory")?.bytes)) {
-        this.#queues.take("memory")?.start();
-      }
+      this.#grantMemory();
       this.#drain(true);
     });
   }
@@ -119,7 +115,7 @@ export class AdmissionController implements AdmissionControl {
   #tickLater(): void {
     if (this.#isTicking || this.#queues.isEmpty) return;
     this.#isTicking = true;
-    this.#clock.after(tickMs, () => {
+    this.#clock.after(Math.min(tickMs, this.#window.uploadMs), () => {
       this.#isTicking = false;
       for (const owner of this.#queues.owners()) owner.onDelayed?.();
       if (!this.#queues.isEmpty) this.#schedule();
@@ -127,55 +123,47 @@ export class AdmissionController implements AdmissionControl {
     });
   }
 
+  #grantMemory(): void {
+    for (let next = this.#queues.peek("memory"); next; next = this.#queues.peek("memory")) {
+      if (!this.#window.hasRoomFor(next.bytes)) return;
+      this.#queues.take("memory")?.start();
+    }
+    this.#window.restoreUploadTime();
+  }
+
   #reserve(owner: FlowOwner, bytes: number, onGranted: () => void, open: Set<Ticket>): Ticket {
-    let forMs = this.#limits.uploadMs;
+    const window = this.#window;
+    let grant: Grant | undefined;
+    let isWhole = false;
+    const count = (): void => {
+      if (grant !== undefined) window.release(grant);
+      grant = window.grant(bytes, isWhole);
+    };
     const ticket = {
-      isGranted: this.#queues.peek("memory") === undefined && this.#hasRoomFor(bytes),
-      arrived: (): void => {
-        forMs = this.#limits.answerMs;
-        if (ticket.isGranted && open.has(ticket)) this.#hold(ticket, bytes, forMs);
+      isGranted: this.#queues.peek("memory") === undefined && window.hasRoomFor(bytes),
+      moved(): void {
+        if (grant !== undefined && !isWhole) window.moved(grant);
+      },
+      arrived(): void {
+        isWhole = true;
+        if (ticket.isGranted && open.has(ticket)) count();
       },
       release: (): void => {
         if (!open.delete(ticket)) return;
         if (place !== undefined) this.#queues.cancel("memory", place);
-        this.#free(ticket);
+        if (grant !== undefined) window.release(grant);
         if (this.#queues.peek("memory") !== undefined) this.#schedule();
       },
     };
-    const grant = (): void => {
+    const start = (): void => {
       ticket.isGranted = true;
-      this.#hold(ticket, bytes, forMs);
+      count();
       onGranted();
     };
-    const place = ticket.isGranted ? undefined : this.#queues.add("memory", owner, bytes, grant);
+    const place = ticket.isGranted ? undefined : this.#queues.add("memory", owner, bytes, start);
     open.add(ticket);
-    if (ticket.isGranted) this.#hold(ticket, bytes, forMs);
+    if (ticket.isGranted) count();
     else this.#schedule();
     return ticket;
-  }
-
-  /** A message above the limit is read when it is alone. */
-  #hasRoomFor(bytes: number | undefined): boolean {
-    if (bytes === undefined) return false;
-    const roomBytes = Math.max(0, this.#limits.inFlightBytes - bytes);
-    if (this.#heldBytes > roomBytes) this.#expire();
-    return this.#heldBytes <= roomBytes;
-  }
-
-  #hold(ticket: Ticket, bytes: number, forMs: number): void {
-    this.#free(ticket);
-    this.#held.set(ticket, { bytes, untilMs: this.#clock.nowMs() + forMs });
-    this.#heldBytes += bytes;
-  }
-
-  #free(ticket: Ticket): void {
-    this.#heldBytes -= this.#held.get(ticket)?.bytes ?? 0;
-    this.#held.delete(ticket);
-    invariant(this.#held.size > 0 || this.#heldBytes === 0, "only tickets hold memory");
-  }
-
-  #expire(): void {
-    const nowMs = this.#clock.nowMs();
-    for (const [ticket, { untilMs }] of this.#held) if (untilMs <= nowMs) this.#free(ticket);
   }
 }

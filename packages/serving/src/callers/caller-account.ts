@@ -94,14 +94,17 @@ export class CallerAccount {
     this.#bytes?.spend(bytes, this.#nowMs());
   }
 
-  /** Says why there may be no more watches, if that is so. */
+  /** Says why there may be no more watches, if that is so. The hint tells it from a rate. */
   refuseWatch(): Refusal | undefined {
     const { watchesMax = Infinity } = this.#limits;
     if (watchesMax === Infinity) return undefined;
     let watches = 0;
     for (const { watchCount } of this.#streams) watches += watchCount;
     if (watches < watchesMax) return undefined;
-    return this.#refusal(`has ${watchesMax} watches open`, retryStreamsMs);
+    return {
+      ...this.#refusal(`has ${watchesMax} watches open`, retryStreamsMs),
+      hint: "watchesMax",
+    };
   }
 
   #refusal(what: string, retryAfterMs: number): Refusal {

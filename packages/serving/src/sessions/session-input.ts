@@ -25,6 +25,8 @@ const stepRequests = 16;
 /** While so many requests or bytes wait here, the rest waits in the client. */
 const waitingMax = 1_024;
 const waitingBytesMax = 1024 * 1024;
+/** The same without a ticket. HTTP/2 lets as much in anyway, and heartbeats may lie behind it. */
+const ungrantedBytesMax = 64 * 1024;
 
 /**
  * Hands the frames of one session stream to the admission controller, in their order. Only a
@@ -40,6 +42,7 @@ export class SessionInput {
   /** Ticket of the frame that is arriving, and the latest ticket of any frame. */
   #upload: Ticket | undefined;
   #latest: Ticket | undefined;
+  #uploadBytes = 0;
   #isOpen = false;
   #isQueued = false;
 
@@ -68,8 +71,9 @@ export class SessionInput {
 
   /** A part of a frame has arrived. The rest of a large one is read when there is memory for it. */
   onPart(frameBytes: number): void {
-    if (this.#upload !== undefined) return;
+    if (this.#upload !== undefined) return this.#upload.moved();
     this.#upload = this.#reserve(frameBytes);
+    this.#uploadBytes = frameBytes;
     this.#advance();
   }
 
@@ -77,6 +81,7 @@ export class SessionInput {
   add(frame: IClientFrame, bytes: number): void {
     const ticket = this.#upload ?? this.#reserve(bytes);
     this.#upload = undefined;
+    this.#uploadBytes = 0;
     ticket?.arrived();
     if (this.#isOpen && ticket === undefined && isHeartbeat(frame)) this.#addHeartbeat(frame);
     else {
@@ -111,8 +116,10 @@ export class SessionInput {
       this.#isQueued = true;
       this.#flow.run((count || 1) * requestCost + (started === 0 ? bytes : 0), this.#step);
     }
+    const isUngranted =
+      this.#latest?.isGranted === false && this.#bytes + this.#uploadBytes > ungrantedBytesMax;
     const isFull = this.size >= waitingMax || this.#bytes > waitingBytesMax;
-    this.#owner.holdInput(isFull || this.#latest?.isGranted === false);
+    this.#owner.holdInput(isFull || isUngranted);
   }
 
   readonly #step = (): void => {

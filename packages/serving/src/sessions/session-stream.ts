@@ -99,6 +99,7 @@ export class SessionStream
   #hello: IHello | undefined;
   #principal: Principal;
   readonly #input: SessionInput;
+  readonly #openedAtMs: number;
   /** The latest request that was read, and when. */
   #readId = 0;
   #readAtMs = 0;
@@ -129,6 +130,7 @@ export class SessionStream
     const way = caller.door ?? "session";
     this.#principal = { way, identities, address, region: "", account: undefined };
     this.#stream = stream;
+    this.#openedAtMs = host.clock.nowMs();
     this.flow = (caller.door === undefined ? host.pipeline.admission : admitAll).flow(this);
     this.#input = new SessionInput(this.flow, this);
     this.#watches = new SessionWatches(host, this.#packer, () => this.#flushSoon(), this);
@@ -218,7 +220,8 @@ export class SessionStream
     // Only a client that was welcomed has proved that the session is its own.
     const isRenewed = this.#input.isOpen && this.session !== 0;
     if (isRenewed) member.touch(this.session);
-    const renewal = { request: this.#readId, afterMs: Math.floor(nowMs - this.#readAtMs) };
+    const [afterMs, atMs] = [nowMs - this.#readAtMs, nowMs - this.#openedAtMs];
+    const renewal = { request: this.#readId, afterMs: Math.floor(afterMs), atMs: Math.floor(atMs) };
     if (!this.#isBlocked) this.#stream.send(isRenewed ? { renewal } : {});
   }
 

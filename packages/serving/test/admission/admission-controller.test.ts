@@ -148,6 +148,23 @@ test.each([
   expect(time.nowMs()).toBe(ms);
 });
 
+test("two hundred senders that have stopped hold the queue for seconds", async () => {
+  const { time, flow, reserve } = node();
+  const tickets = times(200, (at) => reserve(flow(`a:${at}`), ""));
+  await time.until("all were tried", () => tickets.every(({ isGranted }) => isGranted));
+  expect(time.nowMs()).toBeLessThan(2_500);
+});
+
+test.each([50, 200, 400])("senders %i ms away keep their time for an upload", async (tripMs) => {
+  const { time, flow, reserve } = node();
+  const tickets = times(200, (at) => reserve(flow(`a:${at}`), ""));
+  for (let passedMs = 0; passedMs < 2_000; passedMs += tripMs) {
+    await time.run(tripMs);
+    for (const ticket of tickets) ticket.moved();
+  }
+  expect(tickets.filter(({ isGranted }) => isGranted).length).toBeLessThanOrEqual(24);
+});
+
 test("a flow hears that it waits, and leaves nothing behind when it closes", async () => {
   const { time, controller, flow, reserve, order } = node({ inFlightBytes: megabyte });
   let heard = 0;

@@ -74,7 +74,9 @@ test("a session lives while a large frame arrives, and its client hears of it", 
   admit();
   receive(2_000);
   expect(touchedAtMs).toEqual([0, 500, 1_000, 1_500]);
-  expect(sent).toEqual(touchedAtMs.map((afterMs) => ({ renewal: { request: 0, afterMs } })));
+  expect(sent).toEqual(
+    touchedAtMs.map((afterMs) => ({ renewal: { request: 0, afterMs, atMs: afterMs } })),
+  );
 });
 
 test("before its hello, a client hears that its frame arrives, and no session lives by it", () => {

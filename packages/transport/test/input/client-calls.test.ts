@@ -31,7 +31,7 @@ async function contended(handlers: Partial<CoordinationHandlers>) {
         let release = (): void => undefined;
         const released = new Promise<void>((resolve) => (release = resolve));
         turn = before.then(onGranted).then(() => released);
-        return { isGranted: false, arrived: () => undefined, release };
+        return { isGranted: false, moved: () => undefined, arrived: () => undefined, release };
       },
       close: () => undefined,
     }),

@@ -1840,13 +1840,16 @@ export function readServerFrame(r: Reader): IServerFrame {
 
 /**
  * Sent while the heartbeats of a client wait behind its other input. The client may count its
- * session's timeout from the time at which it sent the request, plus `after_ms`.
+ * session's timeout from the time at which it sent the request, plus `after_ms`, or from the
+ * previous renewal, plus the difference of their `at_ms`.
  */
 export interface IRenewal {
   /** Id of the latest request that the server has read on this stream; 0: only the hello. */
   readonly request: number;
   /** Time from reading that request to the renewal, by the server's monotonic clock. */
   readonly afterMs: number;
+  /** Time from the opening of the stream to the renewal, by the same clock. */
+  readonly atMs: number;
 }
 /** Codec of Renewal. */
 export const Renewal: Codec<IRenewal> = codec("Renewal", writeRenewal, readRenewal);
@@ -1858,11 +1861,15 @@ export function writeRenewal(m: Encodable<IRenewal>, w: Writer): void {
   if (m.afterMs !== undefined && m.afterMs !== 0) {
     writeUint64(w.uint32(16), m.afterMs);
   }
+  if (m.atMs !== undefined && m.atMs !== 0) {
+    writeUint64(w.uint32(24), m.atMs);
+  }
 }
 
 export function readRenewal(r: Reader): IRenewal {
   let requestValue = 0;
   let afterMsValue = 0;
+  let atMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1872,11 +1879,14 @@ export function readRenewal(r: Reader): IRenewal {
       case 16:
         afterMsValue = readUint64(r);
         break;
+      case 24:
+        atMsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { request: requestValue, afterMs: afterMsValue };
+  return { request: requestValue, afterMs: afterMsValue, atMs: atMsValue };
 }
 
 /** What the stream is connected to. */

@@ -1257,6 +1257,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 request: { type: "uint64", id: 1 },
                 afterMs: { type: "uint64", id: 2, protoName: "after_ms" },
+                atMs: { type: "uint64", id: 3, protoName: "at_ms" },
               },
             },
             Welcome: {

@@ -17,6 +17,7 @@ import type {
   TxnResponse,
 } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
+import { admitted } from "../server/call.ts";
 import { refuse, type Store } from "../store/store.ts";
 import {
   checkOrder,
@@ -51,11 +52,15 @@ export class KeyValueService {
     this.#store = store;
   }
 
-  range(request: RangeRequest): RangeResponse | Promise<RangeResponse> {
+  range(request: RangeRequest, call: EtcdCall): RangeResponse | Promise<RangeResponse> {
     checkRange(request);
     if (request.serializable === true) return this.#range(request);
     const ranges = (): readonly KeyRange[] => [rangeOfRequest(request)];
-    return this.#store.catchUpWith(ranges).then(() => this.#range(request));
+    const read = (): RangeResponse => this.#range(request);
+    const caughtUp = this.#store.catchUpWith(ranges);
+    if (request.range_end.byteLength === 0) return caughtUp.then(read);
+    // All reads that have waited go on in one turn, and a range may take long.
+    return caughtUp.then(() => admitted(call.request.caller, 0, read));
   }
 
   async put(request: PutRequest, call: EtcdCall): Promise<PutResponse> {
@@ -82,7 +87,9 @@ export class KeyValueService {
     // Local state may be stale. Writes are validated when applied; reads must catch up first.
     let isCurrent = isSerializable(request);
     for (let tries = 0; tries < triesMax; tries += 1) {
-      const draft = this.#draft(request, isCurrent);
+      const drafted = (): TxnDraft | undefined => this.#draft(request, isCurrent);
+      // oxlint-disable-next-line no-await-in-loop -- each try depends on the one before
+      const draft = tries === 0 ? drafted() : await admitted(call.request.caller, 0, drafted);
       if (draft !== undefined && !draft.isRead) {
         // oxlint-disable-next-line no-await-in-loop -- each try depends on the one before
         const applied = await this.#store.write(draft.operations, call);

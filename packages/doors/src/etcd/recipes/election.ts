@@ -56,7 +56,7 @@ export class ElectionService {
     // An earlier campaign of this lease may have had another value.
     await queue.write(key, created, value);
     await queue.turn(lease, created);
-    const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) });
+    const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) }, call);
     if (count === 0) throw refusal("leaseNotFound");
     return { header: this.#store.header(), leader: { name, key, rev: created, lease } };
   }

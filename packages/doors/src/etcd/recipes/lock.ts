@@ -33,7 +33,7 @@ export class LockService {
     await queue.turn(lease, created);
     const key = queue.keyFor(lease);
     // The lease may have expired during the wait.
-    const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) });
+    const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) }, call);
     if (count === 0) throw refusal("leaseNotFound");
     return { header: this.#store.header(), key };
   }

@@ -1,6 +1,10 @@
+import { type Flow, requestCost } from "@meridian/transport";
+
 /** What a client says besides its request. */
 export interface Caller {
   readonly way: "etcd-grpc" | "etcd-json";
+  /** Admits the work of the call. */
+  readonly flow: Flow;
   /** host:port. */
   readonly address: string;
   /** What `Authenticate` gave the client; "": nothing. */
@@ -46,4 +50,17 @@ export type StreamHandler = (call: StreamCall<never, unknown>) => void;
 export interface Handlers {
   readonly unary: ReadonlyMap<string, UnaryHandler>;
   readonly streams: ReadonlyMap<string, StreamHandler>;
+}
+
+/** Runs work of a call when it is admitted. `bytes` is the size of its input. */
+export function admitted<T>({ flow }: Caller, bytes: number, work: () => T): Promise<Awaited<T>> {
+  return new Promise((resolve, reject) => {
+    flow.run(requestCost + bytes, () => {
+      try {
+        resolve(work() as Awaited<T>);
+      } catch (error) {
+        reject(error as Error);
+      }
+    });
+  });
 }

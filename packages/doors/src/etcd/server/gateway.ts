@@ -2,15 +2,21 @@ import http from "node:http";
 import http2 from "node:http2";
 import type { Socket } from "node:net";
 import {
+  type AdmissionControl,
   admitBody,
   type Flow,
   largeMessageBytes,
   ownerOfSocket,
-  requestCost,
 } from "@meridian/transport";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import type { Caller, Handlers, StreamCall, StreamListener } from "./call.ts";
+import {
+  admitted,
+  type Caller,
+  type Handlers,
+  type StreamCall,
+  type StreamListener,
+} from "./call.ts";
 import { certifiedName } from "./certified-name.ts";
 import type { PortBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
@@ -119,29 +125,23 @@ export class Gateway {
     const stream = this.#handlers.streams.get(method.path);
     const { input, admission } = this.#bounds;
     const unread = new UnreadInput(request, input.account());
-    const caller = new HttpCaller(request, response);
-    const exchange = { request, response, method, caller, unread, flow: admission.flow(caller) };
+    const caller = new HttpCaller(request, response, admission);
+    const exchange = { request, response, method, caller, unread, flow: caller.flow };
     if (stream !== undefined) return stream(new HttpStream(exchange) as never);
     this.#answer(exchange).catch((error) => fail(response, error));
   }
 
   async #answer(exchange: Exchange): Promise<void> {
-    const { response, method, caller, flow } = exchange;
+    const { response, method, caller } = exchange;
     const handler = this.#handlers.unary.get(method.path);
     if (handler === undefined) {
       throw new EtcdError(StatusCode.UNIMPLEMENTED, `${method.path} is not offered by this door`);
     }
     if (response.socket === null) await this.#behindOthers(exchange);
     const body = await bodyOf(exchange);
-    const answer = await new Promise<object>((resolve, reject) => {
-      flow.run(requestCost + body.byteLength, () => {
-        try {
-          const message = fromJson(method.request, body.toString() || "{}");
-          resolve(handler(message as never, caller) as object);
-        } catch (error) {
-          reject(error as Error);
-        }
-      });
+    const answer = await admitted(caller, body.byteLength, () => {
+      const message = fromJson(method.request, body.toString() || "{}");
+      return handler(message as never, caller) as object;
     });
     if (largeBytesOf(answer) > 0) download(exchange, toJsonPieces(method.response, answer));
     else send(response, 200, json, toJson(method.response, answer));
@@ -311,6 +311,7 @@ class HttpStream implements StreamCall<object, object> {
 /** A class for the same reason as `UnreadInput`. */
 class HttpCaller implements Caller {
   readonly way = "etcd-json";
+  readonly flow: Flow;
   readonly address: string;
   readonly token: string;
   readonly traceparent: string;
@@ -318,7 +319,12 @@ class HttpCaller implements Caller {
   #gone: AbortController | undefined;
   #isGone = false;
 
-  constructor({ headers, socket }: http.IncomingMessage, response: http.ServerResponse) {
+  constructor(
+    { headers, socket }: http.IncomingMessage,
+    response: http.ServerResponse,
+    admission: AdmissionControl,
+  ) {
+    this.flow = admission.flow(this);
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
     this.token = String(headers.authorization ?? headers["grpc-metadata-token"] ?? "");
     this.traceparent = String(headers["traceparent"] ?? "");

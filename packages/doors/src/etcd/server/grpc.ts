@@ -2,6 +2,7 @@ import http2 from "node:http2";
 import type { Socket } from "node:net";
 import {
   admitBody,
+  type Flow,
   framedParts,
   largeMessageBytes,
   requestCost,
@@ -312,6 +313,7 @@ function encoded(message: string): string {
 /** Most calls never ask for any of it. */
 class GrpcCaller implements Caller {
   readonly way = "etcd-grpc";
+  readonly flow: Flow;
   readonly address: string;
   readonly identities: readonly string[];
   readonly #stream: http2.ServerHttp2Stream;
@@ -319,6 +321,7 @@ class GrpcCaller implements Caller {
   #signal: AbortSignal | undefined;
 
   constructor({ stream, head, connection }: Call) {
+    this.flow = connection.flow;
     this.address = connection.address;
     this.identities = connection.identities;
     this.#stream = stream;

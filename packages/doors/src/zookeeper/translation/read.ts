@@ -17,10 +17,11 @@ import {
   pathWatch,
   statOnly,
 } from "../protocol/record.ts";
-import { type ClientEvent, isDenied, type WatchSort } from "../watch-book.ts";
+import type { ClientEvent, WatchSort } from "../watch-book.ts";
 import {
   codeOf,
   codeOfNode,
+  codeOfWatch,
   done,
   type Plan,
   type Reply,
@@ -179,7 +180,8 @@ function watched(
   return {
     requests: [watch.request, request],
     reply: ([begun, answer]) => {
-      const made = isDenied(begun) ? { error: errorCode.noAuth } : reply(answer);
+      const refusal = codeOfWatch(begun);
+      const made = refusal === 0 ? reply(answer) : { error: refusal };
       const error = "error" in made ? made.error : 0;
       const stays = error === 0 || (keepsWatch && error === errorCode.noNode);
       return followed(made, watch.settle(begun?.error === undefined && stays));

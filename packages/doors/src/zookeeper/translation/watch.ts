@@ -9,8 +9,8 @@ import {
   setWatchesRequest,
   watchesRequest,
 } from "../protocol/record.ts";
-import { type ClientEvent, isDenied, type WatchSort } from "../watch-book.ts";
-import { answered, codeOf, done, type Plan, type Translator } from "./plan.ts";
+import type { ClientEvent, WatchSort } from "../watch-book.ts";
+import { answered, codeOf, codeOfWatch, done, type Plan, type Translator } from "./plan.ts";
 
 /** ZooKeeper's `AddWatchMode`. */
 const addModes: readonly WatchSort[] = ["persistent", "recursive"];
@@ -31,7 +31,7 @@ export function addWatch(from: JuteReader, { paths, watches }: Translator): Plan
   return {
     requests: [watch.request],
     reply: ([answer]) => {
-      const error = codeOf(answer);
+      const error = codeOfWatch(answer) || codeOf(answer);
       const later = watch.settle(error === 0);
       // This is the only response whose body repeats the error code.
       return error === 0 ? { ...done(errorOnly, { error }), later } : { error };
@@ -102,8 +102,8 @@ interface Resumed {
 
 /**
  * Restores each watch and then reads its node. As in ZooKeeper, the watch fires at once if the node
- * changed after the client's last zxid. A denied watch fires too, because the protocol has no error
- * for it: the client reads again, and is refused then.
+ * changed after the client's last zxid. A refused watch fires too, because the protocol has no
+ * error for it: the client reads again, and is refused then.
  */
 function resume({ paths, watches, positionOf }: Translator, once: Once, lasting: Lasting): Plan {
   const since = once.relativeZxid;
@@ -149,12 +149,12 @@ function resume({ paths, watches, positionOf }: Translator, once: Once, lasting:
         const answer = answers[place];
         codeOf(answer);
         const changed = sort === "child" ? eventTypes.childrenChanged : eventTypes.dataChanged;
-        const type = isDenied(answers[place - 1]) ? changed : missed(answer?.exists?.stat);
+        const type = codeOfWatch(answers[place - 1]) !== 0 ? changed : missed(answer?.exists?.stat);
         if (type !== undefined) events.push({ type, path: node });
         later.push(...watch.settle(type === undefined));
       }
       for (const { node, watch, place } of lastingOnes) {
-        const isKept = !isDenied(answers[place]);
+        const isKept = codeOfWatch(answers[place]) === 0;
         if (!isKept) events.push({ type: eventTypes.dataChanged, path: node });
         later.push(...watch.settle(isKept));
       }

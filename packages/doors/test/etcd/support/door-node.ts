@@ -1,4 +1,5 @@
 import { type GroupMember, viewOf } from "@meridian/replica";
+import { admitAll } from "@meridian/transport";
 import { AccountBook } from "../../../src/etcd/auth/accounts.ts";
 import { Guard } from "../../../src/etcd/auth/guard.ts";
 import { RuleGuard } from "../../../src/etcd/auth/rule-guard.ts";
@@ -21,5 +22,12 @@ export function callsOf(store: Store): EtcdCalls {
 export function callerAt(address: string): Caller & { readonly gone: AbortController } {
   const gone = new AbortController();
   const nothing = { token: "", certified: "", identities: [], traceparent: "" };
-  return { way: "etcd-grpc", address, ...nothing, gone, signal: gone.signal };
+  return {
+    way: "etcd-grpc",
+    flow: admitAll.flow({ address, identities: [] }),
+    address,
+    ...nothing,
+    gone,
+    signal: gone.signal,
+  };
 }

@@ -26,6 +26,7 @@ export function admitBody(flow: Flow, body: Readable, bytes: number, response: E
   const ticket = flow.reserve(bytes, read);
   holdInput(body, !ticket.isGranted);
   // Node closes a stream that the client has cancelled only when it is read to its end.
-  body.once("aborted", read).once("end", () => ticket.arrived());
+  body.once("aborted", read);
+  body.on("data", () => ticket.moved()).once("end", () => ticket.arrived());
   response.once("close", () => ticket.release());
 }
