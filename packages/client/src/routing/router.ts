@@ -124,7 +124,8 @@ export class Router {
     this.#lines = new ZoneLines<Write>({
       runtime,
       limits,
-      prefixOf: (path) => this.policyOf(path).prefix,
+      // Not `policyOf`, which throws for a zone that has closed since the write was sent.
+      prefixOf: (path) => context.directory().zones.policyOf(path).prefix,
       refreshTopology: () => context.refreshTopology(),
       attempt: (write, owner, isAlone, settle) => {
         this.#attempt(write, owner, isAlone ? redirectsMax : 0, settle);
@@ -448,7 +449,8 @@ export class Router {
 
   /** The error for the caller in place of MOVED. */
   #unowned(path: string, cause: MeridianError): MeridianError {
-    const owner = ownerOf(this.policyOf(path), this.#context.directory());
+    const directory = this.#context.directory();
+    const owner = ownerOf(directory.zones.policyOf(path), directory);
     const code = owner === GLOBAL ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
     const isMoving = cause.retryAfterMs > 0;
     const disagreed = `the clusters did not agree in time on who owns ${path}`;

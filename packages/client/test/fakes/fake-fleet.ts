@@ -46,6 +46,8 @@ export class FakeFleet implements FakeWorld {
   readonly clients: Meridian[] = [];
   /** Addresses that differ from the made-up ones. */
   readonly addresses = new Map<string, string>();
+  /** Zones that were added since the beginning. */
+  readonly addedZones: Encodable<IZone>[] = [];
   /** Nodes that have just begun and know no zones yet. */
   readonly beginners = new Set<string>();
   /** One way. */
@@ -113,7 +115,13 @@ export class FakeFleet implements FakeWorld {
     const nodes = [...this.servers.values()].map(({ place }) => {
       return { ...place, address: this.addresses.get(place.node) ?? place.address };
     });
-    const known = this.beginners.has(asked) ? {} : { zones, zonesVersion: 1, regions };
+    const known = this.beginners.has(asked)
+      ? {}
+      : {
+          zones: [...zones, ...this.addedZones],
+          zonesVersion: 1 + this.addedZones.length,
+          regions,
+        };
     return TopologyResponse.decode(TopologyResponse.encode({ nodes, ...known }));
   }
 

@@ -55,3 +55,18 @@ test("no more writes wait for a zone that moves than a client may have open", as
   expect(codes.filter((code) => code === "none")).toHaveLength(100);
   expect(codes.filter((code) => code === "OVERLOADED")).toHaveLength(51);
 });
+
+test("a waiting write is refused when its zone closes to the client's region", async () => {
+  const fleet = new FakeFleet();
+  fleet.cluster("us-west").seed(directory);
+  const client = await fleet.client();
+  await fleet.runtime.until(client.create(`${directory}/first`));
+  sealed(fleet, 60_000, 1);
+  const closed = { home: "apac", residency: ["apac"], outside: "refused" };
+  fleet.addedZones.push({ prefix: directory, consistency: "regional", ...closed });
+  // The second is still on its way when the client hears of the zone.
+  fleet.upBytesPerMs = 100;
+  const codes = [1, 300_000].map((bytes) => codeOf(client.set(directory, Buffer.alloc(bytes))));
+  const denied = "RESIDENCY_DENIED";
+  expect(await fleet.runtime.until(Promise.all(codes))).toEqual([denied, denied]);
+});
