@@ -6,6 +6,8 @@ import type { NodeAccess, NodeStream, Visitor } from "./access.ts";
 export interface OwnerNodeOptions {
   /** The node that the door belongs to. */
   readonly own: NodeAccess;
+  /** Region of that node, in which its clients count for residency. */
+  readonly region: string;
   /**
    * A member of the cluster that owns the root; undefined: the own node is one. Asked for each
    * session, as zones may change and members be lost.
@@ -30,7 +32,7 @@ export class OwnerNode implements NodeAccess {
   }
 
   session(handler: FrameHandler<IServerFrame>, visitor: Visitor): NodeStream {
-    const { own, owner } = this.#options;
+    const { own, owner, region } = this.#options;
     const stream = owner()?.session(handler);
     if (stream === undefined) return own.session(handler, visitor);
     const { identities = [] } = visitor;
@@ -41,16 +43,15 @@ export class OwnerNode implements NodeAccess {
       send({ hello, ...frame }) {
         // There the node itself may do everything, but not its client.
         if (hello === undefined) stream.send(frame);
-        else stream.send({ ...frame, hello: { ...hello, visitor: { identities } } });
+        else stream.send({ ...frame, hello: { ...hello, region, visitor: { identities } } });
       },
       close: (error) => stream.close(error),
     };
   }
 
   elsewhere(cluster: string): NodeAccess | undefined {
-    const { own, memberOf } = this.#options;
-    const member = memberOf(cluster);
-    return member && new OwnerNode({ own, owner: () => member, memberOf });
+    const member = this.#options.memberOf(cluster);
+    return member && new OwnerNode({ ...this.#options, owner: () => member });
   }
 
   execute(request: Encodable<IRequest>, options?: CallOptions): Promise<IExecuteResponse> {

@@ -5,7 +5,7 @@ import { opened, startedNode } from "../support/own-node-scene.ts";
 
 const handler = { onFrame: () => undefined, onClose: () => undefined };
 
-test("a client at a node of another cluster has its own rights there, not the node's", () => {
+test("a client at a node of another cluster has its own rights there, and a region", () => {
   const sent: Encodable<IClientFrame>[] = [];
   const stream = {
     bufferedBytes: 0,
@@ -14,13 +14,13 @@ test("a client at a node of another cluster has its own rights there, not the no
   };
   const owner = { session: () => stream, execute: () => Promise.reject(new Error("not asked")) };
   const own: NodeAccess = { ...owner };
-  const node = new OwnerNode({ own, owner: () => owner, memberOf: () => undefined });
+  const node = new OwnerNode({ own, region: "eu", owner: () => owner, memberOf: () => undefined });
   const visitor = { address: "10.0.0.1:1", identities: ["ip:10.0.0.1"] };
   const session = node.session(handler, visitor);
   session.send({ hello: { sessionId: 7 } });
   session.send({ acknowledged: 1 });
   expect(sent).toEqual([
-    { hello: { sessionId: 7, visitor: { identities: ["ip:10.0.0.1"] } } },
+    { hello: { sessionId: 7, region: "eu", visitor: { identities: ["ip:10.0.0.1"] } } },
     { acknowledged: 1 },
   ]);
 });

@@ -50,7 +50,11 @@ export class Doors {
       const node =
         member === undefined
           ? own
-          : new OwnerNode({ own, ...waysOf(place.root, config, { member, channelTo }, log) });
+          : new OwnerNode({
+              own,
+              region,
+              ...waysOf(place.root, config, { member, channelTo }, log),
+            });
       const door = await ZookeeperDoor.open({
         node,
         ...place,

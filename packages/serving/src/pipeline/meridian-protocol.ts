@@ -14,6 +14,7 @@ export type MeridianCall = Call<IRequest, Encodable<IResponse>>;
 
 const writes = ["create", "set", "delete", "setAccess"] as const;
 const denied = errorCodeNumber("PERMISSION_DENIED");
+const outside = errorCodeNumber("RESIDENCY_DENIED");
 const unknown = errorCodeNumber("UNKNOWN");
 
 /** Meridian's own protocol, into which the ZooKeeper door translates as well. */
@@ -34,7 +35,7 @@ export const meridianProtocol: Protocol<IRequest, Encodable<IResponse>> = {
   errorOf: ({ error }) => error?.code,
   report(audit, caller, request, response) {
     const code = response.error?.code;
-    if (code === denied) return reportDenial(audit, caller, request, response);
+    if (code === denied || code === outside) return reportDenial(audit, caller, request, response);
     if (code !== undefined && code !== unknown) return;
     const parts = request.multi?.operations;
     if (parts === undefined) return reportWrite(audit, caller, request, response.node, response);

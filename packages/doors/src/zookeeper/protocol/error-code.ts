@@ -39,6 +39,7 @@ const codes: Readonly<Partial<Record<MeridianErrorCode, number>>> = {
   SESSION_EXPIRED: errorCode.sessionExpired,
   SESSION_MOVED: errorCode.sessionMoved,
   PERMISSION_DENIED: errorCode.noAuth,
+  RESIDENCY_DENIED: errorCode.noAuth,
   UNSUPPORTED: errorCode.unimplemented,
 };
 

@@ -70,10 +70,10 @@ export function codeOf(answer: IResponse | undefined): number {
   return code;
 }
 
-/** ZooKeeper's error code for a watch that access rules or a limit refuse; else 0. */
+/** ZooKeeper's error code for a watch that access rules, residency or a limit refuse; else 0. */
 export function codeOfWatch(answer: IResponse | undefined): number {
   const code = errorCodeName(answer?.error?.code ?? 0);
-  if (code === "PERMISSION_DENIED") return errorCode.noAuth;
+  if (code === "PERMISSION_DENIED" || code === "RESIDENCY_DENIED") return errorCode.noAuth;
   return code === "QUOTA_EXCEEDED" || code === "OVERLOADED" ? errorCode.quotaExceeded : 0;
 }
 
