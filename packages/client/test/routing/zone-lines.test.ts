@@ -64,9 +64,13 @@ test("a waiting write is refused when its zone closes to the client's region", a
   sealed(fleet, 60_000, 1);
   const closed = { home: "apac", residency: ["apac"], outside: "refused" };
   fleet.addedZones.push({ prefix: directory, consistency: "regional", ...closed });
-  // The second is still on its way when the client hears of the zone.
-  fleet.upBytesPerMs = 100;
-  const codes = [1, 300_000].map((bytes) => codeOf(client.set(directory, Buffer.alloc(bytes))));
-  const denied = "RESIDENCY_DENIED";
-  expect(await fleet.runtime.until(Promise.all(codes))).toEqual([denied, denied]);
+  const held = codeOf(client.create(`${directory}/held`));
+  // Writes to other zones look at the line of this one, also after the client has heard of it.
+  const others: Promise<string>[] = [];
+  for (let turn = 0; turn < 1_500; turn += 1) {
+    others.push(codeOf(client.set("/global", "")));
+    await fleet.runtime.run(1);
+  }
+  expect(await fleet.runtime.until(held)).toBe("RESIDENCY_DENIED");
+  expect(await fleet.runtime.until(Promise.all(others))).not.toContain("RESIDENCY_DENIED");
 });
