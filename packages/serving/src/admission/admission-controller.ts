@@ -150,7 +150,7 @@ export class AdmissionController implements AdmissionControl {
       },
       release: (): void => {
         if (!open.delete(ticket)) return;
-        if (place !== undefined) this.#queues.cancel("memory", place);
+        cancel?.();
         if (grant !== undefined) window.release(grant);
         if (this.#queues.peek("memory") !== undefined) this.#schedule();
       },
@@ -160,7 +160,7 @@ export class AdmissionController implements AdmissionControl {
       count();
       onGranted();
     };
-    const place = ticket.isGranted ? undefined : this.#queues.add("memory", owner, bytes, start);
+    const cancel = ticket.isGranted ? undefined : this.#queues.add("memory", owner, bytes, start);
     open.add(ticket);
     if (ticket.isGranted) count();
     else this.#schedule();

@@ -28,27 +28,73 @@ export interface QueueCounts {
   readonly delayedSeconds: number;
 }
 
-class CountedQueue extends FairQueue<Waiting> {
-  delayed = 0;
-  delayedMs = 0;
+/** The waiting items of one caller, and its place among the callers. */
+interface CallerQueue {
+  readonly name: string;
+  readonly items: FairQueue<Waiting>;
+  place: Place<CallerQueue> | undefined;
 }
 
-/**
- * The queues of the admission controller. They are fair between callers: the work of a caller with
- * ten waiting flows costs ten times as much, so that more connections give it no larger share.
- */
+/** Fair between callers, and then between the flows of each: connections give no larger share. */
+class CallersQueue {
+  readonly #turns = new FairQueue<CallerQueue>();
+  readonly #callers = new Map<string, CallerQueue>();
+  size = 0;
+  delayed = 0;
+  delayedMs = 0;
+
+  /** Returns a function that removes the item, and says whether it still waited. */
+  add(name: string, waiting: Waiting): () => boolean {
+    const caller = this.#callers.get(name) ?? { name, items: new FairQueue(), place: undefined };
+    this.#callers.set(name, caller);
+    const place = caller.items.add(waiting.owner, waiting.bytes, waiting);
+    this.size += 1;
+    this.#update(caller);
+    return () => {
+      if (place.item === undefined) return false;
+      caller.items.cancel(place);
+      this.size -= 1;
+      this.#update(caller);
+      return true;
+    };
+  }
+
+  peek(): Waiting | undefined {
+    return this.#turns.peek()?.items.peek();
+  }
+
+  take(): Waiting | undefined {
+    const caller = this.#turns.take();
+    if (caller === undefined) return undefined;
+    const waiting = caller.items.take();
+    caller.place = undefined;
+    this.size -= 1;
+    this.#update(caller);
+    return waiting;
+  }
+
+  /** A caller has a turn for as long as it has items, at the cost of its next one. */
+  #update(caller: CallerQueue): void {
+    const next = caller.items.peek();
+    if (next !== undefined) caller.place ??= this.#turns.add(caller, next.bytes, caller);
+    else {
+      if (caller.place !== undefined) this.#turns.cancel(caller.place);
+      this.#callers.delete(caller.name);
+    }
+  }
+}
+
+/** The queues of the admission controller. */
 export class WorkQueues {
   readonly #clock: Pick<Clock, "nowMs">;
-  readonly #queues: Readonly<Record<QueueName, CountedQueue>> = {
-    peer: new CountedQueue(),
-    heartbeat: new CountedQueue(),
-    request: new CountedQueue(),
-    memory: new CountedQueue(),
+  readonly #queues: Readonly<Record<QueueName, CallersQueue>> = {
+    peer: new CallersQueue(),
+    heartbeat: new CallersQueue(),
+    request: new CallersQueue(),
+    memory: new CallersQueue(),
   };
   /** Flows with waiting items. */
   readonly #flows = new Map<FlowOwner, { readonly caller: string; items: number }>();
-  /** Number of these flows, by caller. */
-  readonly #callers = new Map<string, number>();
 
   constructor(clock: Pick<Clock, "nowMs">) {
     this.#clock = clock;
@@ -70,18 +116,19 @@ export class WorkQueues {
     return [...this.#flows.keys()];
   }
 
-  /** Adds an item behind the others of its flow. */
-  add(name: QueueName, owner: FlowOwner, bytes: number, start: () => void): Place<Waiting> {
+  /** Adds an item behind the others of its flow. Returns a function that removes it early. */
+  add(name: QueueName, owner: FlowOwner, bytes: number, start: () => void): () => void {
     let flow = this.#flows.get(owner);
     if (flow === undefined) {
       flow = { caller: callerName(owner.identities, owner.address), items: 0 };
       this.#flows.set(owner, flow);
-      this.#callers.set(flow.caller, (this.#callers.get(flow.caller) ?? 0) + 1);
     }
     flow.items += 1;
-    const cost = bytes * (this.#callers.get(flow.caller) ?? 1);
     const waiting = { owner, bytes, sinceMs: this.#clock.nowMs(), start };
-    return this.#queues[name].add(owner, cost, waiting);
+    const remove = this.#queues[name].add(flow.caller, waiting);
+    return () => {
+      if (remove()) this.#leave(waiting);
+    };
   }
 
   /** The item whose turn it is. */
@@ -100,13 +147,6 @@ export class WorkQueues {
     return waiting;
   }
 
-  /** Removes an item, if it still waits. */
-  cancel(name: QueueName, place: Place<Waiting>): void {
-    if (place.item === undefined) return;
-    this.#leave(place.item);
-    this.#queues[name].cancel(place);
-  }
-
   /** The metrics of all queues. */
   counts(): readonly QueueCounts[] {
     return [...priorities, "memory" as const].map((queue) => {
@@ -119,10 +159,6 @@ export class WorkQueues {
     const flow = this.#flows.get(owner);
     invariant(flow !== undefined, "a flow is counted while an item of it waits");
     flow.items -= 1;
-    if (flow.items > 0) return;
-    this.#flows.delete(owner);
-    const left = (this.#callers.get(flow.caller) ?? 0) - 1;
-    if (left > 0) this.#callers.set(flow.caller, left);
-    else this.#callers.delete(flow.caller);
+    if (flow.items === 0) this.#flows.delete(owner);
   }
 }

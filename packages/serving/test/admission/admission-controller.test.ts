@@ -93,6 +93,14 @@ test.each([
   expect(countOf("s", order().slice(0, 1_000))).toBeLessThan(520);
 });
 
+test("the last connection of a busy caller waits for one request of each other one", async () => {
+  const { time, flow, work, order } = node();
+  for (const each of times(100, (at) => flow(`a:${at}`))) times(20, () => work(each, "m"));
+  work(flow("a:100"), "o");
+  await time.run(5_000);
+  expect(order().indexOf("o")).toBeLessThanOrEqual(102);
+});
+
 test("peers go before heartbeats, and heartbeats before requests", async () => {
   const { time, flow, work, order } = node({ sliceMs: 4 });
   const [client, peer] = [flow("a:1"), flow("b:1", ["super:node"])];
