@@ -61,7 +61,7 @@ test("a watch beyond the caller's limit is refused, and holds up nothing", async
   const exists = (path: string, watch: boolean) =>
     ask(opcode.exists, (to) => pathWatch.write(to, { path, watch }));
   expect(await exists("/", true)).toEqual([0]);
-  expect(await exists("/a", true)).toEqual([errorCode.quotaExceeded]);
+  expect(await exists("/a", true)).toEqual([errorCode.systemError]);
   expect(await exists("/", false)).toEqual([0]);
 });
 

@@ -74,7 +74,8 @@ export function codeOf(answer: IResponse | undefined): number {
 export function codeOfWatch(answer: IResponse | undefined): number {
   const code = errorCodeName(answer?.error?.code ?? 0);
   if (code === "PERMISSION_DENIED" || code === "RESIDENCY_DENIED") return errorCode.noAuth;
-  return code === "QUOTA_EXCEEDED" || code === "OVERLOADED" ? errorCode.quotaExceeded : 0;
+  // Not `quotaExceeded`: a client from before ZooKeeper 3.7 fails on a code that it does not know.
+  return code === "QUOTA_EXCEEDED" || code === "OVERLOADED" ? errorCode.systemError : 0;
 }
 
 /**
