@@ -2,12 +2,12 @@ import {
   type Encodable,
   EventKind,
   HiddenNodes,
-  errorCodeName,
   type IPosition,
   type IRequest,
   type IWatchEvents,
   WatchKind,
 } from "@meridian/wire";
+import { isDenial } from "./protocol/error-code.ts";
 
 /** What a client watches, by the names of its protocol. */
 export type WatchSort = "data" | "child" | "persistent" | "recursive";
@@ -133,11 +133,7 @@ export class WatchBook {
       if (entry === undefined) continue;
       const isOnce = entry.sort === "data" || entry.sort === "child";
       if (error !== undefined || (isOnce && events.length > 0)) this.#forget(entry);
-      if (
-        error !== undefined &&
-        (errorCodeName(error.code) === "PERMISSION_DENIED" || !this.#goOn(entry))
-      )
-        return undefined;
+      if (error !== undefined && (isDenial(error.code) || !this.#goOn(entry))) return undefined;
       for (const { kind, path, position, place } of events) {
         const type = eventTypes[kind];
         const index = position?.index ?? 0;

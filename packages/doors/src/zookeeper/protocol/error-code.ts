@@ -50,3 +50,8 @@ const codes: Readonly<Partial<Record<MeridianErrorCode, number>>> = {
 export function errorCodeOf(wireCode: number): number | undefined {
   return codes[errorCodeName(wireCode)];
 }
+
+/** Whether access rules, an ACL or residency caused a Meridian error. */
+export function isDenial(wireCode: number): boolean {
+  return errorCodeOf(wireCode) === errorCode.noAuth;
+}

@@ -8,7 +8,7 @@ import {
 } from "@meridian/wire";
 import type { Shape } from "../jute/shape.ts";
 import type { JuteWriter } from "../jute/writer.ts";
-import { errorCode, errorCodeOf } from "../protocol/error-code.ts";
+import { errorCode, errorCodeOf, isDenial } from "../protocol/error-code.ts";
 import type { ClientIdentities } from "../client-identities.ts";
 import type { RootedPaths } from "../rooted-paths.ts";
 import type { ClientEvent, WatchBook } from "../watch-book.ts";
@@ -72,8 +72,9 @@ export function codeOf(answer: IResponse | undefined): number {
 
 /** ZooKeeper's error code for a watch that access rules, residency or a limit refuse; else 0. */
 export function codeOfWatch(answer: IResponse | undefined): number {
-  const code = errorCodeName(answer?.error?.code ?? 0);
-  if (code === "PERMISSION_DENIED" || code === "RESIDENCY_DENIED") return errorCode.noAuth;
+  const wireCode = answer?.error?.code ?? 0;
+  if (isDenial(wireCode)) return errorCode.noAuth;
+  const code = errorCodeName(wireCode);
   // Not `quotaExceeded`: a client from before ZooKeeper 3.7 fails on a code that it does not know.
   return code === "QUOTA_EXCEEDED" || code === "OVERLOADED" ? errorCode.systemError : 0;
 }
