@@ -131,10 +131,7 @@ export class EdgeObserver implements ServingNode {
       parts: this.#choice.chosen,
     };
     this.sessions = new SessionService(this, clock, random, limits, options);
-    this.#feed = new ChangeFeed(this, clock, {
-      record: options.record,
-      accounts: this.sessions.pipeline.accounts,
-    });
+    this.#feed = new ChangeFeed(this, clock, this.sessions.pipeline);
     this.#follower = this.#follow();
     const [nearest = region] = upstreams;
     this.#wayBack = new RegionProbe({

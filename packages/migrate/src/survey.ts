@@ -1,7 +1,7 @@
 import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import type { SourceNode } from "@meridian/connectors";
-import { validatePath } from "@meridian/tree";
+import { isWithin, validatePath } from "@meridian/tree";
 
 import { type Move, sourceEvents } from "./move.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
@@ -71,7 +71,7 @@ export function overQuota(
   { path, nodesMax = Infinity, bytesMax = Infinity, nodes, bytes }: QuotaUsage,
   plan: Survey & { readonly to: string },
 ): readonly Misfit[] {
-  const isAbove = path === "/" || plan.to === path || plan.to.startsWith(`${path}/`);
+  const isAbove = isWithin(plan.to, path);
   const [nodesLeft, bytesLeft] = [nodesMax - nodes, bytesMax - bytes];
   if (!isAbove || (plan.nodes <= nodesLeft && plan.bytes <= bytesLeft)) return [];
   const left = [`${nodesLeft} nodes`, `${bytesLeft} bytes`].filter((it) => !it.startsWith("Inf"));

@@ -211,10 +211,7 @@ export class GroupMember implements ServingNode {
       keptEntries: limits.keptEntries,
     });
     this.sessions = new SessionService(this, clock, random, limits, options);
-    this.feed = new ChangeFeed(this, clock, {
-      record: options.record,
-      accounts: this.sessions.pipeline.accounts,
-    });
+    this.feed = new ChangeFeed(this, clock, this.sessions.pipeline);
     this.leaderHeard = new RecentLeader(this.replica, options);
     const { operate } = options;
     const zones = new ZoneCheck({ member: this, topology: () => this.topology, operate });

@@ -63,7 +63,7 @@ test("a certificate signs its common name in, and its identity counts in access 
   const guard = new Guard({ present } as unknown as AccountBook, ruled, () => 0);
   const check = (certified: string, identities: readonly string[]) => () => {
     const caller: Partial<Caller> = { token: "", certified, identities };
-    guard.check("KV/Range", { key: Buffer.from("/a") }, caller as Caller);
+    guard.check("KV/Range", { key: Buffer.from("/a") }, guard.authenticate(caller as Caller));
   };
   expect(check("app", [identity])).not.toThrow();
   expect(check("app", [])).toThrow("permission denied");
@@ -88,7 +88,9 @@ test("access rules apply to the keys of a lease", () => {
 
 test("observing an election needs the verb read", () => {
   const observe = (name: string) => () => {
-    readersGuard().check("v3electionpb.Election/Observe", { name: Buffer.from(name) }, ann);
+    const guard = readersGuard();
+    const request = { name: Buffer.from(name) };
+    guard.check("v3electionpb.Election/Observe", request, guard.authenticate(ann));
   };
   expect(observe("/app")).not.toThrow();
   expect(observe("/other")).toThrow("permission denied");

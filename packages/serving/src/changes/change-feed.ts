@@ -17,7 +17,7 @@ import {
   MeridianError,
   OpenOutcome,
 } from "@meridian/wire";
-import { CallAudit, type RecordAct } from "../access/call-audit.ts";
+import type { CallAudit } from "../access/call-audit.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
 import { mayHide, refuseHidden } from "../access/visibility.ts";
 import type { CallerAccount } from "../callers/caller-account.ts";
@@ -79,8 +79,8 @@ const openMaxMs = 10_000;
 
 /** What else hears of change streams. */
 export interface FeedWitnesses {
-  /** Keeps refusals. */
-  readonly record?: RecordAct | undefined;
+  /** Records refusals. */
+  readonly audit?: CallAudit | undefined;
   /** Counts what callers use. */
   readonly accounts?: CallerAccounts | undefined;
 }
@@ -103,9 +103,9 @@ export class ChangeFeed {
   /** What each caller uses; undefined when callers have no limits of their own. */
   readonly accounts: CallerAccounts | undefined;
 
-  constructor(member: ServingNode, clock: Clock, { record, accounts }: FeedWitnesses = {}) {
+  constructor(member: ServingNode, clock: Clock, { audit, accounts }: FeedWitnesses = {}) {
     this.accounts = accounts;
-    this.audit = record && new CallAudit(member, record);
+    this.audit = audit;
     this.#member = member;
     this.#clock = clock;
     this.packer = new ChangePacker(clock);

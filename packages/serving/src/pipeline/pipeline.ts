@@ -35,7 +35,7 @@ export interface PipelineRecorders {
  * 1. `identify` names the caller.
  * 2. `admission` gives the request its turn, and `begin` holds it against the caller's limits.
  * 3. `begin` refuses it under outdated access rules. The rules themselves are checked when it is
- *    executed: by `Visibility` for a read, and by the tree for a write.
+ *    executed: by `hiddenBy` for a read, and by the tree for a write.
  * 4. `reads` or `writes` executes it.
  * 5. `Call.end` counts, traces and audits it.
  */

@@ -98,7 +98,7 @@ export class GuardedNode {
     const limits = { streamsMax: 100, timeoutMinMs: 1_000, timeoutMaxMs: 60_000 };
     const record = ({ path }: { path: string }): void => void this.audited.push(path);
     this.#sessions = new SessionService(member, clock, () => 0.5, limits, { record });
-    this.#feed = new ChangeFeed(member, clock, { record });
+    this.#feed = new ChangeFeed(member, clock, this.#sessions.pipeline);
     this.apply({ kind: "bootstrap", cluster: "eu", zones: zones({}), regions: ["ap", "eu"] });
     const nothing = { afterPath: "/", toPath: "/", nodes: [], last: true };
     this.apply({ kind: "seed-remote", origin: "global", incarnation: 1, index: 1, ...nothing });

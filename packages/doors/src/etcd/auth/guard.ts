@@ -13,6 +13,16 @@ import { DeniedKeys } from "./denied-keys.ts";
 import { userOfToken } from "./password.ts";
 import type { Keys, KeyUse, RuleGuard } from "./rule-guard.ts";
 
+/** Who a caller has proved to be. */
+export interface Login {
+  /** The etcd user; "" if there is none. */
+  readonly user: string;
+  /** As `scheme:id`, with the etcd user first. */
+  readonly identities: readonly string[];
+  /** Why authentication failed. Some methods need none. */
+  readonly error?: Error;
+}
+
 /** The `permType` that each kind of access requires. */
 const permitted = { read: 0, watch: 0, write: 1, erase: 1 } as const;
 const both = 2;
@@ -45,27 +55,23 @@ export class Guard {
     return this.#book.present;
   }
 
-  /** The caller's authenticated identities as `scheme:id`, with the etcd user first. */
-  identitiesOf(caller: Caller): readonly string[] {
-    const { enabled } = this.#book.present;
-    if (!enabled) return caller.identities;
+  /** Verifies a caller's token, which must not have expired before `atMs`, by default now. */
+  authenticate(caller: Caller, atMs?: number): Login {
+    const { identities } = caller;
+    if (!this.#book.present.enabled) return { user: "", identities };
     try {
-      return [`etcd:${this.#userOf(caller)}`, ...caller.identities];
-    } catch {
-      return caller.identities;
+      const user = this.#userOf(caller, atMs);
+      return { user, identities: [`etcd:${user}`, ...identities] };
+    } catch (error) {
+      return { user: "", identities, error: error as Error };
     }
   }
 
-  /**
-   * Refuses a request that its caller may not make. Its token must not have expired before `atMs`,
-   * which is now by default.
-   * @throws {EtcdError}
-   */
-  check(name: string, request: unknown, caller: Caller, atMs?: number): void {
+  /** Refuses a request that its caller may not make. @throws {EtcdError} */
+  check(name: string, request: unknown, { user, identities, error }: Login): void {
     if (open.has(name)) return;
+    if (error !== undefined) throw error;
     const { enabled, users } = this.#book.present;
-    const user = enabled ? this.#userOf(caller, atMs) : "";
-    const identities = user === "" ? caller.identities : [`etcd:${user}`, ...caller.identities];
     const roles = users[user]?.roles ?? [];
     const isRoot = !enabled || roles.includes(rootRole);
     const test = tests[name];
@@ -86,7 +92,7 @@ export class Guard {
 
   /** Refuses a caller that may not read, or delete, every one of `keys`. @throws {EtcdError} */
   checkKeys(use: "read" | "erase", keys: readonly Uint8Array[], caller: Caller): void {
-    this.check("Lease/Keys", { use, keys }, caller);
+    this.check("Lease/Keys", { use, keys }, this.authenticate(caller));
   }
 
   #userOf({ token, certified }: Caller, atMs?: number): string {

@@ -1,5 +1,5 @@
 import type { Pipeline, Principal, Protocol } from "@meridian/serving";
-import type { Guard } from "../auth/guard.ts";
+import type { Guard, Login } from "../auth/guard.ts";
 import { errorOfRefusal } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
@@ -35,8 +35,7 @@ export class EtcdCalls {
   }
 
   /** Names a caller. */
-  identify(caller: Caller): Principal {
-    const identities = this.#guard.identitiesOf(caller);
+  identify(caller: Caller, { identities }: Login = this.#guard.authenticate(caller)): Principal {
     return this.#pipeline.identify(caller.way, identities, caller.address, this.#region);
   }
 
@@ -48,12 +47,13 @@ export class EtcdCalls {
     run: (call: EtcdCall) => T,
   ): T {
     const request = { name, message, caller };
-    const principal = this.identify(caller);
+    const login = this.#guard.authenticate(caller);
+    const principal = this.identify(caller, login);
     const call = this.#pipeline.begin(this.#protocol, principal, request, caller.traceparent);
     let result: T;
     try {
       if (call.refusal !== undefined) throw errorOfRefusal(call.refusal);
-      this.#guard.check(name, message, caller);
+      this.#guard.check(name, message, login);
       result = run(call);
     } catch (error) {
       call.end({ error });
@@ -79,7 +79,8 @@ export class EtcdCalls {
       try {
         const outdated = this.#pipeline.refuseOutdated(principal);
         if (outdated !== undefined) throw errorOfRefusal(outdated);
-        this.#guard.check(request.name, request.message, request.caller, sinceMs);
+        const login = this.#guard.authenticate(request.caller, sinceMs);
+        this.#guard.check(request.name, request.message, login);
       } catch (error) {
         const { audit } = this.#pipeline;
         if (audit !== undefined) this.#protocol.report(audit, principal, request, { error });

@@ -46,7 +46,6 @@ interface Exchange {
   readonly method: Method;
   readonly caller: Caller;
   readonly unread: UnreadInput;
-  readonly flow: Flow;
 }
 
 /** Status of HTTP for a code of gRPC, as etcd's gateway has it; 500 for others. */
@@ -126,7 +125,7 @@ export class Gateway {
     const { input, admission } = this.#bounds;
     const unread = new UnreadInput(request, input.account());
     const caller = new HttpCaller(request, response, admission);
-    const exchange = { request, response, method, caller, unread, flow: caller.flow };
+    const exchange = { request, response, method, caller, unread };
     if (stream !== undefined) return stream(new HttpStream(exchange) as never);
     this.#answer(exchange).catch((error) => fail(response, error));
   }
@@ -162,7 +161,7 @@ export class Gateway {
 }
 
 /** Reads the body of a request. Never settles if the client goes before it is whole. */
-function bodyOf({ request, response, unread, flow }: Exchange): Promise<Buffer> {
+function bodyOf({ request, response, unread, caller }: Exchange): Promise<Buffer> {
   const bytesMax = 2 * requestBytesMax;
   const chunks: Buffer[] = [];
   let bytes = 0;
@@ -176,7 +175,7 @@ function bodyOf({ request, response, unread, flow }: Exchange): Promise<Buffer> 
       if (bytes > bytesMax) return reject(refusal("requestTooLarge"));
       if (!wasSmall || bytes < largeMessageBytes) return;
       const announced = Number(request.headers["content-length"] ?? requestBytesMax);
-      admitBody(flow, request, Math.min(announced, bytesMax), response);
+      admitBody(caller.flow, request, Math.min(announced, bytesMax), response);
     });
     request.on("end", () => {
       unread.keep(0);
@@ -186,7 +185,7 @@ function bodyOf({ request, response, unread, flow }: Exchange): Promise<Buffer> 
 }
 
 /** Writes the pieces of a large answer as the client takes them, and ends the response. */
-function download({ response, flow }: Exchange, pieces: Iterator<string, undefined>): void {
+function download({ response, caller }: Exchange, pieces: Iterator<string, undefined>): void {
   const step = (): void => {
     if (response.destroyed) return;
     if (!response.headersSent) response.writeHead(200, { "content-type": json });
@@ -199,7 +198,7 @@ function download({ response, flow }: Exchange, pieces: Iterator<string, undefin
     if (response.write(part)) next();
     else response.once("drain", next);
   };
-  const next = (): void => void flow.run(stepLength, step);
+  const next = (): void => void caller.flow.run(stepLength, step);
   next();
 }
 
@@ -214,9 +213,9 @@ class HttpStream implements StreamCall<object, object> {
   #unread = "";
   #isClosed = false;
 
-  constructor({ request, response, method, caller, unread, flow }: Exchange) {
+  constructor({ request, response, method, caller, unread }: Exchange) {
     this.#counted = unread;
-    this.#input = new StreamInput(flow, request, method, () => false);
+    this.#input = new StreamInput(caller.flow, request, method, () => false);
     this.#request = request;
     this.#response = response;
     this.#method = method;
