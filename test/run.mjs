@@ -1,9 +1,9 @@
 /**
- * `npm test` and `npm run test:system`: runs vitest and says at the end what came of it. A file
- * that fails is run once more alone: a test that passes then is reported as flaky, and does not
- * fail the run. The last line is `vitest: N passed, N failed, N skipped`.
+ * `npm test`, `test:system` and `test:programs`: runs vitest and says at the end what came of it. A
+ * file that fails is run once more alone: a test that passes then is reported as flaky, and does
+ * not fail the run. The last line is `vitest: N passed, N failed, N skipped`.
  *
- * Arguments go to vitest; `--system` chooses the long runs.
+ * Arguments go to vitest; `--system` chooses the long runs, `--programs` those of heavy programs.
  */
 import { spawn } from "node:child_process";
 import { createWriteStream, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -21,9 +21,8 @@ const repeatsMax = 10;
 const outside = "an error outside of its tests";
 
 const argv = process.argv.slice(2);
-const isSystem = argv.includes("--system");
-const suite = isSystem ? "system" : "daily";
-const args = argv.filter((word) => word !== "--system");
+const suite = ["system", "programs"].find((name) => argv.includes(`--${name}`)) ?? "daily";
+const args = argv.filter((word) => word !== `--${suite}`);
 let interrupted = "";
 await main();
 
@@ -31,10 +30,9 @@ async function main() {
   mkdirSync(results, { recursive: true });
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => (interrupted = signal));
   // One pattern for both: vitest runs what any of several exclusions lets through.
-  const projects = [isSystem ? "system*" : "!system*"];
-  const chosen = args.some((word) => word.startsWith("--project"))
-    ? []
-    : projects.map((name) => `--project=${name}`);
+  const projects = { daily: "!system*", system: "system*", programs: "programs" }[suite];
+  const chosen = args.some((word) => word.startsWith("--project")) ? [] : [`--project=${projects}`];
+  process.env.MERIDIAN_TEST_SUITE = suite;
   if (args.length === 0) process.env.MERIDIAN_TEST_TOGETHER = "1";
   const first = await runVitest([...chosen, ...args], suite, process.stdout);
   if (interrupted !== "") process.exit(128 + constants.signals[interrupted]);
