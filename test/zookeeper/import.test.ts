@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 
 import { java, zookeeperClassPath, zookeeperInstallation } from "@meridian/bench";
+import { nullData } from "@meridian/client";
 import { readZookeeper } from "@meridian/connectors";
 import { expect, test } from "vitest";
 
@@ -51,6 +52,8 @@ test("a subtree comes with its access control lists and marked ephemerals", asyn
     { path: "/copy/q/item-0000000000", text: "one" },
     { path: "/copy/q/item-0000000001", text: "two" },
   ]);
+  const nulls = nodes.filter(({ data }) => data === nullData).map(({ path }) => path);
+  expect(nulls.toSorted()).toEqual(["/copy/last", "/copy/q"]);
   const stranger = readZookeeper({ ...source, auth: undefined }, "/copy", () => {});
   await expect(stranger).rejects.toThrow("/app/own may not be read");
 });

@@ -1,4 +1,10 @@
-import type { ChangesEvent, Meridian, NodeChange, Position } from "@meridian/client";
+import {
+  type ChangesEvent,
+  type Meridian,
+  type NodeChange,
+  nullData,
+  type Position,
+} from "@meridian/client";
 import { deleteBackup } from "./archive/deletion.ts";
 import type { Manifest, NodeRecord } from "./archive/format.ts";
 import { BackupWriter } from "./archive/writer.ts";
@@ -143,6 +149,7 @@ function recordOf(change: NodeChange): NodeRecord {
     data: Buffer.from(data).toString("base64"),
     ...(isContainer ? { container: true } : {}),
     ...(ttlMs > 0 ? { ttlMs } : {}),
+    ...(data === nullData ? { null: true as const } : {}),
     ...(access === undefined ? {} : { access }),
     ...((stat?.ephemeralOwner ?? 0) > 0 ? { ephemeral: true } : {}),
   };

@@ -1,4 +1,4 @@
-import type { Meridian } from "@meridian/client";
+import { type Meridian, nullData } from "@meridian/client";
 import type { NodeRecord } from "./archive/format.ts";
 import { numberAbove, type NumberingClient } from "./numbering.ts";
 
@@ -63,9 +63,9 @@ export async function restoreNodes(
 
 async function put(
   meridian: RestoringClient,
-  { path, data = "", container, ttlMs, access }: NodeRecord,
+  { path, data = "", null: isNull, container, ttlMs, access }: NodeRecord,
 ): Promise<"created" | "changed" | "unchanged"> {
-  const bytes = Buffer.from(data, "base64");
+  const bytes = isNull === true ? nullData : Buffer.from(data, "base64");
   try {
     const kind = container === true ? { mode: "container" as const } : {};
     const life = ttlMs === undefined ? kind : { mode: "ttl" as const, ttlMs };
@@ -75,7 +75,8 @@ async function put(
     if ((error as { readonly code?: string }).code !== "NODE_EXISTS") throw error;
   }
   const now = await meridian.get(path);
-  if (Buffer.compare(now.data, bytes) === 0) return "unchanged";
+  const isSameKind = (now.data === nullData) === (bytes === nullData);
+  if (isSameKind && Buffer.compare(now.data, bytes) === 0) return "unchanged";
   await meridian.set(path, bytes);
   return "changed";
 }

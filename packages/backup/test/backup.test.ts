@@ -1,8 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { nullData } from "@meridian/client";
 import S3rver from "s3rver";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   type BackupStore,
   createBackup,
@@ -99,6 +100,18 @@ test("a restore makes what is missing, and leaves out what belonged to sessions"
   const result = await restoreNodes(platform(there), nodes.values());
   expect(result).toEqual({ created: 1, changed: 1, unchanged: 1, skipped: 1, refused: [] });
   expect(Object.fromEntries(there)).toEqual({ "/a": "parent", "/a/b": "two", "/a/c": "new" });
+});
+
+test("null data comes back as null data", async () => {
+  const store = openStore(directory, {});
+  const changes = [change("/empty", ""), change("/none", "", { data: nullData })];
+  const stream = clientWith([...events, transaction(10, 7_000, ...changes)]);
+  const { nodes } = await stateAt(store, await createBackup(stream, store, follow), "eu-west@10");
+  const meridian = platform(new Map());
+  const create = vi.spyOn(meridian, "create");
+  await restoreNodes(meridian, nodes.values());
+  const nulls = create.mock.calls.filter(([, data]) => data === nullData);
+  expect(nulls.map(([path]) => path)).toEqual(["/none"]);
 });
 
 test("a queue goes on above the numbers that came back, and access lists are kept", async () => {

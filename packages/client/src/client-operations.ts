@@ -8,10 +8,10 @@ import { invalidArgument } from "./invalid-argument.ts";
 import {
   childrenDraft,
   createBody,
-  dataBytes,
   existsDraft,
   getDraft,
   multiBody,
+  setBody,
   syncDraft,
   versionNumber,
 } from "./operations/draft.ts";
@@ -125,11 +125,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     data: string | Uint8Array,
     options: VersionOptions = {},
   ): Promise<Written> {
-    const request = setRequest({
-      path,
-      data: dataBytes(data),
-      version: versionNumber(options.version),
-    });
+    const request = setRequest(setBody(path, data, options.version));
     return written(await this.#write(path, request, options), this.#settling);
   }
 

@@ -28,6 +28,7 @@ export {
   SealedZone,
   type SealedZoneOptions,
 } from "./recipes/sealing/sealed-zone.ts";
+export { nullData } from "@meridian/merge";
 export { fencingToken } from "./recipes/fencing/fencing-token.ts";
 export type { Contestant } from "./recipes/locks/contestants.ts";
 export { HeldWriteLock, ReadWriteLock } from "./recipes/locks/read-write-lock.ts";

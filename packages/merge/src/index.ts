@@ -14,6 +14,7 @@ export {
 } from "./conflict-policy.ts";
 export { deleteValue, type Dot } from "./edit.ts";
 export { driftMaxMs, hybridStart, observe, tick } from "./hybrid-clock.ts";
+export { dataOf, nullData } from "./null-data.ts";
 export {
   includes,
   isDeleted,

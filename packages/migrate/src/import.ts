@@ -1,5 +1,5 @@
 import type { RestoreResult } from "@meridian/backup";
-import type { ChildList, Meridian } from "@meridian/client";
+import { type ChildList, type Meridian, nullData } from "@meridian/client";
 import { type CopiedNode, readSource, startOf } from "@meridian/connectors";
 import { parseSource, type SourceOptions, usualTarget } from "@meridian/connectors/address";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
@@ -43,7 +43,8 @@ export async function importSource(
     throw new MigrationError("IO", `${address}: ${message}`);
   });
   const records = nodes.map(({ data, ...node }) => {
-    return { ...node, data: Buffer.from(data).toString("base64") };
+    const flags = data === nullData ? { null: true as const } : {};
+    return { ...node, ...flags, data: Buffer.from(data).toString("base64") };
   });
   let deleted = 0;
   const copied = await restoreGuarded(meridian, records, options.onWritten, async () => {

@@ -9,7 +9,7 @@ import {
   type TracedChange,
 } from "@meridian/serving";
 import { type Lacking, type Position, zonesPath } from "@meridian/tree";
-import { Command, type ISeedRemote, type ITransaction } from "@meridian/wire";
+import { Command, type IChange, type ISeedRemote, type ITransaction } from "@meridian/wire";
 
 /** What a puller needs. */
 export interface PullerOptions {
@@ -321,7 +321,9 @@ export class Puller {
   /** The seed as members of an earlier release read it, while there are some. */
   #readable(seed: ISeedRemote): ISeedRemote {
     const isMixed = this.#options.replica.contact.abilities().length > 0;
-    return isMixed ? { ...seed, zonesSeen: 0, replaces: false } : seed;
+    if (!isMixed) return seed;
+    const nodes = this.#options.lacking().has("null-data") ? withoutNull(seed.nodes) : seed.nodes;
+    return { ...seed, nodes, zonesSeen: 0, replaces: false };
   }
 
   #onBookmark(index: number, asOfMs: number): void {
@@ -342,7 +344,10 @@ export class Puller {
   ): void {
     const { origin, replica } = this.#options;
     const { incarnation, index: from } = this.#proposed;
-    const applyRemote = { origin, incarnation, from, to, transactions };
+    const readable = this.#options.lacking().has("null-data")
+      ? transactions.map((each) => ({ ...each, changes: withoutNull(each.changes) }))
+      : transactions;
+    const applyRemote = { origin, incarnation, from, to, transactions: readable };
     if (!this.#propose({ applyRemote }, to, costBytes)) return;
     this.#proposed = { index: to, incarnation };
     replica.traced?.arrived(this.#unapplied.at(-1)?.logIndex ?? 0, traces);
@@ -372,4 +377,9 @@ export class Puller {
   #producerAgeMs(ages: readonly { readonly origin: string; readonly ageMs: number }[]): number {
     return ages.find((age) => age.origin === this.#options.origin)?.ageMs ?? Infinity;
   }
+}
+
+/** Changes as members that know no null data apply them. */
+function withoutNull(changes: readonly IChange[]): readonly IChange[] {
+  return changes.map((change) => (change.isNull ? { ...change, isNull: false } : change));
 }

@@ -3,6 +3,7 @@ import type { Command, NodeOperation, Operation } from "./command.ts";
 import { utf8Text } from "@meridian/merge";
 import { absencesPath } from "./zones/absences.ts";
 import { parseZones, type ZoneTable, zonesPath } from "./zones/zone-table.ts";
+import { withoutNull } from "./nodes/without-null.ts";
 
 /**
  * What a member must be able to read beyond the logs of the first release. During an upgrade the
@@ -18,6 +19,7 @@ import { parseZones, type ZoneTable, zonesPath } from "./zones/zone-table.ts";
 export const abilities = [
   "access",
   "growth",
+  "null-data",
   "policies",
   "provisional",
   "quotas",
@@ -64,7 +66,8 @@ export function lackingFor(operation: Operation, lacking: Lacking): Ability | un
  */
 export function readableBy(command: Command, lacking: Lacking): Command {
   if (lacking.size === 0) return command;
-  const { identities, operation, ...rest } = command;
+  const { identities, operation: given, ...rest } = command;
+  const operation = lacking.has("null-data") ? withoutNull(given, !lacking.has("access")) : given;
   // Without access lists no node asks who issued a command.
   const issuer = identities === undefined || lacking.has("access") ? {} : { identities };
   if (operation.kind !== "multi" || !lacking.has("quotas"))

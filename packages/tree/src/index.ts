@@ -13,7 +13,14 @@ export {
 export { refuseByRules } from "./access/access-check.ts";
 export { abilities, type Ability, type Lacking, lackingFor, readableBy } from "./abilities.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";
-export { type AccessEntry, type AccessList, permission, permits } from "./nodes/access-list.ts";
+export {
+  type AccessEntry,
+  type AccessList,
+  isNullDataMark,
+  permission,
+  permits,
+} from "./nodes/access-list.ts";
+export { nullData } from "@meridian/merge";
 export type { Change, Position, Stamp, Transaction } from "./change.ts";
 export type {
   Command,

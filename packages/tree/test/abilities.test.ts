@@ -4,6 +4,7 @@ import {
   type Command,
   lackingFor,
   type NodeOperation,
+  nullData,
   readableBy,
   zonesPath,
 } from "../src/index.ts";
@@ -32,6 +33,15 @@ test("a command needs what its newest part needs", () => {
   expect(lackingFor({ ...created, path: "/meridian/access" }, all)).toBe("access");
   expect(lackingFor({ ...created, path: "/meridian/away" }, all)).toBe("policies");
   expect(lackingFor({ kind: "values", operations: [] }, new Set(["access"]))).toBeUndefined();
+});
+
+test("members that know no null data get empty data, and a mark in a new node's list", () => {
+  const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0 };
+  const operation = { ...created, data: nullData };
+  const read = readableBy({ ...issued, operation }, new Set(["null-data"])).operation;
+  expect("data" in read && read.data).not.toBe(nullData);
+  expect(read).toMatchObject({ acl: [{ scheme: "world" }, { scheme: "zookeeper" }] });
+  expect(readableBy({ ...issued, operation }, new Set(["quotas"])).operation).toBe(operation);
 });
 
 test("a zone table needs an ability only for policies that the first release does not know", () => {

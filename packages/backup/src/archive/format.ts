@@ -8,6 +8,8 @@ export interface NodeRecord {
   readonly path: string;
   /** Base64; undefined: the node was deleted. */
   readonly data?: string;
+  /** The data is null, which ZooKeeper's clients tell from empty data. */
+  readonly null?: true;
   readonly container?: true;
   readonly ttlMs?: number;
   /** The node's ACL. Absent if it is unrestricted or the backup predates this field. */

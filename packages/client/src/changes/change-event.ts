@@ -1,3 +1,4 @@
+import { nullData } from "@meridian/merge";
 import { Change, ChangeKind, CreateMode, type IChange } from "@meridian/wire";
 import type { Position } from "../causality/position.ts";
 import { encodeStreamToken } from "../causality/token.ts";
@@ -32,7 +33,8 @@ export class NodeChange {
     this.kind = kindName(change.kind);
     this.path = change.path;
     // A copy, because a small value must not keep its large frame in memory.
-    this.data = this.kind === "deleted" ? undefined : new Uint8Array(change.data);
+    const data = change.isNull ? nullData : new Uint8Array(change.data);
+    this.data = this.kind === "deleted" ? undefined : data;
     this.stat = change.stat;
     this.isContainer = change.mode === CreateMode.CONTAINER;
     this.ttlMs = change.ttlMs;

@@ -1,4 +1,5 @@
 import { isUint8Array } from "node:util/types";
+import { nullData } from "@meridian/merge";
 import {
   CreateMode,
   type ICreate,
@@ -6,6 +7,7 @@ import {
   type IListReceipts,
   type IMultiOperation,
   type IPosition,
+  type ISetData,
   MeridianError,
 } from "@meridian/wire";
 import { invalidArgument } from "../invalid-argument.ts";
@@ -60,7 +62,18 @@ export function createBody(
     throw badArguments("ttlMs requires a ttl mode, and the other way round");
   if (!Number.isSafeInteger(ttlMs)) throw badArguments("ttlMs must be an integer");
   const bytes = data === undefined ? empty : dataBytes(data);
-  return { path, data: bytes, mode, ttlMs, parents, access: access && { entries: access } };
+  const isNull = bytes === nullData;
+  return { path, data: bytes, isNull, mode, ttlMs, parents, access: access && { entries: access } };
+}
+
+/** The body of a request that replaces data. */
+export function setBody(path: string, data: string | Uint8Array, version?: number): ISetData {
+  return {
+    path,
+    data: dataBytes(data),
+    isNull: data === nullData,
+    version: versionNumber(version),
+  };
 }
 
 /**
@@ -92,7 +105,7 @@ export function multiBody(operation: MultiOperation): IMultiOperation {
     case "set":
       return {
         ...none,
-        set: { path, data: dataBytes(operation.data), version: versionNumber(operation.version) },
+        set: setBody(path, operation.data, operation.version),
       };
     case "delete":
       return { ...none, delete: { path, version: versionNumber(operation.version) } };

@@ -43,13 +43,13 @@ export class RawSession {
 
   /** Creates a node. See `submit`. */
   create(path: string, data: Uint8Array, mode: number, settle: Settle): void {
-    const create = { path, data, mode, ttlMs: 0, parents: false, access: undefined };
+    const create = { path, data, isNull: false, mode, ttlMs: 0, parents: false, access: undefined };
     this.submit(createRequest(create), settle);
   }
 
   /** Replaces the data of a node, whatever its version. See `submit`. */
   set(path: string, data: Uint8Array, settle: Settle): void {
-    this.submit(setRequest({ path, data, version: -1 }), settle);
+    this.submit(setRequest({ path, data, isNull: false, version: -1 }), settle);
   }
 
   /** Deletes a node, whatever its version. See `submit`. */

@@ -1,3 +1,4 @@
+import { nullData } from "@meridian/merge";
 import {
   errorCodeName,
   type INode,
@@ -210,7 +211,7 @@ export function nodeValue(answer: Answer): NodeValue {
   const { node } = answer.response;
   if (node === undefined) throw malformed("the node");
   // A copy, because a small value must not keep its large frame in memory.
-  const data = new Uint8Array(node.data);
+  const data = node.isNull ? nullData : new Uint8Array(node.data);
   const siblings = node.siblings.map(siblingOf);
   return new NodeValue(node.path, data, present(node.stat), receipt(answer), siblings);
 }

@@ -4,6 +4,7 @@ import {
   dataAndStat,
   errorCode,
   namesAndStat,
+  nullData,
   opcode,
   pathOnly,
   pathWatch,
@@ -127,7 +128,7 @@ export class ZookeeperReader {
       return {
         node: {
           ...node,
-          data: data ?? node.data,
+          data: data ?? nullData,
           ...(stat.ephemeralOwner === 0 ? {} : { ephemeral: true as const }),
           ...(isOpen(access) ? {} : { access }),
           // `cversion` counts each existing child once and each deleted child twice.

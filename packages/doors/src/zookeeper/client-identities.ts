@@ -1,18 +1,13 @@
 import { createHash } from "node:crypto";
 import { isIP } from "node:net";
 import type { SocketOwner } from "@meridian/transport";
+import { isNullDataMark } from "@meridian/tree";
 import type { Encodable, IAccessList } from "@meridian/wire";
 import type { Access, Identity } from "./protocol/record.ts";
 
 /** All that a list can permit. */
 const everything = 31;
 const openToAll: Access = { permissions: everything, scheme: "world", id: "anyone" };
-
-/**
- * Marks a node that was created without data, not even empty data: Kafka and zkCli read `null` from
- * it and not an empty array. It permits nothing, and clients do not see it.
- */
-const noData: Access = { permissions: 0, scheme: "zookeeper", id: "no-data" };
 
 /** Who a client of the door has proved to be, and what follows for the lists that it writes. */
 export class ClientIdentities {
@@ -78,19 +73,9 @@ export function sparing(list: {
   return isOpen ? undefined : list;
 }
 
-/** The list of a node that is created without data. */
-export function withoutData(list: { readonly entries: readonly Access[] }): Encodable<IAccessList> {
-  return { entries: [...list.entries, noData] };
-}
-
-/** Whether the list is that of a node that was created without data. */
-export function saysNoData(access: IAccessList | undefined): boolean {
-  return access?.entries.some((entry) => isSame(entry, noData)) ?? false;
-}
-
 /** The list of a node as clients read it. */
 export function listFor(access: IAccessList | undefined): readonly Access[] {
-  return access?.entries.filter((entry) => !isSame(entry, noData)) ?? [openToAll];
+  return access?.entries.filter((entry) => !isNullDataMark(entry)) ?? [openToAll];
 }
 
 function isSame(a: Access, b: Access): boolean {

@@ -11,6 +11,8 @@ export interface LiveDoors {
   readonly doors: readonly ZookeeperDoor[];
   /** What the first member holds. */
   readonly tree: Tree;
+  /** The first member, for requests in its own protocol. */
+  readonly node: OwnNode;
   /** Creates a node with JSON, anywhere in the tree. */
   create(path: string, value: object): Promise<unknown>;
   /** Ends a member at once, as a crash does; its door stays. */
@@ -56,6 +58,7 @@ export async function openZookeeperDoors(
   if (first === undefined) throw new Error("a cluster has members");
   return {
     doors,
+    node: new OwnNode(first.sessions.handlers()),
     create: (path, value) => {
       const create = { path, data: Buffer.from(JSON.stringify(value)) };
       return new OwnNode(first.sessions.handlers()).execute({ create, ownWork: true });

@@ -8,6 +8,7 @@ import {
   pathOnly,
   pathWatch,
   replyHeader,
+  setAclRequest,
   setDataRequest,
 } from "../../src/zookeeper/protocol/record.ts";
 import type { Shape } from "../../src/zookeeper/jute/shape.ts";
@@ -42,6 +43,16 @@ test("no data and empty data are different things", async () => {
   expect(aclAndStat.read(await ask(opcode.getAcl, pathOnly, { path: "/none" })).acl).toEqual(acl);
   await ask(opcode.setData, setDataRequest, { path: "/none", data: empty, version: -1 });
   expect(await read("/none")).toHaveLength(0);
+  await ask(opcode.setData, setDataRequest, { path: "/empty", data: undefined, version: -1 });
+  await ask(opcode.setAcl, setAclRequest, { path: "/empty", acl, version: -1 });
+  expect(await read("/empty")).toBeUndefined();
+  // Members without the ability `null-data` note it in the node's list.
+  const entries = [...acl, { permissions: 0, scheme: "zookeeper", id: "no-data" }];
+  await live.node.execute({ create: { path: "/regions/us-west/marked", access: { entries } } });
+  expect(await read("/marked")).toBeUndefined();
+  expect(aclAndStat.read(await ask(opcode.getAcl, pathOnly, { path: "/marked" })).acl).toEqual(acl);
+  await ask(opcode.setData, setDataRequest, { path: "/marked", data: empty, version: -1 });
+  expect(await read("/marked")).toHaveLength(0);
   client.close();
   await live.close();
 });

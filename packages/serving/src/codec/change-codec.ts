@@ -1,3 +1,4 @@
+import { dataOf, nullData } from "@meridian/merge";
 import type { Change, CreateMode, Stat, Transaction } from "@meridian/tree";
 import {
   ChangeKind,
@@ -79,6 +80,7 @@ export function encodeChange(change: Change): Encodable<IChange> {
     kind: kinds[change.kind],
     path: change.path,
     data: change.data,
+    isNull: change.data === nullData,
     stat: encodeStat(change.stat),
     stamp: change.stamp,
     merged: change.merged === undefined ? undefined : encodeValue(change.merged),
@@ -93,7 +95,8 @@ export function encodeChange(change: Change): Encodable<IChange> {
  * @throws {Error} if a newer version has sent something that this version does not know.
  */
 export function decodeChange(change: IChange): Change {
-  const { path, data, stat, stamp, ttlMs, merged, access } = change;
+  const { path, stat, stamp, ttlMs, merged, access } = change;
+  const data = dataOf(change);
   const mode = modeOf(change.mode);
   const kind = kindOf(change.kind);
   if (stat === undefined || mode === undefined || kind === undefined) {

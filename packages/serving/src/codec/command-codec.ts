@@ -1,3 +1,4 @@
+import { dataOf, nullData } from "@meridian/merge";
 import {
   type Command,
   type Lacking,
@@ -51,7 +52,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
       timeMs,
       attachment,
       identities,
-      set: operation,
+      set: encodeSet(operation),
     });
   }
   return CommandMessage.encode({
@@ -155,18 +156,23 @@ function encodeNodeOperation(operation: NodeOperation): Encodable<IMultiOperatio
       return {
         create: {
           ...operation,
+          isNull: operation.data === nullData,
           mode: modeNumber(operation.mode),
           access: encodeAccess(operation.acl),
         },
         writtenMs: operation.writtenMs ?? 0,
       };
     case "set":
-      return { set: operation, writtenMs: operation.writtenMs ?? 0 };
+      return { set: encodeSet(operation), writtenMs: operation.writtenMs ?? 0 };
     case "delete":
       return { delete: operation };
     case "check":
       return { check: operation };
   }
+}
+
+function encodeSet(set: Extract<NodeOperation, { kind: "set" }>): Encodable<ISetData> {
+  return set.data === nullData ? { ...set, isNull: true } : set;
 }
 
 function decodeOperation(message: ICommand): Operation | undefined {
@@ -225,15 +231,15 @@ function provisionalMultiOf({ operations }: IMulti): Operation | undefined {
   return operation?.kind === "multi" ? { kind: "provisional", operation } : undefined;
 }
 
-function setOf({ path, data, version }: ISetData): Operation {
-  return { kind: "set", path, data, version };
+function setOf(set: ISetData): Extract<NodeOperation, { kind: "set" }> {
+  return { kind: "set", path: set.path, data: dataOf(set), version: set.version };
 }
 
 function createOf(create: ICreate): Extract<NodeOperation, { kind: "create" }> | undefined {
   const mode = modeOf(create.mode);
   if (mode === undefined) return undefined;
-  const { path, data, ttlMs, parents, access } = create;
-  const known = { kind: "create", path, data, mode, ttlMs, parents } as const;
+  const { path, ttlMs, parents, access } = create;
+  const known = { kind: "create", path, data: dataOf(create), mode, ttlMs, parents } as const;
   return access === undefined ? known : { ...known, acl: access.entries };
 }
 
@@ -259,7 +265,7 @@ function partOf(part: IMultiOperation): NodeOperation | undefined {
     return writtenMs > 0 && create !== undefined ? { ...create, writtenMs } : create;
   }
   if (part.set !== undefined) {
-    return { kind: "set", ...part.set, ...(writtenMs > 0 && { writtenMs }) };
+    return { ...setOf(part.set), ...(writtenMs > 0 && { writtenMs }) };
   }
   return part.delete === undefined ? undefined : { kind: "delete", ...part.delete };
 }

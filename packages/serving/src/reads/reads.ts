@@ -1,5 +1,7 @@
 import {
   globalCluster,
+  isNullDataMark,
+  nullData,
   refuseByRules,
   type Stat,
   type Tree,
@@ -440,9 +442,14 @@ function readNode(tree: Tree, path: string): Encodable<IResponse> {
   const found = tree.get(path);
   if (found === undefined) return noNode(path);
   const { data, stat } = found;
-  const node = { path, data, stat: encodeStat(stat) };
+  const isMarked = data.byteLength === 0 && stat.version === 0 && hasNullMark(tree, path);
+  const node = { path, data, isNull: data === nullData || isMarked, stat: encodeStat(stat) };
   const siblings = stat.origin === undefined ? [] : siblingsOf(tree, path);
   return { node: siblings.length === 0 ? node : { ...node, siblings } };
+}
+
+function hasNullMark(tree: Tree, path: string): boolean {
+  return tree.accessOf(path)?.some(isNullDataMark) === true;
 }
 
 /** A node as provisional writes leave it. */

@@ -1,4 +1,4 @@
-import type { ReplicatedValue } from "@meridian/merge";
+import { nullData, type ReplicatedValue } from "@meridian/merge";
 import { type ArchivedValue, archivedValue, restoredValue } from "./archived-value.ts";
 import type { Change, Position, Stamp, Transaction } from "../change.ts";
 import type { ArchivedPage, PageArchive } from "./page-archive.ts";
@@ -37,6 +37,9 @@ interface MergeTraits {
   readonly acl: AccessList | undefined;
   readonly fencingToken: number | undefined;
 }
+
+/** Added to the first number of a change with null data. */
+const nullFlag = 1024;
 
 const noTraits: Partial<MergeTraits> = {};
 
@@ -198,6 +201,7 @@ export class TransactionPage {
     this.#bytesStart -= data.byteLength;
     if (data.byteLength > 0) this.#bytes.set(data, this.#bytesStart);
     numbers[at] = (modes.indexOf(mode) * 4 + kinds.indexOf(kind)) * 2 + (hasTraits ? 1 : 0);
+    if (data === nullData) numbers[at] += nullFlag;
     numbers[at + 1] = stat.czxid;
     numbers[at + 2] = stat.mzxid;
     numbers[at + 3] = stat.pzxid;
@@ -329,7 +333,8 @@ export class TransactionPage {
       const traits = this.#number(at) % 2 === 1 ? this.#traits[trait] : undefined;
       if (traits !== undefined) trait += 1;
       const begin = this.#bytes.byteLength - this.#number(at + 13) - from;
-      const data = bytes.subarray(begin, begin + this.#number(at + 14));
+      const isNull = this.#number(at) >= nullFlag;
+      const data = isNull ? nullData : bytes.subarray(begin, begin + this.#number(at + 14));
       changes.push(this.#change(at, this.#texts[text] ?? "", data, traits));
       at += changeLength;
     }
@@ -337,7 +342,7 @@ export class TransactionPage {
   }
 
   #change(at: number, path: string, data: Uint8Array, traits: MergeTraits | undefined): Change {
-    const flags = Math.floor(this.#number(at) / 2);
+    const flags = Math.floor((this.#number(at) % nullFlag) / 2);
     const kind = kinds[flags % 4] ?? "changed";
     const mode = modes[Math.floor(flags / 4)] ?? "persistent";
     const stat = this.#stat(at, traits);

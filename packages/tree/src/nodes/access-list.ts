@@ -17,6 +17,17 @@ export interface AccessEntry {
 /** Access control list of one node. Nodes below it have lists of their own. */
 export type AccessList = readonly AccessEntry[];
 
+/**
+ * An entry that permits nothing. Where members lack the ability `null-data`, it marks a node that
+ * was created with null data. It counts until the node's data is first set.
+ */
+export const nullDataMark: AccessEntry = { permissions: 0, scheme: "zookeeper", id: "no-data" };
+
+/** Whether an entry is `nullDataMark`. */
+export function isNullDataMark({ scheme, id }: AccessEntry): boolean {
+  return scheme === nullDataMark.scheme && id === nullDataMark.id;
+}
+
 /** Prefix of identities that may do everything, whatever a list says. */
 const superScheme = "super:";
 

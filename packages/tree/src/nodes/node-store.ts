@@ -1,3 +1,4 @@
+import { nullData } from "@meridian/merge";
 import { restricts } from "./access-list.ts";
 import type { Change } from "../change.ts";
 import { DataSlabs } from "./data-slabs.ts";
@@ -98,8 +99,7 @@ export class NodeStore {
 
   /** Adds a node below its parent, which must already exist, except for "/". */
   insert(node: Znode): void {
-    // Even an empty slice of a buffer takes a hundred bytes and keeps the buffer alive.
-    if (node.dataLength === 0) node.data = nothing;
+    if (node.dataLength === 0) node.data = sharedEmpty(node.data);
     else this.#fresh.add(node, node.data);
     this.#join(node);
     this.#nodes.add(node);
@@ -158,7 +158,7 @@ export class NodeStore {
     this.#dataBytes += growth;
     if (!this.quotas.isEmpty) this.quotas.noteGrowth(node, growth);
     this.#slabs.leave(node);
-    node.data = data.byteLength === 0 ? nothing : data;
+    node.data = data.byteLength === 0 ? sharedEmpty(data) : data;
     this.#fresh.add(node, node.data);
   }
 
@@ -283,6 +283,11 @@ export class NodeStore {
     nodes?.remove(node);
     if (nodes?.size === 0) this.#owned.delete(owner);
   }
+}
+
+/** Even an empty slice of a buffer takes a hundred bytes and keeps the buffer alive. */
+function sharedEmpty(data: Uint8Array): Uint8Array {
+  return data === nullData ? nullData : nothing;
 }
 
 /** Whether `path` is a child of `parent`. */

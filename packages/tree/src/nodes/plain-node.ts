@@ -2,8 +2,8 @@ import type { Stat } from "./stat.ts";
 
 /**
  * A node of a snapshot in its most common form: persistent, without an owner, an access control
- * list or a stamp. The reader of a snapshot refills one object for all of them, so that each node
- * costs no allocation besides itself.
+ * list, a stamp or null data. The reader of a snapshot refills one object for all of them, so that
+ * each node costs no allocation besides itself.
  */
 export interface PlainNode extends Omit<
   Stat,

@@ -1,4 +1,4 @@
-import type { ReplicatedValue } from "@meridian/merge";
+import { nullData, type ReplicatedValue } from "@meridian/merge";
 import type { Change, Stamp } from "../change.ts";
 import type { AccessList } from "./access-list.ts";
 import type { Slab } from "./data-slabs.ts";
@@ -184,7 +184,8 @@ export class Znode {
   get isPlain(): boolean {
     const { mode, ttlMs, owner, stamp, vector, acl } = this.#traits;
     const isOwned = owner !== undefined || stamp !== undefined || vector !== undefined;
-    return !isOwned && acl === undefined && mode === "persistent" && ttlMs === 0;
+    const isUsual = acl === undefined && this.#held !== nullData;
+    return !isOwned && isUsual && mode === "persistent" && ttlMs === 0;
   }
 
   /** All fields that few nodes need. */

@@ -509,6 +509,8 @@ export interface INode {
   readonly stat: IStat | undefined;
   /** Get, in eventual zones that keep what regions write at the same time: all values, `data` first. Empty where there is one. */
   readonly siblings: readonly ISibling[];
+  /** Get: the node has null data, which ZooKeeper's clients tell from empty data. */
+  readonly isNull: boolean;
 }
 /** Codec of Node. */
 export const Node: Codec<INode> = codec("Node", writeNode, readNode);
@@ -531,6 +533,9 @@ export function writeNode(m: Encodable<INode>, w: Writer): void {
       writeSibling(item, w);
       w.ldelim();
     }
+  if (m.isNull !== undefined && m.isNull !== false) {
+    w.uint32(40).bool(m.isNull);
+  }
 }
 
 export function readNode(r: Reader): INode {
@@ -538,6 +543,7 @@ export function readNode(r: Reader): INode {
   let dataValue: Uint8Array = EMPTY;
   let statValue: IStat | undefined;
   const siblingsValue: ISibling[] = [];
+  let isNullValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -553,11 +559,20 @@ export function readNode(r: Reader): INode {
       case 34:
         siblingsValue.push(readNested(r, readSibling));
         break;
+      case 40:
+        isNullValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, data: dataValue, stat: statValue, siblings: siblingsValue };
+  return {
+    path: pathValue,
+    data: dataValue,
+    stat: statValue,
+    siblings: siblingsValue,
+    isNull: isNullValue,
+  };
 }
 
 /** One of several values that regions wrote to a node at the same time. */

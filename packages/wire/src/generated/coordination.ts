@@ -1004,6 +1004,8 @@ export interface ICreate {
   readonly parents: boolean;
   /** Who may do what with it. Absent: everybody everything. Made ancestors are open to all. */
   readonly access: IAccessList | undefined;
+  /** With empty `data`: the node has null data, which ZooKeeper's clients tell from empty data. */
+  readonly isNull: boolean;
 }
 /** Codec of Create. */
 export const Create: Codec<ICreate> = codec("Create", writeCreate, readCreate);
@@ -1029,6 +1031,9 @@ export function writeCreate(m: Encodable<ICreate>, w: Writer): void {
     writeAccessList(m.access, w);
     w.ldelim();
   }
+  if (m.isNull !== undefined && m.isNull !== false) {
+    w.uint32(56).bool(m.isNull);
+  }
 }
 
 export function readCreate(r: Reader): ICreate {
@@ -1038,6 +1043,7 @@ export function readCreate(r: Reader): ICreate {
   let ttlMsValue = 0;
   let parentsValue = false;
   let accessValue: IAccessList | undefined;
+  let isNullValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1059,6 +1065,9 @@ export function readCreate(r: Reader): ICreate {
       case 50:
         accessValue = readNested(r, readAccessList);
         break;
+      case 56:
+        isNullValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1070,6 +1079,7 @@ export function readCreate(r: Reader): ICreate {
     ttlMs: ttlMsValue,
     parents: parentsValue,
     access: accessValue,
+    isNull: isNullValue,
   };
 }
 
@@ -1221,6 +1231,8 @@ export interface ISetData {
   readonly data: Uint8Array;
   /** Expected version; -1: any. Left out it is 0: the data must be that of the creation. */
   readonly version: number;
+  /** With empty `data`: the node has null data. */
+  readonly isNull: boolean;
 }
 /** Codec of SetData. */
 export const SetData: Codec<ISetData> = codec("SetData", writeSetData, readSetData);
@@ -1235,12 +1247,16 @@ export function writeSetData(m: Encodable<ISetData>, w: Writer): void {
   if (m.version !== undefined && m.version !== 0) {
     writeSint32(w.uint32(24), m.version);
   }
+  if (m.isNull !== undefined && m.isNull !== false) {
+    w.uint32(32).bool(m.isNull);
+  }
 }
 
 export function readSetData(r: Reader): ISetData {
   let pathValue = "";
   let dataValue: Uint8Array = EMPTY;
   let versionValue = 0;
+  let isNullValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1253,11 +1269,14 @@ export function readSetData(r: Reader): ISetData {
       case 24:
         versionValue = r.sint32();
         break;
+      case 32:
+        isNullValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, data: dataValue, version: versionValue };
+  return { path: pathValue, data: dataValue, version: versionValue, isNull: isNullValue };
 }
 
 /** Deletes a node without children. */

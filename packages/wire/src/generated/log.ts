@@ -1716,6 +1716,8 @@ export interface IChange {
   readonly merged: IReplicatedValue | undefined;
   /** Who may do what with the node. Absent: everybody everything. */
   readonly access: IAccessList | undefined;
+  /** The node has null data. */
+  readonly isNull: boolean;
 }
 /** Codec of Change. */
 export const Change: Codec<IChange> = codec("Change", writeChange, readChange);
@@ -1756,6 +1758,9 @@ export function writeChange(m: Encodable<IChange>, w: Writer): void {
     writeAccessList(m.access, w);
     w.ldelim();
   }
+  if (m.isNull !== undefined && m.isNull !== false) {
+    w.uint32(168).bool(m.isNull);
+  }
 }
 
 export function readChange(r: Reader): IChange {
@@ -1768,6 +1773,7 @@ export function readChange(r: Reader): IChange {
   let ttlMsValue = 0;
   let mergedValue: IReplicatedValue | undefined;
   let accessValue: IAccessList | undefined;
+  let isNullValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1798,6 +1804,9 @@ export function readChange(r: Reader): IChange {
       case 162:
         accessValue = readNested(r, readAccessList);
         break;
+      case 168:
+        isNullValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1812,6 +1821,7 @@ export function readChange(r: Reader): IChange {
     ttlMs: ttlMsValue,
     merged: mergedValue,
     access: accessValue,
+    isNull: isNullValue,
   };
 }
 

@@ -533,6 +533,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 data: { type: "bytes", id: 2 },
                 stat: { type: "Stat", id: 3 },
                 siblings: { rule: "repeated", type: "Sibling", id: 4 },
+                isNull: { type: "bool", id: 5, protoName: "is_null" },
               },
             },
             Sibling: {
@@ -865,6 +866,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ttlMs: { type: "uint64", id: 7, protoName: "ttl_ms" },
                 merged: { type: "ReplicatedValue", id: 8 },
                 access: { type: "AccessList", id: 20 },
+                isNull: { type: "bool", id: 21, protoName: "is_null" },
               },
             },
             ReplicatedValue: {
@@ -1166,6 +1168,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ttlMs: { type: "uint64", id: 4, protoName: "ttl_ms" },
                 parents: { type: "bool", id: 5 },
                 access: { type: "AccessList", id: 6 },
+                isNull: { type: "bool", id: 7, protoName: "is_null" },
               },
             },
             SetAccess: {
@@ -1183,6 +1186,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 path: { type: "string", id: 1 },
                 data: { type: "bytes", id: 2 },
                 version: { type: "sint32", id: 3 },
+                isNull: { type: "bool", id: 4, protoName: "is_null" },
               },
             },
             Delete: {

@@ -160,14 +160,14 @@ export const createTtlRequest: Shape<CreateTtlRequest> = record({
 
 interface SetDataRequest {
   readonly path: string;
-  readonly data: Uint8Array;
+  readonly data: Uint8Array | undefined;
   readonly version: number;
 }
 
 /** Arguments of `setData`. */
 export const setDataRequest: Shape<SetDataRequest> = record({
   path: neededText,
-  data: buffer,
+  data: bufferOrNone,
   version: int,
 });
 

@@ -107,7 +107,8 @@ function readPart(type: number, from: JuteReader, translator: Translator): Part 
       const { path, data, version } = setDataRequest.read(from);
       const reply = (node: INode | undefined): Reply =>
         done(statOnly, { stat: statOf(node?.stat) });
-      return { type, operation: { set: { path: paths.toNode(path), data, version } }, reply };
+      const set = { path: paths.toNode(path), data, isNull: data === undefined, version };
+      return { type, operation: { set }, reply };
     }
     case opcode.check: {
       const { path, version } = pathVersion.read(from);

@@ -1,12 +1,10 @@
 import {
   Consistency,
   type Encodable,
-  type INode,
   type IRequest,
   type IResponse,
   type IStat,
 } from "@meridian/wire";
-import { saysNoData } from "../client-identities.ts";
 import type { JuteReader } from "../jute/reader.ts";
 import { errorCode } from "../protocol/error-code.ts";
 import {
@@ -37,8 +35,7 @@ export function getData(from: JuteReader, translator: Translator): Plan {
   const { path, watch } = pathWatch.read(from);
   return watched(translator, watch ? "data" : undefined, path, {
     request: readData(translator, path),
-    reply: (answer) =>
-      isBare(answer?.node) ? readBare(translator, path, answer) : replyData(answer),
+    reply: replyData,
   });
 }
 
@@ -107,30 +104,8 @@ export function readChildren(
 export function replyData(answer: IResponse | undefined): Reply {
   const error = codeOfNode(answer);
   if (error !== 0) return { error };
-  const { data = new Uint8Array(0), stat } = answer?.node ?? {};
-  return done(dataAndStat, { data, stat: statOf(stat) });
-}
-
-/** Whether a node may have been created without data: it is empty, and was never written. */
-function isBare(node: INode | undefined): boolean {
-  return node?.data.byteLength === 0 && node.stat?.version === 0;
-}
-
-/** Distinguishes null data from empty data by a marker in the node's ACL. */
-function readBare(
-  { paths }: Translator,
-  path: string,
-  answer: IResponse | undefined,
-): Reply | Plan {
-  return {
-    requests: [{ consistency, getAccess: { path: paths.toNode(path) } }],
-    reply: ([listed]) => {
-      const { access, stat } = listed?.access ?? {};
-      const isSameNode = stat?.czxid === answer?.node?.stat?.czxid;
-      if (!isSameNode || !saysNoData(access)) return replyData(answer);
-      return done(dataAndStat, { data: undefined, stat: statOf(answer?.node?.stat) });
-    },
-  };
+  const { data, isNull, stat } = answer?.node ?? {};
+  return done(dataAndStat, { data: isNull === true ? undefined : data, stat: statOf(stat) });
 }
 
 /** Names of children with the Stat of their parent. */

@@ -12,7 +12,7 @@ import {
   setDataRequest,
   statOnly,
 } from "../protocol/record.ts";
-import { sparing, withoutData } from "../client-identities.ts";
+import { sparing } from "../client-identities.ts";
 import {
   answered,
   codeOf,
@@ -59,7 +59,7 @@ export function createTtl(from: JuteReader, translator: Translator): Plan {
 export function setData(from: JuteReader, { paths }: Translator): Plan {
   const { path, data, version } = setDataRequest.read(from);
   return {
-    requests: [{ set: { path: paths.toNode(path), data, version } }],
+    requests: [{ set: { path: paths.toNode(path), data, isNull: data === undefined, version } }],
     reply: ([answer]) => {
       const error = codeOfNode(answer);
       return error === 0 ? done(statOnly, { stat: statOf(answer?.node?.stat) }) : { error };
@@ -121,8 +121,8 @@ function wantedOf(
   if (mode === undefined) return errorCode.badArguments;
   const list = identities.listOf(acl);
   if (list === undefined) return errorCode.invalidAcl;
-  const access = data === undefined ? withoutData(list) : sparing(list);
-  return { path: paths.toNode(path), data, mode, ttlMs, access };
+  const isNull = data === undefined;
+  return { path: paths.toNode(path), data, isNull, mode, ttlMs, access: sparing(list) };
 }
 
 function planCreate(wanted: Wanted, reply: (node: INode | undefined) => Reply): Plan {
