@@ -2,7 +2,7 @@ import { randomOf } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
 import { RawClient } from "../support/client.ts";
 import { openDoors } from "../support/live-door.ts";
-import { isInstalled, startEtcd } from "../support/real-etcd.ts";
+import { isInstalled, newestEtcd, startEtcd } from "../support/real-etcd.ts";
 import { Comparison, firstDifference } from "./comparison.ts";
 
 const steps = Number(process.env["MERIDIAN_ORACLE_STEPS"] ?? 400);
@@ -14,7 +14,7 @@ const lanes = 4;
 
 /** Runs a script at a new etcd and a new door, and gives what they answered differently. */
 async function differenceOf(seed: number, count: number): Promise<string | undefined> {
-  const [real, live] = await Promise.all([startEtcd(), openDoors()]);
+  const [real, live] = await Promise.all([startEtcd(newestEtcd()), openDoors()]);
   const clients = [real.address, live.doors[0]?.address ?? ""].map((one) => new RawClient(one));
   const [etcd, door] = clients as [RawClient, RawClient];
   try {
@@ -30,7 +30,7 @@ async function differenceOf(seed: number, count: number): Promise<string | undef
 }
 
 test("the door answers as a real etcd does", { timeout: 3_600_000 }, async (context) => {
-  context.skip(!isInstalled("etcd", "--version"), "needs etcd: apt-get install etcd-server");
+  context.skip(!isInstalled(newestEtcd(), "--version"), "needs etcd: apt-get install etcd-server");
   const scripts = Array.from({ length: Math.ceil(steps / scriptSteps) }, (_, place) => {
     return { seed: firstSeed + place, count: Math.min(scriptSteps, steps - place * scriptSteps) };
   });

@@ -9,6 +9,8 @@ export interface LiveDoors {
   readonly doors: readonly EtcdDoor[];
   /** The members behind the doors. */
   readonly members: readonly GroupMember[];
+  /** Their network. */
+  readonly scene: Scene;
   close(): Promise<void>;
 }
 
@@ -41,6 +43,7 @@ export async function openDoors(
   return {
     doors,
     members: group.members,
+    scene,
     async close() {
       await Promise.all(doors.map((door) => door.close()));
       isOpen = false;

@@ -1,8 +1,8 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import net from "node:net";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
@@ -16,6 +16,19 @@ export function isInstalled(program: string, ...args: readonly string[]): boolea
   }
 }
 
+/** Where etcd 3.6 is, once `buildControl` has been run. */
+export const control: string = join(homedir(), ".cache/meridian-programs/etcd-3.6/bin/etcd");
+
+const source = "packages/doors/test/etcd/support/etcd-server";
+
+/** The command that builds etcd 3.6, from the root of the repository. */
+export const buildControl: string = `go build -C ${source} -o ${control}`;
+
+/** The newest etcd here: 3.6 where it is built, else that of the system. */
+export function newestEtcd(): string {
+  return existsSync(control) ? control : "etcd";
+}
+
 /** A real etcd that runs for a test. */
 export interface RealEtcd {
   readonly address: string;
@@ -23,7 +36,7 @@ export interface RealEtcd {
 }
 
 /** Starts one member of etcd on free ports, with an empty directory. */
-export async function startEtcd(): Promise<RealEtcd> {
+export async function startEtcd(program = "etcd"): Promise<RealEtcd> {
   const directory = mkdtempSync(join(tmpdir(), "etcd-"));
   const [client, peer] = [await freePort(), await freePort()];
   const urls = { client: `http://127.0.0.1:${client}`, peer: `http://127.0.0.1:${peer}` };
@@ -37,7 +50,7 @@ export async function startEtcd(): Promise<RealEtcd> {
     "log-level": "error",
   };
   const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
-  const server = spawn("etcd", args, { stdio: "ignore" });
+  const server = spawn(program, args, { stdio: "ignore" });
   const address = `127.0.0.1:${client}`;
   for (let tries = 0; tries < 600 && !(await isHealthy(address)); tries += 1) await pause(50);
   return {
