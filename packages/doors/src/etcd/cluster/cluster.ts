@@ -12,7 +12,8 @@ export class ClusterService {
     this.#members = members;
   }
 
-  list(): object {
+  async list({ linearizable = false }: { readonly linearizable?: boolean }): Promise<object> {
+    if (linearizable) await this.#store.catchUp();
     return { header: this.#store.header(), members: this.#members.list() };
   }
 

@@ -10,9 +10,7 @@ import type { StreamCall } from "../server/call.ts";
 import { identifierOf } from "../store/identifier.ts";
 import type { Store } from "../store/store.ts";
 import type { Members } from "./members.ts";
-
-/** The etcd API version reported to clients. Some use it for feature detection. */
-export const apiVersion = "3.5.0";
+import { clusterVersion, serverVersion } from "./version.ts";
 
 /** The parts of etcd's `Maintenance` service that apply to Meridian. */
 export class MaintenanceService {
@@ -30,7 +28,9 @@ export class MaintenanceService {
     const errors = leader === "" ? ["etcdserver: no leader"] : [];
     return {
       header: this.#store.header(),
-      version: apiVersion,
+      version: serverVersion,
+      storageVersion: clusterVersion,
+      downgradeInfo: {},
       dbSize: tree.dataBytes,
       dbSizeInUse: tree.dataBytes,
       leader: leader === "" ? 0 : bitsOf(identifierOf(leader)),
@@ -61,8 +61,13 @@ export class MaintenanceService {
     await this.#store.catchUp();
     const at = numberOf(wanted);
     checkRevision(this.#store, at, this.#store.revision);
-    const hash = this.#hashAt(at === 0 ? this.#store.revision : at);
-    return { header: this.#store.header(), hash, compact_revision: this.#store.compacted || -1 };
+    const hashed = at === 0 ? this.#store.revision : at;
+    return {
+      header: this.#store.header(),
+      hash: this.#hashAt(hashed),
+      compact_revision: this.#store.compacted || -1,
+      hash_revision: hashed,
+    };
   }
 
   async moveLeader(request: { readonly targetID?: Int64 }, call: EtcdCall): Promise<object> {

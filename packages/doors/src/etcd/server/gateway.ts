@@ -25,10 +25,19 @@ import { largeBytesOf } from "./large-values.ts";
 import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
 
-/** Pages that are answered to GET, by their paths. */
-export type Pages = Readonly<
-  Record<string, () => { readonly type: string; readonly text: string }>
->;
+/** What a page says. */
+export interface PageAnswer {
+  readonly status: number;
+  /** The `content-type`. */
+  readonly type: string;
+  readonly text: string;
+}
+
+/** Answers a GET, given the query of its URL. */
+export type Page = (query: URLSearchParams) => PageAnswer | Promise<PageAnswer>;
+
+/** Pages by their paths. */
+export type Pages = Readonly<Record<string, Page>>;
 
 /** Some versions of etcd have the methods of leases below those of keys. */
 const prefix = /^\/v3(?:beta|alpha)?\/(?:kv\/(?=lease\/))?/;
@@ -112,11 +121,14 @@ export class Gateway {
   }
 
   #accept(request: http.IncomingMessage, response: http.ServerResponse): void {
-    const [path = ""] = (request.url ?? "").split("?", 1);
+    const { url = "" } = request;
+    const [path = ""] = url.split("?", 1);
     const page = this.#pages[path];
     if (page !== undefined) {
-      const { type, text: body } = page();
-      return send(response, 200, type, body);
+      const query = new URLSearchParams(url.slice(path.length));
+      return void this.#show(page, query, { request, response }).catch((error) =>
+        fail(response, error),
+      );
     }
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
     if (method === undefined) return send(response, 404, text, "404 page not found\n");
@@ -128,6 +140,17 @@ export class Gateway {
     const exchange = { request, response, method, caller, unread };
     if (stream !== undefined) return stream(new HttpStream(exchange) as never);
     this.#answer(exchange).catch((error) => fail(response, error));
+  }
+
+  async #show(
+    page: Page,
+    query: URLSearchParams,
+    exchange: Pick<Exchange, "request" | "response">,
+  ): Promise<void> {
+    const { response } = exchange;
+    if (response.socket === null) await this.#behindOthers(exchange);
+    const { status, type, text: body } = await page(query);
+    send(response, status, type, body);
   }
 
   async #answer(exchange: Exchange): Promise<void> {
@@ -151,7 +174,11 @@ export class Gateway {
    * settles if the connection ends before.
    * @throws {EtcdError} when too many wait.
    */
-  async #behindOthers({ request: { socket }, response }: Exchange): Promise<void> {
+  async #behindOthers({
+    request,
+    response,
+  }: Pick<Exchange, "request" | "response">): Promise<void> {
+    const { socket } = request;
     const waiting = (): number => this.#pipelined.get(socket) ?? 0;
     if (waiting() >= pipelinedMax) throw refusal("tooManyRequests");
     this.#pipelined.set(socket, waiting() + 1);

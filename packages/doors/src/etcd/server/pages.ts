@@ -1,17 +1,29 @@
-import { apiVersion } from "../cluster/maintenance.ts";
+import { clusterVersion, serverVersion } from "../cluster/version.ts";
 import type { Store } from "../store/store.ts";
 import type { Pages } from "./gateway.ts";
+import { probePagesOf } from "./probes.ts";
 
-const json = "application/json";
+const version = JSON.stringify({
+  etcdserver: serverVersion,
+  etcdcluster: clusterVersion,
+  storage: clusterVersion,
+});
 
 /** The pages that monitoring and clients of the gateway ask for. */
 export function pagesOf(store: Store, connections: () => number): Pages {
-  const isHealthy = (): boolean => store.node.ready;
-  const version = JSON.stringify({ etcdserver: apiVersion, etcdcluster: apiVersion });
+  const { node } = store;
   return {
-    "/version": () => ({ type: json, text: version }),
-    "/health": () => ({ type: json, text: JSON.stringify({ health: String(isHealthy()) }) }),
-    "/metrics": () => ({ type: "text/plain; version=0.0.4", text: metricsOf(store, connections) }),
+    "/version": () => ({ status: 200, type: "application/json", text: version }),
+    "/metrics": () => ({
+      status: 200,
+      type: "text/plain; version=0.0.4",
+      text: metricsOf(store, connections),
+    }),
+    ...probePagesOf({
+      hasLeader: () => node.ready,
+      isLearner: () => node.learners.includes(node.place.node),
+      catchUp: () => store.catchUp(),
+    }),
   };
 }
 
