@@ -8,7 +8,7 @@ import { Cluster } from "./support/cluster.ts";
 import { meridian, type Ended } from "./support/program.ts";
 import { Scratch } from "./support/scratch.ts";
 
-const dataBytesMax = 1024 * 1024;
+const dataBytesMax = 1536 * 1024;
 
 let scratch: Scratch;
 let cluster: Cluster;
@@ -27,12 +27,12 @@ const own = "/regions/local";
 
 test("bad paths are refused as such", async () => {
   const paths = ["a/b", `${own}/`, `${own}//a`, `${own}/./a`, `${own}/../a`, `${own}/a\u0001`];
-  const tooLong = `${own}/${"a".repeat(1_024)}`;
+  const tooLong = `${own}/${"a".repeat(32_768)}`;
   const ended = await Promise.all([...paths, tooLong].map((path) => run("set", path, "v")));
   for (const each of ended) expectRefusal(each, "BAD_PATH", 2);
 });
 
-test("data of 1 MiB is taken, one byte more is refused", async () => {
+test("data of 1.5 MiB is taken, one byte more is refused", async () => {
   const path = `${own}/large`;
   const most = new Uint8Array(dataBytesMax).fill(97);
   expect(await cluster.run(["set", path, "-", "--create"], most)).toMatchObject({ code: 0 });

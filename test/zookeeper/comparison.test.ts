@@ -39,11 +39,9 @@ describe("a documented difference excuses nothing but itself", () => {
   const get = { kind: "get", path: "/a", watch: false } as const;
   const nearMisses: Readonly<Record<string, Parameters<typeof excuse>>> = {
     "characters of paths": [{ ...get, path: "/ä" }, "code", "BAD_PATH", "NO_NODE"],
-    "bounds of paths": [{ ...get, path: `/${"n".repeat(255)}` }, "code", "NO_NODE", "BAD_PATH"],
     "size of data": [{ ...create, data: "x".repeat(2 ** 20) }, "code", "", "TOO_LARGE"],
     "bytes of a multi": [multi, "code", "NO_NODE", "TOO_LARGE"],
     "largest time to live": [{ ...create, ttlMs: 2 ** 39 }, "code", "BAD_ARGUMENTS", "NO_NODE"],
-    "size of a multi": [multi, "code", "", "TOO_LARGE"],
     "bad path in a multi": [get, "code", "BAD_ARGUMENTS", "BAD_PATH"],
     "parts behind the one that failed": [multi, "parts.0.code", "RUNTIMEINCONSISTENCY", ""],
     "Stat of the parts of a multi": [multi, "parts.0.stat", false, true],

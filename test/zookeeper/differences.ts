@@ -29,15 +29,6 @@ export const answerDifferences: readonly Difference[] = [
       pathsOf(operation).some((path) => /[\ud800-\uf8ff\ufff0-\uffff]/.test(path)),
   },
   {
-    name: "bounds of paths",
-    explains: ({ operation, field, zookeeper, meridian }) =>
-      field === "code" &&
-      zookeeper !== "BAD_PATH" &&
-      // Through a door ZooKeeper's own client sees the second, which is all that it knows.
-      (meridian === "BAD_PATH" || meridian === "BAD_ARGUMENTS") &&
-      pathsOf(operation).some((path) => isBeyondBounds(path)),
-  },
-  {
     name: "size of data",
     explains: ({ operation, field, zookeeper, meridian }) =>
       field === "code" &&
@@ -63,15 +54,6 @@ export const answerDifferences: readonly Difference[] = [
       meridian === "NO_NODE" &&
       operation.kind === "create" &&
       operation.ttlMs >= 2 ** 40,
-  },
-  {
-    name: "size of a multi",
-    explains: ({ operation, field, zookeeper, meridian }) =>
-      field === "code" &&
-      zookeeper === "" &&
-      meridian === "TOO_LARGE" &&
-      operation.kind === "multi" &&
-      operation.parts.length > 128,
   },
   {
     name: "bad path in a multi",
@@ -167,11 +149,4 @@ function pathsOf(operation: Operation): readonly string[] {
 /** ZooKeeper's request for such a create is the one from before it told Stats. */
 function isPlain(mode: Mode): boolean {
   return mode !== "container" && !mode.startsWith("ttl");
-}
-
-/** Beyond Meridian's bounds wherever the script lies. */
-function isBeyondBounds(path: string): boolean {
-  const components = path.split("/").slice(1);
-  const isLong = components.some((component) => Buffer.byteLength(component) > 255);
-  return isLong || components.length > 30 || Buffer.byteLength(path) > 1_000;
 }

@@ -72,7 +72,10 @@ test(`so they do with three server processes (seed ${seed})`, async (context) =>
 test(`so they do by ZooKeeper's own client through a door (seed ${seed})`, async (context) => {
   context.skip(!hasZookeeper, `needs ZooKeeper: ${zookeeperInstallation}`);
   const how = { cluster: "real", through: "door" } as const;
-  const { mismatches } = await outcome("--door", how, { operations: doorOperations });
+  const { mismatches } = await outcome("--door", how, {
+    operations: doorOperations,
+    isForDoor: true,
+  });
   expect(mismatches).toEqual([]);
 });
 

@@ -62,7 +62,13 @@ async function runOne(seed: number): Promise<boolean> {
   const snapshotEntries = values.snapshots ? 200 : undefined;
   // The client always says goodbye.
   const abandons = values.client ? 0 : Number(values.abandons);
-  const script = scriptOf({ seed, operations, abandons, watches: !values.snapshots });
+  const script = scriptOf({
+    seed,
+    operations,
+    abandons,
+    watches: !values.snapshots,
+    isForDoor: values.door,
+  });
   await using scratch = new Scratch("zookeeper");
   const cluster = values.real ? "real" : "emulated";
   const through = values.door ? "door" : values.client ? "client" : "protocol";

@@ -11,6 +11,8 @@ export interface ScriptOptions {
   readonly abandons: number;
   /** Whether sessions watch. Default true. */
   readonly watches?: boolean;
+  /** Whether it goes through a door, which takes less data than the tree. Default false. */
+  readonly isForDoor?: boolean;
 }
 
 const sessionsMin = 3;
@@ -21,13 +23,11 @@ const shortTimeoutMs = 5_000;
 const burstMax = 8;
 const hourMs = 3_600_000;
 const largeBytesMax = 900_000;
-/** Beyond Meridian's bound. */
-const tooLarge = "x".repeat(2 ** 20 + 1);
 
 /** A random script: few sessions and few paths, which are in each other's way all the time. */
 export function scriptOf(options: ScriptOptions): readonly Step[] {
-  const { seed, operations, abandons, watches = true } = options;
-  const writer = new ScriptWriter(randomOf(seed), watches);
+  const { seed, operations, abandons, watches = true, isForDoor = false } = options;
+  const writer = new ScriptWriter(randomOf(seed), watches, (isForDoor ? 1 : 2) * 2 ** 20);
   const between = Math.ceil(operations / (abandons + 1));
   while (writer.operations < operations) {
     writer.step();
@@ -45,12 +45,15 @@ class ScriptWriter {
   readonly #random: () => number;
   /** Whether sessions watch. */
   readonly #watch: boolean;
+  /** Data beyond Meridian's bounds. */
+  readonly #tooLarge: string;
   readonly #open: string[] = [];
   /** Operations that left a watch, by session. */
   readonly #watches = new Map<string, number[]>();
   #sessions = 0;
 
-  constructor(random: () => number, watches: boolean) {
+  constructor(random: () => number, watches: boolean, bytesMax: number) {
+    this.#tooLarge = "x".repeat(bytesMax + 1);
     this.#random = random;
     this.#watch = watches;
     for (let count = 0; count < sessionsMin; count += 1) this.#opens(sessionTimeoutMs);
@@ -78,7 +81,7 @@ class ScriptWriter {
     const large = "/large";
     bursts(
       { ...create, mode: "persistent", path: large },
-      { kind: "set", path: large, data: tooLarge, version: -1 },
+      { kind: "set", path: large, data: this.#tooLarge, version: -1 },
       { kind: "delete", path: large, version: -1 },
     );
     // More children than the client asks for at a time.
@@ -233,7 +236,7 @@ class ScriptWriter {
       () => ({
         kind: "multi",
         parts: [
-          { kind: "set", path: "/", data: tooLarge, version: -1 },
+          { kind: "set", path: "/", data: this.#tooLarge, version: -1 },
           { kind: "delete", path: missing, version: -1 },
         ],
       }),
@@ -315,7 +318,7 @@ const modes: readonly Mode[] = [
 /** Texts that are no paths. */
 const badPaths = ["", "a", "/a/", "/a//b", "//a", "/.", "/a/./b", "/a/..", "/a\u0001", "/a\u0000b"];
 
-/** What one side takes for a path and the other does not. Nothing is ever made there. */
+/** Paths that only one side takes, and long ones. Nothing is ever made there. */
 const foreignPaths = [
   "/missing-😀",
   "/missing-\ue000",

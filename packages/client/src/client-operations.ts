@@ -60,7 +60,6 @@ import { Streams } from "./watch/open-streams.ts";
 import { traced } from "./tracing.ts";
 import type { Watch, WatchOptions } from "./watch/watch.ts";
 
-const multiMax = 128;
 /** Children that one request asks for when all are wanted. The server may return fewer. */
 const pageMax = 1_000;
 
@@ -138,7 +137,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Executes several writes of one cluster, at most 128, all or nothing.
+   * Executes several writes of one cluster, all or nothing.
    * @throws {MultiError} with the code of the part that failed; BAD_ARGUMENTS when the paths belong
    * to several clusters.
    */
@@ -147,10 +146,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     options: OperationOptions = {},
   ): Promise<MultiDone> {
     const [first] = operations;
-    if (first === undefined || operations.length > multiMax) {
-      const code = first === undefined ? "BAD_ARGUMENTS" : "TOO_LARGE";
-      throw new MeridianError(code, `a multi has 1 to ${multiMax} parts`);
-    }
+    if (first === undefined) throw new MeridianError("BAD_ARGUMENTS", "a multi needs a part");
     const { router } = this.#context;
     const owner = router.ownerOf(first.path);
     const foreign = operations.find(({ path }) => router.ownerOf(path) !== owner);

@@ -1,6 +1,7 @@
 import type { AccessEntry, Meridian, MultiOperation } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
+import { dataBytesMax } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { setAccessLists } from "./access-lists.ts";
@@ -36,7 +37,6 @@ const partsMax = 120;
 /** Maximum descendants of a node whose value is removed. They are rewritten in one multi. */
 const vacatedMax = 40;
 const bytesMax = 900_000;
-const dataBytesMax = 1 << 20;
 const raceCodes = ["BAD_VERSION", "NODE_EXISTS", "NO_NODE", "NOT_EMPTY"];
 const changedByOthers = "was changed here by others; --overwrite replaces it";
 
@@ -298,7 +298,7 @@ export class Mirror implements AsyncDisposable {
       return [];
     }
     if (data.byteLength > dataBytesMax) {
-      this.#keep(path, `has ${data.byteLength} bytes; 1 MiB is the most`);
+      this.#keep(path, `has ${data.byteLength} bytes; ${dataBytesMax} are the most`);
       return [];
     }
     if (node?.isEphemeral === true || this.#isForeign(path)) {

@@ -1,7 +1,7 @@
 import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
 import type { SourceNode } from "@meridian/connectors";
-import { isWithin, validatePath } from "@meridian/tree";
+import { dataBytesMax, isWithin, validatePath } from "@meridian/tree";
 
 import { type Move, sourceEvents } from "./move.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
@@ -23,7 +23,6 @@ export interface Survey {
   readonly pauseMs: number;
 }
 
-const dataBytesMax = 1 << 20;
 /** Server memory overhead per node, excluding its data. */
 const nodeBytes = 400;
 /** Minimum cutover downtime: the quiet period plus overhead, excluding reading the source. */
@@ -41,7 +40,7 @@ export async function survey(meridian: Meridian, move: Move): Promise<Survey> {
     const reason =
       validatePath(path) ??
       (data.byteLength > dataBytesMax
-        ? `it has ${data.byteLength} bytes; 1 MiB is the most`
+        ? `it has ${data.byteLength} bytes; ${dataBytesMax} are the most`
         : present !== undefined && present !== digestOf(data)
           ? "there is another node in its place: --overwrite replaces it"
           : undefined);

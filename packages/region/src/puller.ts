@@ -8,7 +8,7 @@ import {
   type OpenFollow,
   type TracedChange,
 } from "@meridian/serving";
-import { type Lacking, type Position, zonesPath } from "@meridian/tree";
+import { hasLongPath, type Lacking, type Position, zonesPath } from "@meridian/tree";
 import { Command, type IChange, type ISeedRemote, type ITransaction } from "@meridian/wire";
 
 /** What a puller needs. */
@@ -305,7 +305,8 @@ export class Puller {
     const to = seed.last ? seed.index : 0;
     const replaces = this.#options.replaces && this.#copiedAt === Infinity;
     const seedRemote = this.#readable(replaces ? { ...seed, replaces } : seed);
-    if (!this.#propose({ seedRemote }, to, costBytes) || !seed.last) return;
+    if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes) || !seed.last)
+      return;
     if (replaces) this.#copiedAt = this.#unapplied.at(-1)?.logIndex ?? Infinity;
     this.#seeding = false;
     this.#proposed = { index: seed.index, incarnation: seed.incarnation };
@@ -348,7 +349,8 @@ export class Puller {
       ? transactions.map((each) => ({ ...each, changes: withoutNull(each.changes) }))
       : transactions;
     const applyRemote = { origin, incarnation, from, to, transactions: readable };
-    if (!this.#propose({ applyRemote }, to, costBytes)) return;
+    const large = transactions.some(({ changes }) => hasLongPath(changes));
+    if (!this.#propose({ applyRemote, large }, to, costBytes)) return;
     this.#proposed = { index: to, incarnation };
     replica.traced?.arrived(this.#unapplied.at(-1)?.logIndex ?? 0, traces);
   }
@@ -358,7 +360,11 @@ export class Puller {
     to: number,
     costBytes: number,
   ): boolean {
-    const { replica, clock } = this.#options;
+    const { replica, clock, lacking } = this.#options;
+    if (operation.large === true && lacking().has("sizes")) {
+      this.#follower.restart("a path is too long for members of an earlier release: upgrade them");
+      return false;
+    }
     const timeMs = Math.floor(clock.wallMs());
     const logIndex = replica.proposeBytes(Command.encode({ timeMs, ...operation }));
     if (logIndex === undefined) {

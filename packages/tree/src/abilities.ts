@@ -1,4 +1,5 @@
 import { accessPath } from "./access/access-table.ts";
+import { exceedsFirstBounds } from "./bounds.ts";
 import type { Command, NodeOperation, Operation } from "./command.ts";
 import { utf8Text } from "@meridian/merge";
 import { absencesPath } from "./zones/absences.ts";
@@ -23,6 +24,7 @@ export const abilities = [
   "policies",
   "provisional",
   "quotas",
+  "sizes",
   "values",
 ] as const;
 
@@ -57,7 +59,8 @@ const needs: Readonly<Record<Operation["kind"], Ability | undefined>> = {
 /** The ability among `lacking` that an operation needs; undefined: it may be written now. */
 export function lackingFor(operation: Operation, lacking: Lacking): Ability | undefined {
   if (lacking.size === 0) return undefined;
-  return neededBy(operation).find((ability) => lacking.has(ability));
+  const needed = neededBy(operation).find((ability) => lacking.has(ability));
+  return needed ?? (lacking.has("sizes") && exceedsFirstBounds(operation) ? "sizes" : undefined);
 }
 
 /**
@@ -70,10 +73,12 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   const operation = lacking.has("null-data") ? withoutNull(given, !lacking.has("access")) : given;
   // Without access lists no node asks who issued a command.
   const issuer = identities === undefined || lacking.has("access") ? {} : { identities };
-  if (operation.kind !== "multi" || !lacking.has("quotas"))
-    return { ...rest, ...issuer, operation };
+  // What is too large for some members is refused by all.
+  const isRefused = lacking.has("sizes") && exceedsFirstBounds(operation);
+  const issued = { ...rest, ...issuer, ...(isRefused && { hasFirstBounds: true }) };
+  if (operation.kind !== "multi" || !lacking.has("quotas")) return { ...issued, operation };
   // Earlier releases compare each part of a multi with the quotas, not their sum.
-  return { ...rest, ...issuer, operation: { kind: "multi", operations: operation.operations } };
+  return { ...issued, operation: { kind: "multi", operations: operation.operations } };
 }
 
 /** Nodes whose data rules the cluster. Earlier releases take them for ordinary ones. */

@@ -27,6 +27,8 @@ export interface Command {
   readonly identities?: readonly string[];
   /** Wall clock of the server that took it. Feeds ctime, mtime and the hybrid logical clock. */
   readonly timeMs: number;
+  /** A release without the ability `sizes` wrote the command: its bounds apply. Default false. */
+  readonly hasFirstBounds?: boolean;
   readonly operation: Operation;
 }
 

@@ -34,6 +34,7 @@ export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
 export type { HistoryRead, LastMerge } from "./history/history.ts";
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
+export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";
 export { isWithin, joinPath, nameOf, parentOf, validatePath } from "./nodes/path.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";
 export { receiptOf } from "./provisional/provisional-commands.ts";

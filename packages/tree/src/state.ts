@@ -21,11 +21,7 @@ import { mayBeHere } from "./zones/eviction.ts";
 import { globalCluster, ZoneTable } from "./zones/zone-table.ts";
 
 /** Bounds of a tree. */
-export interface TreeLimits extends HistoryLimits, JournalLimits {
-  readonly multiOperationsMax: number;
-  /** Largest sum of the paths and data of a multi. */
-  readonly multiBytesMax: number;
-}
+export type TreeLimits = HistoryLimits & JournalLimits;
 
 /** Default bounds. */
 const treeLimits: TreeLimits = {
@@ -33,8 +29,6 @@ const treeLimits: TreeLimits = {
   historyBytesMax: 12 * 1024 * 1024,
   journalEntriesMax: 50_000,
   journalBytesMax: 32 * 1024 * 1024,
-  multiOperationsMax: 128,
-  multiBytesMax: 1024 * 1024,
 };
 /**
  * Less memory suffices with an archive: it holds the rest, and reading from it takes little longer.

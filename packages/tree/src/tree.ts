@@ -2,6 +2,7 @@ import { concurrentValues, type ReplicatedValue, type Version } from "@meridian/
 import type { AccessRules } from "./access/access-rules.ts";
 import { rulesInForce } from "./access/rules-in-force.ts";
 import type { Absence } from "./zones/absences.ts";
+import { bounds } from "./bounds.ts";
 import type { Change, Position, Transaction } from "./change.ts";
 import type { Command, Operation } from "./command.ts";
 import { type Failure, failed, type Refused } from "./failure.ts";
@@ -40,6 +41,7 @@ import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
 import { State, type TreeLimits, unchanged } from "./state.ts";
 import type { AccessList } from "./nodes/access-list.ts";
+import { countBelow } from "./nodes/subtree-walk.ts";
 import type { Stat } from "./nodes/stat.ts";
 import type { Ownership, Zone } from "./zones/zone.ts";
 import type { EdgeCopies } from "./zones/edge-policy.ts";
@@ -300,7 +302,8 @@ export class Tree {
    * that number.
    */
   countBelow(path: string): number | undefined {
-    return this.#state.nodes.get(path)?.countBelow();
+    const node = this.#state.nodes.get(path);
+    return node && countBelow(node);
   }
 
   /** Who may do what, or undefined if every caller may do everything. */
@@ -368,8 +371,8 @@ export class Tree {
 
   /** The refusal of a client's write that is too large for any tree, or undefined if it is not. */
   refuseSize(operation: Operation): Failure | undefined {
-    if (operation.kind === "multi") return refuseSizeOf(this.#state, operation.operations);
-    return "data" in operation ? refuseSizeOfData(operation.data) : undefined;
+    if (operation.kind === "multi") return refuseSizeOf(this.#state, operation.operations, bounds);
+    return "data" in operation ? refuseSizeOfData(operation.data, bounds) : undefined;
   }
 
   /**
@@ -676,9 +679,9 @@ export class Tree {
       case "reap":
         return reap(state, index, timeMs, operation.paths);
       case "apply-remote":
-        return applyRemote(state, index, timeMs, operation);
+        return applyRemote(state, index, command, operation);
       case "seed-remote":
-        return seedRemote(state, index, timeMs, operation);
+        return seedRemote(state, index, command, operation);
     }
   }
 

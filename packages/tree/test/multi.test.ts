@@ -89,16 +89,6 @@ test("an empty multi succeeds", () => {
   expect(new Cluster("global").multi([]).result).toEqual({ kind: "multi", parts: [] });
 });
 
-test("a multi has at most 128 parts and 1 MiB", () => {
-  const tree = new Cluster("global");
-  const parts = Array.from({ length: 129 }, (_, at) => create(`/global/${at}`));
-  expect(codeOf(tree.multi(parts))).toBe("TOO_LARGE");
-  expect(codeOf(tree.multi(parts.slice(1)))).toBe("");
-  const half = { ...create("/global/x"), data: new Uint8Array(512 * 1024) };
-  expect(codeOf(tree.multi([half, { ...half, path: "/global/y" }]))).toBe("TOO_LARGE");
-  expect(tree.tree.get("/global/x")).toBeUndefined();
-});
-
 test("a multi that spans clusters is refused as a whole with the other owner's name", () => {
   const tree = new Cluster("global");
   const { result } = tree.multi([create("/global/a"), create("/regions/eu/a")]);

@@ -84,9 +84,9 @@ test("create needs a time to live for TTL modes, and refuses it for others", () 
   expect(codeOf(tree.create("/global/a", "", { mode: "ttl", ttlMs: 5 }))).toBe("");
 });
 
-test("create accepts data of 1 MiB and refuses a byte more", () => {
+test("create accepts data of 1.5 MiB and refuses a byte more", () => {
   const tree = cluster();
-  const max = 1024 * 1024;
+  const max = 1536 * 1024;
   const big = { ...create("/global/a"), data: new Uint8Array(max + 1) };
   expect(codeOf(tree.apply(big))).toBe("TOO_LARGE");
   expect(codeOf(tree.apply({ ...big, data: new Uint8Array(max) }))).toBe("");

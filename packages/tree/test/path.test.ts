@@ -78,9 +78,6 @@ test.each([
   ["/\ud83d/\ude00", "a pair with a slash in between"],
   ["/\ude00\ud83d", "a pair the wrong way round"],
   ["/\ufffd", "what lossy decoding leaves"],
-  [`/${"a/".repeat(32)}a`, "33 components"],
-  [`/${"x".repeat(256)}`, "256 bytes in a component"],
-  [`/${"é".repeat(128)}`, "256 bytes in a component"],
 ])("a path is refused %j: %s", (path, _why) => {
   expect(validatePath(path)).toBeTypeOf("string");
   const tree = new Cluster("global");
@@ -91,28 +88,23 @@ test.each([
   expect(codeOf(tree.multi([check]))).toBe("BAD_PATH");
 });
 
-test("a path is refused above 1,024 bytes, whatever its characters", () => {
-  for (const count of [1_023, 1_024, 1_025, 1_026]) {
+test("a path is refused above 32 KiB, whatever its characters", () => {
+  for (const count of [32_767, 32_768, 32_769, 32_770]) {
     const path = pathOfBytes(count);
     expect(Buffer.byteLength(path)).toBe(count);
-    expect(validatePath(path) === undefined).toBe(count <= 1_024);
+    expect(validatePath(path) === undefined).toBe(count <= 32_768);
   }
-  expect(validatePath(`/${"𝒳".repeat(63)}xyz`)).toBeUndefined();
-  expect(validatePath(`/${"𝒳".repeat(64)}`)).toBeTypeOf("string");
-  expect(validatePath(`/${"中".repeat(85)}`)).toBeUndefined();
-  expect(validatePath(`/${"中".repeat(85)}x`)).toBeTypeOf("string");
-});
-
-test("a path is accepted with up to 32 components and 255 bytes each", () => {
-  expect(validatePath(`/${"a/".repeat(31)}a`)).toBeUndefined();
-  expect(validatePath(`/${"x".repeat(255)}`)).toBeUndefined();
+  expect(validatePath(`/${"𝒳".repeat(8_191)}xyz`)).toBeUndefined();
+  expect(validatePath(`/${"𝒳".repeat(8_192)}`)).toBeTypeOf("string");
+  expect(validatePath(`/${"中".repeat(10_922)}x`)).toBeUndefined();
+  expect(validatePath(`/${"中".repeat(10_922)}xy`)).toBeTypeOf("string");
 });
 
 test("a path is refused if the digits of a sequential node make it too long", () => {
   const tree = new Cluster("global");
   const mode = "persistent-sequential";
-  expect(codeOf(tree.create(`/global/${"x".repeat(246)}`, "", { mode }))).toBe("BAD_PATH");
-  expect(codeOf(tree.create(`/global/${"x".repeat(245)}`, "", { mode }))).toBe("");
+  expect(codeOf(tree.create(`/global/${"x".repeat(32_751)}`, "", { mode }))).toBe("BAD_PATH");
+  expect(codeOf(tree.create(`/global/${"x".repeat(32_750)}`, "", { mode }))).toBe("");
 });
 
 test("a path is refused with a short message, however long the path is", () => {
@@ -177,12 +169,8 @@ test("tree order puts each node before its subtree and siblings by code units", 
 function isValid(path: string): boolean {
   if (path === "/") return true;
   const bytes = (part: string): number => new TextEncoder().encode(part).byteLength;
-  if (!path.startsWith("/") || /\p{Cs}/u.test(path) || bytes(path) > 1_024) return false;
+  if (!path.startsWith("/") || /\p{Cs}/u.test(path) || bytes(path) > 32_768) return false;
   const parts = path.slice(1).split("/");
   const bad = /[\p{Cc}\ufffd]/u;
-  return (
-    parts.length <= 32 &&
-    parts.every((part) => part !== "" && part !== "." && part !== ".." && bytes(part) <= 255) &&
-    !bad.test(path)
-  );
+  return parts.every((part) => part !== "" && part !== "." && part !== "..") && !bad.test(path);
 }

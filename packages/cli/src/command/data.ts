@@ -123,7 +123,7 @@ function addMulti(program: Command): void {
     .addHelpText(
       "after",
       `
-Operations, all of one cluster, at most 128:
+Operations, all of one cluster:
   create PATH [DATA] [--sequential --parents --ephemeral --container --ttl MS]
   set PATH DATA [--version N]
   delete PATH [--version N]

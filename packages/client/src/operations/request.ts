@@ -105,8 +105,11 @@ export function requestBytes(request: IRequest): number {
   if (multi === undefined) return 512;
   let bytes = 64;
   for (const part of multi.operations) {
-    const { path, data } = part.create ?? part.set ?? { path: "", data: undefined };
-    bytes += path.length + (data?.byteLength ?? 0) + 128;
+    const { path = "" } = part.create ?? part.set ?? part.delete ?? part.check ?? {};
+    bytes += 24 + Buffer.byteLength(path) + ((part.create ?? part.set)?.data.byteLength ?? 0);
+    for (const { scheme, id } of part.create?.access?.entries ?? []) {
+      bytes += 16 + scheme.length + Buffer.byteLength(id);
+    }
   }
   return bytes;
 }

@@ -61,6 +61,20 @@ test("every key has a path of its own, and comes back from it as it was", () => 
   }
 });
 
+test("a key of 8 KiB has a path of few components, whatever its bytes", () => {
+  const long = ["/", "/a", "a/", "\0/", "\x01\xff", "-", "%."].map((unit) => unit.repeat(8_192));
+  for (const one of long.map((all) => all.slice(0, 8_192))) {
+    const path = pathOf(root, one);
+    expect(validatePath(path)).toBeUndefined();
+    expect(path.split("/").length).toBeLessThan(40);
+    expect(keyAt(root, path)).toBe(one);
+  }
+  const stem = "/d".repeat(32);
+  expect(pathOf("/", `${stem}/a`)).toBe(`${stem}/a`);
+  expect(pathOf("/", `${stem}/a/b`)).toBe(`${stem}/%a%2Fb`);
+  expect([keyAt("/", `${stem}/a/b`), keyAt("/", "/d/%a%2Fb")]).toEqual([undefined, undefined]);
+});
+
 test("nodes that no key stands for have none", () => {
   for (const path of ["~", "%41", "a/%b", "%!/x", "~/%"]) {
     expect(keyAt(root, `${root}/${path}`)).toBeUndefined();

@@ -9,9 +9,11 @@ const part = fc.oneof(
   { weight: 5, arbitrary: fc.constantFrom("a", "a-b", "a.c", "b", "a0", "a-", "ab", "c d") },
   fc.constantFrom("", ".", "~", "%", "é", "😀", "\uffee", "a\uffee", "a😀", "a\0", "\x7f"),
 );
+/** Keys end above, at and below the segment from which the rest is one name. */
+const stem = fc.constantFrom("", "", "/d".repeat(31), "d/".repeat(31));
 const text = fc
-  .array(part, { minLength: 1, maxLength: 4 })
-  .map((parts) => keyOf(Buffer.from(parts.join("/"))));
+  .tuple(stem, fc.array(part, { minLength: 1, maxLength: 4 }))
+  .map(([start, parts]) => keyOf(Buffer.from(start + parts.join("/"))));
 const key = fc.oneof({ weight: 4, arbitrary: text }, fc.uint8Array({ maxLength: 3 }).map(keyOf));
 const keys = fc.uniqueArray(
   key.filter((one) => one !== ""),

@@ -1,5 +1,6 @@
 import { type Clock, encodeCommand, type OfferedWrite, type WriteOutcome } from "@meridian/serving";
 import {
+  type Lacking,
   lossId,
   type Operation,
   type Result,
@@ -23,6 +24,8 @@ export interface AdoptingCluster {
   readonly clock: Clock;
   readonly random: () => number;
   readonly submit: (write: OfferedWrite) => boolean;
+  /** What some member of the cluster cannot read yet. */
+  readonly lacking: () => Lacking;
 }
 
 type Failure = Extract<Result, { kind: "failed" }>;
@@ -125,19 +128,22 @@ export async function recordLosses(
 }
 
 async function propose(
-  { clock, random, submit }: AdoptingCluster,
+  { clock, random, submit, lacking }: AdoptingCluster,
   operation: Operation,
 ): Promise<Failure | undefined> {
   // The sequence number distinguishes pending writes that have no session.
   const sequence = 1 + Math.floor(random() * 2 ** 52);
-  const bytes = encodeCommand({
-    session: 0,
-    sequence,
-    acknowledged: 0,
-    timeMs: Math.floor(clock.wallMs()),
-    identities,
-    operation,
-  });
+  const bytes = encodeCommand(
+    {
+      session: 0,
+      sequence,
+      acknowledged: 0,
+      timeMs: Math.floor(clock.wallMs()),
+      identities,
+      operation,
+    },
+    lacking(),
+  );
   const outcome = await new Promise<WriteOutcome>((done) => {
     const deadlineAtMs = clock.nowMs() + deadlineMs;
     const offered = { session: 0, sequence, bytes, deadlineAtMs, repeatable: false, done };

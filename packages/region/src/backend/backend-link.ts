@@ -245,12 +245,14 @@ export class BackendLink {
   }
 
   async #adopt(nodes: readonly Adopted[]): Promise<void> {
-    const { clock, random, submit, tree, backend } = this.#options;
+    const { clock, random, submit, lacking, tree, backend } = this.#options;
     // Delete leaves first. Create parents first, so that each gets its data before its children.
     const gone = nodes.filter(({ data }) => data === undefined).sort(byPath);
     const present = nodes.filter(({ data }) => data !== undefined).sort(byPath);
     const ordered = [...gone.toReversed(), ...present];
-    await adopt({ clock, random, submit }, ordered, (path, reason) => this.#keep(path, reason));
+    await adopt({ clock, random, submit, lacking }, ordered, (path, reason) =>
+      this.#keep(path, reason),
+    );
     for (const { path, data } of nodes) {
       const theirs = data === undefined ? undefined : { path, data, revision: 0 };
       if (isSame(ownNode(tree(), backend, path), theirs)) this.#ours.delete(path);

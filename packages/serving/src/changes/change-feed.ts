@@ -26,6 +26,7 @@ import { ChangePacker, type FrameContent } from "./change-packer.ts";
 import { type Clock, inStep, inTurn } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { edgeOf, withinEdge } from "./edge-filter.ts";
+import { OversizedChanges } from "./oversized-changes.ts";
 import { Popularity } from "./popularity.ts";
 import { nextOf, seedFrames } from "./seed-frames.ts";
 import { StreamAccess } from "./stream-access.ts";
@@ -95,6 +96,8 @@ export class ChangeFeed {
   readonly #cancel: () => void;
   /** Encodes frames once for all consumers. */
   readonly packer: ChangePacker;
+  /** Transactions that a snapshot has to replace. */
+  readonly oversized: OversizedChanges = new OversizedChanges();
   /** Records refused streams; undefined when nothing keeps them. */
   readonly audit: CallAudit | undefined;
 
@@ -372,7 +375,8 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const from = open.from?.index ?? 0;
     if (this.#turnsAway(open, position) || !this.#mayEnter(access)) return;
     if (from > 0 && open.from?.incarnation !== incarnation) return this.#fork(open);
-    const compacted = from === 0 || !tree.reaches(from) || this.#lacks(open, from);
+    const isCutOff = this.#feed.oversized.follows({ open, identities: access.identities }, from);
+    const compacted = from === 0 || !tree.reaches(from) || this.#lacks(open, from) || isCutOff;
     const outcome = compacted ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
     this.#cursor = compacted ? tree.appliedIndex : from;
     this.#stream.send({ opened: { outcome, position, popular: this.#popular(open) } });
@@ -511,8 +515,8 @@ class Consumer implements FrameHandler<IFollowFrame> {
 
   /**
    * Transactions for one frame, from at most one part of the history. Costs nothing if no change
-   * passes the filter; undefined if the history is compacted. All transactions of one local index
-   * stay together, because a cursor cannot lie between them.
+   * passes the filter; undefined if the consumer needs a snapshot. All transactions of one local
+   * index stay together, because a cursor cannot lie between them.
    */
   #nextTransactions(access: StreamAccess): NextTransactions | Refusal | undefined {
     const from = this.#cursor;
@@ -544,7 +548,10 @@ class Consumer implements FrameHandler<IFollowFrame> {
     }
     this.#cursor = isAll ? this.#member.tree.appliedIndex : read;
     if (costBytes === 0) return { content: {}, costBytes, traces: [] };
-    const { packer } = this.#feed;
+    const { packer, oversized } = this.#feed;
+    const following = this.#open && { open: this.#open, identities: access.identities };
+    const end = { costBytes, index: indexes.at(-1) ?? read };
+    if (following && oversized.detect(following, transactions, end)) return undefined;
     const content = isShared
       ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)
       : packer.unshared(transactions);

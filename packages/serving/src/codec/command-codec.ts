@@ -1,6 +1,7 @@
 import { dataOf, nullData } from "@meridian/merge";
 import {
   type Command,
+  exceedsFirstBounds,
   type Lacking,
   type NodeOperation,
   type Operation,
@@ -39,8 +40,9 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const command = lacking === undefined ? given : readableBy(given, lacking);
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;
   const { identities } = command;
-  if (isLarge(operation)) {
-    const issued = { session, sequence, acknowledged, timeMs, attachment, identities };
+  const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
+  if (large || isLarge(operation)) {
+    const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
     return Buffer.concat(CommandMessage.encodeParts({ ...issued, ...encodeOperation(operation) }));
   }
   // The most frequent command has its own branch, because spreading costs more than all the rest.
@@ -77,7 +79,9 @@ export function decodeCommand(bytes: Uint8Array): Command {
     throw new Error("the log holds a command that this version does not know: upgrade this member");
   }
   const { session, sequence, acknowledged, timeMs, attachment, identities } = message;
-  return { session, sequence, acknowledged, timeMs, attachment, identities, operation };
+  const command = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
+  const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
+  return hasFirstBounds ? { ...command, hasFirstBounds } : command;
 }
 
 /** The write that a client's request asks for; undefined if it is a read or of an unknown kind. */

@@ -3,7 +3,13 @@ import type { Sighting } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ResumeFilter } from "./resume-filter.ts";
 import type { WatchAccess } from "./watch-access.ts";
-import { eventsOf, positionOf, reachedBy, type WatchSubject } from "./watch-events.ts";
+import {
+  type ChangeChoice,
+  eventsOf,
+  positionOf,
+  reachedBy,
+  type WatchSubject,
+} from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
 
 /** Receives the reports of watches. */
@@ -38,10 +44,10 @@ export function reportOf(
   subject: WatchSubject,
   transaction: Transaction,
   tree: Tree,
+  choice: ChangeChoice = {},
   backTo: readonly Position[] = [],
-  isHidden?: (node: Sighting) => boolean,
 ): WatchReport | undefined {
-  const events = eventsOf(subject, transaction, isHidden);
+  const events = eventsOf(subject, transaction, choice);
   if (events.length === 0) return undefined;
   const reached = reachedBy(transaction, tree);
   const others = backTo.filter(({ cluster }) => reached.every((at) => at.cluster !== cluster));
@@ -50,20 +56,22 @@ export function reportOf(
 
 /**
  * The report of a transaction for a watch that may have seen it elsewhere; undefined if it has no
- * news. With `skips`, the transaction has nodes that the caller may not see.
+ * news. With `skips`, the transaction has nodes that the caller may not see. `places`: see
+ * `ChangeChoice`.
  */
 export function newsOf(
   watch: RegisteredWatch,
   transaction: Transaction,
   tree: Tree,
   skips: boolean,
+  places?: readonly number[],
 ): WatchReport | undefined {
   const { seen, sink } = watch;
   const isHidden = skips ? (node: Sighting) => sink.access.hides(watch, node) : undefined;
-  if (seen === undefined) return reportOf(watch, transaction, tree, [], isHidden);
+  if (seen === undefined) return reportOf(watch, transaction, tree, { places, isHidden });
   const news = seen.newsOf(transaction, tree);
   const back = news === undefined ? [] : seen.backTo(news.changes);
-  const report = news === undefined ? undefined : reportOf(watch, news, tree, back, isHidden);
+  const report = news === undefined ? undefined : reportOf(watch, news, tree, { isHidden }, back);
   seen.pass(transaction, news?.changes ?? [], report !== undefined, tree);
   return report;
 }

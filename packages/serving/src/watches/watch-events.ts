@@ -46,18 +46,25 @@ export function reachedBy(transaction: Transaction, tree: Tree): readonly Positi
   return isReached ? [position] : [];
 }
 
-/**
- * Events of a watch in one transaction, without those of nodes for which `isHidden` holds. A
- * one-shot watch fires for the first change only.
- */
+/** The changes of a transaction that can be events. */
+export interface ChangeChoice {
+  /** Their places, in ascending order. Default: all. */
+  readonly places?: readonly number[] | undefined;
+  /** Leaves out the changes of some nodes. Default: of none. */
+  readonly isHidden?: ((node: Sighting) => boolean) | undefined;
+}
+
+/** Events of a watch in one transaction. A one-shot watch fires for the first change only. */
 export function eventsOf(
   subject: WatchSubject,
   transaction: Transaction,
-  isHidden?: (node: Sighting) => boolean,
+  { places, isHidden }: ChangeChoice = {},
 ): readonly Encodable<IWatchEvent>[] {
   const events: Encodable<IWatchEvent>[] = [];
   const position = positionOf(transaction);
-  for (const [place, change] of transaction.changes.entries()) {
+  for (const place of places ?? transaction.changes.keys()) {
+    const change = transaction.changes[place];
+    if (change === undefined) break;
     const kind = kindFor(subject, change);
     if (kind === undefined || isOnlyOfAccess(change, transaction.index)) continue;
     if (isHidden?.(kind === EventKind.CHILDREN ? subject : change) === true) continue;

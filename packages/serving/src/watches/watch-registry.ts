@@ -28,6 +28,8 @@ interface Group extends WatchSubject {
 export class WatchRegistry {
   readonly #exact = new Map<string, Group[]>();
   readonly #recursive = new Map<string, Group[]>();
+  /** Lengths of the paths that recursive watches have had. No other ancestor is looked up. */
+  readonly #recursiveLengths = new Set<number>();
   #size = 0;
 
   /** Number of live watches. */
@@ -65,20 +67,28 @@ export class WatchRegistry {
   notify(transaction: Transaction, tree: Tree): void {
     if (this.#size === 0) return;
     let isOpen: boolean | undefined;
-    for (const group of this.#concerned(transaction.changes)) {
-      isOpen ??= isOpenToAll(tree, transaction.changes);
-      const shared = reportOf(group, transaction, tree);
+    const { changes } = transaction;
+    for (const [group, places] of this.#concerned(changes)) {
+      isOpen ??= isOpenToAll(tree, changes);
+      const shared = reportOf(group, transaction, tree, { places });
       if (shared === undefined && isOpen) continue;
+      const own = isOpen
+        ? transaction
+        : { ...transaction, changes: places.flatMap((at) => changes[at] ?? []) };
       // One-shot watches leave the group during the loop.
       for (const watch of group.watches.slice()) {
-        const skips = !isOpen && watch.sink.access.screen(watch, transaction);
+        const skips = !isOpen && watch.sink.access.screen(watch, own);
         if (typeof skips === "object") {
           watch.sink.fail(watch, skips);
           continue;
         }
         const isShared = watch.seen === undefined && !skips;
-        const report = isShared ? shared : newsOf(watch, transaction, tree, skips);
+        const report = isShared ? shared : newsOf(watch, transaction, tree, skips, places);
         if (report === undefined) continue;
+        if (report.refusal !== undefined) {
+          watch.sink.fail(watch, report.refusal);
+          continue;
+        }
         if (isOnce(watch.kind)) this.remove(watch);
         watch.sink.deliver(watch, report);
       }
@@ -98,19 +108,25 @@ export class WatchRegistry {
       if (groups === undefined) index.set(path, [own]);
       else groups.push(own);
     } else watch.place = group.watches.push(watch) - 1;
+    if (index === this.#recursive) this.#recursiveLengths.add(watch.path.length);
     this.#size += 1;
   }
 
-  #concerned(changes: readonly Change[]): ReadonlySet<Group> {
-    const concerned = new Set<Group>();
-    for (const { path, kind } of changes) {
-      collect(this.#exact.get(path), concerned);
-      if (kind !== "changed") collect(this.#exact.get(parentOf(path)), concerned);
+  /**
+   * The groups that changes concern, each with the places of its changes. A multi may delete 40,000
+   * watched nodes, and no group looks at all of them.
+   */
+  #concerned(changes: readonly Change[]): ReadonlyMap<Group, readonly number[]> {
+    const concerned = new Map<Group, number[]>();
+    for (const [place, { path, kind }] of changes.entries()) {
+      collect(this.#exact.get(path), place, concerned);
+      if (kind !== "changed") collect(this.#exact.get(parentOf(path)), place, concerned);
       if (this.#recursive.size === 0) continue;
-      for (let place = path; ; place = parentOf(place)) {
-        collect(this.#recursive.get(place), concerned);
-        if (place === "/") break;
+      for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1)) {
+        if (!this.#recursiveLengths.has(end)) continue;
+        collect(this.#recursive.get(path.slice(0, end)), place, concerned);
       }
+      collect(this.#recursive.get("/"), place, concerned);
     }
     return concerned;
   }
@@ -131,6 +147,15 @@ function takeOut(watches: RegisteredWatch[], watch: RegisteredWatch): boolean {
   return true;
 }
 
-function collect(from: readonly Group[] | undefined, into: Set<Group>): void {
-  if (from !== undefined) for (const group of from) into.add(group);
+function collect(
+  from: readonly Group[] | undefined,
+  place: number,
+  into: Map<Group, number[]>,
+): void {
+  if (from === undefined) return;
+  for (const group of from) {
+    const places = into.get(group);
+    if (places === undefined) into.set(group, [place]);
+    else if (places.at(-1) !== place) places.push(place);
+  }
 }

@@ -1,3 +1,4 @@
+import { SERVER_LIMITS } from "@meridian/transport";
 import type { Position } from "@meridian/tree";
 import { type Encodable, type IWatchEvents, WatchEvents } from "@meridian/wire";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
@@ -52,12 +53,24 @@ export class WatchReport {
     return this.content.error !== undefined;
   }
 
+  /** Why a watch ends in place of this report; undefined unless it is too large for a frame. */
+  get refusal(): Refusal | undefined {
+    // Text takes up to three bytes for each character that `bytes` counts.
+    if (3 * this.bytes <= reportBytesMax) return undefined;
+    if (this.body.byteLength <= reportBytesMax) return undefined;
+    const message = `the events of one transaction have more than ${reportBytesMax} bytes`;
+    return { code: "COMPACTED", message: `${message}: read the nodes again` };
+  }
+
   /** The encoded content. */
   get body(): Buffer {
     this.#body ??= WatchEvents.encode(this.content);
     return this.#body;
   }
 }
+
+/** Largest encoded report. The rest of a message is for what surrounds it. */
+const reportBytesMax = SERVER_LIMITS.messageBytesMax - 1024;
 
 /** Approximate size of a Stat with the numbers and lengths around it. */
 const baseBytes = 160;

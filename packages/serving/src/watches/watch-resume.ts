@@ -90,6 +90,7 @@ export class WatchResume {
       const report = newsOf(watch, transaction, tree, skips);
       if (transaction.index > 0) reached.set(transaction.origin, positionOf(transaction));
       if (report === undefined) continue;
+      if (report.refusal !== undefined) return report.refusal;
       room -= report.bytes;
       watch.sink.deliver(watch, report);
       if (!isOnce(watch.kind)) continue;

@@ -1,4 +1,4 @@
-import { isWithin, quote, validatePath } from "../nodes/path.ts";
+import { isWithin, quote, validatePrefix } from "../nodes/path.ts";
 
 /**
  * Path of the access rules, stored as JSON. If the node does not exist, every caller may do
@@ -194,7 +194,7 @@ function parseList<T>(
 
 function parsePrefix(value: unknown): string | Fault {
   if (typeof value !== "string") return new Fault("a prefix must be a path");
-  const fault = validatePath(value);
+  const fault = validatePrefix(value);
   return fault === undefined ? value : new Fault(fault);
 }
 

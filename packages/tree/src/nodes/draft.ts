@@ -24,6 +24,8 @@ interface PutValue {
 export class Draft {
   readonly index: number;
   readonly timeMs: number;
+  /** Sum of the path lengths of the ancestors that the command has created on the way. */
+  ancestorBytes = 0;
   readonly #nodes: NodeStore;
   readonly #undo: (() => void)[] | undefined;
   #changes: Change[] = noChanges;
@@ -231,7 +233,8 @@ export class Draft {
 
   /** Records values that lost because of this command. */
   lose(losses: readonly Loss[]): void {
-    if (losses.length > 0) this.#losses = [...this.#losses, ...losses];
+    if (losses.length > 0 && this.#losses === noLosses) this.#losses = [];
+    for (const loss of losses) this.#losses.push(loss);
   }
 
   /** Registers a step that undoes a change outside of the nodes. */

@@ -1,3 +1,4 @@
+import { type Bounds, boundsOf, firstBounds, fitsMulti } from "../bounds.ts";
 import type { AccessOperation, Command, NodeOperation, Operation } from "../command.ts";
 import { type Failure, failed, type Refused } from "../failure.ts";
 import { type Written, writeNode } from "./node-writer.ts";
@@ -11,6 +12,9 @@ import { endStrays } from "../zones/stray-end.ts";
 
 /** A write that a client may issue. */
 type Write = Extract<Operation, { kind: "create" | "set" | "delete" | "set-acl" | "multi" }>;
+
+/** Largest answer to a multi. It must fit a message of 4 MiB. */
+const answerBytesMax = 4_150_000;
 
 const done: Result = { kind: "done" };
 
@@ -43,7 +47,7 @@ export function multi(
   command: Command,
   { operations, isWhole = false }: Extract<Operation, { kind: "multi" }>,
 ): Applied {
-  const refusal = refuseSizeOf(state, operations);
+  const refusal = refuseSizeOf(state, operations, boundsOf(command));
   if (refusal !== undefined) return unchanged(index, failed(refusal));
   const draft = state.draft(index, command.timeMs, true);
   const { quotas } = state.nodes;
@@ -70,13 +74,18 @@ export function multi(
 export function refuseSizeOf(
   state: State,
   operations: readonly NodeOperation[],
+  bounds: Bounds,
 ): Failure | undefined {
-  const { multiOperationsMax, multiBytesMax } = state.limits;
-  if (operations.length <= multiOperationsMax && sizeOf(operations) <= multiBytesMax) {
-    return undefined;
+  if (!fitsMulti(operations, bounds)) {
+    const { multiPartsMax, multiBytesMax } = bounds;
+    const parts = multiPartsMax === Infinity ? "" : `${multiPartsMax} parts and `;
+    return { code: "TOO_LARGE", message: `a multi may have ${parts}${multiBytesMax} bytes` };
   }
-  const message = `a multi may have ${multiOperationsMax} parts and ${multiBytesMax} bytes`;
-  return { code: "TOO_LARGE", message };
+  if (bounds === firstBounds) return undefined;
+  const bytes = answerBytesOf(state, operations);
+  if (bytes <= answerBytesMax) return undefined;
+  const most = `the answer to a multi may have ${answerBytesMax} bytes`;
+  return { code: "TOO_LARGE", message: `${most}, and ${operations.length} parts take ${bytes}` };
 }
 
 /**
@@ -149,11 +158,15 @@ function isFailure(written: Written | Failure): written is Failure {
   return "code" in written;
 }
 
-function sizeOf(operations: readonly NodeOperation[]): number {
+/** Estimates the answer to a multi, which has the path of each part and the Stat of its node. */
+function answerBytesOf({ zones, founding }: State, operations: readonly NodeOperation[]): number {
+  // In an eventual zone, a Stat names its origin and has a counter for each region.
+  const vectorBytes = 32 * (1 + (founding?.regions.length ?? 0));
   let bytes = 0;
-  for (const operation of operations) {
-    bytes += utf8Length(operation.path);
-    if ("data" in operation) bytes += operation.data.byteLength;
+  for (const { kind, path } of operations) {
+    bytes += utf8Length(path) + 16;
+    if (kind === "delete") continue;
+    bytes += 48 + (zones.ownership(path).cluster === undefined ? vectorBytes : 0);
   }
   return bytes;
 }

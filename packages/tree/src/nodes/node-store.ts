@@ -12,6 +12,7 @@ import type { PlainNode } from "./plain-node.ts";
 import { QuotaMeter } from "../quotas/quota-meter.ts";
 import { Siblings } from "./siblings.ts";
 import { SlabFiller } from "./slab-filler.ts";
+import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
 import type { FormerValues } from "../values/former-values.ts";
 import { ViewTable } from "./view-table.ts";
 import { nothing, type Znode } from "./znode.ts";
@@ -95,6 +96,21 @@ export class NodeStore {
     const parent = near ?? this.get(length <= 0 ? "/" : path.slice(0, length));
     this.#lastParent = parent;
     return parent;
+  }
+
+  /** The node of a path, or its lowest existing ancestor. Undefined in an empty store. */
+  nearest(path: string): Znode | undefined {
+    const root = this.#nodes.get("/");
+    return root && nearestTo(root, path);
+  }
+
+  /** Paths of the ancestors of a path that do not exist, from the top down. */
+  missingAbove(path: string): readonly string[] {
+    if (this.parentOf(path) !== undefined) return [];
+    const missing: string[] = [];
+    let end = path.indexOf("/", (this.nearest(path)?.path.length ?? 0) + 1);
+    for (; end !== -1; end = path.indexOf("/", end + 1)) missing.push(path.slice(0, end));
+    return missing;
   }
 
   /** Adds a node below its parent, which must already exist, except for "/". */
@@ -208,8 +224,8 @@ export class NodeStore {
   walk(after: string | undefined, visit: (node: Znode) => boolean): boolean {
     const root = this.#nodes.get("/");
     if (root === undefined) return true;
-    if (after === undefined) return visit(root) && visitAll(root, visit);
-    return visitAfter(root, after, 1, visit);
+    if (after === undefined) return visit(root) && visitBelow(root, visit);
+    return visitAfter(root, after, visit);
   }
 
   /**
@@ -256,9 +272,10 @@ export class NodeStore {
     if (!this.quotas.isEmpty) this.quotas.note(node, 1);
   }
 
-  /** Looks a path up among its parent's children, and the parent in the same way if necessary. */
+  /** Looks a path up by descending from the root. */
   #find(path: string): Znode | undefined {
-    return path === "/" ? undefined : this.parentOf(path)?.children?.get(path);
+    const node = this.nearest(path);
+    return node?.path === path ? node : undefined;
   }
 
   /**
@@ -295,24 +312,4 @@ function isDirectlyBelow(path: string, parent: string): boolean {
   const slash = parent === "/" ? 0 : parent.length;
   if (path.charCodeAt(slash) !== slashCode || path.length === slash + 1) return false;
   return path.startsWith(parent) && !path.includes("/", slash + 1);
-}
-
-function visitAll(node: Znode, visit: (node: Znode) => boolean): boolean {
-  return node.children?.visit(undefined, (child) => visit(child) && visitAll(child, visit)) ?? true;
-}
-
-/** Visits the nodes below `node` that come after a path, whose next component begins at `from`. */
-function visitAfter(
-  node: Znode,
-  after: string,
-  from: number,
-  visit: (node: Znode) => boolean,
-): boolean {
-  if (node.children === undefined) return true;
-  const slash = after.indexOf("/", from);
-  const towards = slash === -1 ? after : after.slice(0, slash);
-  return node.children.visit(towards, (child) => {
-    if (child.path !== towards) return visit(child) && visitAll(child, visit);
-    return slash === -1 ? visitAll(child, visit) : visitAfter(child, after, slash + 1, visit);
-  });
 }

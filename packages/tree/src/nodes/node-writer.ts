@@ -1,11 +1,13 @@
 import { shownValue, unfitData, unfitWrite, utf8Text } from "@meridian/merge";
 import { faultOfLockout, refuseByRules, refuseWrite } from "../access/access-check.ts";
 import { accessPath, parseAccess, verbFor } from "../access/access-table.ts";
+import { type Bounds, boundsOf, exceedsFirstBounds, pathWithDigits } from "../bounds.ts";
 import type { AccessOperation, Command, NodeOperation } from "../command.ts";
 import { type AccessList, permission, permits } from "./access-list.ts";
 import type { Draft } from "./draft.ts";
 import type { Failure } from "../failure.ts";
-import { parentOf, quote, validatePath } from "./path.ts";
+import { invariant } from "../invariant.ts";
+import { parentOf, quote, validatePathIn, validatePrefix } from "./path.ts";
 import { parseQuotas, quotasPath } from "../quotas/quota-table.ts";
 import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
@@ -15,8 +17,12 @@ import { faultOfAcks } from "../zones/acks.ts";
 import { isUncovered, parseZones, type ZoneTable, zonesPath } from "../zones/zone-table.ts";
 import { Znode } from "./znode.ts";
 
-/** Largest data of one node. */
-const dataBytesMax: number = 1024 * 1024;
+/**
+ * Largest sum of the paths of the ancestors that one command creates. It grows with the square of
+ * the depth: a path of 8 KiB and 4,000 components takes 16 MiB. No command within `firstBounds`
+ * reaches it.
+ */
+const ancestorBytesMax = 64 * 1024 * 1024;
 
 /** Most prefixes that a message lists. */
 const listedMax = 10;
@@ -30,7 +36,7 @@ export interface Written {
 type Create = Extract<NodeOperation, { kind: "create" }>;
 
 /** The session and identities behind a write. */
-type Issuer = Pick<Command, "session" | "identities">;
+type Issuer = Pick<Command, "session" | "identities" | "hasFirstBounds">;
 
 /** Applies one write in this cluster's own zones by ZooKeeper's rules, or returns the refusal. */
 export function writeNode(
@@ -42,7 +48,10 @@ export function writeNode(
   const { kind, path } = operation;
   const node = state.nodes.get(path);
   // The path of an existing node is valid. Skipping the check speeds up the common case.
-  const fault = node === undefined ? validatePath(pathToCheck(operation)) : undefined;
+  const fault =
+    node === undefined
+      ? validatePathIn(kind === "create" ? pathWithDigits(operation) : path, boundsOf(issuer).path)
+      : undefined;
   if (fault !== undefined) return { code: "BAD_PATH", message: fault };
   const ownership = state.zones.ownership(path);
   const refusal =
@@ -131,18 +140,6 @@ const noSharedAccess: Failure = {
   message: "nodes of eventual zones have no access control lists: use a strict or regional zone",
 };
 
-/**
- * The path to validate. A sequential node gets digits appended, which also complete a path that
- * ends with a slash.
- */
-function pathToCheck(operation: NodeOperation | AccessOperation): string {
-  return isSequential(operation) ? `${operation.path}0000000000` : operation.path;
-}
-
-function isSequential(operation: NodeOperation | AccessOperation): boolean {
-  return operation.kind === "create" && operation.mode.endsWith("sequential");
-}
-
 /** The refusal if this cluster may not write a path, or undefined if it may. */
 export function refuseForeign(
   state: State,
@@ -188,10 +185,11 @@ function create(
   if (!(parent instanceof Znode)) return parent;
   const denied = refuseIssuer(issuer, parent, permission.create);
   if (denied !== undefined) return denied;
-  const path = isSequential(operation)
+  const path = mode.endsWith("sequential")
     ? operation.path + String(parent.nextSequence).padStart(10, "0")
     : operation.path;
-  const fault = path.length > operation.path.length + 10 ? validatePath(path) : undefined;
+  const fault =
+    path.length > operation.path.length + 10 ? faultOfDigits(operation, path) : undefined;
   if (fault !== undefined) return { code: "BAD_PATH", message: fault };
   const node = new Znode(path, draft.index, Math.min(writtenMs, draft.timeMs));
   node.data = data;
@@ -200,6 +198,11 @@ function create(
   if (mode.startsWith("ephemeral")) node.owner = issuer.session;
   node.acl = operation.acl;
   return insert(state, draft, parent, node, shared) ?? { path, stat: lastStat(draft) };
+}
+
+/** Checks a path whose number has more than ten digits, by the bounds that its create fits. */
+function faultOfDigits(operation: Create, path: string): string | undefined {
+  return validatePathIn(path, boundsOf({ hasFirstBounds: !exceedsFirstBounds(operation) }).path);
 }
 
 function insert(
@@ -241,16 +244,43 @@ function findParent(
 ): Znode | Failure {
   const parent = state.nodes.parentOf(child);
   if (parent !== undefined) return parent;
-  const path = parentOf(child);
-  if (!parents) return { code: "NO_NODE", message: `the parent ${quote(path)} does not exist` };
-  const above = findParent(state, draft, issuer, path, parents, shared);
-  if (!(above instanceof Znode)) return above;
-  const refusal =
-    state.rules &&
-    refuseByRules(state.rules, issuer.identities ?? [], verbFor(path, "create"), path);
-  if (refusal !== undefined) return refusal;
-  const made = new Znode(path, draft.index, draft.timeMs);
-  return insert(state, draft, above, made, shared) ?? made;
+  if (!parents) {
+    return { code: "NO_NODE", message: `the parent ${quote(parentOf(child))} does not exist` };
+  }
+  return createAncestors(state, draft, child, (above, made) => {
+    const { path } = made;
+    const refusal =
+      state.rules &&
+      refuseByRules(state.rules, issuer.identities ?? [], verbFor(path, "create"), path);
+    return refusal ?? insert(state, draft, above, made, shared);
+  });
+}
+
+/**
+ * Passes a new node for each missing ancestor of a path to `add`, from the top down. Returns the
+ * parent of the path, or the first refusal.
+ */
+export function createAncestors(
+  { nodes }: State,
+  draft: Draft,
+  child: string,
+  add: (above: Znode, made: Znode) => Failure | undefined,
+): Znode | Failure {
+  const missing = nodes.missingAbove(child);
+  for (const path of missing) draft.ancestorBytes += path.length;
+  if (draft.ancestorBytes > ancestorBytesMax) {
+    const most = `the ancestors that a write creates may have ${ancestorBytesMax} bytes of paths`;
+    return { code: "TOO_LARGE", message: `${most}: create those of ${quote(child)} in steps` };
+  }
+  let above = nodes.parentOf(missing[0] ?? child);
+  invariant(above !== undefined, "a founded tree has a root");
+  for (const path of missing) {
+    const made = new Znode(path, draft.index, draft.timeMs);
+    const refusal = add(above, made);
+    if (refusal !== undefined) return refusal;
+    above = made;
+  }
+  return above;
 }
 
 function refuseCreate(
@@ -277,7 +307,10 @@ function refuseCreate(
 }
 
 /** The refusal of data that is too large for a node, or undefined if its size is allowed. */
-export function refuseSizeOfData({ byteLength }: Uint8Array): Failure | undefined {
+export function refuseSizeOfData(
+  { byteLength }: Uint8Array,
+  { dataBytesMax }: Bounds,
+): Failure | undefined {
   if (byteLength <= dataBytesMax) return undefined;
   return { code: "TOO_LARGE", message: `data may have ${dataBytesMax} bytes, found ${byteLength}` };
 }
@@ -289,7 +322,7 @@ function refuseData(
   data: Uint8Array,
 ): Failure | undefined {
   const isTable = path === zonesPath || path === quotasPath || path === accessPath;
-  return isTable || data.byteLength > dataBytesMax
+  return isTable || data.byteLength > boundsOf(issuer).dataBytesMax
     ? refuseTable(state, issuer, path, data)
     : undefined;
 }
@@ -301,7 +334,7 @@ function refuseTable(
   path: string,
   data: Uint8Array,
 ): Failure | undefined {
-  const tooLarge = refuseSizeOfData(data);
+  const tooLarge = refuseSizeOfData(data, boundsOf(issuer));
   if (tooLarge !== undefined) return tooLarge;
   const fault =
     path === zonesPath
@@ -402,7 +435,7 @@ function faultOfTable(state: State, table: ZoneTable): string | undefined {
     return `the zone table is kept by ${state.cluster}, and cannot be given to ${owner}`;
   }
   for (const root of table.roots(state.founding?.regions ?? [])) {
-    const fault = validatePath(root);
+    const fault = validatePrefix(root);
     if (fault !== undefined) return fault;
   }
   return faultOfAcks(table.zones, state.founding?.regions ?? []);

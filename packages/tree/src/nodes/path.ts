@@ -1,8 +1,23 @@
-/** Longest path, in bytes of UTF-8. */
-const pathBytesMax = 1_024;
-const componentBytesMax = 255;
-/** Largest number of components in a path. */
-export const componentsMax = 32;
+/** Sizes that a path may have, in bytes of UTF-8. */
+export interface PathBounds {
+  readonly bytesMax: number;
+  readonly componentBytesMax: number;
+  readonly componentsMax: number;
+}
+
+/** Bounds of a path. It has room for a root and an etcd key of 8 KiB with every byte escaped. */
+export const pathBounds: PathBounds = {
+  bytesMax: 32 * 1024,
+  componentBytesMax: Infinity,
+  componentsMax: Infinity,
+};
+
+/** Bounds of a path that every release takes. */
+export const firstPathBounds: PathBounds = {
+  bytesMax: 1_024,
+  componentBytesMax: 255,
+  componentsMax: 32,
+};
 
 /** Short paths of usual characters, which almost all are. Slower rules decide about the others. */
 const plainPath = /^(?:\/[\w-][\w.-]*){1,32}$/;
@@ -16,15 +31,28 @@ const dot = 0x2e;
  * unpaired surrogates. Paths are compared code unit by code unit, without normalisation.
  */
 export function validatePath(path: string): string | undefined {
+  return validatePathIn(path, pathBounds);
+}
+
+/**
+ * Like `validatePath`, for a path that a zone, a quota or an access rule names. Members of every
+ * release read these tables.
+ */
+export function validatePrefix(path: string): string | undefined {
+  return validatePathIn(path, firstPathBounds);
+}
+
+/** Like `validatePath`, with other bounds. */
+export function validatePathIn(path: string, bounds: PathBounds): string | undefined {
   if (path === "/") return undefined;
   if (path.charCodeAt(0) !== slash) return `a path must begin with "/": found ${quote(path)}`;
   if (path.charCodeAt(path.length - 1) === slash)
     return `a path must not end with "/": found ${quote(path)}`;
-  if (path.length > pathBytesMax) return tooLong(path);
-  if (path.length <= componentBytesMax && plainPath.test(path)) return undefined;
-  const fault = faultIn(path);
+  if (path.length > bounds.bytesMax) return tooLong(path, bounds);
+  if (path.length <= firstPathBounds.componentBytesMax && plainPath.test(path)) return undefined;
+  const fault = faultIn(path, bounds);
   if (fault === undefined) return undefined;
-  return fault === "" ? tooLong(path) : `${fault} in ${quote(path)}`;
+  return fault === "" ? tooLong(path, bounds) : `${fault} in ${quote(path)}`;
 }
 
 /** Path of the parent. The parent of "/" is "/". */
@@ -75,7 +103,8 @@ export function quote(path: string): string {
  * Describes what is wrong with a component, or returns "" if the path has too many bytes. It reads
  * the path once and copies nothing.
  */
-function faultIn(path: string): string | undefined {
+function faultIn(path: string, bounds: PathBounds): string | undefined {
+  const { bytesMax, componentsMax } = bounds;
   let components = 0;
   let total = 0;
   let from = 1;
@@ -89,14 +118,14 @@ function faultIn(path: string): string | undefined {
       if (fault !== undefined) return fault;
       bytes += bytesOf(unit);
     }
-    const fault = faultOfComponent(path, from, at) ?? overlong(bytes);
+    const fault = faultOfComponent(path, from, at) ?? overlong(bytes, bounds);
     if (fault !== undefined) return fault;
     components += 1;
     total += bytes + 1;
     from = at + 1;
   }
   if (components > componentsMax) return `more than ${componentsMax} components`;
-  return total > pathBytesMax ? "" : undefined;
+  return total > bytesMax ? "" : undefined;
 }
 
 function faultOfComponent(path: string, from: number, to: number): string | undefined {
@@ -106,7 +135,7 @@ function faultOfComponent(path: string, from: number, to: number): string | unde
   return to - from === 2 && path.charCodeAt(from + 1) === dot ? 'the component ".."' : undefined;
 }
 
-function overlong(bytes: number): string | undefined {
+function overlong(bytes: number, { componentBytesMax }: PathBounds): string | undefined {
   return bytes > componentBytesMax
     ? `a component of more than ${componentBytesMax} bytes`
     : undefined;
@@ -129,6 +158,6 @@ function bytesOf(unit: number): number {
   return unit < 0x800 || (unit >= 0xd800 && unit < 0xe000) ? 2 : 3;
 }
 
-function tooLong(path: string): string {
-  return `a path may have ${pathBytesMax} bytes: ${quote(path)} has more`;
+function tooLong(path: string, { bytesMax }: PathBounds): string {
+  return `a path may have ${bytesMax} bytes: ${quote(path)} has more`;
 }

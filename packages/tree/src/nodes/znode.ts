@@ -310,16 +310,6 @@ export class Znode {
     if (nextSequence !== this.nextSequence) Znode.#offspringOf(this).nextSequence = nextSequence;
   }
 
-  /** Number of nodes at any depth below this one. */
-  countBelow(): number {
-    let count = 0;
-    this.children?.visit(undefined, (child) => {
-      count += 1 + child.countBelow();
-      return true;
-    });
-    return count;
-  }
-
   get numChildren(): number {
     return this.children?.size ?? 0;
   }

@@ -5,7 +5,7 @@ import { type Failure, failed } from "../failure.ts";
 import { finishHash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
 import { failedAt } from "../nodes/node-commands.ts";
 import { neededPermission, refuseIssuer } from "../nodes/node-writer.ts";
-import { parentOf, quote, validatePath } from "../nodes/path.ts";
+import { firstPathBounds, parentOf, quote, validatePathIn } from "../nodes/path.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { Applied, PartResult } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
@@ -187,7 +187,8 @@ function nodeAt({ state, parts }: Draft, path: string): ProvisionalNode | undefi
 function refuse(draft: Draft, issuer: Command, operation: NodeOperation): Failure | undefined {
   const { state } = draft;
   const { path, kind } = operation;
-  const fault = validatePath(path);
+  // This region cannot ask whether the owner takes longer paths.
+  const fault = validatePathIn(path, firstPathBounds);
   if (fault !== undefined) return { code: "BAD_PATH", message: fault };
   // Decided here for good: the owner takes the write from this region, not from its client.
   const refusal =

@@ -1,7 +1,7 @@
 import type { Operation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import { addHash, finishHash, type Hash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
-import { comparePaths, componentsMax, isWithin, parentOf, quote } from "../nodes/path.ts";
+import { comparePaths, firstPathBounds, isWithin, parentOf, quote } from "../nodes/path.ts";
 import { type Quota, quotasPath } from "./quota-table.ts";
 import { utf8Length } from "../utf8.ts";
 import type { Znode } from "../nodes/znode.ts";
@@ -148,7 +148,9 @@ export class QuotaMeter {
    * is certain.
    */
   isTight(path: string, nodes: number, bytes: number): boolean {
-    for (let at = path; ; at = parentOf(at)) {
+    // No quota has a longer path, and a lookup reads all of its key.
+    const end = path.length > firstPathBounds.bytesMax ? firstPathBounds.bytesMax + 1 : undefined;
+    for (let at = path.slice(0, end); ; at = parentOf(at)) {
       const meter = this.#meters.get(at);
       if (meter !== undefined && refuse(meter, path, nodes, bytes) !== undefined) return true;
       if (at === "/") return false;
@@ -214,12 +216,12 @@ function isTightFor(quotas: QuotaMeter, operation: Operation): boolean {
   const parts = operation.kind === "multi" ? operation.operations : [operation];
   let [nodes, bytes] = [0, 0];
   for (const part of parts) {
-    if (part.kind === "create") nodes += part.parents ? componentsMax : 1;
     if (part.kind !== "create" && part.kind !== "set") continue;
+    const count = part.kind === "create" && part.parents ? part.path.split("/").length - 1 : 1;
+    if (part.kind === "create") nodes += count;
     // Each created ancestor takes at most as much as the path itself.
     const path = utf8Length(part.path) + digitsMax;
-    bytes +=
-      part.data.byteLength + path * (part.kind === "create" && part.parents ? componentsMax : 1);
+    bytes += part.data.byteLength + path * count;
   }
   return parts.some((part) => {
     const adds = part.kind === "create" || part.kind === "set";

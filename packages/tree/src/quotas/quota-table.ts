@@ -1,4 +1,4 @@
-import { quote, validatePath } from "../nodes/path.ts";
+import { quote, validatePrefix } from "../nodes/path.ts";
 
 /**
  * Path of the quotas of subtrees, stored as JSON. If the node does not exist, there are no quotas.
@@ -48,7 +48,7 @@ function parseQuota(value: unknown): Quota | string {
   if (unknown !== undefined) return `the key ${quote(unknown)} is not known`;
   const path = fields.get("path");
   if (typeof path !== "string") return "path must be a string";
-  const fault = validatePath(path);
+  const fault = validatePrefix(path);
   if (fault !== undefined) return fault;
   const [nodesMax, bytesMax] = [fields.get("nodesMax"), fields.get("bytesMax")];
   if (!isBound(nodesMax)) return "nodesMax must be an integer above 0";

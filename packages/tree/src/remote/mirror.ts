@@ -2,7 +2,7 @@ import type { Change, Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
-import { comparePaths, parentOf } from "../nodes/path.ts";
+import { comparePaths } from "../nodes/path.ts";
 import type { State } from "../state.ts";
 import { mayHold } from "../zones/residency.ts";
 import type { Ownership } from "../zones/zone.ts";
@@ -181,10 +181,7 @@ function nodeOf(change: Change): Znode {
 
 /** Creates ancestors that the owner of the path has and this cluster does not know. */
 function implyParents(state: State, draft: Draft, path: string): void {
-  const above = parentOf(path);
-  if (state.nodes.get(above) !== undefined) return;
-  implyParents(state, draft, above);
-  draft.create(Znode.blank(above));
+  for (const above of state.nodes.missingAbove(path)) draft.create(Znode.blank(above));
 }
 
 /** Whether a node already has the state that a change carries. */

@@ -1,7 +1,8 @@
+import { boundsOf } from "../bounds.ts";
 import type { Change, Transaction } from "../change.ts";
-import type { Operation } from "../command.ts";
+import type { Command, Operation } from "../command.ts";
 import { takeSeed, takeTransaction } from "./mirror.ts";
-import { validatePath } from "../nodes/path.ts";
+import { type PathBounds, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
 import { globalCluster, zonesPath } from "../zones/zone-table.ts";
@@ -14,10 +15,13 @@ type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
 export function applyRemote(
   state: State,
   index: number,
-  timeMs: number,
+  command: Command,
   operation: ApplyRemote,
 ): Applied {
-  const fault = faultOfCursor(state, operation) ?? faultOfTransactions(state, operation);
+  const { timeMs } = command;
+  const fault =
+    faultOfCursor(state, operation) ??
+    faultOfTransactions(state, operation, boundsOf(command).path);
   if (fault !== undefined) return refused(index, fault);
   const { origin, incarnation, to } = operation;
   const taken: Transaction[] = [];
@@ -37,10 +41,12 @@ export function applyRemote(
 export function seedRemote(
   state: State,
   index: number,
-  timeMs: number,
+  command: Command,
   operation: SeedRemote,
 ): Applied {
-  const fault = faultOfSeed(state, operation);
+  const { timeMs } = command;
+  const fault =
+    faultOfSeed(state, operation) ?? faultOfPaths(state, operation.nodes, boundsOf(command).path);
   if (fault !== undefined) return refused(index, fault);
   const { origin, incarnation, last, replaces = false } = operation;
   const position = { cluster: origin, incarnation, index: operation.index };
@@ -106,6 +112,7 @@ function faultOfCursor(state: State, { origin, incarnation, from, to }: ApplyRem
 function faultOfTransactions(
   state: State,
   { origin, incarnation, from, to, transactions }: ApplyRemote,
+  bounds: PathBounds,
 ): string | undefined {
   let before = from;
   for (const transaction of transactions) {
@@ -114,7 +121,7 @@ function faultOfTransactions(
       return `transaction ${index} was made by ${transaction.origin}, not by ${origin}`;
     }
     if (index <= before || index > to) return `transaction ${index} is out of order`;
-    const fault = faultOfPaths(state, changes);
+    const fault = faultOfPaths(state, changes, bounds);
     if (fault !== undefined) return fault;
     before = index;
   }
@@ -122,7 +129,7 @@ function faultOfTransactions(
 }
 
 function faultOfSeed(state: State, seed: SeedRemote): string | undefined {
-  const { origin, incarnation, index, nodes, last, afterPath, zonesSeen = 0 } = seed;
+  const { origin, incarnation, index, last, afterPath, zonesSeen = 0 } = seed;
   if (origin === state.cluster) return "a cluster does not follow itself";
   if (zonesSeen > 0 && !isUnderOurZones(state, origin, zonesSeen)) {
     return `the snapshot of ${origin} was made under another zone table: begin again`;
@@ -138,7 +145,7 @@ function faultOfSeed(state: State, seed: SeedRemote): string | undefined {
   if (last && afterPath !== "" && cursor?.index === 0) {
     return `the zone table has changed since this snapshot of ${origin} began: begin again`;
   }
-  return faultOfPaths(state, nodes);
+  return undefined;
 }
 
 /**
@@ -156,9 +163,13 @@ function isUnderOurZones({ zones, nodes }: State, origin: string, zonesSeen: num
 /**
  * Describes what is wrong with a path, or returns undefined. The path of an existing node is valid.
  */
-function faultOfPaths(state: State, changes: readonly Change[]): string | undefined {
+function faultOfPaths(
+  state: State,
+  changes: readonly Change[],
+  bounds: PathBounds,
+): string | undefined {
   for (const { path } of changes) {
-    const fault = state.nodes.get(path) === undefined ? validatePath(path) : undefined;
+    const fault = state.nodes.get(path) === undefined ? validatePathIn(path, bounds) : undefined;
     if (fault !== undefined) return fault;
   }
   return undefined;

@@ -1,5 +1,6 @@
 import type { NodeStore } from "../nodes/node-store.ts";
-import { joinPath, nameOf, parentOf } from "../nodes/path.ts";
+import { joinPath, nameOf } from "../nodes/path.ts";
+import { visitBelow } from "../nodes/subtree-walk.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Census, Span } from "./operation.ts";
 import { hasValue } from "./value.ts";
@@ -29,18 +30,13 @@ export function takeCensus(nodes: NodeStore, spans: readonly Span[]): Census {
 export function lastChange(nodes: NodeStore, spans: readonly Span[]): number {
   let newest = 0;
   for (const span of spans) {
-    newest = Math.max(newest, nearest(nodes, span.parent)?.pzxid ?? 0);
+    newest = Math.max(newest, nodes.nearest(span.parent)?.pzxid ?? 0);
     visitNodes(nodes, span, ({ mzxid, pzxid }) => {
       newest = Math.max(newest, mzxid, pzxid);
       return true;
     });
   }
   return newest;
-}
-
-/** The node of a path, or its lowest existing ancestor. */
-function nearest(nodes: NodeStore, path: string): Znode | undefined {
-  return nodes.get(path) ?? (path === "/" ? undefined : nearest(nodes, parentOf(path)));
 }
 
 function visitSpan(nodes: NodeStore, span: Span, visit: (node: Znode) => boolean): boolean {
@@ -55,11 +51,9 @@ function visitNodes(nodes: NodeStore, span: Span, visit: (node: Znode) => boolea
     if (!visit(node)) isStopped = true;
     return !isStopped;
   };
-  const lookBelow = (node: Znode): boolean =>
-    node.children?.visit(undefined, (child) => look(child) && lookBelow(child)) ?? true;
   nodes.get(parent)?.children?.visit(from === "" ? undefined : joinPath(parent, from), (child) => {
     if (to !== "" && nameOf(child.path) >= to) return false;
-    return look(child) && (!deep || lookBelow(child));
+    return look(child) && (!deep || visitBelow(child, look));
   });
   return !isStopped;
 }

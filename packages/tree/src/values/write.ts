@@ -1,9 +1,10 @@
 import { isSuper } from "../access/access-rules.ts";
+import { type Bounds, boundsOf } from "../bounds.ts";
 import type { Command, Operation } from "../command.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { type Failure, failed } from "../failure.ts";
-import { refuseForeign, refuseSizeOfData } from "../nodes/node-writer.ts";
-import { parentOf, quote, validatePath } from "../nodes/path.ts";
+import { createAncestors, refuseForeign, refuseSizeOfData } from "../nodes/node-writer.ts";
+import { quote, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { Znode } from "../nodes/znode.ts";
@@ -17,9 +18,10 @@ type Put = Extract<ValueOperation, { kind: "put" }>;
 export function writeValues(
   state: State,
   index: number,
-  { timeMs, identities = [] }: Command,
+  command: Command,
   { operations }: Extract<Operation, { kind: "values" }>,
 ): Applied {
+  const { timeMs, identities = [] } = command;
   // The door that takes key-value writes decides who may do what, and says so.
   if (state.rules !== undefined && !isSuper(identities)) {
     const message = "no access rule permits key-value writes of this node: upgrade it";
@@ -27,7 +29,7 @@ export function writeValues(
   }
   const draft = state.draft(index, timeMs, true);
   for (const operation of operations) {
-    const failure = apply(state, draft, operation);
+    const failure = apply(state, draft, operation, boundsOf(command));
     if (failure === undefined) continue;
     draft.rollBack();
     return unchanged(index, failed(failure));
@@ -41,10 +43,15 @@ export function clearValue(state: State, draft: Draft, node: Znode): void {
   else draft.vacate(node, state.fixed.has(node.path) ? "persistent" : "container");
 }
 
-function apply(state: State, draft: Draft, operation: ValueOperation): Failure | undefined {
+function apply(
+  state: State,
+  draft: Draft,
+  operation: ValueOperation,
+  bounds: Bounds,
+): Failure | undefined {
   switch (operation.kind) {
     case "put":
-      return put(state, draft, operation);
+      return put(state, draft, operation, bounds);
     case "clear": {
       const node = valueAt(state, operation.path);
       const refusal = node && refuseUnowned(state, operation.path);
@@ -83,7 +90,7 @@ function apply(state: State, draft: Draft, operation: ValueOperation): Failure |
   }
 }
 
-function put(state: State, draft: Draft, operation: Put): Failure | undefined {
+function put(state: State, draft: Draft, operation: Put, bounds: Bounds): Failure | undefined {
   const { path } = operation;
   const node = state.nodes.get(path);
   const value = node !== undefined && hasValue(node) ? node : undefined;
@@ -94,7 +101,7 @@ function put(state: State, draft: Draft, operation: Put): Failure | undefined {
   if (data === undefined || owner === undefined) {
     return { code: "NO_NODE", message: `${quote(path)} has no value` };
   }
-  const refusal = refusePut(state, path, node, data);
+  const refusal = refusePut(state, path, node, data, bounds);
   if (refusal !== undefined) return refusal;
   if (node === undefined) return create(state, draft, path, { data, owner });
   draft.put(node, { data, owner, isNew: value === undefined });
@@ -126,10 +133,11 @@ function refusePut(
   path: string,
   node: Znode | undefined,
   data: Uint8Array,
+  bounds: Bounds,
 ): Failure | undefined {
-  const fault = node === undefined ? validatePath(path) : undefined;
+  const fault = node === undefined ? validatePathIn(path, bounds.path) : undefined;
   if (fault !== undefined) return { code: "BAD_PATH", message: fault };
-  const refusal = refuseUnowned(state, path) ?? refuseSizeOfData(data);
+  const refusal = refuseUnowned(state, path) ?? refuseSizeOfData(data, bounds);
   if (refusal !== undefined || node === undefined || state.nodes.quotas.isEmpty) return refusal;
   return state.nodes.quotas.refuseGrowth(node, data.byteLength - node.dataLength);
 }
@@ -145,14 +153,10 @@ function refuseUnowned(state: State, path: string): Failure | undefined {
 
 /** The parent of a path. It and its missing ancestors are created as containers. */
 function containerAbove(state: State, draft: Draft, child: string): Znode | Failure {
-  const parent = state.nodes.parentOf(child);
-  if (parent !== undefined) return parent;
-  const path = parentOf(child);
-  const above = containerAbove(state, draft, path);
-  if (!(above instanceof Znode)) return above;
-  const made = new Znode(path, draft.index, draft.timeMs);
-  made.mode = "container";
-  return insert(state, draft, above, made) ?? made;
+  return createAncestors(state, draft, child, (above, made) => {
+    made.mode = "container";
+    return insert(state, draft, above, made);
+  });
 }
 
 function insert(state: State, draft: Draft, parent: Znode, node: Znode): Failure | undefined {

@@ -310,7 +310,7 @@ export class EventualZones {
       draft.change(node, change.data, () => takeValue(node, change));
       return;
     }
-    this.#imply(parentOf(change.path), draft);
+    this.#imply(change.path, draft);
     const made = new Znode(change.path, change.stat.czxid, change.stat.ctimeMs);
     made.data = change.data;
     takeValue(made, change);
@@ -347,18 +347,18 @@ export class EventualZones {
 
   /** Creates the blank ancestors that a live register implies. */
   #imply(path: string, draft: Draft): void {
-    if (this.#nodes.get(path) !== undefined) return;
-    this.#imply(parentOf(path), draft);
-    draft.create(Znode.blank(path));
+    for (const above of this.#nodes.missingAbove(path)) draft.create(Znode.blank(above));
   }
 
   /** Removes blank ancestors that no register implies any more. Their parents do not count this. */
   #prune(path: string, draft: Draft): void {
-    const node = this.#nodes.get(path);
-    if (node === undefined || node.stamp !== undefined) return;
-    if (node.numChildren > 0 || this.#fixed.has(path)) return;
-    draft.delete(node, node.deletion(0));
-    this.#prune(parentOf(path), draft);
+    let node = this.#nodes.get(path);
+    while (node !== undefined && node.stamp === undefined) {
+      if (node.numChildren > 0 || this.#fixed.has(node.path)) return;
+      const { parent } = node;
+      draft.delete(node, node.deletion(0));
+      node = parent;
+    }
   }
 
   #bury(change: Change, draft: Draft | undefined): void {

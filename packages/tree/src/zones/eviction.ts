@@ -1,3 +1,4 @@
+import { visitBelow } from "../nodes/subtree-walk.ts";
 import type { Founding } from "../command.ts";
 import type { History } from "../history/history.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
@@ -99,9 +100,10 @@ function removeBelow(
   const found: Znode[] = [];
   const collect = (node: Znode): boolean => {
     if (isAway(node.path)) found.push(node);
-    return node.children?.visit(undefined, collect) ?? true;
+    return true;
   };
   collect(top);
+  visitBelow(top, collect);
   let isWritten = false;
   for (const node of found.reverse()) {
     isWritten ||= node.mzxid !== 0 || node.dataLength > 0;

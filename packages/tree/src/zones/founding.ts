@@ -1,6 +1,6 @@
 import { utf8Text } from "@meridian/merge";
 import type { Operation } from "../command.ts";
-import { quote, validatePath } from "../nodes/path.ts";
+import { quote, validatePrefix } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
 import { ensureRoots } from "./zone-switch.ts";
@@ -44,5 +44,5 @@ export function faultOfRegion(region: string): string | undefined {
   if (region === "" || region === globalCluster || region.includes("/")) {
     return `a region cannot be called ${quote(region)}`;
   }
-  return validatePath(`/${region}`);
+  return validatePrefix(`/${region}`);
 }

@@ -1,3 +1,4 @@
+import { visitBelow } from "../nodes/subtree-walk.ts";
 import {
   addHash,
   finishHash,
@@ -43,10 +44,10 @@ export function digestZone(state: State, path: string): ZoneDigest {
         if (sessions.get(node.owner) === undefined) found.strangers += 1;
       }
     }
-    return node.children?.visit(undefined, visit) ?? true;
+    return true;
   };
   const root = nodes.get(topOf(zone.prefix, path));
-  if (root !== undefined) visit(root);
+  if (root !== undefined && visit(root)) visitBelow(root, visit);
   return { digest: hexOf(sum), ...found };
 }
 

@@ -1,3 +1,4 @@
+import { visitBelow } from "../nodes/subtree-walk.ts";
 import { unfitData } from "@meridian/merge";
 import { isWithin } from "../nodes/path.ts";
 import type { Znode } from "../nodes/znode.ts";
@@ -36,8 +37,7 @@ export function misfitsOf(state: State, table: ZoneTable): readonly Misfit[] {
     const reason = reasonOf(state, table, node, implied);
     if (reason !== undefined) misfits.push({ path: node.path, reason });
     left -= 1;
-    if (misfits.length >= misfitsMax || left <= 0) return false;
-    return node.children?.visit(undefined, visit) ?? true;
+    return misfits.length < misfitsMax && left > 0;
   };
   // Zones within others that have changed are visited with those.
   const outer = changed.filter(
@@ -45,7 +45,7 @@ export function misfitsOf(state: State, table: ZoneTable): readonly Misfit[] {
   );
   for (const path of outer) {
     const node = nodes.get(path);
-    if (node !== undefined && !visit(node)) break;
+    if (node !== undefined && !(visit(node) && visitBelow(node, visit))) break;
   }
   return misfits;
 }

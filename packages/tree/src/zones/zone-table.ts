@@ -1,5 +1,5 @@
 import { conflictPolicies, isConflictPolicy } from "@meridian/merge";
-import { parentOf, quote, validatePath } from "../nodes/path.ts";
+import { parentOf, quote, validatePrefix } from "../nodes/path.ts";
 import { accessPath } from "../access/access-table.ts";
 import { quotasPath } from "../quotas/quota-table.ts";
 import { parseResidency, residencyIn, residencyKeys } from "./residency.ts";
@@ -346,7 +346,7 @@ function isConsistency(value: unknown): value is Zone["consistency"] {
 }
 
 function faultOfPrefix(prefix: string, consistency: Zone["consistency"]): string | undefined {
-  const fault = validatePath(prefix);
+  const fault = validatePrefix(prefix);
   if (fault !== undefined) return fault;
   // The nodes above all zones are the same in every region, so they need a single owner.
   if (prefix === "/" && consistency === "eventual") {

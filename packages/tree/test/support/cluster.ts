@@ -46,6 +46,7 @@ export interface CommandOptions {
   readonly timeMs?: number;
   readonly term?: number;
   readonly identities?: readonly string[];
+  readonly hasFirstBounds?: boolean;
 }
 
 export interface CreateOptions extends CommandOptions {
@@ -80,8 +81,8 @@ export class Cluster {
     const { session = 0, sequence = 0, acknowledged = 0, term = 1, identities } = options;
     this.index += 1;
     this.timeMs += 1;
-    const { timeMs = this.timeMs } = options;
-    const issued = { session, sequence, acknowledged, timeMs };
+    const { timeMs = this.timeMs, hasFirstBounds = false } = options;
+    const issued = { session, sequence, acknowledged, timeMs, hasFirstBounds };
     const command = { ...issued, ...(identities && { identities }), operation };
     const applied = this.tree.apply(this.index, term, command);
     this.#done.push(...applied.transactions.filter(({ origin }) => origin === this.name));

@@ -1357,7 +1357,7 @@ export function readCheck(r: Reader): ICheck {
 
 /** Several writes of one cluster, all or nothing. */
 export interface IMulti {
-  /** In order; at most 128. */
+  /** In order. */
   readonly operations: readonly IMultiOperation[];
 }
 /** Codec of Multi. */

@@ -307,6 +307,8 @@ export interface ICommand {
   readonly identities: readonly string[];
   /** A multi: quotas look at what all its parts together leave, not at each part. */
   readonly asWhole: boolean;
+  /** Exceeds the sizes that releases without the ability `sizes` take. Without it their bounds apply. */
+  readonly large: boolean;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces data. */
@@ -371,6 +373,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
     }
   if (m.asWhole !== undefined && m.asWhole !== false) {
     w.uint32(56).bool(m.asWhole);
+  }
+  if (m.large !== undefined && m.large !== false) {
+    w.uint32(72).bool(m.large);
   }
   if (m.create !== undefined) {
     w.uint32(82).fork();
@@ -479,6 +484,7 @@ export function readCommand(r: Reader): ICommand {
   let attachmentValue = 0;
   const identitiesValue: string[] = [];
   let asWholeValue = false;
+  let largeValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -502,6 +508,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 56:
         asWholeValue = r.uint32() !== 0;
+        break;
+      case 72:
+        largeValue = r.uint32() !== 0;
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -592,6 +601,7 @@ export function readCommand(r: Reader): ICommand {
       attachment: attachmentValue,
       identities: identitiesValue,
       asWhole: asWholeValue,
+      large: largeValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -603,6 +613,7 @@ export function readCommand(r: Reader): ICommand {
       attachment: attachmentValue,
       identities: identitiesValue,
       asWhole: asWholeValue,
+      large: largeValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -625,6 +636,7 @@ export function readCommand(r: Reader): ICommand {
     attachment: attachmentValue,
     identities: identitiesValue,
     asWhole: asWholeValue,
+    large: largeValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,

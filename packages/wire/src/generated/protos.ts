@@ -704,6 +704,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 attachment: { type: "uint64", id: 5 },
                 identities: { rule: "repeated", type: "string", id: 6 },
                 asWhole: { type: "bool", id: 7, protoName: "as_whole" },
+                large: { type: "bool", id: 9 },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },

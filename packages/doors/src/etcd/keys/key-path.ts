@@ -5,6 +5,9 @@
  * without a leading slash are stored under `ROOT/~`. A segment that is not a valid node name, such
  * as an empty one, is prefixed with `%` and its special bytes are escaped as `%XX`. If the result
  * is too long, repeated special bytes are run-length encoded: `%r00247.` stands for 247 zero bytes.
+ *
+ * What follows the 32nd segment is one segment, with its slashes escaped. Every node holds its
+ * whole path, so a node for each of 4,000 segments would make a key of 8 KiB take 16 MiB.
  */
 export type Key = string;
 
@@ -14,9 +17,11 @@ export const slashlessName = "~";
 export const oddMark = "%";
 
 const slash = "/";
-/** Longest name of a node. */
+/** Longest escaped name without run-length encoding. */
 const nameBytesMax = 255;
-const ordinary = /^[\x20-\x24\x26-\x7e][\x20-\x7e]*$/;
+/** Segments of a key that end at a slash. */
+const directoriesMax = 32;
+const ordinary = /^[\x20-\x24\x26-\x2e\x30-\x7e][\x20-\x2e\x30-\x7e]*$/;
 // eslint-disable-next-line no-control-regex -- it looks for bytes that no name may have
 const ascii = /^[\0-\x7f]*$/;
 const strictText = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -31,12 +36,13 @@ export function bytesOf(key: Key): Buffer {
   return Buffer.from(key, "latin1");
 }
 
-/** Path of a key's node. It may break the rules for paths where the key is too long or too deep. */
+/** Path of a key's node. It may break the rules for paths where the key is too long. */
 export function pathOf(root: string, key: Key): string {
   let path = root === slash ? "" : root;
   const isSlashless = !key.startsWith(slash);
   if (isSlashless) path += slash + slashlessName;
   const parts = (isSlashless ? key : key.slice(1)).split(slash);
+  if (parts.length > directoriesMax) parts.push(parts.splice(directoriesMax).join(slash));
   for (const [place, part] of parts.entries()) {
     path += slash + nameOfPart(part, place === 0 && !isSlashless);
   }
@@ -49,18 +55,27 @@ export function nameOfPart(part: string, isTop: boolean): string {
     if (part === "." || part === ".." || (isTop && part === slashlessName)) return oddMark + part;
     return part;
   }
-  const text = part === "" || ascii.test(part) ? undefined : textOf(part);
+  const text = part === "" || ascii.test(part) || part.includes(slash) ? undefined : textOf(part);
   return text ?? oddMark + escaped(part);
 }
 
-/** Decodes a node name to a key segment, or returns undefined if no segment maps to it. */
-export function partOfName(name: string, isTop: boolean): string | undefined {
+/** Whether the segment after `prefix`, which ends with a slash, is the rest of its key. */
+export function isDeepest(prefix: Key): boolean {
+  if (prefix.length < directoriesMax) return false;
+  return prefix.slice(1).split(slash).length > directoriesMax;
+}
+
+/**
+ * Decodes a node name to a key segment, or returns undefined if no segment maps to it.
+ * `isRest`: see `isDeepest`.
+ */
+export function partOfName(name: string, isTop: boolean, isRest = false): string | undefined {
   // Fast path. A node name is never "." or "..".
   if (ordinary.test(name) && !(isTop && name === slashlessName)) return name;
   const part = name.startsWith(oddMark)
     ? name.slice(1).replaceAll(/%(?:([\dA-F]{2})|r([\dA-F]{2})(\d{1,3})\.)/g, byteRun)
     : bytesOfText(name);
-  return nameOfPart(part, isTop) === name ? part : undefined;
+  return (isRest || !part.includes(slash)) && nameOfPart(part, isTop) === name ? part : undefined;
 }
 
 /** The key for a path under `root`, or undefined if no key maps to it. */
@@ -68,14 +83,30 @@ export function keyAt(root: string, path: string): Key | undefined {
   const names = path.slice(root === slash ? 1 : root.length + 1).split(slash);
   const isSlashless = names[0] === slashlessName;
   if (isSlashless) names.shift();
+  if (names.length > directoriesMax + 1) return undefined;
   let key = isSlashless ? "" : slash;
   for (const [place, name] of names.entries()) {
-    const part = partOfName(name, place === 0 && !isSlashless);
+    const part = partOfName(name, place === 0 && !isSlashless, place === directoriesMax);
     // An empty first segment implies a leading slash, and such keys are stored elsewhere.
     if (part === undefined || (isSlashless && place === 0 && part === "")) return undefined;
     key += place === 0 ? part : slash + part;
   }
   return names.length === 0 ? undefined : key;
+}
+
+/**
+ * The unescaped names of the segments that begin `part` and whose descendants sort after it, from
+ * the shortest on. A key sorts between a name and its descendants if its next byte is below "/".
+ */
+export function* namesBefore(part: string, isTop: boolean): Generator<string, undefined> {
+  for (let length = 1; length < part.length; length += 1) {
+    if (part.charCodeAt(length) >= 0x2f) continue;
+    const name = nameOfPart(part.slice(0, length), isTop);
+    if (!name.startsWith(oddMark)) yield name;
+    // Only ".", ".." and "~" lose their mark when they grow.
+    else if (length > 2) break;
+  }
+  return undefined;
 }
 
 function bytesOfText(text: string): string {
@@ -94,7 +125,7 @@ function textOf(part: string): string | undefined {
 }
 
 function escaped(part: string): string {
-  const text = part.replaceAll(/[^\x20-\x24\x26-\x7e]/g, (byte) => {
+  const text = part.replaceAll(/[^\x20-\x24\x26-\x2e\x30-\x7e]/g, (byte) => {
     return `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
   });
   if (oddMark.length + text.length <= nameBytesMax) return text;

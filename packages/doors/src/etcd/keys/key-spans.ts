@@ -1,5 +1,13 @@
 import type { Span } from "@meridian/tree";
-import { type Key, nameOfPart, oddMark, partOfName, slashlessName } from "./key-path.ts";
+import {
+  isDeepest,
+  type Key,
+  nameOfPart,
+  namesBefore,
+  oddMark,
+  partOfName,
+  slashlessName,
+} from "./key-path.ts";
 import type { KeyRange, KeySource } from "./key-walk.ts";
 
 const afterOdd = "&";
@@ -72,12 +80,10 @@ class Cover {
     if (prefix === "/") cuts.set(slashlessName, "bound").set(`${slashlessName}\0`, "bound");
     for (const part of this.#ends(prefix)) {
       cuts.set(`${boundOf(part)}/`, "bound");
-      for (let length = 1; length <= part.length; length += 1) {
-        if (length < part.length && part.charCodeAt(length) >= 0x2f) continue;
-        const name = nameOfPart(part.slice(0, length), prefix === "/");
-        if (!name.startsWith(oddMark)) cuts.set(name, "name");
-        else if (length === part.length) cuts.set(boundOf(part), "bound");
-      }
+      for (const name of namesBefore(part, prefix === "/")) cuts.set(name, "name");
+      const name = nameOfPart(part, prefix === "/");
+      if (!name.startsWith(oddMark)) cuts.set(name, "name");
+      else if (part !== "") cuts.set(boundOf(part), "bound");
     }
     let from = "";
     for (const [name, kind] of [...cuts].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
@@ -111,12 +117,13 @@ class Cover {
 
   /** Adds spans for a child and its descendants, as far as they are in the range. */
   #addChild(parent: string, prefix: Key, name: string): void {
-    const part = partOfName(name, prefix === "/");
+    const isRest = isDeepest(prefix);
+    const part = partOfName(name, prefix === "/", isRest);
     if (part === undefined) return;
     const to = `${name}\0`;
     if (this.#includes(prefix + part)) this.spans.push({ parent, from: name, to, deep: false });
     const below = `${prefix}${part}/`;
-    if (this.#meets(below)) this.add(`${parent === "/" ? "" : parent}/${name}`, below);
+    if (!isRest && this.#meets(below)) this.add(`${parent === "/" ? "" : parent}/${name}`, below);
   }
 
   /** The segment after `prefix` in each range bound that starts with it. */

@@ -1,5 +1,12 @@
 import type { Listed, Value, ValueReader } from "@meridian/tree";
-import { type Key, nameOfPart, oddMark, partOfName, slashlessName } from "./key-path.ts";
+import {
+  isDeepest,
+  type Key,
+  namesBefore,
+  oddMark,
+  partOfName,
+  slashlessName,
+} from "./key-path.ts";
 
 /** The keys in `[from, to)`, in byte order. */
 export interface KeyRange {
@@ -64,10 +71,13 @@ class KeyWalk {
   #walk(path: string, prefix: Key): boolean {
     const { from } = this.#range;
     const rest = from.startsWith(prefix) ? from.slice(prefix.length) : "";
-    const [first = ""] = rest.split("/", 1);
+    const isRest = isDeepest(prefix);
+    const [first = ""] = isRest ? [rest] : rest.split("/", 1);
+    const odd = this.#odd(path, prefix, isRest);
     // A stack of subtrees whose keys sort after some of their later siblings.
-    const waiting = this.#before(path, prefix, first);
-    for (const child of this.#children(path, prefix, first)) {
+    const waiting = isRest ? [] : this.#before(path, prefix, first, odd);
+    const later = odd.filter(({ part }) => part >= first);
+    for (const child of this.#children(path, prefix, first, later)) {
       for (let top = waiting.at(-1); top && `${top.part}/` < child.part; top = waiting.at(-1)) {
         waiting.pop();
         if (!this.#below(top, prefix)) return false;
@@ -75,7 +85,7 @@ class KeyWalk {
       const key = prefix + child.part;
       if (this.#isPast(key)) return false;
       if (child.value !== undefined && key >= from && !this.#visit(key, child.value)) return false;
-      if (child.hasChildren) waiting.push(child);
+      if (child.hasChildren && !isRest) waiting.push(child);
     }
     for (const child of waiting.toReversed()) if (!this.#below(child, prefix)) return false;
     return true;
@@ -94,23 +104,18 @@ class KeyWalk {
   }
 
   /** Children that sort before `first` but whose descendants sort after it. */
-  #before(path: string, prefix: Key, first: string): Child[] {
-    const found: Child[] = [];
-    for (let length = 0; length < first.length; length += 1) {
-      // A key sorts between a name and its descendants only if its next byte is below "/".
-      if (first.charCodeAt(length) >= 0x2f) continue;
-      const part = first.slice(0, length);
-      const child = this.#child(path, prefix, part);
-      if (child?.hasChildren === true) found.push(child);
+  #before(path: string, prefix: Key, first: string, odd: readonly Child[]): Child[] {
+    const found = odd.filter(({ part, hasChildren }) => {
+      return hasChildren && first.startsWith(part) && first.charCodeAt(part.length) < 0x2f;
+    });
+    for (const name of namesBefore(first, prefix === "/")) {
+      const [listed] = this.#source.list(path === "" ? "/" : path, name, 1);
+      if (listed?.name.startsWith(name) !== true) break;
+      const part = listed.name === name ? partOfName(name, prefix === "/") : undefined;
+      if (part === undefined || !listed.hasChildren) continue;
+      found.push({ ...listed, part, path: `${path}/${name}` });
     }
-    return found;
-  }
-
-  #child(path: string, prefix: Key, part: string): Child | undefined {
-    if (prefix === "" && part === "") return this.#slash();
-    const name = nameOfPart(part, prefix === "/");
-    const [listed] = this.#source.list(path, name, 1);
-    return listed?.name === name ? { ...listed, part, path: `${path}/${name}` } : undefined;
+    return found.toSorted(byPart);
   }
 
   /** A virtual child that holds all keys with a leading slash. */
@@ -119,8 +124,12 @@ class KeyWalk {
   }
 
   /** Children from the segment `first` onward, in byte order. */
-  *#children(path: string, prefix: Key, first: string): Generator<Child, undefined> {
-    const odd = this.#odd(path, prefix, first);
+  *#children(
+    path: string,
+    prefix: Key,
+    first: string,
+    odd: readonly Child[],
+  ): Generator<Child, undefined> {
     let next = 0;
     for (const child of this.#plain(path, prefix, first)) {
       for (; (odd[next]?.part ?? child.part) < child.part; next += 1) yield odd[next] as Child;
@@ -131,12 +140,12 @@ class KeyWalk {
   }
 
   /** Children with escaped names. */
-  #odd(path: string, prefix: Key, first: string): Child[] {
-    const found: Child[] = prefix === "" && first === "" ? [this.#slash()] : [];
+  #odd(path: string, prefix: Key, isRest: boolean): Child[] {
+    const found: Child[] = prefix === "" ? [this.#slash()] : [];
     for (const listed of this.#names(path, oddMark)) {
       if (listed.name >= afterOdd) break;
-      const part = partOfName(listed.name, prefix === "/");
-      if (part === undefined || part < first || (prefix === "" && part === "")) continue;
+      const part = partOfName(listed.name, prefix === "/", isRest);
+      if (part === undefined || (prefix === "" && part === "")) continue;
       found.push({ ...listed, part, path: `${path}/${listed.name}` });
     }
     return found.toSorted(byPart);

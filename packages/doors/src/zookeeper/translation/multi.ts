@@ -21,7 +21,7 @@ import {
 } from "../protocol/record.ts";
 import { answered, codeOf, done, type Plan, type Reply, statOf, type Translator } from "./plan.ts";
 import { allNames, readChildren, readData, replyData } from "./read.ts";
-import { readCreate, readCreateTtl, replyCreated } from "./write.ts";
+import { isTooLarge, readCreate, readCreateTtl, replyCreated } from "./write.ts";
 import { names } from "../protocol/record.ts";
 
 /** One operation of a multi, and the encoder of its result. */
@@ -107,6 +107,7 @@ function readPart(type: number, from: JuteReader, translator: Translator): Part 
       const { path, data, version } = setDataRequest.read(from);
       const reply = (node: INode | undefined): Reply =>
         done(statOnly, { stat: statOf(node?.stat) });
+      if (isTooLarge(data)) return { type, operation: errorCode.marshallingError, reply };
       const set = { path: paths.toNode(path), data, isNull: data === undefined, version };
       return { type, operation: { set }, reply };
     }

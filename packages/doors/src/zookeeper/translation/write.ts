@@ -38,6 +38,11 @@ const firstTtlFlag = 5;
 /** ZooKeeper stores a TTL in 40 bits. */
 const ttlMsMax = 2 ** 40 - 1;
 
+/** Whether data is more than ZooKeeper takes. Its clients could not read it back. */
+export function isTooLarge(data: Uint8Array | undefined): boolean {
+  return (data?.byteLength ?? 0) > 1024 * 1024;
+}
+
 /** `create`, which answers with the path alone. */
 export function create(from: JuteReader, translator: Translator): Plan {
   return planCreate(readCreate(from, translator), (node) =>
@@ -58,6 +63,7 @@ export function createTtl(from: JuteReader, translator: Translator): Plan {
 /** `setData`. */
 export function setData(from: JuteReader, { paths }: Translator): Plan {
   const { path, data, version } = setDataRequest.read(from);
+  if (isTooLarge(data)) return answered({ error: errorCode.marshallingError });
   return {
     requests: [{ set: { path: paths.toNode(path), data, isNull: data === undefined, version } }],
     reply: ([answer]) => {
@@ -119,6 +125,7 @@ function wantedOf(
 ): Wanted {
   const mode = modes[flags];
   if (mode === undefined) return errorCode.badArguments;
+  if (isTooLarge(data)) return errorCode.marshallingError;
   const list = identities.listOf(acl);
   if (list === undefined) return errorCode.invalidAcl;
   const isNull = data === undefined;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { type NodeOperation, validatePath } from "../src/index.ts";
-import { bytes, text } from "./support/bytes.ts";
-import { Cluster, codeOf, create, set } from "./support/cluster.ts";
-import { naughtyNames } from "./support/naughty.ts";
+import { type NodeOperation, validatePath } from "../../src/index.ts";
+import { bytes, text } from "../support/bytes.ts";
+import { Cluster, codeOf, create, set } from "../support/cluster.ts";
+import { naughtyNames } from "../support/naughty.ts";
 
 const mebibyte = 1024 * 1024;
 
@@ -18,34 +18,20 @@ function pathOfLength(length: number): string {
 }
 
 test.each([
-  [1_024, true],
-  [1_025, false],
+  [32_768, true],
+  [32_769, false],
   [102_400, false],
-])("a path of %i bytes: accepted is %s", (length, isTaken) => {
-  const path = pathOfLength(length);
-  expect(path).toHaveLength(length);
-  expect(validatePath(path) === undefined).toBe(isTaken);
+])("a path of %i bytes: accepted is %s, whatever its components", (length, isTaken) => {
+  const deep = `${"/a".repeat(Math.floor(length / 2))}${"b".repeat(length % 2)}`;
+  for (const path of [pathOfLength(length), deep, `/${"x".repeat(length - 1)}`]) {
+    expect(path).toHaveLength(length);
+    expect(validatePath(path) === undefined).toBe(isTaken);
+  }
 });
 
 test.each([
-  [32, true],
-  [33, false],
-  [3_200, false],
-])("a path of %i components: accepted is %s", (count, isTaken) => {
-  expect(validatePath("/a".repeat(count)) === undefined).toBe(isTaken);
-});
-
-test.each([
-  [255, true],
-  [256, false],
-  [25_500, false],
-])("a component of %i bytes: accepted is %s", (length, isTaken) => {
-  expect(validatePath(`/${"x".repeat(length)}`) === undefined).toBe(isTaken);
-});
-
-test.each([
-  [mebibyte, ""],
-  [mebibyte + 1, "TOO_LARGE"],
+  [1.5 * mebibyte, ""],
+  [1.5 * mebibyte + 1, "TOO_LARGE"],
   [100 * mebibyte, "TOO_LARGE"],
 ])("data of %i bytes gets %j, before and after it is committed", (size, code) => {
   const tree = new Cluster("global");
@@ -62,9 +48,10 @@ test.each([
 });
 
 test.each([
-  [128, ""],
-  [129, "TOO_LARGE"],
-  [12_800, "TOO_LARGE"],
+  [129, ""],
+  [50_000, ""],
+  // The answer would not fit a message.
+  [60_000, "TOO_LARGE"],
 ])("a multi of %i parts gets %j, before and after it is committed", (count, code) => {
   const tree = new Cluster("global");
   const operations = Array.from({ length: count }, (_, at) => create(`/global/${at}`));
@@ -74,8 +61,8 @@ test.each([
 });
 
 test.each([
-  [mebibyte, ""],
-  [mebibyte + 1, "TOO_LARGE"],
+  [2 * mebibyte, ""],
+  [2 * mebibyte + 1, "TOO_LARGE"],
   [100 * mebibyte, "TOO_LARGE"],
 ])("a multi of %i bytes gets %j, with paths counted in UTF-8", (size, code) => {
   const tree = new Cluster("global");

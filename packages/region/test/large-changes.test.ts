@@ -1,0 +1,43 @@
+import { codeOf } from "@meridian/replica/harness";
+import type { Tree } from "@meridian/tree";
+import { expect, test } from "vitest";
+import { clientOf, startFleet } from "./support/ack-fleet.ts";
+
+const root = "/regions/eu-west/x";
+const name = "n".repeat(8_000);
+const many = Array.from({ length: 1_000 }, (_, at) => ({ create: { path: `${root}/${at}` } }));
+
+test.each([
+  ["a long name", { create: { path: `${root}/${name}` } }, 1, true],
+  ["1.5 MiB", { create: { path: `${root}/a`, data: Buffer.alloc(1536 * 1024, "ab") } }, 1, true],
+  ["1,000 parts", { multi: { operations: many } }, 1_000, true],
+  // Its changes have 2.4 MB, which no log entry holds.
+  [
+    "300 ancestors",
+    { create: { path: `${root}/${name}${"/a".repeat(299)}`, parents: true } },
+    300,
+    false,
+  ],
+])(
+  "a write of %s reaches the other regions, and so do later ones",
+  async (_, write, count, isWhole) => {
+    const { scene, home, others } = await startFleet(1, {});
+    const client = await clientOf(scene, home, 2);
+    const trees = (): Tree[] => others.flatMap(({ members }) => members.map(({ tree }) => tree));
+    await scene.answered(client.create(root));
+    await scene.until("all have the root", () =>
+      trees().every((tree) => tree.stat(root) !== undefined),
+    );
+    const before = trees()[0]?.appliedIndex ?? 0;
+    const written = client.write(write);
+    await scene.answered(written, client.create(`${root}/later`));
+    expect(codeOf(written)).toBe("");
+    await scene.until("all have both", () =>
+      trees().every((tree) => tree.countBelow(root) === count + 1),
+    );
+    if (!isWhole) return;
+    const read = trees()[0]?.changesSince(before);
+    const [first] = read?.outcome === "continue" ? read.transactions : [];
+    expect(first?.transaction.changes).toHaveLength(count);
+  },
+);

@@ -1,0 +1,70 @@
+import { defaultLimits } from "@meridian/consensus";
+import { SERVER_LIMITS } from "@meridian/transport";
+import type { Transaction } from "@meridian/tree";
+import { Change, type IOpenChanges } from "@meridian/wire";
+import { encodeChange } from "../codec/change-codec.ts";
+
+/** Room for what surrounds the transactions in a frame or a log entry. */
+const envelopeBytes = 16 * 1024;
+/** Changes that cost less fit for certain, although their cost is only an estimate. */
+const certainBytes = 256 * 1024;
+/** Kinds of consumers that are remembered; as many as a node has consumers. */
+const keptMax = 1_000;
+
+/** What a consumer follows, and as whom. */
+export interface Following {
+  readonly open: IOpenChanges;
+  readonly identities: readonly string[];
+}
+
+/**
+ * The transactions that consumers cannot take. A small command can change any number of nodes, and
+ * a frame holds whole transactions. The stream of such a consumer is cut. When the consumer resumes
+ * before the transaction, it gets a snapshot, as it does after a compaction.
+ */
+export class OversizedChanges {
+  /** Local index of the last such transaction, by kind of consumer; oldest first. */
+  readonly #indexes = new Map<string, number>();
+
+  /** Whether transactions that end at `index` are too large for a consumer. If so, notes that. */
+  detect(
+    following: Following,
+    transactions: readonly Transaction[],
+    { costBytes, index }: { readonly costBytes: number; readonly index: number },
+  ): boolean {
+    if (costBytes < certainBytes || fits(following.open, transactions)) return false;
+    const key = keyOf(following);
+    const known = this.#indexes.get(key) ?? 0;
+    this.#indexes.delete(key);
+    const [oldest] = this.#indexes.keys();
+    if (this.#indexes.size >= keptMax && oldest !== undefined) this.#indexes.delete(oldest);
+    this.#indexes.set(key, Math.max(known, index));
+    return true;
+  }
+
+  /** Whether a consumer that resumes after an index is known to meet such a transaction. */
+  follows(following: Following, index: number): boolean {
+    return this.#indexes.size > 0 && index < (this.#indexes.get(keyOf(following)) ?? 0);
+  }
+}
+
+function fits({ ownOnly, unpacks }: IOpenChanges, transactions: readonly Transaction[]): boolean {
+  // A region puts each transaction of another cluster into one entry of its log.
+  const isRegion = ownOnly && unpacks;
+  const bytesMax = isRegion ? defaultLimits.entryBytesMax : SERVER_LIMITS.messageBytesMax;
+  let bytes = envelopeBytes;
+  for (const transaction of transactions) {
+    bytes += 32 + transaction.origin.length;
+    // Change by change, so that no more is encoded than a frame holds.
+    for (const change of transaction.changes) {
+      bytes += 4 + Change.encode(encodeChange(change)).byteLength;
+      if (bytes > bytesMax) return false;
+    }
+  }
+  return true;
+}
+
+function keyOf({ open, identities }: Following): string {
+  const { ownOnly, unpacks, prefixes, region, edge, skipsHidden } = open;
+  return JSON.stringify([ownOnly, unpacks, prefixes, region, edge, skipsHidden, identities]);
+}

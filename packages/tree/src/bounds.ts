@@ -1,0 +1,86 @@
+import type { Change } from "./change.ts";
+import type { Command, NodeOperation, Operation } from "./command.ts";
+import { firstPathBounds, pathBounds, type PathBounds, validatePathIn } from "./nodes/path.ts";
+import { utf8Length } from "./utf8.ts";
+import type { ValueOperation } from "./values/operation.ts";
+
+/** Sizes that a command may have. They decide its outcome, so no member can configure them. */
+export interface Bounds {
+  readonly path: PathBounds;
+  /** Largest data of one node. */
+  readonly dataBytesMax: number;
+  readonly multiPartsMax: number;
+  /** Largest sum of the paths and data of a multi. */
+  readonly multiBytesMax: number;
+}
+
+/** Largest data of one node: what a request to etcd may have. */
+export const dataBytesMax: number = 1536 * 1024;
+
+/** The bounds of commands. A multi may fill a log entry. */
+export const bounds: Bounds = {
+  path: pathBounds,
+  dataBytesMax,
+  multiPartsMax: Infinity,
+  multiBytesMax: 2 * 1024 * 1024,
+};
+
+/** The bounds of releases without the ability `sizes`. Their logs hold refused commands. */
+export const firstBounds: Bounds = {
+  path: firstPathBounds,
+  dataBytesMax: 1024 * 1024,
+  multiPartsMax: 128,
+  multiBytesMax: 1024 * 1024,
+};
+
+/** The bounds by which every member judges a command. */
+export function boundsOf({ hasFirstBounds }: Pick<Command, "hasFirstBounds">): Bounds {
+  return hasFirstBounds === true ? firstBounds : bounds;
+}
+
+/** Whether the outcome of an operation may differ between `firstBounds` and `bounds`. */
+export function exceedsFirstBounds(operation: Operation | NodeOperation | ValueOperation): boolean {
+  const { kind } = operation;
+  if (kind === "multi" && !fitsMulti(operation.operations, firstBounds)) return true;
+  if (kind === "multi" || kind === "values") return operation.operations.some(exceedsFirstBounds);
+  if (kind === "seed-remote") return hasLongPath(operation.nodes);
+  if (kind === "apply-remote") {
+    return operation.transactions.some(({ changes }) => hasLongPath(changes));
+  }
+  if (!("path" in operation)) return false;
+  const dataBytes = "data" in operation ? (operation.data?.byteLength ?? 0) : 0;
+  const path = kind === "create" ? pathWithDigits(operation) : operation.path;
+  return dataBytes > firstBounds.dataBytesMax || isLong(path);
+}
+
+/** Whether any of some changes has a path that releases without the ability `sizes` refuse. */
+export function hasLongPath(changes: readonly Pick<Change, "path">[]): boolean {
+  return changes.some(({ path }) => isLong(path));
+}
+
+/** Whether the parts of a multi are within bounds together. */
+export function fitsMulti(
+  operations: readonly NodeOperation[],
+  { multiPartsMax, multiBytesMax }: Bounds,
+): boolean {
+  let bytes = 0;
+  for (const operation of operations) {
+    bytes += utf8Length(operation.path);
+    if ("data" in operation) bytes += operation.data.byteLength;
+  }
+  return operations.length <= multiPartsMax && bytes <= multiBytesMax;
+}
+
+/**
+ * A path like the one that a create makes. A sequential node gets digits appended, which also
+ * complete a path that ends with a slash.
+ */
+export function pathWithDigits({ path, mode }: Extract<NodeOperation, { kind: "create" }>): string {
+  return mode.endsWith("sequential") ? `${path}0000000000` : path;
+}
+
+function isLong(path: string): boolean {
+  // Each component takes two characters or more, so most paths need no closer look.
+  if (path.length <= 2 * firstPathBounds.componentsMax) return false;
+  return validatePathIn(path, firstPathBounds) !== validatePathIn(path, pathBounds);
+}

@@ -1,0 +1,67 @@
+import type { Znode } from "./znode.ts";
+
+/**
+ * Visits the nodes below `top` in tree order, each before its subtree. The walk stops when `visit`
+ * returns false, and then returns false itself. The tree must not change meanwhile. The walk needs
+ * no stack, so a subtree may have any depth.
+ */
+export function visitBelow(top: Znode, visit: (node: Znode) => boolean): boolean {
+  return visitFrom(top, top, undefined, visit);
+}
+
+/** Like `visitBelow`, for the nodes that come after a path. The path need not exist. */
+export function visitAfter(top: Znode, path: string, visit: (node: Znode) => boolean): boolean {
+  const parent = nearestTo(top, path);
+  return visitFrom(top, parent, parent.path === path ? undefined : stepTo(parent, path), visit);
+}
+
+/** Number of nodes at any depth below a node. */
+export function countBelow(top: Znode): number {
+  let count = 0;
+  visitBelow(top, () => (count += 1) > 0);
+  return count;
+}
+
+/** The node of a path at or below `top` or, if there is none, its lowest existing ancestor. */
+export function nearestTo(top: Znode, path: string): Znode {
+  let node = top;
+  while (node.path.length < path.length) {
+    const child = node.children?.get(stepTo(node, path));
+    if (child === undefined) break;
+    node = child;
+  }
+  return node;
+}
+
+/** Path of the child of a node on the way to a path below it. */
+function stepTo(node: Znode, path: string): string {
+  const slash = path.indexOf("/", node.path.length + 1);
+  return slash === -1 ? path : path.slice(0, slash);
+}
+
+/** Walks on below `top`, beginning with the children of `first` that follow the path `start`. */
+function visitFrom(
+  top: Znode,
+  first: Znode,
+  start: string | undefined,
+  visit: (node: Znode) => boolean,
+): boolean {
+  let parent: Znode | undefined = first;
+  let after = start;
+  /** The child to descend into. */
+  let inner: Znode | undefined;
+  const look = (child: Znode): boolean => {
+    if (child.path === after) return true;
+    if (!visit(child)) return false;
+    if (child.children !== undefined) inner = child;
+    return inner === undefined;
+  };
+  while (parent !== undefined) {
+    const isAll: boolean = parent.children?.visit(after, look) ?? true;
+    if (!isAll && inner === undefined) return false;
+    after = isAll ? parent.path : undefined;
+    parent = inner ?? (parent === top ? undefined : parent.parent);
+    inner = undefined;
+  }
+  return true;
+}
