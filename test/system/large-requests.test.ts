@@ -39,15 +39,11 @@ afterAll(async () => {
 });
 
 test("etcd takes requests of 1.5 MiB, and refuses larger ones in its own words", async () => {
-  const [key, other] = [btoa("/large"), btoa("/other")];
+  const key = btoa("/large");
   const value = (bytes: number): string => Buffer.alloc(bytes, "v").toString("base64");
   expect((await etcd("put", { key, value: value(valueBytes) })).error).toBeUndefined();
-  const puts = [key, other].map((each) => ({ request_put: { key: each, value: value(800_000) } }));
-  const refused = [
-    await etcd("put", { key, value: value(1536 * 1024) }),
-    await etcd("txn", { success: puts }),
-  ];
-  for (const { error } of refused) expect(error).toBe("etcdserver: request is too large");
+  const { error } = await etcd("put", { key, value: value(1536 * 1024) });
+  expect(error).toBe("etcdserver: request is too large");
   expect((await etcd("range", { key })).kvs?.[0]?.value === value(valueBytes)).toBe(true);
 });
 

@@ -169,14 +169,14 @@ test("a key goes although keys below it stay, and an empty one is a key", async 
 test("large nodes and thousands of small ones arrive, and the next number goes on", async () => {
   const { meridian, settled } = await region();
   const many = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`/n${at}`, `${at}`]));
-  const large = { "/large": "x".repeat(1 << 20), "/too-large": "x".repeat((1 << 20) + 1) };
+  const large = { "/large": "x".repeat(1_572_864), "/too-large": "x".repeat(1_572_865) };
   const mirror = await settled(open(meridian, "zookeeper"));
   const nodes = nodesOf({ "": "", "/queue": "", ...many, ...large }).map((node) => {
     return node.path.endsWith("/queue") ? { ...node, nextSequence: 5_000 } : node;
   });
   await settled(mirror.apply({ kind: "whole", nodes }));
   expect(mirror.kept).toEqual(
-    new Map([[`${to}/too-large`, "has 1048577 bytes; 1 MiB is the most"]]),
+    new Map([[`${to}/too-large`, "has 1572865 bytes; 1572864 are the most"]]),
   );
   expect(await settled(mirror.raiseNumbers(3_000))).toBe(false);
   expect(await settled(mirror.raiseNumbers(3_000))).toBe(true);
@@ -185,7 +185,7 @@ test("large nodes and thousands of small ones arrive, and the next number goes o
   const { names } = await settled(meridian.children(to));
   expect(names).toHaveLength(Object.keys(many).length + 3);
   const { data } = await settled(meridian.get(`${to}/large`));
-  expect(data).toHaveLength(1 << 20);
+  expect(data).toHaveLength(1_572_864);
 });
 
 test("a second mirror ends the first one", async () => {

@@ -33,6 +33,9 @@ export const firstBounds: Bounds = {
   multiBytesMax: 1024 * 1024,
 };
 
+/** Each component takes two characters or more, so a path of this length is within all bounds. */
+const shortLengthMax = 2 * firstPathBounds.componentsMax;
+
 /** The bounds by which every member judges a command. */
 export function boundsOf({ hasFirstBounds }: Pick<Command, "hasFirstBounds">): Bounds {
   return hasFirstBounds === true ? firstBounds : bounds;
@@ -41,6 +44,10 @@ export function boundsOf({ hasFirstBounds }: Pick<Command, "hasFirstBounds">): B
 /** Whether the outcome of an operation may differ between `firstBounds` and `bounds`. */
 export function exceedsFirstBounds(operation: Operation | NodeOperation | ValueOperation): boolean {
   const { kind } = operation;
+  // The most frequent command needs no further call.
+  if (kind === "set" && operation.path.length <= shortLengthMax) {
+    return operation.data.byteLength > firstBounds.dataBytesMax;
+  }
   if (kind === "multi" && !fitsMulti(operation.operations, firstBounds)) return true;
   if (kind === "multi" || kind === "values") return operation.operations.some(exceedsFirstBounds);
   if (kind === "seed-remote") return hasLongPath(operation.nodes);
@@ -80,7 +87,6 @@ export function pathWithDigits({ path, mode }: Extract<NodeOperation, { kind: "c
 }
 
 function isLong(path: string): boolean {
-  // Each component takes two characters or more, so most paths need no closer look.
-  if (path.length <= 2 * firstPathBounds.componentsMax) return false;
+  if (path.length <= shortLengthMax) return false;
   return validatePathIn(path, firstPathBounds) !== validatePathIn(path, pathBounds);
 }

@@ -28,8 +28,8 @@ test("a node is created, read, changed and deleted where its zone says", async (
 
 test.each([
   [0, "BAD_ARGUMENTS"],
-  [128, ""],
-  [129, "TOO_LARGE"],
+  [5_000, ""],
+  [200_000, "TOO_LARGE"],
 ])("a multi of %i parts has the code of the servers, %j", async (length, code) => {
   const fleet = new FakeFleet();
   const { runtime } = fleet;

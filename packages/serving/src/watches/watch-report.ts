@@ -16,12 +16,17 @@ export class WatchReport {
   readonly position: Position | undefined;
   /** Approximate size. */
   readonly bytes: number;
+  /** Why a watch ends in place of this report; undefined unless it is too large for a frame. */
+  readonly refusal: Refusal | undefined;
   #body: Buffer | undefined;
 
   private constructor(content: Content, position: Position | undefined) {
     this.content = content;
     this.position = position;
     this.bytes = bytesOf(content);
+    // Text takes up to three bytes for each character that `bytes` counts.
+    const isLarge = 3 * this.bytes > reportBytesMax && this.body.byteLength > reportBytesMax;
+    this.refusal = isLarge ? tooLarge : undefined;
   }
 
   /** Events of a transaction at `position`, after which watchers have reached `positions`. */
@@ -53,15 +58,6 @@ export class WatchReport {
     return this.content.error !== undefined;
   }
 
-  /** Why a watch ends in place of this report; undefined unless it is too large for a frame. */
-  get refusal(): Refusal | undefined {
-    // Text takes up to three bytes for each character that `bytes` counts.
-    if (3 * this.bytes <= reportBytesMax) return undefined;
-    if (this.body.byteLength <= reportBytesMax) return undefined;
-    const message = `the events of one transaction have more than ${reportBytesMax} bytes`;
-    return { code: "COMPACTED", message: `${message}: read the nodes again` };
-  }
-
   /** The encoded content. */
   get body(): Buffer {
     this.#body ??= WatchEvents.encode(this.content);
@@ -71,6 +67,11 @@ export class WatchReport {
 
 /** Largest encoded report. The rest of a message is for what surrounds it. */
 const reportBytesMax = SERVER_LIMITS.messageBytesMax - 1024;
+
+const tooLarge: Refusal = {
+  code: "COMPACTED",
+  message: `the events of one transaction have more than ${reportBytesMax} bytes: read again`,
+};
 
 /** Approximate size of a Stat with the numbers and lengths around it. */
 const baseBytes = 160;

@@ -1,7 +1,13 @@
 import { shownValue, unfitData, unfitWrite, utf8Text } from "@meridian/merge";
 import { faultOfLockout, refuseByRules, refuseWrite } from "../access/access-check.ts";
 import { accessPath, parseAccess, verbFor } from "../access/access-table.ts";
-import { type Bounds, boundsOf, exceedsFirstBounds, pathWithDigits } from "../bounds.ts";
+import {
+  type Bounds,
+  boundsOf,
+  exceedsFirstBounds,
+  firstBounds,
+  pathWithDigits,
+} from "../bounds.ts";
 import type { AccessOperation, Command, NodeOperation } from "../command.ts";
 import { type AccessList, permission, permits } from "./access-list.ts";
 import type { Draft } from "./draft.ts";
@@ -322,12 +328,12 @@ function refuseData(
   data: Uint8Array,
 ): Failure | undefined {
   const isTable = path === zonesPath || path === quotasPath || path === accessPath;
-  return isTable || data.byteLength > boundsOf(issuer).dataBytesMax
+  return isTable || data.byteLength > firstBounds.dataBytesMax
     ? refuseTable(state, issuer, path, data)
     : undefined;
 }
 
-/** Checks data that is too large, or that rules the cluster. */
+/** Checks data that may be too large, or that rules the cluster. */
 function refuseTable(
   state: State,
   issuer: Issuer,

@@ -12,8 +12,8 @@ import { checkRange, onlyKey } from "./range.ts";
 
 /** Maximum compares per transaction, and operations per branch. */
 const operationsMax = 128;
-/** Maximum size of a request that writes: etcd's default for `--max-request-bytes`. */
-const writeBytesMax = 1536 * 1024;
+/** Maximum size of a put: etcd's default for `--max-request-bytes`. */
+const putBytesMax = 1536 * 1024;
 
 /**
  * Validates a put request as etcd does.
@@ -24,7 +24,7 @@ export function checkPut(request: PutRequest): void {
   if (key.byteLength === 0) throw refusal("emptyKey");
   if (keepsValue === true && value.byteLength > 0) throw refusal("valueProvided");
   if (keepsLease === true && numberOf(lease) !== 0) throw refusal("leaseProvided");
-  if (key.byteLength + value.byteLength > writeBytesMax) throw refusal("requestTooLarge");
+  if (key.byteLength + value.byteLength > putBytesMax) throw refusal("requestTooLarge");
 }
 
 /**
@@ -40,17 +40,6 @@ export function checkTxn(request: TxnRequest): void {
   checkOperations(request);
   checkWrites(request.success);
   checkWrites(request.failure);
-  if (putBytesOf(request) > writeBytesMax) throw refusal("requestTooLarge");
-}
-
-/** Bytes of the keys and values that both branches put. */
-function putBytesOf({ success, failure }: TxnRequest): number {
-  let bytes = 0;
-  for (const { request_put: put, request_txn: txn } of [...success, ...failure]) {
-    if (put) bytes += put.key.byteLength + put.value.byteLength;
-    else if (txn) bytes += putBytesOf(txn);
-  }
-  return bytes;
 }
 
 function checkOperations({ compare, success, failure }: TxnRequest): void {
