@@ -37,6 +37,8 @@ export interface ZookeeperOptions {
   readonly reapPeriodMs?: number;
   /** Whether it waits for the disk before it answers, as it does in production. Default true. */
   readonly isDurable?: boolean;
+  /** Further system properties of Java. */
+  readonly properties?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -105,13 +107,14 @@ export function spawnBridge(address: string, scratch: Scratch): ChildProcess {
 
 function argumentsOf(
   config: string,
-  { reapPeriodMs = 3_600_000, isDurable = true }: ZookeeperOptions,
+  { reapPeriodMs = 3_600_000, isDurable = true, properties = {} }: ZookeeperOptions,
 ): readonly string[] {
   return [
     ...javaOptions,
     "-Dzookeeper.extendedTypesEnabled=true",
     `-Dznode.container.checkIntervalMs=${reapPeriodMs}`,
     `-Dzookeeper.forceSync=${isDurable ? "yes" : "no"}`,
+    ...Object.entries(properties).map(([name, value]) => `-D${name}=${value}`),
     "org.apache.zookeeper.server.ZooKeeperServerMain",
     config,
   ];

@@ -20,3 +20,4 @@ export {
   type TokenSettings,
   type TokenSurroundings,
 } from "./tokens/token-book.ts";
+export { readTextFile } from "./text-file.ts";

@@ -4,6 +4,10 @@ import type { SocketOwner } from "@meridian/transport";
 import { isNullDataMark } from "@meridian/tree";
 import type { Encodable, IAccessList } from "@meridian/wire";
 import type { Access, Identity } from "./protocol/record.ts";
+import { type LoginStep, SaslLogin, type ZookeeperAccounts } from "./sasl/login.ts";
+
+/** The identity of a super user, which no list and no rule holds back. */
+const superIdentity = "super:zookeeper";
 
 /** All that a list can permit. */
 const everything = 31;
@@ -13,9 +17,13 @@ const openToAll: Access = { permissions: everything, scheme: "world", id: "anyon
 export class ClientIdentities {
   /** As `scheme:id`, for the node. Grows while the client is connected. */
   readonly proved: string[] = [];
+  readonly #accounts: ZookeeperAccounts;
+  readonly #login: SaslLogin;
 
   /** A client is at least its address. `owner` is that of its certificate. */
-  constructor(address: string, owner?: SocketOwner) {
+  constructor(address: string, owner?: SocketOwner, accounts: ZookeeperAccounts = {}) {
+    this.#accounts = accounts;
+    this.#login = new SaslLogin(accounts);
     this.proved.push(`ip:${address.replace(/^::ffff:/, "")}`);
     if (owner === undefined) return;
     this.proved.push(`x509:${owner.subject}`, ...owner.identities);
@@ -29,14 +37,24 @@ export class ClientIdentities {
     const text = Buffer.from(proof).toString();
     const user = text.split(":", 1)[0] ?? "";
     const digest = createHash("sha1").update(text).digest("base64");
-    const identity = `digest:${user}:${digest}`;
-    if (!this.proved.includes(identity)) this.proved.push(identity);
+    this.#prove(`digest:${user}:${digest}`);
+    if (`${user}:${digest}` === this.#accounts.superDigest) this.#prove(superIdentity);
     return true;
+  }
+
+  /** Takes a token of the client's SASL login, and adds what it proves. */
+  logIn(token: Uint8Array): LoginStep {
+    const step = this.#login.take(token);
+    if (step.kind !== "proved") return step;
+    this.#prove(`sasl:${step.user}`);
+    if (step.user === this.#accounts.superUser) this.#prove(superIdentity);
+    return step;
   }
 
   /** The identities as the client sees them: names without proofs. */
   names(): readonly Identity[] {
     return this.proved.map((identity) => {
+      if (identity === superIdentity) return { scheme: "super", id: "" };
       const [scheme = "", id = ""] = identity.split(/:(.*)/s);
       return { scheme, id: scheme === "digest" ? (id.split(":", 1)[0] ?? "") : id };
     });
@@ -56,9 +74,13 @@ export class ClientIdentities {
     return entries.length === 0 ? undefined : { entries };
   }
 
+  #prove(identity: string): void {
+    if (!this.proved.includes(identity)) this.proved.push(identity);
+  }
+
   #own(permissions: number): readonly Access[] {
     return this.proved.flatMap((identity) => {
-      const [, scheme = "", id = ""] = /^(digest|x509):(.*)$/s.exec(identity) ?? [];
+      const [, scheme = "", id = ""] = /^(digest|sasl|x509):(.*)$/s.exec(identity) ?? [];
       return scheme === "" ? [] : [{ permissions, scheme, id }];
     });
   }
@@ -90,6 +112,7 @@ function isValid({ scheme, id }: Access): boolean {
       return id.split(":").length === 2;
     case "ip":
       return isNetwork(id);
+    case "sasl":
     case "x509":
       return id !== "";
     default:

@@ -18,6 +18,7 @@ import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 import { PacketReader, type Received } from "./packet-reader.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
+import type { ZookeeperAccounts } from "./sasl/login.ts";
 import { ZookeeperSession } from "./session.ts";
 
 /** Requests of a connection that may be under way; beyond it the client is not read. */
@@ -34,6 +35,7 @@ export interface ConnectionOptions {
   readonly node: NodeAccess;
   readonly paths: RootedPaths;
   readonly traffic: Traffic;
+  readonly accounts: ZookeeperAccounts | undefined;
   /** Counts packets that are not whole. */
   readonly input: InputBudget;
   readonly admission: AdmissionControl;
@@ -235,7 +237,11 @@ export class ZookeeperConnection implements FlowOwner {
     }
     const socket = this.#socket;
     const { node, paths } = this.#options;
-    const identities = new ClientIdentities(socket.remoteAddress ?? "", ownerOfSocket(socket));
+    const identities = new ClientIdentities(
+      socket.remoteAddress ?? "",
+      ownerOfSocket(socket),
+      this.#options.accounts,
+    );
     this.session = new ZookeeperSession({
       node,
       paths,

@@ -12,6 +12,7 @@ import { DoorFacts, type NodeContents, type NodeState } from "./door-facts.ts";
 import { FourLetterWords } from "./four-letter-words.ts";
 import { Traffic } from "./traffic.ts";
 import { RootedPaths } from "./rooted-paths.ts";
+import type { ZookeeperAccounts } from "./sasl/login.ts";
 
 const plain = { tls: undefined, onRefusal: () => undefined };
 
@@ -51,6 +52,8 @@ export interface ZookeeperDoorOptions {
   readonly contents?: NodeContents | undefined;
   /** Whether the same clients may learn which paths are watched. Default: they may. */
   readonly tellsPaths?: (() => boolean) | undefined;
+  /** SASL users and super users. Default: none. */
+  readonly accounts?: ZookeeperAccounts | undefined;
   readonly log: DoorLog;
   /** Counts unfinished packets together with other servers. Default: those of this door alone. */
   readonly input?: InputBudget | undefined;
@@ -131,6 +134,7 @@ export class ZookeeperDoor {
       traffic: this.#traffic,
       input: this.#input,
       admission,
+      accounts: this.#options.accounts,
       packetBytesMax,
       answerWord: (word) => this.#words.answer(word),
       serveHttp: (http) => this.#pages.adopt(http),

@@ -266,14 +266,15 @@ export class ZookeeperSession {
     }
   }
 
-  #reply(place: Place, id: number, { error, write, events = [], later }: Reply): void {
+  #reply(place: Place, id: number, { error, write, events = [], later, reason }: Reply): void {
     const to = new JuteWriter();
     replyHeader.write(to, { xid: id, zxid: this.lastZxid, error });
-    if (error === 0) write?.(to);
+    write?.(to);
     const packets = [...events.map((event) => this.#packetOf(event)), to.parts()];
     for (const event of later ?? []) packets.push(this.#packetOf(event));
     this.#answers.settle(place, packets, later !== undefined);
-    if (error === errorCode.authFailed) return this.#outlet.end("it could not prove who it is");
+    if (error === errorCode.authFailed)
+      return this.#outlet.end(reason ?? "it could not prove who it is");
     if (this.#fence === place) {
       this.#fence = undefined;
       this.#goOn();

@@ -24,7 +24,7 @@ test("what cannot be read is answered under its number, and others go on", async
     { bytes: request(5, 18, Buffer.from("000000012f00000009", "hex")), error: -5 },
     { bytes: request(6, 14, Buffer.from("000003e700ffffffff", "hex")), error: -5 },
     { bytes: request(7, opcode.reconfig), error: errorCode.reconfigDisabled },
-    { bytes: request(8, opcode.sasl), error: 0 },
+    { bytes: request(8, opcode.sasl, Buffer.alloc(4)), error: 0 },
     { bytes: request(9, 999), error: errorCode.unimplemented },
   ];
   for (const { bytes } of wrong) odd.send(bytes);

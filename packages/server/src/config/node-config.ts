@@ -99,9 +99,18 @@ export function parseNodeConfig(file: string, text: string): NodeConfig {
     zones: raw.zones,
     tls: typeof raw.tls === "object" ? below(dirname(file), raw.tls) : raw.tls,
     backend: raw.backend?.map((each) => backendBelow(dirname(file), each)),
+    doors: doorsBelow(dirname(file), raw.doors),
     encryption: raw.encryption && { keys: resolve(dirname(file), raw.encryption.keys) },
     tokens: raw.tokens === undefined ? undefined : tokensBelow(dirname(file), raw.tokens),
   };
+}
+
+/** Resolves the file paths of doors against a directory. */
+function doorsBelow(directory: string, doors: DoorsConfig): DoorsConfig {
+  const { zookeeper } = doors;
+  if (zookeeper?.saslUsers === undefined) return doors;
+  const saslUsers = resolve(directory, zookeeper.saslUsers);
+  return { ...doors, zookeeper: { ...zookeeper, saslUsers } };
 }
 
 /** Resolves a backend's file paths against a directory. */

@@ -156,8 +156,22 @@ export const limitsSchema: z.ZodType<Limits> = z.strictObject({
 
 const door = z.strictObject({ listen: address, root: pathPrefix.optional() });
 
+const zookeeperDoor = door
+  .extend({
+    saslUsers: filePath.optional(),
+    superUser: z.string().min(1).optional(),
+    superDigest: z
+      .string()
+      .regex(/^[^:]+:[\dA-Za-z+/]{27}=$/, "USER:HASH, with the SHA-1 of USER:PASSWORD in base64")
+      .optional(),
+  })
+  .refine(({ superUser, saslUsers }) => superUser === undefined || saslUsers !== undefined, {
+    path: ["superUser"],
+    message: "a user of the file `saslUsers`",
+  });
+
 const doors = z.strictObject({
-  zookeeper: door.optional(),
+  zookeeper: zookeeperDoor.optional(),
   etcd: door.extend({ advertise: reachable.optional() }).optional(),
 });
 

@@ -105,6 +105,16 @@ export interface DoorConfig {
   readonly root?: string | undefined;
 }
 
+/** The listener for ZooKeeper clients, and its users. */
+interface ZookeeperDoorConfig extends DoorConfig {
+  /** File with a line `USER:PASSWORD` for each user of SASL DIGEST-MD5. Default: no SASL. */
+  readonly saslUsers?: string | undefined;
+  /** SASL user that may do everything. Default: none. */
+  readonly superUser?: string | undefined;
+  /** `USER:HASH` of the digest identity that may do everything. Default: none. */
+  readonly superDigest?: string | undefined;
+}
+
 /** The listener for etcd clients. Their keys are under `/regions/REGION/etcd` by default. */
 interface EtcdDoorConfig extends DoorConfig {
   /** host:port advertised to etcd clients for endpoint discovery. Default: `listen`. */
@@ -113,7 +123,7 @@ interface EtcdDoorConfig extends DoorConfig {
 
 /** Doors for unmodified clients of other systems, by system. */
 export interface DoorsConfig {
-  readonly zookeeper?: DoorConfig | undefined;
+  readonly zookeeper?: ZookeeperDoorConfig | undefined;
   readonly etcd?: EtcdDoorConfig | undefined;
 }
 

@@ -1,3 +1,4 @@
+import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { parseAddress } from "@meridian/input";
 import { type GroupMember, viewOf } from "@meridian/replica";
 import { type Pipeline, systemClock } from "@meridian/serving";
@@ -7,6 +8,7 @@ import type { Encodable, IDoorClient, IDoorStatus } from "@meridian/wire";
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
 import type { Log } from "../observability/log.ts";
 import { type DoorWays, waysOf } from "./door-owner.ts";
+import type { SaslUsers } from "./sasl-users.ts";
 
 /** What the doors of a node lead to. */
 export interface DoorNode {
@@ -29,6 +31,7 @@ export class Doors {
   readonly #log: Log;
   #zookeeper: OpenDoor | undefined;
   #etcd: OpenDoor | undefined;
+  #saslUsers: SaslUsers | undefined;
 
   constructor(config: NodeConfig, log: Log) {
     this.#config = config;
@@ -58,6 +61,7 @@ export class Doors {
       const door = await ZookeeperDoor.open({
         node,
         ...place,
+        accounts: await this.#accounts(),
         status: () => stateOf(services),
         contents: member?.tree,
         tellsPaths: () => member !== undefined && member.tree.rules === undefined,
@@ -104,7 +108,18 @@ export class Doors {
 
   /** Disconnects the clients, which continue at other nodes. */
   async close(): Promise<void> {
+    this.#saslUsers?.close();
     await Promise.all([this.#zookeeper?.door.close(), this.#etcd?.door.close()]);
+  }
+
+  /** The users of the ZooKeeper door. */
+  async #accounts(): Promise<ZookeeperDoorOptions["accounts"]> {
+    const { saslUsers, superUser, superDigest } = this.#config.doors.zookeeper ?? {};
+    if (saslUsers === undefined) return { superDigest };
+    const { SaslUsers: Users } = await import("./sasl-users.ts");
+    const users = new Users(saslUsers, this.#log);
+    this.#saslUsers = users;
+    return { passwordOf: (user) => users.passwordOf(user), superUser, superDigest };
   }
 }
 

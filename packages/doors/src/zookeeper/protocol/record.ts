@@ -193,12 +193,12 @@ interface AuthRequest {
 /** A client's authentication packet. */
 export const authRequest: Shape<AuthRequest> = record({ type: int, scheme: text, auth: buffer });
 
-interface SaslResponse {
+interface SaslToken {
   readonly token: Uint8Array | undefined;
 }
 
-/** Result of a step of SASL. */
-export const saslResponse: Shape<SaslResponse> = record({ token: bufferOrNone });
+/** Argument and result of a step of SASL. */
+export const saslToken: Shape<SaslToken> = record({ token: bufferOrNone });
 
 interface WatchesRequest {
   readonly path: string;

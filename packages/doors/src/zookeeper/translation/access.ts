@@ -10,7 +10,7 @@ import {
   names,
   nothing,
   pathOnly,
-  saslResponse,
+  saslToken,
   setAclRequest,
   statOnly,
 } from "../protocol/record.ts";
@@ -25,9 +25,13 @@ export function auth(from: JuteReader, { identities }: Translator): Plan {
   return answered(isProved ? done(nothing, {}) : { error: errorCode.authFailed });
 }
 
-/** Responds to SASL without a token, like a server that has no login configuration. */
-export function sasl(): Plan {
-  return answered(done(saslResponse, { token: undefined }));
+/** A step of a SASL login. As in ZooKeeper, a failure closes the connection. */
+export function sasl(from: JuteReader, { identities }: Translator): Plan {
+  const step = identities.logIn(saslToken.read(from).token ?? new Uint8Array(0));
+  if (step.kind !== "refused") return answered(done(saslToken, { token: step.token }));
+  // The Java client ignores the code. Without a null token it would try again for ever.
+  const reply = { ...done(saslToken, { token: undefined }), error: errorCode.authFailed };
+  return answered({ ...reply, reason: `its login failed: ${step.reason}` });
 }
 
 /** `getACL`. */

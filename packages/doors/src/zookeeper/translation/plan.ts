@@ -17,6 +17,8 @@ import type { ClientEvent, WatchBook } from "../watch-book.ts";
 export interface Reply {
   /** ZooKeeper's error code, or 0 on success, in which case `write` encodes the result. */
   readonly error: number;
+  /** For the log, if the error ends the connection. */
+  readonly reason?: string;
   readonly write?: (to: JuteWriter) => void;
   /** Watch events to send before the response. */
   readonly events?: readonly ClientEvent[];

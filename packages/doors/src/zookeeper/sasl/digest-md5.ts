@@ -1,0 +1,98 @@
+import { createHash, timingSafeEqual } from "node:crypto";
+
+/** ZooKeeper's clients know their server by this name, whatever its address. */
+const realm = "zk-sasl-md5";
+const digestUri = `zookeeper/${realm}`;
+/** Longest response of a client, by RFC 2831, 2.1.2. */
+const responseBytesMax = 4_096;
+/** A name with its value, which is quoted or not, up to the next comma. */
+const directive = /[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*))\s*(?:,[\s,]*|$)/gsy;
+
+/** What a client's response has proved. */
+export type Verdict =
+  /** `token` proves to the client that the server knows the password too. */
+  | { readonly kind: "proved"; readonly user: string; readonly token: Uint8Array }
+  | { readonly kind: "refused"; readonly reason: string };
+
+/** The server's first message. `nonce` is ASCII without quotes, and serves one login only. */
+export function challengeOf(nonce: string): Uint8Array {
+  return Buffer.from(`realm="${realm}",nonce="${nonce}",charset=utf-8,algorithm=md5-sess`);
+}
+
+/**
+ * Checks a client's response to the challenge with `nonce`, by RFC 2831, 2.1.2. The login
+ * only authenticates: as with ZooKeeper, it neither signs nor encrypts what follows.
+ */
+export function verify(
+  response: Uint8Array,
+  nonce: string,
+  passwordOf: (user: string) => string | undefined,
+): Verdict {
+  const told = response.byteLength > responseBytesMax ? undefined : directivesOf(response);
+  const { username = "", cnonce = "", authzid, response: proof = "" } = told ?? {};
+  const isForUs =
+    told?.["nonce"] === nonce &&
+    told["nc"] === "00000001" &&
+    told["realm"] === realm &&
+    told["digest-uri"] === digestUri &&
+    (told["qop"] ?? "auth") === "auth";
+  if (!isForUs || cnonce === "") return refused("its response does not fit the challenge");
+  const user = Buffer.from(username, "latin1").toString();
+  const name = JSON.stringify(user.slice(0, 80));
+  if (authzid !== undefined && authzid !== username)
+    return refused(`${name} acts for another user`);
+  const password = passwordOf(user);
+  // An unknown user takes as long as a wrong password.
+  for (const secret of secretsOf(user, password ?? "")) {
+    const parts = [secret.toString("latin1"), nonce, cnonce, authzid].filter(
+      (it) => it !== undefined,
+    );
+    const session = `${hexOf(parts.join(":"))}:${nonce}:00000001:${cnonce}:auth`;
+    const proofOf = (method: string): string =>
+      hexOf(`${session}:${hexOf(`${method}:${digestUri}`)}`);
+    if (!isSame(proofOf("AUTHENTICATE"), proof) || password === undefined) continue;
+    return { kind: "proved", user, token: Buffer.from(`rspauth=${proofOf("")}`) };
+  }
+  return refused(
+    password === undefined ? `there is no user ${name}` : `the password of ${name} is wrong`,
+  );
+}
+
+function refused(reason: string): Verdict {
+  return { kind: "refused", reason };
+}
+
+/** The directives of a message, with one character a byte. Undefined if it is malformed. */
+function directivesOf(message: Uint8Array): Readonly<Record<string, string>> | undefined {
+  const text = Buffer.from(message).toString("latin1");
+  const found = new Map<string, string>();
+  let length = 0;
+  for (const [all, name = "", quoted, plain = ""] of text.matchAll(directive)) {
+    if (found.has(name.toLowerCase())) return undefined;
+    found.set(name.toLowerCase(), quoted?.replaceAll(/\\(.)/gs, "$1") ?? plain);
+    length += all.length;
+  }
+  return length === text.length ? Object.fromEntries(found) : undefined;
+}
+
+/** Hashes of a password. The RFC and Java use ISO 8859-1 where it suffices, kazoo always UTF-8. */
+function secretsOf(user: string, password: string): readonly Buffer[] {
+  const narrow = (text: string): Buffer =>
+    Buffer.from(text, /[\u0100-\uffff]/.test(text) ? "utf8" : "latin1");
+  return [narrow, (text: string): Buffer => Buffer.from(text)].map((encode) => {
+    return createHash("md5")
+      .update(encode(user))
+      .update(`:${realm}:`)
+      .update(encode(password))
+      .digest();
+  });
+}
+
+function hexOf(bytes: string): string {
+  return createHash("md5").update(bytes, "latin1").digest("hex");
+}
+
+function isSame(expected: string, given: string): boolean {
+  const [one, other] = [Buffer.from(expected), Buffer.from(given)];
+  return one.byteLength === other.byteLength && timingSafeEqual(one, other);
+}

@@ -1,0 +1,48 @@
+import { randomBytes } from "node:crypto";
+import { challengeOf, type Verdict, verify } from "./digest-md5.ts";
+
+/** The users of a door. */
+export interface ZookeeperAccounts {
+  /** Password of a SASL user; undefined for an unknown one. Absent: the door offers no SASL. */
+  readonly passwordOf?: ((user: string) => string | undefined) | undefined;
+  /** SASL user that may do everything. Default: none. */
+  readonly superUser?: string | undefined;
+  /** `USER:HASH` of the digest identity that may do everything. Default: none. */
+  readonly superDigest?: string | undefined;
+}
+
+/** The answer to a token of the client. */
+export type LoginStep = Verdict | { readonly kind: "open"; readonly token: Uint8Array | undefined };
+
+/** First byte of the first token of GSSAPI, by RFC 2743, 3.1. */
+const gssapiTag = 0x60;
+
+/** The SASL login of one connection. A client that reconnects logs in again. */
+export class SaslLogin {
+  readonly #passwordOf: ZookeeperAccounts["passwordOf"];
+  #state:
+    | { readonly kind: "new" | "over" }
+    | { readonly kind: "challenged"; readonly nonce: string } = { kind: "new" };
+
+  constructor({ passwordOf }: ZookeeperAccounts) {
+    this.#passwordOf = passwordOf;
+  }
+
+  /** Takes the client's next token. ZooKeeper's protocol does not name the mechanism. */
+  take(token: Uint8Array): LoginStep {
+    const state = this.#state;
+    this.#state = { kind: "over" };
+    if (state.kind === "new" && token[0] === gssapiTag) {
+      const remedy = "use DIGEST-MD5, or a certificate with the ACL scheme x509";
+      return { kind: "refused", reason: `Kerberos (GSSAPI) is not supported: ${remedy}` };
+    }
+    // ZooKeeper without a login configuration answers so.
+    if (this.#passwordOf === undefined) return { kind: "open", token: undefined };
+    if (state.kind === "challenged") return verify(token, state.nonce, this.#passwordOf);
+    if (state.kind === "over") return { kind: "refused", reason: "a connection logs in once" };
+    if (token.byteLength > 0) return { kind: "refused", reason: "the mechanism is not DIGEST-MD5" };
+    const nonce = randomBytes(30).toString("base64");
+    this.#state = { kind: "challenged", nonce };
+    return { kind: "open", token: challengeOf(nonce) };
+  }
+}
