@@ -6,12 +6,13 @@ import type { Random } from "../linearizability/support/random.ts";
 import type { Recorder } from "./recorder.ts";
 
 /** The part of a client that is needed. */
-interface Client {
+export interface Locker {
   lock(path: string): { acquire(options: { readonly signal: AbortSignal }): Promise<Held> };
   renew(): void;
 }
 
-type Held = Pick<HeldLock, "fencingToken" | "isHeld" | "release">;
+/** A lock in the hands of a client. Not every client has fencing tokens. */
+export type Held = Pick<HeldLock, "isHeld" | "release"> & Partial<Pick<HeldLock, "fencingToken">>;
 
 /** Longest wait in the queue. */
 const queueMsMax = 8_000;
@@ -31,8 +32,8 @@ export class LockBook {
     this.#holdMsMax = holdMsMax;
   }
 
-  /** Acquires the lock, holds it for a moment and releases it. */
-  async visit(client: Client, random: Random): Promise<void> {
+  /** Acquires the lock, holds it for a moment and releases it. Returns whether it was held. */
+  async visit(client: Locker, random: Random): Promise<boolean> {
     const process = this.#recorder.nextProcess();
     this.#add(process, "invoke", "acquire");
     let held: Held;
@@ -42,7 +43,7 @@ export class LockBook {
       // Its place in the queue may still become the first one before it is gone.
       this.#add(process, "info", "acquire");
       this.#recover(client, error);
-      return;
+      return false;
     }
     this.#settleLost();
     this.#holders.set(process, held);
@@ -50,6 +51,7 @@ export class LockBook {
     this.#add(process, "ok", "acquire", held.fencingToken);
     await sleep(random.next() * this.#holdMsMax);
     await this.#release(process, held);
+    return true;
   }
 
   async #release(process: number, held: Held): Promise<void> {
@@ -74,7 +76,7 @@ export class LockBook {
   }
 
   /** After the end of a session only its user can tell that nothing has to be built up again. */
-  #recover(client: Client, error: unknown): void {
+  #recover(client: Locker, error: unknown): void {
     if (error instanceof DOMException) {
       this.#recorder.count({ fate: "unknown", code: "GIVEN_UP" });
       return;

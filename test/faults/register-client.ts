@@ -1,18 +1,28 @@
-import type { Meridian } from "@meridian/client";
+import type { Meridian, ReadOptions, VersionOptions } from "@meridian/client";
 
 import type { Random } from "../linearizability/support/random.ts";
 import { deadlineMs } from "./counter.ts";
 import type { Process } from "./recorder.ts";
 
 /** The part of a client that is needed. */
-type Client = Pick<Meridian, "create" | "get" | "set">;
+export interface Registers {
+  get(path: string, options: ReadOptions): Promise<Versioned & { readonly text: string }>;
+  set(path: string, text: string, options: VersionOptions): Promise<Versioned>;
+}
+
+interface Versioned {
+  readonly stat: { readonly version: number };
+}
 
 /** Makes a register; before its first write it holds null. */
-export async function prepareRegister(client: Client, path: string): Promise<void> {
+export async function prepareRegister(
+  client: Pick<Meridian, "create">,
+  path: string,
+): Promise<void> {
   await client.create(path, "null", { parents: true });
 }
 
-/** A value that no other write of this run has, with the version it was found at. */
+/** A value, with the version it was found at. */
 interface Found {
   readonly value: unknown;
   readonly version: number;
@@ -20,11 +30,14 @@ interface Found {
 
 /** One process that reads, writes and exchanges the values of registers. */
 export class RegisterClient {
-  readonly #client: Client;
+  readonly #client: Registers;
+  readonly #newValue: () => unknown;
   readonly #process: Process;
   readonly #found = new Map<string, Found>();
 
-  constructor(client: Client, process: Process) {
+  /** `newValue` gives the values to write. By default they are numbers that never repeat. */
+  constructor(client: Registers, process: Process, newValue: () => unknown = newNumber) {
+    this.#newValue = newValue;
     this.#client = client;
     this.#process = process;
   }
@@ -53,7 +66,7 @@ export class RegisterClient {
   }
 
   async #write(path: string): Promise<boolean> {
-    const value = newValue();
+    const value = this.#newValue();
     const outcome = await this.#process.perform(
       { f: "write", key: path, value },
       () => this.#client.set(path, JSON.stringify(value), { deadlineMs }),
@@ -65,11 +78,11 @@ export class RegisterClient {
   }
 
   /**
-   * No two writes have the same value, so that a version stands for a value: a write that is bound
-   * to the version at which a value was found exchanges that value.
+   * A version stands for a value: a write that is bound to the version at which a value was found
+   * exchanges that value.
    */
   async #exchange(path: string, { value: old, version }: Found): Promise<boolean> {
-    const value = newValue();
+    const value = this.#newValue();
     const outcome = await this.#process.perform(
       { f: "cas", key: path, value: [old, value] },
       () => this.#client.set(path, JSON.stringify(value), { version, deadlineMs }),
@@ -84,7 +97,7 @@ export class RegisterClient {
 
 let written = 0;
 
-function newValue(): number {
+function newNumber(): number {
   written += 1;
   return written;
 }

@@ -23,7 +23,11 @@ export class HistoryReader implements Disposable {
   #failure: string | undefined;
 
   /** Reads on behind a position, from whichever of the nodes is there. */
-  constructor(addresses: readonly string[], from: Position) {
+  constructor(
+    addresses: readonly string[],
+    from: Position,
+    onTransaction?: (transaction: ReturnType<typeof decodeTransaction>) => void,
+  ) {
     this.#position = from;
     this.history = new CommittedHistory(from.index);
     this.#channels = addresses.map((address) => openChannel(address));
@@ -35,7 +39,9 @@ export class HistoryReader implements Disposable {
       from: () => this.#position,
       onSeed: () => (this.#failure = "the change stream began anew: the history has a gap"),
       onTransactions: (transactions, costBytes, to) => {
-        for (const { index, changes } of transactions.map(decodeTransaction)) {
+        for (const transaction of transactions.map(decodeTransaction)) {
+          onTransaction?.(transaction);
+          const { index, changes } = transaction;
           const texts = changes.map(({ kind, path, data }) => {
             return { kind, path, data: Buffer.from(data).toString() };
           });

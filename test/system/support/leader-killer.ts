@@ -62,7 +62,7 @@ export class LeaderKiller implements AsyncDisposable {
 }
 
 /** The member that leads, if all answer. */
-async function leaderOf({ nodes }: Cluster): Promise<Server | undefined> {
+export async function leaderOf({ nodes }: Pick<Cluster, "nodes">): Promise<Server | undefined> {
   const states = await Promise.all(nodes.map(({ address }) => stateOf(address)));
   if (states.includes("")) return undefined;
   return nodes[states.indexOf("leader")];

@@ -68,8 +68,8 @@ class Proxy {
     const onlooker = this.#look();
     const end = (): void => {
       this.#pairs.delete(end);
-      caller.resetAndDestroy();
-      node.resetAndDestroy();
+      reset(caller);
+      reset(node);
     };
     this.#pairs.add(end);
     caller.on("data", (chunk: Buffer) => {
@@ -84,6 +84,12 @@ class Proxy {
       socket.on("close", end);
     }
   }
+}
+
+/** Node cannot reset a socket that is shutting down: it stays open, and the process never exits. */
+function reset(socket: Socket): void {
+  if (socket.writableEnded) socket.destroy();
+  else socket.resetAndDestroy();
 }
 
 /**

@@ -50,7 +50,7 @@ export class RecordedWatch implements AsyncDisposable {
   }
 
   /** Resolves when its first watch runs. */
-  static async start(cluster: Cluster, watched: Watched): Promise<RecordedWatch> {
+  static async start(cluster: Pick<Cluster, "nodes">, watched: Watched): Promise<RecordedWatch> {
     const endpoints = cluster.nodes.map(({ address }) => address);
     const proxies = await Proxies.before(endpoints);
     const { openChannel } = proxies;

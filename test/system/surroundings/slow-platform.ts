@@ -113,7 +113,7 @@ export class SlowPlatform implements AsyncDisposable {
 }
 
 /** The configuration of a node, with the others as it sees them. */
-function configOf(own: Member, seen: readonly Member[]): object {
+export function configOf(own: Member, seen: readonly Member[]): object {
   const global = seen.filter(({ role }) => role !== "regional-voter");
   const regions: Record<string, Member[]> = {};
   for (const member of seen) {
