@@ -1,0 +1,113 @@
+import type { Driver } from "./driver.ts";
+
+/** A key with its value. */
+export interface Pair {
+  readonly path: string;
+  readonly data: string;
+  readonly created: number;
+  readonly modified: number;
+  readonly version: number;
+}
+
+/** What a read has found, or what a write has replaced. */
+export interface Answer {
+  readonly revision: number;
+  readonly count: number;
+  readonly pairs: readonly Pair[];
+}
+
+/** A read or a write of a key, or of all keys with a prefix. */
+export interface Operation {
+  readonly kind: "delete" | "get" | "put";
+  readonly path: string;
+  readonly isPrefix?: boolean;
+  /** Asks for the count without the pairs. */
+  readonly isBrief?: boolean;
+  readonly data?: string;
+  readonly lease?: number;
+  /** The revision to read at. */
+  readonly revision?: number;
+}
+
+/** What a transaction requires of a key. */
+export type Comparison =
+  | { readonly target: "revision"; readonly path: string; readonly revision: number }
+  | { readonly target: "version"; readonly path: string; readonly version: number };
+
+/** A message of a watch. Without events it reports progress. */
+export interface Notice {
+  readonly revision: number;
+  readonly events: readonly { isDeletion: boolean; pair: Pair; before?: Pair }[];
+  /** The error with which the watch has ended. */
+  readonly end?: string;
+}
+
+/** Go's clientv3. */
+export class EtcdClient {
+  readonly name: string;
+  /** The newest revision that an answer has shown. */
+  revision = 0;
+  /** The newest revision at which a compaction was requested. */
+  compacted = 0;
+  readonly #driver: Driver;
+
+  constructor(driver: Driver) {
+    this.name = driver.name;
+    this.#driver = driver;
+  }
+
+  do(operation: Operation): Promise<Answer> {
+    return this.#answer(operation.kind, operation);
+  }
+
+  /** @throws {MeridianError} BAD_VERSION if the comparison fails. */
+  txn(parts: readonly Operation[], comparison?: Comparison): Promise<Answer> {
+    return this.#answer("txn", { parts, ...comparison });
+  }
+
+  compact(revision: number): Promise<void> {
+    this.compacted = Math.max(this.compacted, revision);
+    return this.#driver.call("compact", { revision });
+  }
+
+  /** Grants a lease, which the client does not keep alive by itself. */
+  grant(seconds: number): Promise<number> {
+    return this.#driver.call("grant", { seconds });
+  }
+
+  /** @throws {MeridianError} SESSION_EXPIRED if the lease has ended. */
+  keepAlive(lease: number): Promise<void> {
+    return this.#driver.call("keepAlive", { lease });
+  }
+
+  revoke(lease: number): Promise<void> {
+    return this.#driver.call("revoke", { lease });
+  }
+
+  /** Watches a prefix with `prev_kv` from a revision on. Returns the function that ends it. */
+  async watch(
+    path: string,
+    revision: number,
+    onNotice: (notice: Notice) => void,
+  ): Promise<() => Promise<void>> {
+    let isOpen = true;
+    const watchId = await this.#driver.call<number, Notice>("watch", { path, revision }, (note) => {
+      if (isOpen) onNotice(note);
+      return isOpen;
+    });
+    return () => {
+      isOpen = false;
+      return this.#driver.call("unwatch", { watchId });
+    };
+  }
+
+  requestProgress(): Promise<void> {
+    return this.#driver.call("progress");
+  }
+
+  async #answer(op: string, fields: object): Promise<Answer> {
+    const answer = await this.#driver.call<Answer>(op, fields);
+    this.revision = Math.max(this.revision, answer.revision);
+    return answer;
+  }
+}

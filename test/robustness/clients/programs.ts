@@ -1,0 +1,30 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+
+import { pythonWith, succeeds } from "../../system/support/installed.ts";
+import type { Scratch } from "../../system/support/scratch.ts";
+
+/** The clients that run in processes of their own. */
+export type Library = "clientv3" | "go-zookeeper" | "kazoo";
+
+/** The command that starts the driver of each library. */
+export type Programs = Readonly<Record<Library, readonly string[]>>;
+
+/** The command that installs what is missing for the clients; undefined if nothing is. */
+export function missingPrograms(): string | undefined {
+  const hasAll = pythonWith("kazoo") !== undefined && succeeds("go", "version");
+  return hasAll ? undefined : "apt-get install python3-kazoo golang-go";
+}
+
+/** Builds the Go driver. Go's own cache makes all builds but the first quick. */
+export async function buildPrograms(scratch: Scratch): Promise<Programs> {
+  const go = join(scratch.path, "go-driver");
+  const cwd = join(import.meta.dirname, "go");
+  await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", go, "."], { cwd });
+  return {
+    clientv3: [go, "etcd"],
+    "go-zookeeper": [go, "zookeeper"],
+    kazoo: [pythonWith("kazoo") ?? "python3", join(import.meta.dirname, "kazoo-driver.py")],
+  };
+}

@@ -1,0 +1,68 @@
+import type { Meridian } from "@meridian/client";
+
+import type { Held, Locker } from "../../faults/lock-book.ts";
+import { root } from "../stage.ts";
+import type { Children, Data, Node, NodeClient, Part, Stat } from "./node-client.ts";
+
+/** Meridian's own client, with the paths that the clients of the doors use. */
+export class SdkClient implements NodeClient, Locker {
+  readonly name = "sdk";
+  readonly knowsNull = false;
+  readonly #client: Meridian;
+  #expiries = 0;
+
+  constructor(client: Meridian) {
+    this.#client = client;
+    client.onSession(({ state }) => {
+      if (state !== "expired") return;
+      this.#expiries += 1;
+      queueMicrotask(() => client.renew());
+    });
+  }
+
+  get(path: string): Promise<Node> {
+    return this.#get(path, "regional");
+  }
+
+  getLatest(path: string): Promise<Node> {
+    return this.#get(path, "strict");
+  }
+
+  children(path: string): Promise<Children> {
+    return this.#client.children(root + path, { consistency: "regional" });
+  }
+
+  create(path: string, data: Data, isEphemeral = false): Promise<unknown> {
+    return this.#client.create(root + path, data ?? "", { ephemeral: isEphemeral });
+  }
+
+  async set(path: string, data: Data, version: number): Promise<Stat> {
+    return (await this.#client.set(root + path, data ?? "", { version })).stat;
+  }
+
+  delete(path: string): Promise<unknown> {
+    return this.#client.delete(root + path);
+  }
+
+  multi(parts: readonly Part[]): Promise<unknown> {
+    return this.#client.multi(parts.map((part) => ({ ...part, path: root + part.path })));
+  }
+
+  session(): Promise<string> {
+    return Promise.resolve(String(this.#expiries));
+  }
+
+  /** The SDK's lock. It waits without a limit, so that a hang stays visible. */
+  lock(path: string): { acquire(): Promise<Held> } {
+    return { acquire: () => this.#client.lock(root + path).acquire() };
+  }
+
+  renew(): void {
+    this.#client.renew();
+  }
+
+  async #get(path: string, consistency: "regional" | "strict"): Promise<Node> {
+    const { text, stat } = await this.#client.get(root + path, { consistency });
+    return { data: text, stat };
+  }
+}

@@ -1,0 +1,68 @@
+import type { Log } from "./log.ts";
+
+/** The promises that a run checks. The README says what each one is. */
+export const checks = [
+  "linearizable",
+  "null-data",
+  "read",
+  "list",
+  "range",
+  "old-revision",
+  "prev-kv",
+  "range-delete",
+  "transaction",
+  "watch-stream",
+  "one-time-watch",
+  "lock",
+  "session",
+  "lease",
+  "progress",
+] as const;
+
+export type Check = (typeof checks)[number];
+
+/** A promise that was not kept. */
+export interface Finding {
+  readonly check: Check;
+  readonly text: string;
+}
+
+/** Returns what contradicts the log, if anything does. */
+type Claim = (log: Log) => string | undefined;
+
+/** Findings that are kept of each check. */
+const findingsMax = 5;
+const textLengthMax = 2_000;
+
+/** What a run has checked and found. Claims about the log wait until the log is complete. */
+export class Findings {
+  readonly all: Finding[] = [];
+  /** How often each promise was checked. */
+  readonly counts: Partial<Record<Check, number>> = {};
+  readonly #claims: (readonly [Check, Claim])[] = [];
+
+  /** Counts checks, and keeps what was wrong. */
+  note(check: Check, wrong: string | undefined, count = 1): void {
+    this.counts[check] = (this.counts[check] ?? 0) + count;
+    if (wrong === undefined) return;
+    if (this.all.filter((finding) => finding.check === check).length >= findingsMax) return;
+    this.all.push({ check, text: wrong.slice(0, textLengthMax) });
+  }
+
+  claim(check: Check, claim: Claim): void {
+    this.#claims.push([check, claim]);
+  }
+
+  /** Claims that the log has what a client has seen. */
+  compare(check: Check, what: string, seen: string, due: (log: Log) => string): void {
+    this.claim(check, (log) => {
+      const expected = due(log);
+      return seen === expected ? undefined : `${what}: got ${seen}; the log has ${expected}`;
+    });
+  }
+
+  /** Holds all claims against the log. */
+  settle(log: Log): void {
+    for (const [check, claim] of this.#claims.splice(0)) this.note(check, claim(log));
+  }
+}

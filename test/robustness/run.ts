@@ -1,0 +1,175 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import type { Meridian, Position } from "@meridian/client";
+
+import { Recorder } from "../faults/recorder.ts";
+import { judge } from "../linearizability/judge.ts";
+import type { SourceChange } from "../simulator/plant.ts";
+import { until, withinMs } from "../system/support/condition.ts";
+import { HistoryReader } from "../system/support/history-reader.ts";
+import { RecordedWatch } from "../system/support/recorded-watch.ts";
+import type { Scratch } from "../system/support/scratch.ts";
+import { WatchModel } from "../watch-model/watch-model.ts";
+import { Clients } from "./clients/clients.ts";
+import { EtcdClient } from "./clients/etcd-client.ts";
+import { buildPrograms } from "./clients/programs.ts";
+import { SdkClient } from "./clients/sdk-client.ts";
+import { ZooKeeperClient } from "./clients/zookeeper-client.ts";
+import { Crew } from "./crew.ts";
+import { Faults } from "./faults.ts";
+import { type Check, checks, type Finding, Findings } from "./findings.ts";
+import { Log } from "./log.ts";
+import { home, root, Stage, twoRegions } from "./stage.ts";
+import { Values } from "./values.ts";
+import { keyWatchTasks } from "./workloads/key-watches.ts";
+import { deleteRange, keyTasks, range } from "./workloads/keys.ts";
+import { lockTasks } from "./workloads/locks.ts";
+import { nodeTasks } from "./workloads/nodes.ts";
+import { oneTimeWatchTask } from "./workloads/one-time-watches.ts";
+import { firstData, registersOf, registerTasks } from "./workloads/registers.ts";
+import { areas, busyDirectories, fixed, moving, type Scene } from "./workloads/scene.ts";
+import { sessionTasks } from "./workloads/sessions.ts";
+import { fillWide, wide, wideTasks } from "./workloads/wide.ts";
+
+/** What a run is. */
+export interface RunOptions {
+  /** Decides the faults and the operations of each client, but not how they interleave. */
+  readonly seed: number;
+  /** How long faults begin. One round of all kinds is done in any case. */
+  readonly seconds: number;
+  /** A directory of its own for data, logs, histories and the report. */
+  readonly scratch: Scratch;
+  /** A bug for the servers to run with. */
+  readonly plant?: SourceChange | undefined;
+  /** Takes a line of progress. */
+  readonly say: (line: string) => void;
+}
+
+/** What came of a run. */
+export interface Report {
+  /** Empty if the run has passed. */
+  readonly findings: readonly Finding[];
+  /** How often each promise was checked. */
+  readonly counts: Findings["counts"];
+  /** The errors that left outcomes unknown. */
+  readonly errors: Clients["errors"];
+}
+
+/** Runs all clients at once on a platform of their own under faults, and checks what they saw. */
+export async function run(options: RunOptions): Promise<Report> {
+  const { scratch, plant } = options;
+  const programs = await buildPrograms(scratch);
+  await using stage = await Stage.start(scratch, twoRegions, plant);
+  const operator = await stage.connect({ deadlineMs: withinMs(30_000) });
+  const log = new Log(root);
+  const addresses = stage.nodes.map(({ address }) => address);
+  const start = await createZone(operator);
+  using reader = new HistoryReader(addresses, start, (transaction) => log.add(transaction));
+  await createNodes(operator);
+  const watched = { path: `${root}${fixed}/busy`, kind: "persistent-recursive" } as const;
+  await using watch = await RecordedWatch.start(stage, { ...watched, withData: true });
+  stage.ways.push(watch.proxies);
+  using clients = new Clients(stage, programs);
+  const findings = new Findings();
+
+  await work(options, { stage, operator, clients, findings });
+
+  await watch.stop();
+  const { index } = (await operator.set(root, "")).receipt.position;
+  await reader.reaches(index);
+  findings.settle(log);
+  const [breach] = WatchModel.breachesOf(watch.log, reader.history);
+  findings.note("watch-stream", breach && `not ${breach.property}: ${breach.text}`);
+  for (const check of findings.all.length === 0 ? checks : []) {
+    if (!findings.counts[check]) findings.note(check, "the run has never checked this");
+  }
+  const report = { findings: findings.all, counts: findings.counts, errors: clients.errors };
+  writeFileSync(join(scratch.path, "report.json"), `${JSON.stringify(report, null, 2)}\n`);
+  return report;
+}
+
+/** Has the judge decide on a history. */
+export function judgeHistory(
+  findings: Findings,
+  check: Extract<Check, "linearizable" | "lock">,
+  { events }: Recorder,
+): void {
+  const model = check === "lock" ? "mutex" : "register";
+  const { verdict, explanation, operations } = judge(events, model, { ms: withinMs(60_000) });
+  const wrong = verdict === "linearizable" ? undefined : `${verdict}: ${explanation}`;
+  findings.note(check, wrong, operations);
+}
+
+interface Parts {
+  readonly stage: Stage;
+  readonly operator: Meridian;
+  readonly clients: Clients;
+  readonly findings: Findings;
+}
+
+/** Runs the workloads under faults. After each fault, every task has to get on. */
+async function work(options: RunOptions, parts: Parts): Promise<void> {
+  const { seed, seconds, scratch, say } = options;
+  const { stage, operator, clients, findings } = parts;
+  using registers = new Recorder(join(scratch.path, "history.jsonl"));
+  using locks = new Recorder(join(scratch.path, "locks.jsonl"));
+  const zooKeepers = async (): Promise<readonly ZooKeeperClient[]> => [
+    new ZooKeeperClient(await clients.driver("kazoo")),
+    new ZooKeeperClient(await clients.driver("go-zookeeper")),
+  ];
+  const nodeClients = [...(await zooKeepers()), await clients.sdk()];
+  const etcd = new EtcdClient(await clients.driver("clientv3"));
+  const scene: Scene = { findings, values: new Values(), nodeClients, etcd };
+  await until("etcd's door answers", 30_000, () => range(scene, `${fixed}/registers`));
+  await etcd.compact(etcd.revision);
+  const writing = [
+    ...registerTasks(scene, registers),
+    ...[nodeTasks, keyTasks, wideTasks, sessionTasks].flatMap((tasksOf) => tasksOf(scene)),
+    ...(await lockTasks(clients, locks)),
+  ];
+  const oneTime = (await zooKeepers()).map((client) => oneTimeWatchTask(scene, client));
+  // The watchers stop first, because they wait for changes.
+  using watchers = new Crew([...oneTime, ...keyWatchTasks(scene)], seed + 1, findings);
+  using writers = new Crew(writing, seed + 2, findings);
+  const advance = async (): Promise<boolean> => {
+    await sleep(500);
+    return (await Promise.all([writers.advances(), watchers.advances()])).every(Boolean);
+  };
+  const faults = new Faults(stage, operator, seed);
+  const startedMs = performance.now();
+  const elapsed = (): number => (performance.now() - startedMs) / 1_000;
+  let isLive = await advance();
+  while (isLive && (elapsed() < seconds || !faults.hasDoneRound)) {
+    say(`${elapsed().toFixed(1).padStart(6)} s ${await faults.next()}`);
+    isLive = await advance();
+  }
+  isLive &&= (await watchers.stops()) && (await writers.stops());
+  if (isLive) await until("the wide directory is deleted", 30_000, () => deleteWide(scene));
+  judgeHistory(findings, "linearizable", registers);
+  judgeHistory(findings, "lock", locks);
+}
+
+async function deleteWide(scene: Scene): Promise<true> {
+  await deleteRange(scene, wide);
+  return true;
+}
+
+/** Waits for the platform, and returns the position before the first node of the workloads. */
+async function createZone(operator: Meridian): Promise<Position> {
+  const { receipt } = await until("the doors have made their root", 30_000, () => {
+    return operator.set(root, "");
+  });
+  await operator.zones.put(root + moving, { consistency: "regional", home });
+  return receipt.position;
+}
+
+async function createNodes(operator: Meridian): Promise<void> {
+  const directories = [...busyDirectories, wide, ...areas.map((area) => `${area}/own`)];
+  for (const path of directories) await operator.create(root + path, "", { parents: true });
+  for (const path of areas.flatMap((area) => registersOf(area))) {
+    await operator.create(root + path, firstData, { parents: true });
+  }
+  await fillWide(new SdkClient(operator));
+}

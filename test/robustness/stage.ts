@@ -1,0 +1,121 @@
+import { join } from "node:path";
+
+import { connect, type ConnectOptions, type Meridian } from "@meridian/client";
+
+import { environmentOf, type SourceChange } from "../simulator/plant.ts";
+import { nodeArguments } from "../simulator/run.ts";
+import { Server } from "../system/support/cluster.ts";
+import { settlesWithin, until, withinMs } from "../system/support/condition.ts";
+import { leaderOf } from "../system/support/leader-killer.ts";
+import { Proxies } from "../system/support/proxy.ts";
+import { claimPorts, type Scratch } from "../system/support/scratch.ts";
+import { configOf, type Place } from "../system/surroundings/slow-platform.ts";
+
+/** The region with the doors. */
+export const home = "local";
+/** The region to which a zone moves. */
+export const abroad = "far";
+/** The root of both doors, so that a key of etcd is the node of ZooKeeper with the same name. */
+export const root: string = `/regions/${home}/app`;
+
+/** Three voters of one region. */
+export const oneRegion: readonly Place[] = [1, 2, 3].map((number) => {
+  return { node: `${home}-${number}`, region: home, role: "regional-voter" };
+});
+
+/** The smallest platform in which a leader can die and a zone can move. */
+export const twoRegions: readonly Place[] = [
+  ...oneRegion,
+  { node: `${abroad}-1`, region: abroad, role: "regional-voter" },
+  { node: "global-1", region: abroad, role: "global-voter", group: "primary" },
+];
+
+/** A way into the home region. */
+export type Door = "etcd" | "native" | "zookeeper";
+
+/** Servers in processes of their own, with both doors on every node of the home region. */
+export class Stage implements AsyncDisposable {
+  readonly servers: readonly Server[];
+  /** The servers of the home region. */
+  readonly nodes: readonly Server[];
+  /** The proxies of each client. */
+  readonly ways: Proxies[] = [];
+  readonly #base: number;
+  readonly #clients: Meridian[] = [];
+
+  private constructor(servers: readonly Server[], base: number) {
+    this.servers = servers;
+    this.nodes = servers.filter(({ name }) => name.startsWith(home));
+    this.#base = base;
+  }
+
+  /** Starts the servers: from the build or, with a planted bug, from the sources. */
+  static async start(
+    scratch: Scratch,
+    places: readonly Place[],
+    plant?: SourceChange,
+  ): Promise<Stage> {
+    const base = await claimPorts("servers");
+    const members = places.map((place, at) => ({ ...place, address: address(base, "native", at) }));
+    const servers = members.map((own, at) => {
+      const door = (name: Door): object => ({ listen: address(base, name, at), root });
+      const doors = own.region === home ? { zookeeper: door("zookeeper"), etcd: door("etcd") } : {};
+      const config = { ...configOf(own, members), data: join(scratch.path, own.node), doors };
+      const member = { name: own.node, address: own.address };
+      return new Server(scratch, member, JSON.stringify(config), plant && planted(plant));
+    });
+    for (const server of servers) server.start();
+    return new Stage(servers, base);
+  }
+
+  /** Waits until all nodes of the home region answer, and returns the one that leads. */
+  leader(): Promise<Server> {
+    return until("all members are there and one leads", 30_000, () => leaderOf(this));
+  }
+
+  /** Addresses of a door for one client, through proxies of its own. */
+  async wayTo(door: Exclude<Door, "native">): Promise<string> {
+    const targets = this.nodes.map((_, at) => address(this.#base, door, at));
+    const proxies = await this.#proxies(targets);
+    return targets.map((target) => proxies.addressOf(target)).join(",");
+  }
+
+  /** A client of the SDK whose connections can be cut. It is closed with the stage. */
+  async connectByProxy(options: Partial<ConnectOptions>): Promise<Meridian> {
+    const { openChannel } = await this.#proxies(this.servers.map((server) => server.address));
+    return await this.connect({ ...options, openChannel });
+  }
+
+  /** A client of the SDK. It is closed with the stage. */
+  async connect(options: Partial<ConnectOptions> = {}): Promise<Meridian> {
+    const endpoints = this.nodes.map((node) => node.address);
+    const connectDeadlineMs = withinMs(30_000);
+    const client = await connect({ endpoints, region: home, connectDeadlineMs, ...options });
+    this.#clients.push(client);
+    return client;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await settlesWithin(Promise.all(this.#clients.map((client) => client.close())), 5_000);
+    await Promise.all(this.ways.map((proxies) => proxies[Symbol.asyncDispose]()));
+    await Promise.all(this.servers.map((server) => server.stop("SIGKILL")));
+  }
+
+  async #proxies(targets: readonly string[]): Promise<Proxies> {
+    const proxies = await Proxies.before(targets);
+    this.ways.push(proxies);
+    return proxies;
+  }
+}
+
+function address(base: number, door: Door, place: number): string {
+  return `127.0.0.1:${base + { native: 0, zookeeper: 5, etcd: 10 }[door] + place}`;
+}
+
+function planted(plant: SourceChange): ConstructorParameters<typeof Server>[3] {
+  const options = nodeArguments.map((word) => JSON.stringify(word)).join(" ");
+  return {
+    programOf: () => join(import.meta.dirname, "source-program.ts"),
+    environmentOf: () => ({ ...environmentOf(plant), NODE_OPTIONS: options }),
+  };
+}

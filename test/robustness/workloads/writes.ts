@@ -1,0 +1,39 @@
+import { MeridianError } from "@meridian/client";
+
+import type { Findings } from "../findings.ts";
+import { brief } from "../values.ts";
+
+/**
+ * Claims that a request which writes a new value to `count` nodes is in the log whole and once if
+ * it succeeded, not at all if it was refused, and one or the other if its outcome is unknown.
+ */
+export async function claimWrite<T>(
+  findings: Findings,
+  { what, data, count }: { readonly what: string; readonly data: string; readonly count: number },
+  request: Promise<T>,
+): Promise<T> {
+  const value = brief(data);
+  const claim = (outcome: string, counts: readonly number[]): void => {
+    if (value === "") return;
+    findings.claim("transaction", (log) => {
+      const indexes = log.writesOf(value);
+      if (counts.includes(indexes.length) && new Set(indexes).size <= 1) return undefined;
+      return `${what} of "${value}" to ${count} nodes: ${outcome}; logged at [${indexes.join()}]`;
+    });
+  };
+  try {
+    const result = await request;
+    claim("OK", [count]);
+    return result;
+  } catch (error) {
+    if (error instanceof MeridianError)
+      claim(error.code, error.code === "UNKNOWN" ? [0, count] : [0]);
+    throw error;
+  }
+}
+
+/** Drops a refusal that follows from the writes of other clients. @throws any other error. */
+export function ignoreRace(error: unknown): undefined {
+  const races = ["NO_NODE", "NODE_EXISTS", "BAD_VERSION"];
+  if (!(error instanceof MeridianError && races.includes(error.code))) throw error;
+}
