@@ -1,6 +1,6 @@
 /** etcd's messages and key layout, which the door shares with `@meridian/connectors`. */
-export { bytesOf, type Key, keyAt, keyOf, pathOf } from "./etcd/keys/key-path.ts";
-export { keyAfter } from "./etcd/keys/key-spans.ts";
+export { type Key, keyAt, pathOf } from "@meridian/tree";
+export { bytesOf, keyAfter, keyOf } from "./etcd/protocol/key-bytes.ts";
 export { bigintOf, numberOf } from "./etcd/protocol/integers.ts";
 export type {
   Compare,

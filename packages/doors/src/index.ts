@@ -1,4 +1,5 @@
 export { EtcdDoor, type EtcdDoorOptions } from "./etcd/door.ts";
+export { RelayHost } from "./etcd/relay/relay-host.ts";
 export { loadMethods as etcdMethods, type Method as EtcdMethod } from "./etcd/protocol/protocol.ts";
 export type { NodeAccess, Visitor } from "./node/access.ts";
 export { OwnerNode, type OwnerNodeOptions } from "./node/owner-node.ts";

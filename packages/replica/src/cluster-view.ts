@@ -3,7 +3,7 @@ import type { Replica } from "./replica.ts";
 
 /** The parts of a group member that a view shows. */
 type ViewedMember = ServingNode &
-  Pick<ClusterView, "ready" | "topology" | "silenceMs"> & { readonly replica: Replica };
+  Pick<ClusterView, "ready" | "topology" | "lacking"> & { readonly replica: Replica };
 
 /** What a port may know of a group member. It has no way to the log. */
 export function viewOf(member: ViewedMember): ClusterView {
@@ -18,6 +18,12 @@ export function viewOf(member: ViewedMember): ClusterView {
     },
     get vouches() {
       return member.vouches;
+    },
+    get serving() {
+      return member.serving;
+    },
+    get lacking() {
+      return member.lacking;
     },
     get ready() {
       return member.ready;
@@ -37,7 +43,7 @@ export function viewOf(member: ViewedMember): ClusterView {
     barrier: (deadlineAtMs, done) => member.barrier(deadlineAtMs, done),
     reach: (cursor) => member.reach(cursor),
     touch: (session) => member.touch(session),
-    silenceMs: (session) => member.silenceMs(session),
+    askSilence: (...question) => replica.askSilence(...question),
     transferLeadership: (to) => replica.transferLeadership(to) === "started",
     onTurnEnd: (onTurnEnd) => replica.listen({ onTurnEnd }),
   };

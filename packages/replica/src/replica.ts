@@ -18,7 +18,7 @@ import type {
   PeerTransport,
   TakenPosition,
 } from "@meridian/transport";
-import type { Applied, Command, Tree } from "@meridian/tree";
+import type { Applied, Command, Lacking, Tree } from "@meridian/tree";
 import {
   crash,
   decodeCommand,
@@ -90,6 +90,8 @@ export class Replica implements PeerHandler {
   readonly #timers: (() => void)[] = [];
   /** What the leader and the other members exchange beside the log. */
   readonly contact: LeaderContact;
+  /** What some member may be unable to read in the log. */
+  lacking: () => Lacking = () => new Set();
   #tree: Tree;
   #soft: SoftState;
   #sweptAtMs: number;
@@ -258,7 +260,7 @@ export class Replica implements PeerHandler {
    * while this member leads; undefined if it does not lead or too much is uncommitted.
    */
   propose(command: Command): number | undefined {
-    return this.proposeBytes(encodeCommand(command));
+    return this.proposeBytes(encodeCommand(command, this.lacking()));
   }
 
   /** Like `propose`, for an encoded command. */
@@ -287,6 +289,15 @@ export class Replica implements PeerHandler {
    */
   barrier(deadlineAtMs: number, done: (passed: boolean) => void): void {
     this.#barriers.add(deadlineAtMs, done);
+    this.wake();
+  }
+
+  /** See `ClusterView.askSilence`. */
+  askSilence(session: number, deadlineAtMs: number, done: (ms: number | undefined) => void): void {
+    const askedAtMs = this.#options.clock.nowMs();
+    if (this.#stopped) return done(undefined);
+    if (this.isLeader) return done(this.contact.liveness.silenceMs(session, askedAtMs));
+    this.contact.questions.add({ session, askedAtMs, deadlineAtMs, done });
     this.wake();
   }
 
@@ -387,6 +398,7 @@ export class Replica implements PeerHandler {
     this.#exchange.stop();
     this.#queue.expire(Infinity);
     this.#barriers.expire(Infinity);
+    this.contact.sweepQuestions(Infinity);
   }
 
   /** Whether the member is not admitted yet, or stopped. */
@@ -439,6 +451,7 @@ export class Replica implements PeerHandler {
     // Before a cluster is founded, a read would miss what is about to be there.
     const isReadable = !this.#restoring && this.#tree.cluster !== "";
     if (isReadable) this.#barriers.applied(this.#tree.appliedIndex);
+    if (this.contact.questions.hasNew) this.#keepContact(0);
     this.#answerReports();
     // Answers that a write waits for go out before news of what is committed.
     if (this.#outbox.isPressing) this.#outbox.flush(this.peers);
@@ -616,6 +629,7 @@ export class Replica implements PeerHandler {
     this.#sweptAtMs = nowMs;
     this.#queue.expire(nowMs);
     this.#barriers.expire(nowMs);
+    this.contact.sweepQuestions(nowMs);
     this.#expiry.run();
     this.#snapshots.release(this.#applied, this.#persister.stalled);
     // A quiet cluster applies nothing that would cause another look.

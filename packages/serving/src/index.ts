@@ -69,3 +69,4 @@ export type {
   RequestCost,
 } from "./callers/caller-account.ts";
 export type { CallerAccounts, CallerLimitsTable } from "./callers/caller-accounts.ts";
+export { refuseOutside } from "./residency.ts";

@@ -29,6 +29,7 @@ import type {
   IMembersResponse,
   IQuotasResponse,
   IPartitionRequest,
+  IRelayFrame,
   IRequest,
   IRestartRequest,
   IServerFrame,
@@ -59,6 +60,7 @@ export interface Channel {
   readonly address: string;
   session(handler: FrameHandler<IServerFrame>): FrameStream<Encodable<IClientFrame>>;
   follow(handler: FrameHandler<IChangeFrame>): FrameStream<Encodable<IFollowFrame>>;
+  relay(handler: FrameHandler<IRelayFrame>): FrameStream<Encodable<IRelayFrame>>;
   execute(request: Encodable<IRequest>, options?: CallOptions): Promise<IExecuteResponse>;
   status(options?: CallOptions): Promise<IStatusResponse>;
   topology(options?: CallOptions): Promise<ITopologyResponse>;

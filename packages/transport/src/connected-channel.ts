@@ -4,6 +4,7 @@ import {
   CoordinationService,
   LocalPlatformService,
   MeridianError,
+  PeerService,
   type Encodable,
   type IRequest,
   type Method,
@@ -34,6 +35,8 @@ export class ConnectedChannel implements Channel {
   session: Channel["session"] = (handler) => this.#open(CoordinationService.session, handler);
 
   follow: Channel["follow"] = (handler) => this.#open(ChangesService.follow, handler);
+
+  relay: Channel["relay"] = (handler) => this.#open(PeerService.relay, handler);
 
   execute: Channel["execute"] = (request, options) =>
     this.#call(CoordinationService.execute, { request }, options, isWrite(request));

@@ -27,6 +27,7 @@ import type {
   IRefoundRequest,
   IRefoundResponse,
   IPartitionRequest,
+  IRelayFrame,
   IRequest,
   IResponse,
   IRestartRequest,
@@ -230,6 +231,8 @@ export interface Services {
   readonly changes?: ChangesHandlers;
   /** Members by cluster. The map is read for every new stream, so members may come and go. */
   readonly peers?: ReadonlyMap<string, PeerMember>;
+  /** Accepts connections that doors of other nodes relay. It is part of the service Peer. */
+  readonly relay?: Acceptor<IRelayFrame, Encodable<IRelayFrame>>;
   readonly admin?: AdminHandlers;
   readonly platform?: PlatformHandlers;
 }

@@ -26,6 +26,7 @@ export const abilities = [
   "quotas",
   "sizes",
   "values",
+  "whole-deletes",
 ] as const;
 
 /** The name of an ability. */
@@ -76,6 +77,11 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   // What is too large for some members is refused by all.
   const isRefused = lacking.has("sizes") && exceedsFirstBounds(operation);
   const issued = { ...rest, ...issuer, ...(isRefused && { hasFirstBounds: true }) };
+  const isEnd = operation.kind === "close-session" || operation.kind === "expire-sessions";
+  // Earlier releases delete the nodes of a session in portions.
+  if (isEnd && lacking.has("whole-deletes")) {
+    return { ...issued, operation: { ...operation, isWhole: false } };
+  }
   if (operation.kind !== "multi" || !lacking.has("quotas")) return { ...issued, operation };
   // Earlier releases compare each part of a multi with the quotas, not their sum.
   return { ...issued, operation: { kind: "multi", operations: operation.operations } };
@@ -90,6 +96,12 @@ const tables: ReadonlyMap<string, Ability> = new Map([
 function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
   if (operation.kind === "multi") return operation.operations.flatMap(neededBy);
   if (operation.kind === "check") return [];
+  if (
+    operation.kind === "values" &&
+    operation.operations.some(({ kind }) => kind === "clear-keys")
+  ) {
+    return ["values", "whole-deletes"];
+  }
   const meaning = "path" in operation ? tables.get(operation.path) : undefined;
   if (meaning !== undefined) return [meaning];
   if (operation.kind === "create") {

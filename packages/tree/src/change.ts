@@ -43,6 +43,11 @@ export interface Transaction {
   readonly incarnation: number;
   readonly timeMs: number;
   readonly changes: readonly Change[];
+  /**
+   * The nodes as they were before these changes, where versions are kept. It is local to a node of
+   * the cluster, and is not sent to followers.
+   */
+  readonly replaced?: readonly Change[];
 }
 
 /** A place in the history of a cluster. */

@@ -131,7 +131,11 @@ export type Operation =
       readonly zones: Uint8Array;
       readonly version: number;
     }
-  | { readonly kind: "close-session"; readonly session: number }
+  /**
+   * Ends a session. With `isWhole`, the ephemeral nodes of a client at a door all go in this
+   * command, as they do in etcd and ZooKeeper.
+   */
+  | { readonly kind: "close-session"; readonly session: number; readonly isWhole?: boolean }
   /**
    * Ends sessions. Void unless the entry's term is `term`, so a deposed leader expires no session.
    */
@@ -139,6 +143,8 @@ export type Operation =
       readonly kind: "expire-sessions";
       readonly sessions: readonly number[];
       readonly term: number;
+      /** As in `close-session`. */
+      readonly isWhole?: boolean;
     }
   /** Deletes the listed containers without children and TTL nodes if they are due by `timeMs`. */
   | { readonly kind: "reap"; readonly paths: readonly string[] }

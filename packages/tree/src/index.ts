@@ -31,7 +31,7 @@ export type {
 } from "./command.ts";
 export type { Refused } from "./failure.ts";
 export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
-export type { HistoryRead, LastMerge } from "./history/history.ts";
+export type { HistoryPart, HistoryRead, LastMerge } from "./history/history.ts";
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";
@@ -63,9 +63,20 @@ export type { CreateMode, Stat } from "./nodes/stat.ts";
 export type { HistoryEntry } from "./history/transaction-page.ts";
 export { Tree, type TreeOptions, type TreeRestorer } from "./tree.ts";
 export type { Listed, ValueReader } from "./values/reader.ts";
-export type { FormerValueLimits, FormerValues, Value } from "./values/former-values.ts";
-export { type Census, clearedMax, type Span, type ValueOperation } from "./values/operation.ts";
-export { hasValueIn } from "./values/value.ts";
+export { type ValueChange, valueChangesOf } from "./values/value-change.ts";
+export { type Key, keyAt, pathOf } from "./keys/key-path.ts";
+export {
+  coverOf,
+  directoryOf,
+  hasKey,
+  isOneKey,
+  type KeyRange,
+  prefixOf,
+} from "./keys/key-range.ts";
+export { storeMark } from "./values/versioned-roots.ts";
+export { Siblings } from "./nodes/siblings.ts";
+export { type Census, type Span, type ValueOperation } from "./values/operation.ts";
+export { hasValueIn, type Value } from "./values/value.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./zones/edge-policy.ts";
 export { tablesPath, zonesHandedOver } from "./zones/growth.ts";
 export { mayHold, type ResidencyPolicy } from "./zones/residency.ts";

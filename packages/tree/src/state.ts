@@ -7,7 +7,7 @@ import { Draft } from "./nodes/draft.ts";
 import { EventualZones } from "./zones/eventual-zones.ts";
 import { failed } from "./failure.ts";
 import { Journal, type JournalLimits } from "./zones/journal.ts";
-import { History, type HistoryLimits } from "./history/history.ts";
+import { History, type HistoryLimits, type SealedHistory } from "./history/history.ts";
 import { NodeStore } from "./nodes/node-store.ts";
 import type { PageArchive } from "./history/page-archive.ts";
 import { ProvisionalWrites } from "./provisional/provisional-writes.ts";
@@ -91,6 +91,7 @@ export class State {
     this.history = new History(this.limits, archive);
     this.journal = new Journal(this.limits);
     this.incarnation = incarnation;
+    this.nodes.versioned.heeds = (root) => this.edgeRegion === undefined && this.owns(root);
   }
 
   /** Region that holds this tree. Empty for the global tier, which is in several. */
@@ -148,9 +149,10 @@ export class State {
     if (draft.accessChanged) this.rules = rulesInForce(this.nodes);
     if (draft.absencesChanged) this.absences.read();
     if (changes.length === 0 && source.isKept !== true) return unchanged(index, result);
-    draft.settle();
     const { origin, incarnation, timeMs } = source;
-    const transaction = { index: source.index, origin, incarnation, timeMs, changes };
+    const { replaced } = draft;
+    const made = { index: source.index, origin, incarnation, timeMs, changes };
+    const transaction = replaced === undefined ? made : { ...made, replaced };
     this.history.add(historyIndex, transaction);
     if (isEvicted) this.#beginAnew(source);
     for (const change of changes) this.reaps.note(change);
@@ -167,10 +169,11 @@ export class State {
     if (!isOlder) this.cursors.set(position.cluster, position);
   }
 
-  /** Begins the history at the present index. */
-  resetHistory(): void {
+  /** Begins the history at the present index. Readers of versions can also read `earlier`. */
+  resetHistory(earlier?: SealedHistory): void {
     const { cluster, incarnation, appliedIndex: index } = this;
-    this.history.reset(index, [{ cluster, incarnation, index }, ...this.cursors.values()]);
+    const positions = [{ cluster, incarnation, index }, ...this.cursors.values()];
+    this.history.reset(index, positions, earlier);
   }
 
   /** Begins the history after a transaction, so that followers take a new snapshot. */

@@ -27,13 +27,14 @@ import type { PageArchive } from "./history/page-archive.ts";
 import { isTight, type QuotaUsage } from "./quotas/quota-meter.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
 import { digestOf } from "./snapshot/digest.ts";
-import { finishRestore, restorePlain, restoreRecord } from "./snapshot/restore.ts";
+import { finishRestore, restorePlain, restoreRecord, sealHistory } from "./snapshot/restore.ts";
 import type { Applied } from "./result.ts";
 import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
 import {
   attachSession,
   endedBefore,
   endSessions,
+  forgotten,
   movedOn,
   openSession,
 } from "./sessions/session-commands.ts";
@@ -60,8 +61,8 @@ export interface TreeRestorer {
   add(record: SnapshotRecord): void;
   /** Adds a plain node. The restorer keeps no reference to its buffers. */
   addPlain(node: PlainNode): void;
-  /** Returns the tree, which works at once. Some work may be left: see `catchUp`. */
-  finish(): Tree;
+  /** Returns the tree, which works at once: see `catchUp`. `sealed` comes from `sealHistory`. */
+  finish(sealed?: string): Tree;
 }
 
 /** Settings of a tree. */
@@ -118,9 +119,9 @@ export class Tree {
     return {
       add: (record) => restoreRecord(tree.#state, record),
       addPlain: (node) => restorePlain(tree.#state, node),
-      finish: () => {
+      finish: (sealed) => {
         if (incarnation !== undefined) tree.#state.incarnation = incarnation;
-        finishRestore(tree.#state);
+        finishRestore(tree.#state, sealed);
         return tree;
       },
     };
@@ -631,6 +632,11 @@ export class Tree {
     return takeSnapshot(this.#state);
   }
 
+  /** Moves all versions to the archive, if both exist. Returns the note for `TreeRestorer`. */
+  sealHistory(): string | undefined {
+    return sealHistory(this.#state);
+  }
+
   /**
    * The present state for a consumer that starts from nothing, in ranges of about `rangeBytesMax`,
    * read while the tree continues to change. A caller that stops early must call `return` on the
@@ -672,10 +678,11 @@ export class Tree {
       case "grow":
         return grow(state, index, timeMs, operation);
       case "close-session":
-        return endSessions(state, index, timeMs, [operation.session]);
+        return endSessions(state, index, timeMs, [operation.session], operation.isWhole);
       case "expire-sessions":
         // A leader of another term does not know which sessions have been active since.
-        return endSessions(state, index, timeMs, operation.term === term ? operation.sessions : []);
+        if (operation.term !== term) return unchanged(index);
+        return endSessions(state, index, timeMs, operation.sessions, operation.isWhole);
       case "reap":
         return reap(state, index, timeMs, operation.paths);
       case "apply-remote":
@@ -690,11 +697,4 @@ export class Tree {
     const { cluster, incarnation, appliedIndex: index, cursors } = this.#state;
     return origin === cluster ? { incarnation, index } : cursors.get(origin);
   }
-}
-
-function forgotten(sequence: number, index: number): Applied {
-  const message =
-    `write ${sequence} was overtaken by a later one of its session, ` +
-    "or its answer is no longer kept";
-  return unchanged(index, failed({ code: "UNKNOWN", message }));
 }

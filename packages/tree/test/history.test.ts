@@ -1,7 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { FormerValues, type Value } from "../src/values/former-values.ts";
 import type { Position, Transaction } from "../src/index.ts";
 import { History } from "../src/history/history.ts";
 import { Cluster, type ClusterOptions } from "./support/cluster.ts";
@@ -285,17 +284,6 @@ test("after any mix of changes and drops, exactly the unseen ones return", () =>
       expect(found.at(-1), `seed ${seed}`).toEqual(due.at(-1));
     }
   }
-});
-
-test("former values beyond their bound do not stay in memory", async () => {
-  const former = new FormerValues("/", 0, { countMax: 1_000, bytesMax: 105_000 });
-  const noted = Array.from({ length: 100 }, (_, at) => {
-    const value = { data: new Uint8Array(10_000) } as Value;
-    former.note("/a", at + 1, value);
-    return new WeakRef(value);
-  });
-  expect(await aliveAmong(noted)).toBeLessThanOrEqual(11);
-  expect(former.floor).toBe(90);
 });
 
 /** Number of objects that survive a garbage collection. */

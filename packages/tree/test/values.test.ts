@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import type { Applied, Span, ValueOperation } from "../src/index.ts";
 import { bytes, text } from "./support/bytes.ts";
 import { Cluster, codeOf, recordsOf, restored } from "./support/cluster.ts";
-import { MemoryArchive } from "./support/memory-archive.ts";
 
 const root = "/global/kv";
 const at = (key: string): string => `${root}${key}`;
@@ -150,73 +149,6 @@ test("a span returns an index after which nothing changed in it", () => {
     expect(cluster.tree.values.lastChange(spans)).toBe(cluster.index);
   }
   expect(cluster.tree.values.lastChange([below("/none/x")])).toBeLessThan(quiet + 1);
-});
-
-test("former values are known at every remembered index, within bounds", () => {
-  const cluster = new Cluster("global");
-  write(cluster, put("/a", "1"));
-  const former = cluster.tree.values.remember(root, { countMax: 3, bytesMax: 1_000_000 });
-  const first = cluster.index;
-  cluster.create("/global/other");
-  write(cluster, put("/a", "2"));
-  write(cluster, put("/b", "1"));
-  write(cluster, clear("/a"));
-  const last = cluster.index;
-  expect(text(former.at(at("/a"), first)?.value?.data)).toBe("1");
-  expect(text(former.at(at("/a"), last - 1)?.value?.data)).toBe("2");
-  expect(former.at(at("/a"), last)).toBeUndefined();
-  expect(former.at(at("/b"), first)).toStrictEqual({ value: undefined });
-  expect([...former.changedSince(last - 2)]).toEqual([at("/a"), at("/b")]);
-  expect(former.floor).toBe(first);
-  write(cluster, put("/c", "1"));
-  write(cluster, put("/d", "1"));
-  expect(former.floor).toBeGreaterThan(first);
-  expect(former.at(at("/a"), former.floor)?.value?.stat.version).toBe(1);
-});
-
-/** A key that was overwritten with twenty large values, and the index of each. */
-function overwritten(archive: MemoryArchive) {
-  const cluster = new Cluster("global", { archive });
-  const former = cluster.tree.values.remember(root, { countMax: 100, bytesMax: 64_000_000 });
-  const indexes = Array.from({ length: 20 }, (_, version) => {
-    write(cluster, put("/a", String.fromCodePoint(97 + version).repeat(1_000_000)));
-    write(cluster, put("/b", String(version)));
-    return cluster.index;
-  });
-  const letterAt = (version: number): string | undefined => {
-    const data = former.at(at("/a"), indexes[version]!)?.value?.data;
-    return data && `${text(data.subarray(-1))} ${data.byteLength}`;
-  };
-  return { former, indexes, letterAt };
-}
-
-test("large former values are read from the history, and only the latest from memory", () => {
-  const archive = new MemoryArchive();
-  const { former, indexes, letterAt } = overwritten(archive);
-  expect(letterAt(18)).toBe("s 1000000");
-  expect(archive.reads).toBe(0);
-  expect([0, 7, 14].map(letterAt)).toEqual(["a 1000000", "h 1000000", "o 1000000"]);
-  expect(archive.reads).toBe(3);
-  expect(former.floor).toBeLessThan(indexes[0]!);
-});
-
-test("every state from the floor on is whole, when the history is shorter", () => {
-  const { former, indexes, letterAt } = overwritten(new MemoryArchive(5));
-  const first = indexes.findIndex((index) => index >= former.floor);
-  expect(first).toBeGreaterThan(5);
-  expect(first).toBeLessThan(15);
-  for (let version = first; version < 19; version += 1) {
-    expect(letterAt(version)).toBe(`${String.fromCodePoint(97 + version)} 1000000`);
-  }
-});
-
-test("a former value that turns out to be damaged moves the floor beyond it", () => {
-  const archive = new MemoryArchive();
-  const { former, indexes, letterAt } = overwritten(archive);
-  for (let page = 0; page < 6; page += 1) archive.damage(page);
-  expect(letterAt(2)).toBeUndefined();
-  expect(former.floor).toBeGreaterThan(indexes[2]!);
-  expect(letterAt(12)).toBe("m 1000000");
 });
 
 test("a mirror and a snapshot know which nodes have values", () => {

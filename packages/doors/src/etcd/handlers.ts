@@ -3,12 +3,14 @@ import { AuthService } from "./auth/auth.ts";
 import { Guard } from "./auth/guard.ts";
 import { RuleGuard } from "./auth/rule-guard.ts";
 import { EtcdCalls } from "./calls/calls.ts";
+import type { LeaderStreams } from "./calls/leader-streams.ts";
 import type { EtcdCall } from "./calls/meaning.ts";
 import { ClusterService } from "./cluster/cluster.ts";
 import { MaintenanceService } from "./cluster/maintenance.ts";
 import type { Members } from "./cluster/members.ts";
 import { KeyValueService } from "./kv/kv.ts";
 import { LeaseService } from "./lease/lease.ts";
+import { LeaseAccess } from "./lease/lease-access.ts";
 import { ElectionService } from "./recipes/election.ts";
 import { LockService } from "./recipes/lock.ts";
 import { refusal } from "./protocol/status.ts";
@@ -21,18 +23,20 @@ export interface ServiceParts {
   readonly store: Store;
   readonly hub: WatchHub;
   readonly members: Members;
+  readonly leaderStreams: LeaderStreams;
   readonly random: () => number;
   readonly wallMs: () => number;
 }
 
 /** All methods of etcd that the door offers, each behind the node's pipeline. */
 export function handlersOf(parts: ServiceParts): Handlers {
-  const { store, hub, members, random, wallMs } = parts;
+  const { store, hub, members, leaderStreams, random, wallMs } = parts;
   const book = new AccountBook(store);
   const guard = new Guard(book, new RuleGuard(store), wallMs);
   const calls = new EtcdCalls(store, guard, wallMs);
-  const kv = new KeyValueService(store);
-  const lease = new LeaseService(store, guard, random);
+  const access = new LeaseAccess(store, guard);
+  const kv = new KeyValueService(store, access);
+  const lease = new LeaseService(store, guard, access, random);
   const cluster = new ClusterService(store, members);
   const maintenance = new MaintenanceService(store, members);
   const lock = new LockService(store, kv, lease);
@@ -59,6 +63,7 @@ export function handlersOf(parts: ServiceParts): Handlers {
         calls.serve(name, undefined, stream.caller, (call) => {
           // A stream of watches counts itself, with its watches.
           if (name !== "Watch/Watch") countStream(call);
+          leaderStreams.add(stream);
           handler(stream);
         });
       } catch (error) {

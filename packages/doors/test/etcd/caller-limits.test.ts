@@ -1,5 +1,6 @@
 import { Scene } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
+import { LeaderStreams } from "../../src/etcd/calls/leader-streams.ts";
 import { Members } from "../../src/etcd/cluster/members.ts";
 import { handlersOf } from "../../src/etcd/handlers.ts";
 import type { PutRequest, TxnRequest, WatchResponse } from "../../src/etcd/protocol/messages.ts";
@@ -25,7 +26,8 @@ async function started() {
   const hub = new WatchHub(store);
   member.replica.listen({ onTurnEnd: () => hub.onTurnEnd() });
   const wallMs = (): number => clock.wallMs();
-  const handlers = handlersOf({ store, hub, members: new Members(store), random, wallMs });
+  const [members, leaderStreams] = [new Members(store), new LeaderStreams(store.node)];
+  const handlers = handlersOf({ store, hub, members, leaderStreams, random, wallMs });
   /** "", or why it was refused. */
   const call = async (caller: Caller, name: string, request: object): Promise<string> => {
     const handler = handlers.unary.get(`/etcdserverpb.${name}`);

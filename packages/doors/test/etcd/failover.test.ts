@@ -1,20 +1,12 @@
-import type { GroupMember } from "@meridian/replica";
-import { type Group, Scene } from "@meridian/replica/harness";
+import { Scene } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
-import { keyOf } from "../../src/etcd/keys/key-path.ts";
-import { KeyValueService } from "../../src/etcd/kv/kv.ts";
+import { keyOf } from "../../src/etcd/protocol/key-bytes.ts";
 import type { WatchRequest, WatchResponse } from "../../src/etcd/protocol/messages.ts";
 import type { StreamCall } from "../../src/etcd/server/call.ts";
-import { Store } from "../../src/etcd/store/store.ts";
+import type { Store } from "../../src/etcd/store/store.ts";
 import { WatchHub } from "../../src/etcd/watch/watch-hub.ts";
-import { callerAt, callsOf, nodeOf } from "./support/door-node.ts";
-
-const root = "/regions/us-west/etcd";
-
-function storeOf(group: Group, member: GroupMember): Store {
-  const { clock } = group.life(member.place.node);
-  return new Store({ ...nodeOf(member), root, clock });
-}
+import { callerAt, callsOf } from "./support/door-node.ts";
+import { servicesAt } from "./support/services.ts";
 
 /** Keys with their revisions, as a watch of everything since a revision tells them. */
 function watched(store: Store, start: number): Map<string, number> {
@@ -49,11 +41,11 @@ test("leaders that crash take no acknowledged write along, and no event", async 
   for (let round = 0; round < 8; round += 1) {
     const leader = await group.led();
     for (const member of group.members) {
-      const kv = new KeyValueService(storeOf(group, member));
+      const { kv, call } = servicesAt(group, member);
       for (let one = 0; one < 20; one += 1) {
         const key = Buffer.from(`/${round}/${member.place.node}/${one}`);
         void kv
-          .put({ key, value: key })
+          .put({ key, value: key }, call)
           .then(({ header }) => acknowledged.set(keyOf(key), header.revision))
           .catch(() => undefined);
       }
@@ -68,10 +60,10 @@ test("leaders that crash take no acknowledged write along, and no event", async 
   await group.level();
   expect(acknowledged.size).toBeGreaterThan(100);
   for (const member of group.members) {
-    const store = storeOf(group, member);
+    const { store, kv, call } = servicesAt(group, member);
     const events = watched(store, start);
     const request = { key: Buffer.alloc(1), range_end: Buffer.alloc(1), serializable: true };
-    const { kvs } = await new KeyValueService(store).range(request);
+    const { kvs } = await kv.range(request, call);
     const held = new Map(kvs.map(({ key, mod_revision }) => [keyOf(key), mod_revision]));
     expect(held).toEqual(new Map([...held, ...acknowledged]));
     expect(events).toEqual(held);

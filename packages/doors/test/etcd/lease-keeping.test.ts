@@ -1,15 +1,12 @@
 import type { GroupMember } from "@meridian/replica";
 import { type Group, Scene } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
-import type { Guard } from "../../src/etcd/auth/guard.ts";
-import { LeaseService } from "../../src/etcd/lease/lease.ts";
+import type { LeaseService } from "../../src/etcd/lease/lease.ts";
 import type { LeaseRequest } from "../../src/etcd/protocol/messages.ts";
 import type { StreamCall, StreamListener } from "../../src/etcd/server/call.ts";
-import { Store } from "../../src/etcd/store/store.ts";
-import { nodeOf } from "./support/door-node.ts";
+import { callAs, servicesAt } from "./support/services.ts";
 
 const plan = { cluster: "us-west", voters: 3 };
-const root = "/regions/us-west/etcd";
 const ttlMs = 10_000;
 /** How often clientv3 repeats a renewal, and how long it waits before it opens another stream. */
 const retryMs = 500;
@@ -19,9 +16,7 @@ const services = new WeakMap<GroupMember, LeaseService>();
 function leasesAt(group: Group, member: GroupMember): LeaseService {
   const known = services.get(member);
   if (known !== undefined) return known;
-  const { clock } = group.life(member.place.node);
-  const store = new Store({ ...nodeOf(member), root, clock });
-  const service = new LeaseService(store, {} as Guard, Math.random);
+  const service = servicesAt(group, member).leases;
   services.set(member, service);
   return service;
 }
@@ -99,7 +94,7 @@ test("leases live on while a leader is killed every ten seconds", async () => {
   const scene = new Scene(11, [plan]);
   const group = await scene.group(plan);
   const leader = await group.led();
-  const granting = leasesAt(group, leader).grant({ TTL: ttlMs / 1_000, ID: 0 } as never);
+  const granting = leasesAt(group, leader).grant({ TTL: ttlMs / 1_000, ID: 0 }, callAs([]));
   const { ID } = await scene.clock.settled(granting);
   const keepers = Array.from({ length: 3 }, () => new Keeper(group, ID));
   const stepMs = 250;
@@ -136,4 +131,23 @@ test("a node that cannot know whether a lease lives sends its client on soon", a
   again.send();
   await scene.run(200);
   expect(again.answers).toMatchObject([{ TTL: 0 }]);
+});
+
+test("every member tells the time left of a lease, also just after a renewal", async () => {
+  const scene = new Scene(13, [plan]);
+  const group = await scene.group(plan);
+  const leader = await group.led();
+  const { ID } = await scene.clock.settled(leasesAt(group, leader).grant({ TTL: 60 }, callAs([])));
+  const left = (): Promise<object[]> => {
+    const asked = group.members.map((member) =>
+      leasesAt(group, member).timeToLive({ ID }, callAs([])),
+    );
+    return scene.clock.settled(Promise.all(asked));
+  };
+  await scene.run(20_500);
+  expect(await left()).toMatchObject([{ TTL: 39 }, { TTL: 39 }, { TTL: 39 }]);
+  const renewals = new Renewals(group, group.followers[0]!, ID);
+  renewals.send();
+  while (renewals.answers.length === 0) await scene.run(1);
+  for (const answer of await left()) expect((answer as { TTL: number }).TTL).toBeGreaterThan(58);
 });

@@ -1,10 +1,9 @@
-import { AccessRules, type Tree, type Verb } from "@meridian/tree";
+import { AccessRules, pathOf, type Tree, type Verb } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { type KeyUse, RuleGuard } from "../../src/etcd/auth/rule-guard.ts";
 import type { AccountBook } from "../../src/etcd/auth/accounts.ts";
 import { Guard } from "../../src/etcd/auth/guard.ts";
 import type { Caller } from "../../src/etcd/server/call.ts";
-import { pathOf } from "../../src/etcd/keys/key-path.ts";
 
 /** A door at a root, with rules for the user ann. */
 function guardOf(root: string, prefix: string, ...verbs: Verb[]): RuleGuard {

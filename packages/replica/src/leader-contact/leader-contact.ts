@@ -4,6 +4,7 @@ import { type Clock, Freshness, SteadyClock } from "@meridian/serving";
 import { ClusterTime } from "./cluster-time.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { MirrorCoverage } from "./mirror-coverage.ts";
+import { SilenceQuestions } from "./silence-questions.ts";
 import type { ReplicaTiming } from "../replica-options.ts";
 import { contactMaxMs, SessionLiveness } from "../session-expiry/session-liveness.ts";
 
@@ -25,6 +26,7 @@ const ageMaxMs = 2 ** 40;
  */
 export class LeaderContact {
   readonly liveness: SessionLiveness;
+  readonly questions: SilenceQuestions = new SilenceQuestions();
   /** Ages of the cluster's own state and of its mirrors, as far as this member knows. */
   readonly freshness: Freshness = new Freshness();
   /** How far the mirrors reach. */
@@ -128,7 +130,15 @@ export class LeaderContact {
     const sentAtMs = Math.floor(this.#clock.nowMs()) + this.#lifeMs;
     const wallMs = this.#time?.ownMs ?? 0;
     const abilities = this.abilities();
-    return { sessions: this.liveness.report(), sentAtMs, applied, wallMs, abilities };
+    const asked = this.questions.report();
+    return { sessions: this.liveness.report(), sentAtMs, applied, wallMs, abilities, asked };
+  }
+
+  /** Ends the questions whose deadline is before a time, and all of them if this member leads. */
+  sweepQuestions(untilMs: number): void {
+    this.questions.sweep(untilMs, (session) => {
+      return this.#leads ? this.liveness.silenceMs(session, this.#clock.nowMs()) : undefined;
+    });
   }
 
   /** Keeps a member's report until the end of the turn. */
@@ -159,7 +169,10 @@ export class LeaderContact {
     const wallMs = this.#time?.nowMs ?? 0;
     const { partitionState } = this;
     const ages = [...this.#ownAge(), ...this.ages()];
-    const answer = { sentAtMs, ages, partitionState, safeIndex, wallMs };
+    const silences = (report.asked ?? []).map((session) => {
+      return { session, ms: Math.ceil(this.liveness.silenceMs(session, this.#clock.nowMs())) };
+    });
+    const answer = { sentAtMs, ages, partitionState, safeIndex, wallMs, silences };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
   }
 
@@ -175,6 +188,7 @@ export class LeaderContact {
     this.#hadContact = true;
     if (answer.wallMs !== undefined && answer.wallMs > 0) this.#time?.follow(answer.wallMs);
     this.liveness.confirmed(reportedAtMs);
+    this.questions.answer(reportedAtMs, answer);
     for (const { origin, incarnation, index, ageMs, covers } of answer.ages) {
       this.freshness.note(origin, index, reportedAtMs - ageMs);
       this.coverage.note({ cluster: origin, incarnation, index }, covers);

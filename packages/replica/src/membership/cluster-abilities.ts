@@ -26,6 +26,7 @@ export class ClusterAbilities {
   constructor(replica: Replica, initial: Configuration) {
     this.#replica = replica;
     this.#initial = initial;
+    replica.lacking = () => this.lacking;
     replica.contact.abilities = () => [...this.lacking];
     replica.contact.onAbilities = (from, told) => this.#told.set(from, new Set(told));
     replica.listen({ onTurnEnd: () => this.#onTurnEnd() });

@@ -75,7 +75,9 @@ export class ExpiryProposer {
     const reaps = paths.length > 0 || tree.isBehind;
     this.#isFull = sessions.length === expiredMax || paths.length === reapsMax || tree.isBehind;
     return [
-      ...(sessions.length > 0 ? [{ kind: "expire-sessions", sessions, term } as const] : []),
+      ...(sessions.length > 0
+        ? [{ kind: "expire-sessions", sessions, term, isWhole: true } as const]
+        : []),
       ...(reaps ? [{ kind: "reap", paths } as const] : []),
     ];
   }

@@ -42,9 +42,16 @@ export async function restoreTree(
       left = restoredPerSlice;
     }
   }
-  const tree = restorer.finish();
+  const tree = restorer.finish(await archive?.reopen(labelOf(mark)));
   void catchUp(tree, clock);
   return tree;
+}
+
+/** The label under which the pages of the history up to a snapshot are kept. */
+export function labelOf(
+  mark: { readonly index: number; readonly term: number } | undefined,
+): string {
+  return `${mark?.index ?? 0}-${mark?.term ?? 0}`;
 }
 
 /** Finishes the tree while its member already works. */

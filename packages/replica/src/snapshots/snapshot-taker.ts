@@ -2,7 +2,7 @@ import type { Configuration, NodeId } from "@meridian/consensus";
 import { type PackedRecords, type Storage, StorageError } from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
 import { type Clock, invariant, type Log } from "@meridian/serving";
-import { breath } from "./restore-tree.ts";
+import { breath, labelOf } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
 import { SnapshotEncoder } from "./snapshot-encoder.ts";
 
@@ -210,6 +210,12 @@ export class SnapshotTaker {
     const term = storage.log.term(index);
     if (term === undefined) return snapshot.release();
     try {
+      // A restart replays the log from the snapshot on, and needs the versions before it.
+      const sealed = this.#tree().sealHistory();
+      if (sealed !== undefined) {
+        const former = labelOf(storage.log.snapshot());
+        await storage.pages?.keep(labelOf({ index, term }), sealed, former);
+      }
       await storage.saveSnapshot({ index, term, configuration }, records(snapshot, clock));
     } finally {
       snapshot.release();

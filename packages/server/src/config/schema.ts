@@ -172,7 +172,9 @@ const zookeeperDoor = door
 
 const doors = z.strictObject({
   zookeeper: zookeeperDoor.optional(),
-  etcd: door.extend({ advertise: reachable.optional() }).optional(),
+  etcd: door
+    .extend({ advertise: reachable.optional(), progressMs: milliseconds.optional() })
+    .optional(),
 });
 
 const backend = z.strictObject({

@@ -119,6 +119,8 @@ interface ZookeeperDoorConfig extends DoorConfig {
 interface EtcdDoorConfig extends DoorConfig {
   /** host:port advertised to etcd clients for endpoint discovery. Default: `listen`. */
   readonly advertise?: string | undefined;
+  /** Interval of the progress notifications of watches that ask for them. Default: ten minutes. */
+  readonly progressMs?: number | undefined;
 }
 
 /** Doors for unmodified clients of other systems, by system. */

@@ -74,7 +74,7 @@ export class Doors {
       this.#zookeeper = { system: "zookeeper", root: place.root, door };
     }
     if (doors.etcd !== undefined && member !== undefined) {
-      const { advertise, ...place } = doors.etcd;
+      const { advertise, progressMs, ...place } = doors.etcd;
       const { host, port, root } = placeOf(place, region, "/etcd");
       const random = Math.random;
       const door = await EtcdDoor.open({
@@ -84,6 +84,9 @@ export class Doors {
         port,
         root,
         advertise,
+        progressMs,
+        onRelayFailure: (error) =>
+          log.warn({ root, error: String(error) }, "no global voter takes the etcd door's clients"),
         security,
         input,
         random,

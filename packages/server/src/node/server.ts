@@ -8,6 +8,7 @@ import { clusterOf } from "../config/role.ts";
 import { openData } from "../data/member-data.ts";
 import { Doors, withDoors } from "../listeners/doors.ts";
 import { openMetrics } from "../listeners/metrics.ts";
+import { RelayedDoors } from "../listeners/relayed-doors.ts";
 import { withZones } from "../listeners/zones.ts";
 import { refusedInspection, withAudit } from "../observability/audit.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
@@ -55,8 +56,10 @@ export async function startServer(
   const doors = new Doors(config, log);
   const services = servicesOf(config, tier, { ...context, doors, elections: events.elections });
   const ports = { tls, onRefusal, input: new InputBudget() };
+  const relayed = member?.place.tier === "global" ? new RelayedDoors(member, ports) : undefined;
   const grpc = await serve({
     ...services,
+    ...(relayed && config.role !== "witness" && { relay: relayed.accept }),
     ...ports,
     listen: config.listen,
     tokens,
@@ -69,6 +72,7 @@ export async function startServer(
     await grpc.close();
   });
 
+  disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
   await doors.open({ ...ports, services, pipeline, member, channelTo: channels.to });
 

@@ -20,6 +20,11 @@ export function encodeValueOperation(operation: ValueOperation): Encodable<IValu
     }
     case "clear":
       return { clear: operation };
+    case "clear-keys": {
+      const { root, range } = operation;
+      const [from, to] = [range.from, range.to ?? ""].map((key) => Buffer.from(key, "latin1"));
+      return { clearKeys: { root, from, to } };
+    }
     case "clear-spans":
       return { clearSpans: operation };
     case "expect":
@@ -43,7 +48,7 @@ export function valuesOf(steps: readonly IValueOperation[]): Operation | undefin
 }
 
 function decodeValueOperation(step: IValueOperation): ValueOperation | undefined {
-  const { put, clear, clearSpans, expect, expectSpans } = step;
+  const { put, clear, clearKeys, clearSpans, expect, expectSpans } = step;
   if (put !== undefined) {
     const { path, data, keepData, owner, keepOwner } = put;
     return {
@@ -54,6 +59,16 @@ function decodeValueOperation(step: IValueOperation): ValueOperation | undefined
     };
   }
   if (clear !== undefined) return { kind: "clear", ...clear };
+  if (clearKeys !== undefined) {
+    const [from = "", to] = [clearKeys.from, clearKeys.to].map((key) =>
+      Buffer.from(key).toString("latin1"),
+    );
+    return {
+      kind: "clear-keys",
+      root: clearKeys.root,
+      range: { from, to: to === "" ? undefined : to },
+    };
+  }
   if (clearSpans !== undefined) return { kind: "clear-spans", spans: clearSpans.spans };
   if (expect !== undefined) return { kind: "expect", ...expect };
   if (expectSpans === undefined) return undefined;

@@ -130,7 +130,7 @@ export class SessionOpening {
     if (refusal !== undefined || known === undefined) return Promise.resolve(refusal);
     if (!isSameSecret(known.secret, secret)) return Promise.resolve(undefined);
     return new Promise((resolve) => {
-      this.#writes.submit({ kind: "close-session", session }, ({ kind }) => {
+      this.#writes.submit({ kind: "close-session", session, isWhole: true }, ({ kind }) => {
         resolve(kind === "applied" ? undefined : noLeader(this.#member));
       });
     });

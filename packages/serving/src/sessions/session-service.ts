@@ -171,14 +171,16 @@ export class SessionService implements StreamHost {
   endSession(stream: SessionStream): void {
     const { session } = stream;
     if (session === 0) return stream.farewell({ code: "SESSION_EXPIRED", message: "goodbye" });
-    this.writes.submit({ kind: "close-session", session }, () => {
+    this.writes.submit({ kind: "close-session", session, isWhole: true }, () => {
       stream.farewell({ code: "SESSION_EXPIRED", message: `session ${session} was closed` });
     });
   }
 
   /** Ends a session as an operator asked. */
   end(session: number): Promise<WriteOutcome> {
-    return new Promise((done) => this.writes.submit({ kind: "close-session", session }, done));
+    return new Promise((done) =>
+      this.writes.submit({ kind: "close-session", session, isWhole: true }, done),
+    );
   }
 
   /** The connection of a session's client, if it is connected to this node. */

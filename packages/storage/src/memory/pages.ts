@@ -43,6 +43,15 @@ export class MemoryPages implements Pages {
     this.#dropTo(this.#first + this.#pages.length);
   }
 
+  /** Does nothing, because memory ends with its process. */
+  keep(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  reopen(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+
   #dropTo(number: number): void {
     const dropped = this.#pages.splice(0, Math.max(0, number - this.#first));
     for (const { length } of dropped) this.#bytes -= length;

@@ -1,16 +1,20 @@
 import { readSync } from "node:fs";
-import { type FileHandle, mkdir, open, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { type FileHandle, mkdir, open, readdir, rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { FreeSpace } from "../space/free-space.ts";
 import type { Cipher } from "../sealing/cipher.ts";
+import { type PageNote, PageNotes } from "./page-notes.ts";
 import { pageLength, type Pages, readPage, type ReadPage, writePage } from "./pages.ts";
 
 /** Number of files that share the space. The oldest pages are deleted by whole files. */
 const filesMax = 16;
 /**
  * Bytes of pages that may wait for the disk. When the disk is slower, the older ones are given up.
+ * The largest page does not count, so that a page of any size can be stored.
  */
 const waitingBytesMax = 8 * 1024 * 1024;
+/** The same for dear pages. It covers the replay of a log of large values after a start. */
+const dearBytesMax = 128 * 1024 * 1024;
 /** Buffer sizes are multiples of this, so that a buffer fits the next page as well. */
 const bufferBytes = 64 * 1024;
 /**
@@ -20,10 +24,11 @@ const bufferBytes = 64 * 1024;
 const unsyncedBytesMax = 1024 * 1024;
 /** Number of buffers kept for later pages. */
 const spareMax = 8;
+const filePrefix = "pages-";
 
 /** Location and limits of the pages. */
 export interface PageFilesOptions {
-  /** A folder that contains nothing else. `begin` deletes it. */
+  /** A folder that contains nothing else. `begin` deletes it, unless pages were kept there. */
   readonly directory: string;
   /** Limit for all files together. */
   readonly bytesMax: number;
@@ -73,16 +78,23 @@ export class PageFiles implements Pages {
   /** Used in file names, so that no name is used twice. */
   #filesMade = 0;
   #work: Promise<void> | undefined;
-  #isPrepared = false;
+  readonly #notes: PageNotes;
+  /** `untouched`: the folder is as an earlier process left it. `kept`: it must outlive this one. */
+  #folder: "untouched" | "own" | "kept" = "untouched";
+  /** Pages were added or cleared, so that what the folder held is of no use. */
+  #isUsed = false;
+  /** Called when pages have left the queue. */
+  #onReleased: (() => void) | undefined;
   #isClosed = false;
   #isLossTold = false;
 
   constructor(options: PageFilesOptions) {
     this.#options = options;
     this.#free = new FreeSpace(dirname(options.directory));
+    this.#notes = new PageNotes(options.directory, options.cipher);
   }
 
-  /** Deletes what an earlier process left in the folder, which belongs to this object alone. */
+  /** Deletes what an earlier process left in the folder, unless it kept its pages. */
   begin(): void {
     void this.#free.begin();
     this.#goOn();
@@ -92,11 +104,14 @@ export class PageFiles implements Pages {
     return this.#first;
   }
 
-  add(bytes: readonly Uint8Array[], text: string): number {
+  add(bytes: readonly Uint8Array[], text: string, isDear: boolean = false): number {
+    this.#isUsed = true;
     const number = this.#next;
     this.#next += 1;
     const length = pageLength(bytes, text);
-    if (this.#isClosed || this.#waitingBytes + length > waitingBytesMax) {
+    const largest = this.#waiting.reduce((most, page) => Math.max(most, page.length), length);
+    const counted = this.#waitingBytes + length - largest;
+    if (this.#isClosed || counted > (isDear ? dearBytesMax : waitingBytesMax)) {
       this.#lose(number, new Error("the disk is slower than the writes"));
       return number;
     }
@@ -118,16 +133,86 @@ export class PageFiles implements Pages {
   }
 
   clear(): void {
+    this.#isUsed = true;
     this.#first = this.#next;
     this.#left.push(...this.#files.splice(0));
     this.#goOn();
   }
 
-  /** Deletes everything. */
+  async keep(label: string, text: string, former: string): Promise<void> {
+    const next = this.#next;
+    this.#isUsed = true;
+    this.#goOn();
+    while (this.#folder === "untouched" || (this.#waiting[0]?.number ?? next) < next) {
+      await new Promise<void>((resolve) => (this.#onReleased = resolve));
+    }
+    const files = this.#files.filter(({ first }) => first < next);
+    // A file that fails here is deleted by now, or fails its checksums later.
+    await Promise.allSettled(files.map(({ handle }) => handle.datasync()));
+    if (this.#isClosed) return;
+    const listed = files.map(({ path, first, ends }) => {
+      return { name: basename(path), first, ends: ends.slice(0, next - first) };
+    });
+    try {
+      await mkdir(this.#options.directory, { recursive: true });
+      await this.#notes.write(label, { text, first: this.#first, next, files: listed });
+      this.#folder = "kept";
+      await this.#notes.dropOthers([label, former]);
+    } catch (error) {
+      this.#tellLoss(error);
+    }
+  }
+
+  async reopen(label: string): Promise<string | undefined> {
+    await this.#idle();
+    if (this.#folder !== "untouched" || this.#isUsed) return undefined;
+    const note = await this.#notes.read(label);
+    try {
+      if (note !== undefined) await this.#takeUp(label, note);
+      return note?.text;
+    } catch (error) {
+      this.#tellLoss(error);
+      this.clear();
+      return undefined;
+    }
+  }
+
+  /** Deletes everything, unless pages were kept. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.clear();
+    this.#first = this.#next;
+    await this.#idle();
+    await Promise.allSettled(this.#files.splice(0).map(({ handle }) => handle.close()));
+    if (this.#folder === "own") await this.#deleteFolder();
+  }
+
+  async #takeUp(label: string, { first, next, files }: PageNote): Promise<void> {
+    const { directory } = this.#options;
+    await this.#notes.dropOthers([label]);
+    const names = (await readdir(directory)).filter((name) => name.startsWith(filePrefix));
+    const unlisted = names.filter((name) => !files.some((file) => file.name === name));
+    await Promise.all(unlisted.map((name) => rm(join(directory, name))));
+    [this.#first, this.#next] = [first, next];
+    for (const { name, first: from, ends } of files) {
+      this.#filesMade = Math.max(this.#filesMade, Number(name.slice(filePrefix.length)));
+      // The oldest files may have made room for later pages.
+      if (!names.includes(name)) {
+        this.#first = Math.max(this.#first, from + ends.length);
+        continue;
+      }
+      const [path, synced] = [join(directory, name), ends.at(-1) ?? 0];
+      const handle = await open(path, "r+");
+      this.#files.push({ path, handle, first: from, ends, synced });
+      await handle.truncate(synced);
+    }
+    this.#folder = "kept";
+  }
+
+  async #idle(): Promise<void> {
     while (this.#work !== undefined) await this.#work;
+  }
+
+  async #deleteFolder(): Promise<void> {
     await rm(this.#options.directory, { recursive: true, force: true }).catch(() => undefined);
   }
 
@@ -135,6 +220,10 @@ export class PageFiles implements Pages {
   #lose(number: number, error: unknown): void {
     if (number < this.#first) return;
     this.#first = number + 1;
+    this.#tellLoss(error);
+  }
+
+  #tellLoss(error: unknown): void {
     if (this.#isLossTold || this.#isClosed) return;
     this.#isLossTold = true;
     this.#options.onLost?.(error);
@@ -145,7 +234,7 @@ export class PageFiles implements Pages {
     if (cipher === undefined) return page;
     const { number, buffer, length } = page;
     const sealed = cipher.seal(placeOf(number), buffer.subarray(0, length));
-    if (this.#spare.length < spareMax) this.#spare.push(buffer);
+    this.#spareBuffer(buffer);
     return { number, buffer: sealed, length: sealed.length };
   }
 
@@ -193,15 +282,17 @@ export class PageFiles implements Pages {
   #goOn(): void {
     this.#work ??= this.#run().finally(() => {
       this.#work = undefined;
-      if (this.#waiting.length > 0 || this.#left.length > 0) this.#goOn();
+      const isStale = this.#isUsed && this.#folder === "untouched";
+      if (this.#waiting.length > 0 || this.#left.length > 0 || isStale) this.#goOn();
+      this.#onReleased?.();
     });
   }
 
   async #run(): Promise<void> {
-    const { directory } = this.#options;
-    if (!this.#isPrepared) {
-      await rm(directory, { recursive: true, force: true }).catch(() => undefined);
-      this.#isPrepared = true;
+    if (this.#folder === "untouched") {
+      if ((await this.#notes.labels()).length > 0 && !this.#isUsed) return;
+      await this.#deleteFolder();
+      this.#folder = "own";
     }
     while (this.#waiting.length > 0) {
       await this.#deleteLeft();
@@ -221,8 +312,13 @@ export class PageFiles implements Pages {
   #release(count: number): void {
     for (const { buffer, length } of this.#waiting.splice(0, count)) {
       this.#waitingBytes -= length;
-      if (this.#spare.length < spareMax) this.#spare.push(buffer);
+      this.#spareBuffer(buffer);
     }
+    this.#onReleased?.();
+  }
+
+  #spareBuffer(buffer: Buffer): void {
+    if (this.#spare.length < spareMax && buffer.length < waitingBytesMax) this.#spare.push(buffer);
   }
 
   /** As many pages as fit into one file: each write takes a turn of a busy event loop. */
@@ -274,7 +370,7 @@ export class PageFiles implements Pages {
     }
     await mkdir(directory, { recursive: true });
     this.#filesMade += 1;
-    const path = join(directory, `pages-${this.#filesMade}`);
+    const path = join(directory, `${filePrefix}${this.#filesMade}`);
     const file = { path, handle: await open(path, "w+"), first: number, ends: [], synced: 0 };
     this.#files.push(file);
     return file;

@@ -9,14 +9,17 @@ export interface ReadPage {
 
 /**
  * Numbered pages that a member can do without: data that no longer fits into memory but is useful
- * while it exists. Only readers wait for the disk, and no page outlives the process. If a page
- * cannot be stored or read back, it and all earlier pages are given up.
+ * while it exists. Only readers wait for the disk, and pages outlive the process only by `keep`. If
+ * a page cannot be stored or read back, it and all earlier pages are given up.
  */
 export interface Pages {
   /** Number of the oldest page. No later page is known to be lost. */
   readonly first: number;
-  /** Adds a page and returns its number. The parts of `bytes` are joined. */
-  add(bytes: readonly Uint8Array[], text: string): number;
+  /**
+   * Adds a page and returns its number. The parts of `bytes` are joined. With `isDear`, more pages
+   * may wait in memory for a slow disk before any is given up.
+   */
+  add(bytes: readonly Uint8Array[], text: string, isDear?: boolean): number;
   /**
    * Returns a page as it was added, or undefined if it is lost. `first` is then greater than its
    * number.
@@ -24,6 +27,16 @@ export interface Pages {
   read(number: number): ReadPage | undefined;
   /** Gives up all pages and frees their space. Numbers continue. */
   clear(): void;
+  /**
+   * Lets the present pages outlive the process, with a note under a label. Of earlier notes only
+   * that labelled `former` stays. Never rejects: what cannot be kept is lost.
+   */
+  keep(label: string, note: string, former: string): Promise<void>;
+  /**
+   * Takes up the pages that an earlier process kept under a label, deletes all others, and returns
+   * the note. Undefined if there is none, or if this object has been used already.
+   */
+  reopen(label: string): Promise<string | undefined>;
 }
 
 /** Bytes before the content of a page; a multiple of 8. */

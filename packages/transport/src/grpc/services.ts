@@ -56,7 +56,7 @@ export function servedServices(
   serving: Serving,
   clientCalls: ClientCalls,
 ): readonly ServedService[] {
-  const { coordination, changes, peers, admin, platform } = services;
+  const { coordination, changes, peers, relay, admin, platform } = services;
   const found: ServedService[] = [];
   const add = (
     methods: Methods,
@@ -80,11 +80,10 @@ export function servedServices(
     add(ChangesService, [], { follow: accepting(ChangesService.follow, changes.follow, serving) });
   }
   if (peers !== undefined)
-    add(
-      PeerService,
-      peerCalls(peers),
-      peerHandlers(peers, { ...serving, messageBytesMax: 2 * serving.messageBytesMax }),
-    );
+    add(PeerService, peerCalls(peers), {
+      ...peerHandlers(peers, { ...serving, messageBytesMax: 2 * serving.messageBytesMax }),
+      ...(relay && { relay: accepting(PeerService.relay, relay, serving) }),
+    });
   if (admin !== undefined) add(AdminService, adminCalls(admin), {});
   if (platform !== undefined) add(LocalPlatformService, platformCalls(platform), {});
   return found;

@@ -83,11 +83,12 @@ function forwardBytes({ commands, traceparents = [] }: Forward): number {
 }
 
 function restBytes({ forwardAnswers, liveness, livenessAnswer, traces = [] }: PeerFrame): number {
-  const sessions = liveness?.sessions.length ?? 0;
+  const sessions = (liveness?.sessions.length ?? 0) + (liveness?.asked?.length ?? 0);
+  const silences = livenessAnswer?.silences?.length ?? 0;
   const ages = livenessAnswer?.ages.length ?? 0;
   const taken = livenessAnswer?.taken?.length ?? 0;
   return (
     ENVELOPE_BYTES * (ages + taken + traces.length + 1) +
-    ITEM_BYTES * (forwardAnswers.length + sessions)
+    ITEM_BYTES * (forwardAnswers.length + sessions + silences)
   );
 }

@@ -64,6 +64,8 @@ export interface LivenessReport {
   readonly wallMs?: number;
   /** What the follower can read in the log, as far as the cluster does not use it yet. */
   readonly abilities?: readonly string[];
+  /** Sessions whose silence the follower wants to know. */
+  readonly asked?: readonly number[];
 }
 
 /** The leader's answer to a follower, with the age of the mirrors. */
@@ -77,6 +79,8 @@ export interface LivenessAnswer {
   readonly wallMs?: number;
   /** How far other regions have this cluster on disk; absent where no zone asks for it. */
   readonly taken?: readonly TakenPosition[];
+  /** Time since the last sign of life of each session that was asked about. */
+  readonly silences?: readonly { readonly session: number; readonly ms: number }[];
 }
 
 /** How far another region has this cluster on disk. */

@@ -16,13 +16,21 @@ interface Opened {
 
 /** A page in the archive. */
 interface Archived {
-  readonly summary: PageSummary;
+  summary: PageSummary;
   /** Number that the archive gave the page. */
   readonly number: number;
   /** Places of the page's transactions: the half-open range [first, end). */
   readonly first: number;
   readonly end: number;
 }
+
+/** An archived page as a later process needs to know it. */
+export type PageRecord = readonly [
+  number: number,
+  count: number,
+  firstIndex: number,
+  lastIndex: number,
+];
 
 /** The archived pages of a history, oldest first, with a summary of each in memory. */
 export class ArchivedPages {
@@ -33,8 +41,25 @@ export class ArchivedPages {
   /** The pages read most recently, the latest at the end. */
   #opened: Opened[] = [];
 
-  constructor(archive: PageArchive) {
+  /** Creates a list that begins with the pages of an earlier process, at place 0. */
+  constructor(archive: PageArchive, earlier: readonly PageRecord[] = []) {
     this.#archive = archive;
+    for (const [number, count, firstIndex, lastIndex] of earlier) {
+      const summary = { firstIndex, lastIndex, bytes: 0, ends: [], paths: undefined };
+      const first = this.end;
+      this.#pages.push({ summary, number, first, end: first + count });
+    }
+  }
+
+  /** Place after the newest transaction, or 0 if there is none. */
+  get end(): number {
+    return this.#pages.at(-1)?.end ?? 0;
+  }
+
+  records(): readonly PageRecord[] {
+    return this.#pages.map(({ number, first, end, summary }) => {
+      return [number, end - first, summary.firstIndex, summary.lastIndex];
+    });
   }
 
   /** Place of the oldest transaction, or undefined if there is none. */
@@ -43,9 +68,9 @@ export class ArchivedPages {
   }
 
   /** Archives a page whose first transaction is at place `first`. The caller may reuse the page. */
-  add(page: TransactionPage, first: number): PageSummary {
+  add(page: TransactionPage, first: number, isDear: boolean): PageSummary {
     const summary = page.summary();
-    const number = page.archive(this.#archive);
+    const number = page.archive(this.#archive, isDear);
     this.#pages.push({ summary, number, first, end: first + page.count });
     return summary;
   }
@@ -87,7 +112,7 @@ export class ArchivedPages {
     let next = place;
     for (let at = this.#indexOf(({ end }) => end > place); ; at += 1) {
       const page = this.#pages[at];
-      if (page === undefined || page.summary.paths.mayHave(path)) return next;
+      if (page === undefined || page.summary.paths?.mayHave(path) !== false) return next;
       for (const end of page.summary.ends) ends.set(end.cluster, end);
       next = page.end;
     }
@@ -103,7 +128,6 @@ export class ArchivedPages {
   clear(): void {
     this.#pages = [];
     this.#opened = [];
-    this.#archive.clear();
   }
 
   /** The first page that satisfies a condition. Every page behind it must satisfy it too. */
@@ -134,8 +158,12 @@ export class ArchivedPages {
 
   #fetch(of: Archived): Opened | undefined {
     const page = this.#archive.read(of.number);
-    if (page !== undefined) return { of, opened: new OpenedPage(TransactionPage.restored(page)) };
-    this.#readableFrom = of.number + 1;
-    return undefined;
+    if (page === undefined) {
+      this.#readableFrom = of.number + 1;
+      return undefined;
+    }
+    const restored = TransactionPage.restored(page);
+    if (of.summary.paths === undefined) of.summary = restored.summary();
+    return { of, opened: new OpenedPage(restored) };
   }
 }

@@ -1,4 +1,5 @@
 import { sizeOfValue } from "./archived-value.ts";
+import type { PageRecord } from "./archived-pages.ts";
 import type { Change, Position, Transaction } from "../change.ts";
 import { HistoryMarks } from "./history-marks.ts";
 import { KeptTransactions } from "./kept-transactions.ts";
@@ -17,6 +18,19 @@ export type HistoryRead =
       readonly passed: readonly Position[];
     }
   | { readonly outcome: "compacted" | "forked" };
+
+/** Transactions that follow an index. */
+export interface HistoryPart {
+  readonly entries: readonly HistoryEntry[];
+  /** Local index at which the next part begins, exclusive. */
+  readonly through: number;
+}
+
+/** A history that lies wholly in an archive. It has all transactions after index `floor`. */
+export interface SealedHistory {
+  readonly floor: number;
+  readonly pages: readonly PageRecord[];
+}
 
 /** The transaction that last changed a path of an eventual zone, or a node that no client wrote. */
 export interface LastMerge extends Pick<Transaction, "origin" | "incarnation" | "index"> {
@@ -45,7 +59,13 @@ export class History {
   readonly #limits: HistoryLimits;
   readonly #kept: KeptTransactions;
   readonly #marks = new HistoryMarks();
-  readonly #hasArchive: boolean;
+  readonly #archive: PageArchive | undefined;
+  /**
+   * The transactions in `(floor, end]`, from before the snapshot that the tree was restored from.
+   * Only readers of versions get them: whether a follower may resume there depends on state that
+   * no snapshot holds, such as changes of residency.
+   */
+  #earlier: { readonly kept: KeptTransactions; floor: number; readonly end: number } | undefined;
   /** The last kept change of each path of eventual zones; the newest at the end. */
   readonly #lastMerged = new Map<string, LastMerge & { readonly place: number }>();
   /** Bytes of the transactions in memory. */
@@ -58,7 +78,7 @@ export class History {
 
   constructor(limits: HistoryLimits, archive?: PageArchive) {
     this.#limits = limits;
-    this.#hasArchive = archive !== undefined;
+    this.#archive = archive;
     this.#kept = new KeptTransactions(limits.historyTransactionsMax, archive);
   }
 
@@ -74,7 +94,7 @@ export class History {
     this.#bytes += size;
     const { historyBytesMax, historyTransactionsMax } = this.#limits;
     while (kept.heldCount > historyTransactionsMax || this.#bytes > historyBytesMax) {
-      if (this.#hasArchive) this.#archiveFirst();
+      if (this.#archive !== undefined) this.#archiveFirst();
       else this.#dropFirst();
     }
   }
@@ -129,8 +149,14 @@ export class History {
     this.raise(position);
   }
 
-  /** Forgets everything. The history then begins after `index` and after `positions`. */
-  reset(index: number, positions: Iterable<Position>): void {
+  /**
+   * Forgets everything but the `earlier` history, which ends at `index`. The history then begins
+   * after `index` and after `positions`.
+   */
+  reset(index: number, positions: Iterable<Position>, earlier?: SealedHistory): void {
+    const { floor = index, pages = [] } = earlier ?? {};
+    if (pages.length === 0) this.#archive?.clear();
+    this.#earlier = { kept: new KeptTransactions(1, this.#archive, pages), floor, end: index };
     this.#kept.clear();
     this.#marks.clear();
     this.#lastMerged.clear();
@@ -159,13 +185,51 @@ export class History {
   /** The transactions applied after a local index. Those that share an index are never split. */
   since(index: number): HistoryRead {
     while (this.reaches(index)) {
-      const part = this.#whole(this.#kept.after(index));
+      const part = wholePart(this.#kept, this.#kept.after(index));
       // A lost page has moved the floor.
       if (part === undefined) continue;
       const transactions = part.entries.filter((entry) => entry.index > index);
       return { outcome: "continue", transactions, next: this.#unlessEnd(part.next), passed: [] };
     }
     return { outcome: "compacted" };
+  }
+
+  /** Lowest index after which `versionsSince` has all transactions. */
+  get versionFloor(): number {
+    this.#dropLost();
+    const earlier = this.#earlier;
+    if (earlier?.end !== this.#localFloor) return this.#localFloor;
+    for (
+      let lost = earlier.kept.dropArchived(false);
+      lost;
+      lost = earlier.kept.dropArchived(false)
+    ) {
+      earlier.floor = lost.lastIndex;
+    }
+    return earlier.floor;
+  }
+
+  /** See `ValueReader.since`. `appliedIndex` is where the history ends. */
+  versionsSince(index: number, path: string, appliedIndex: number): HistoryPart | undefined {
+    while (index >= this.versionFloor) {
+      const earlier = index < this.#localFloor ? this.#earlier : undefined;
+      const { kept = this.#kept, end = appliedIndex } = earlier ?? {};
+      const part = wholePart(kept, kept.seek(kept.after(index), path, new Map()));
+      // A lost page has moved the floor.
+      if (part === undefined || index < this.versionFloor) continue;
+      const entries = part.entries.filter((entry) => entry.index > index);
+      return { entries, through: part.next < kept.end ? (entries.at(-1)?.index ?? index) : end };
+    }
+    return undefined;
+  }
+
+  /** Moves all transactions to the archive; undefined if there is none. */
+  seal(): SealedHistory | undefined {
+    if (this.#archive === undefined) return undefined;
+    while (this.#kept.heldCount > 0) this.#archiveFirst();
+    const floor = this.versionFloor;
+    const earlier = floor < this.#localFloor ? this.#earlier?.kept.archivedPages : undefined;
+    return { floor, pages: [...(earlier ?? []), ...this.#kept.archivedPages] };
   }
 
   /** Whether all later transactions of each cluster are kept, or why a reader cannot resume. */
@@ -205,19 +269,6 @@ export class History {
       });
       return { outcome, transactions, next: this.#unlessEnd(part.next), passed };
     }
-  }
-
-  /** Reads a part whose end does not separate transactions with the same local index. */
-  #whole(from: number): ReturnType<KeptTransactions["read"]> {
-    const kept = this.#kept;
-    let part = kept.read(from);
-    while (part !== undefined && part.next < kept.end) {
-      const { entries, next } = part;
-      if (entries.at(-1)?.index !== kept.localIndex(next)) return part;
-      const more = kept.read(next);
-      part = more && { entries: [...entries, ...more.entries], next: more.next };
-    }
-    return part;
   }
 
   #unlessEnd(place: number): number | undefined {
@@ -260,7 +311,7 @@ export class History {
 
   /** Removes the pages that the archive has lost. */
   #dropLost(): void {
-    if (!this.#hasArchive) return;
+    if (this.#archive === undefined) return;
     let lost = this.#kept.dropArchived(false);
     if (lost === undefined) return;
     for (; lost !== undefined; lost = this.#kept.dropArchived(false)) this.#begunAfter(lost);
@@ -279,6 +330,18 @@ export class History {
       this.#lastMerged.delete(path);
     }
   }
+}
+
+/** Reads a part whose end does not separate transactions with the same local index. */
+function wholePart(kept: KeptTransactions, from: number): ReturnType<KeptTransactions["read"]> {
+  let part = kept.read(from);
+  while (part !== undefined && part.next < kept.end) {
+    const { entries, next } = part;
+    if (entries.at(-1)?.index !== kept.localIndex(next)) return part;
+    const more = kept.read(next);
+    part = more && { entries: [...entries, ...more.entries], next: more.next };
+  }
+  return part;
 }
 
 /** The position after which the history of a cluster begins. */
@@ -310,5 +373,7 @@ function sizeOf(transaction: Transaction): number {
     if (merged !== undefined) bytes += sizeOfValue(merged);
     for (const { id } of acl) bytes += 64 + id.length;
   }
+  for (const { path, data } of transaction.replaced ?? [])
+    bytes += 160 + path.length + data.byteLength;
   return bytes;
 }

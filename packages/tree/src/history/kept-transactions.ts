@@ -1,4 +1,4 @@
-import { ArchivedPages } from "./archived-pages.ts";
+import { ArchivedPages, type PageRecord } from "./archived-pages.ts";
 import type { Position, Transaction } from "../change.ts";
 import { OpenedPage } from "./opened-page.ts";
 import type { PageArchive } from "./page-archive.ts";
@@ -28,6 +28,8 @@ export interface KeptPart {
 
 /** Large pages have multiples of this size, so that one can be reused for a similar value. */
 const stepBytes = 64 * 1024;
+/** A larger page is not kept for reuse. */
+const freeBytesMax = 4 * 1024 * 1024;
 /** Decoded pages to keep. */
 const openedMax = 4;
 
@@ -64,9 +66,16 @@ export class KeptTransactions {
    */
   #opened: OpenedPage[] = [];
 
-  /** Creates an empty list for at most `transactionsMax` transactions in memory. */
-  constructor(transactionsMax: number, archive?: PageArchive) {
-    this.#archived = archive && new ArchivedPages(archive);
+  /** Whether any transaction has had replaced values. */
+  #hasVersions = false;
+
+  /**
+   * Creates a list for at most `transactionsMax` transactions in memory. It is empty but for the
+   * `earlier` pages of the archive.
+   */
+  constructor(transactionsMax: number, archive?: PageArchive, earlier?: readonly PageRecord[]) {
+    this.#archived = archive && new ArchivedPages(archive, earlier);
+    this.#first = this.#recentFirst = this.#end = this.#archived?.end ?? 0;
     // Even a short history is mostly encoded, so that it behaves like a long one.
     const recentMax = Math.min(recentTransactionsMax, Math.ceil(transactionsMax / 4));
     this.#recent = Array.from<Recent | undefined>({ length: recentMax });
@@ -80,6 +89,11 @@ export class KeptTransactions {
   /** Place of the next transaction to be added. */
   get end(): number {
     return this.#end;
+  }
+
+  /** The pages in the archive. */
+  get archivedPages(): readonly PageRecord[] {
+    return this.#archived?.records() ?? [];
   }
 
   /** Number of transactions in memory. */
@@ -99,6 +113,7 @@ export class KeptTransactions {
     if (this.#end - this.#recentFirst === this.#recent.length) this.#writeDown();
     this.#recent[this.#end % this.#recent.length] = { transaction, index, bytes };
     this.#end += 1;
+    this.#hasVersions ||= transaction.replaced !== undefined;
     this.#recentBytes += bytes;
     while (this.#recentBytes > recentBytesMax) this.#writeDown();
   }
@@ -164,7 +179,7 @@ export class KeptTransactions {
     if (this.#pages.length === 0) this.#writeDown();
     const [oldest] = this.#pages;
     if (oldest === undefined) return undefined;
-    const summary = this.#archived.add(oldest.page, oldest.first);
+    const summary = this.#archived.add(oldest.page, oldest.first, this.#hasVersions);
     this.#first += oldest.page.count;
     this.#recycle(oldest.page);
     return summary;
@@ -231,7 +246,7 @@ export class KeptTransactions {
     this.#opened = this.#opened.filter((opened) => opened.page !== page);
     this.#pages.shift();
     page.clear();
-    this.#free = page;
+    if (page.capacityBytes <= freeBytesMax) this.#free = page;
   }
 
   /** The page that contains a place, found by bisection. */

@@ -15,9 +15,10 @@ export interface PageArchive {
   readonly first: number;
   /**
    * Stores a page made of consecutive `bytes` and a text, and returns its number, which is one more
-   * than the previous page's. The caller may reuse the bytes after the call returns.
+   * than the previous page's. The caller may reuse the bytes after the call returns. `isDear`:
+   * the page holds versions of values, so it is worth more memory while it waits.
    */
-  add(bytes: readonly Uint8Array[], text: string): number;
+  add(bytes: readonly Uint8Array[], text: string, isDear: boolean): number;
   /** Reads a page as it was added. Undefined if it is lost; `first` is then beyond it. */
   read(number: number): ArchivedPage | undefined;
   /** Forgets all pages. Numbers continue to grow. */

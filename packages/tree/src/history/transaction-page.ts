@@ -14,6 +14,8 @@ const headLength = 6;
 const changeLength = 15;
 
 const kinds: readonly Change["kind"][] = ["created", "changed", "deleted"];
+/** In place of a kind: a node as it was before the transaction. These follow its changes. */
+const replacedKind = 3;
 const modes: readonly CreateMode[] = [
   "persistent",
   "ephemeral",
@@ -41,6 +43,7 @@ interface MergeTraits {
 /** Added to the first number of a change with null data. */
 const nullFlag = 1024;
 
+const noChanges: readonly Change[] = [];
 const noTraits: Partial<MergeTraits> = {};
 
 /** A transaction's start has three parts: its numbers, its texts and its traits. */
@@ -80,8 +83,8 @@ export interface PageSummary {
   readonly bytes: number;
   /** Last position of each cluster and incarnation. */
   readonly ends: readonly Position[];
-  /** Filter of the changed paths. */
-  readonly paths: PathFilter;
+  /** Filter of the changed paths; undefined for a page of an earlier process until it is read. */
+  readonly paths: PathFilter | undefined;
 }
 
 /**
@@ -132,9 +135,10 @@ export class TransactionPage {
   }
 
   /** Bytes that a transaction takes in a page. */
-  static roomOf({ changes }: Transaction): number {
+  static roomOf({ changes, replaced = noChanges }: Transaction): number {
     let bytes = headLength * 8;
     for (const { data } of changes) bytes += changeLength * 8 + data.byteLength;
+    for (const { data } of replaced) bytes += changeLength * 8 + data.byteLength;
     return bytes;
   }
 
@@ -144,7 +148,7 @@ export class TransactionPage {
   }
 
   /** Stores the whole page in an archive and returns the number that the archive gave it. */
-  archive(archive: PageArchive): number {
+  archive(archive: PageArchive, isDear: boolean): number {
     const traits = this.#traits.map((trait): TraitsText => {
       const { stamp, origin, vector, merged, acl, fencingToken } = trait;
       const seen = vector === undefined ? null : [...vector];
@@ -156,7 +160,7 @@ export class TransactionPage {
     });
     const numbers = this.#bytes.subarray(0, this.#numbersEnd * 8);
     const data = this.#bytes.subarray(this.#bytesStart);
-    return archive.add([numbers, data], JSON.stringify([this.#texts, traits]));
+    return archive.add([numbers, data], JSON.stringify([this.#texts, traits]), isDear);
   }
 
   /** Size of the buffer, including the part that is still free. */
@@ -170,7 +174,7 @@ export class TransactionPage {
   add(transaction: Transaction, localIndex: number, bytes: number): boolean {
     const room = this.#bytesStart - this.#numbersEnd * 8;
     if (TransactionPage.roomOf(transaction) > room) return false;
-    const { index, origin, incarnation, timeMs, changes } = transaction;
+    const { index, origin, incarnation, timeMs, changes, replaced = noChanges } = transaction;
     this.#starts.push(this.#numbersEnd, this.#texts.length, this.#traits.length);
     const numbers = this.#numbers;
     let at = this.#numbersEnd;
@@ -178,20 +182,24 @@ export class TransactionPage {
     numbers[at + 1] = localIndex;
     numbers[at + 2] = incarnation;
     numbers[at + 3] = timeMs;
-    numbers[at + 4] = changes.length;
+    numbers[at + 4] = changes.length + replaced.length;
     numbers[at + 5] = bytes;
     at += headLength;
     this.#texts.push(origin);
     for (const change of changes) {
-      this.#addChange(change, at);
+      this.#addChange(change, at, kinds.indexOf(change.kind));
+      at += changeLength;
+    }
+    for (const former of replaced) {
+      this.#addChange(former, at, replacedKind);
       at += changeLength;
     }
     this.#numbersEnd = at;
     return true;
   }
 
-  #addChange(change: Change, at: number): void {
-    const { kind, path, data, stat, mode, ttlMs, stamp, merged, acl } = change;
+  #addChange(change: Change, at: number, kind: number): void {
+    const { path, data, stat, mode, ttlMs, stamp, merged, acl } = change;
     const numbers = this.#numbers;
     const { origin, vector, fencingToken } = stat;
     const isMerged = stamp !== undefined || origin !== undefined || vector !== undefined;
@@ -200,7 +208,7 @@ export class TransactionPage {
     if (hasTraits) this.#traits.push({ stamp, origin, vector, merged, acl, fencingToken });
     this.#bytesStart -= data.byteLength;
     if (data.byteLength > 0) this.#bytes.set(data, this.#bytesStart);
-    numbers[at] = (modes.indexOf(mode) * 4 + kinds.indexOf(kind)) * 2 + (hasTraits ? 1 : 0);
+    numbers[at] = (modes.indexOf(mode) * 4 + kind) * 2 + (hasTraits ? 1 : 0);
     if (data === nullData) numbers[at] += nullFlag;
     numbers[at + 1] = stat.czxid;
     numbers[at + 2] = stat.mzxid;
@@ -328,6 +336,7 @@ export class TransactionPage {
     const origin = this.#texts[text] ?? "";
     at += headLength;
     const changes: Change[] = [];
+    let replaced: Change[] | undefined;
     for (let each = 0; each < count; each += 1) {
       text += 1;
       const traits = this.#number(at) % 2 === 1 ? this.#traits[trait] : undefined;
@@ -335,9 +344,12 @@ export class TransactionPage {
       const begin = this.#bytes.byteLength - this.#number(at + 13) - from;
       const isNull = this.#number(at) >= nullFlag;
       const data = isNull ? nullData : bytes.subarray(begin, begin + this.#number(at + 14));
-      changes.push(this.#change(at, this.#texts[text] ?? "", data, traits));
+      const isReplaced = Math.floor(this.#number(at) / 2) % 4 === replacedKind;
+      const list = isReplaced ? (replaced ??= []) : changes;
+      list.push(this.#change(at, this.#texts[text] ?? "", data, traits));
       at += changeLength;
     }
+    if (replaced !== undefined) return { index, origin, incarnation, timeMs, changes, replaced };
     return { index, origin, incarnation, timeMs, changes };
   }
 

@@ -5,8 +5,7 @@ import type { Loss } from "../zones/journal.ts";
 import { type AccessList, restricts } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
 import { quotasPath } from "../quotas/quota-table.ts";
-import type { Value } from "../values/former-values.ts";
-import { hasValue, modeOf, valueOf } from "../values/value.ts";
+import { modeOf } from "../values/value.ts";
 import { nothing, Znode } from "./znode.ts";
 import { zonesPath } from "../zones/zone-table.ts";
 
@@ -29,8 +28,7 @@ export class Draft {
   readonly #nodes: NodeStore;
   readonly #undo: (() => void)[] | undefined;
   #changes: Change[] = noChanges;
-  /** Values before the command, if former values are remembered. */
-  #formers: [path: string, value: Value | undefined][] | undefined;
+  #replaced: Change[] | undefined;
   #losses: Loss[] = noLosses;
   #zonesChanged = false;
   #quotasChanged = false;
@@ -51,6 +49,11 @@ export class Draft {
   /** The changes made so far, in order. */
   get changes(): readonly Change[] {
     return this.#changes;
+  }
+
+  /** The changed nodes as they were before, where versions are kept. */
+  get replaced(): readonly Change[] | undefined {
+    return this.#replaced;
   }
 
   /** Values that lost, for the divergence journal. */
@@ -117,6 +120,7 @@ export class Draft {
 
   /** Changes the access control list of a node. Its data and their version stay. */
   changeAccess(node: Znode, acl: AccessList | undefined): void {
+    this.#remember(node);
     this.#touch(node);
     node.acl = acl;
     this.#nodes.isGuarded ||= restricts(acl);
@@ -126,6 +130,7 @@ export class Draft {
 
   /** Keeps the fencing token of a node for which the zone gives another one from now on. */
   keepToken(node: Znode, fencingToken: number): void {
+    this.#remember(node);
     this.#touch(node);
     node.fencingToken = fencingToken;
     this.#record(node.change("changed"));
@@ -214,6 +219,7 @@ export class Draft {
 
   /** Repeats a node's state to followers, which would otherwise count it wrong. */
   tell(node: Znode): void {
+    this.#remember(node);
     this.#record(node.change("changed"));
   }
 
@@ -222,13 +228,8 @@ export class Draft {
    * change that it deletes.
    */
   tellDeletion(deletion: Change): void {
+    this.#remember(Znode.blank(deletion.path));
     this.#record(deletion);
-  }
-
-  /** Makes the changes final. Former values are remembered if that is wanted. */
-  settle(): void {
-    if (this.#formers === undefined) return;
-    for (const [path, value] of this.#formers) this.#nodes.former?.note(path, this.index, value);
   }
 
   /** Records values that lost because of this command. */
@@ -246,22 +247,20 @@ export class Draft {
   rollBack(): void {
     for (const step of (this.#undo ?? []).toReversed()) step();
     this.#changes = noChanges;
+    this.#replaced = undefined;
     this.#losses = noLosses;
   }
 
   #add(node: Znode): void {
-    const { former } = this.#nodes;
-    if (former?.concerns(node.path) === true) (this.#formers ??= []).push([node.path, undefined]);
     this.#nodes.insert(node);
     this.#undo?.push(() => this.#nodes.remove(node));
     this.#record(node.change("created"));
   }
 
-  /** Keeps the value of a node. Must be called before the value changes. */
+  /** Keeps the state of a node. Must be called before it changes. */
   #remember(node: Znode): void {
-    const { former } = this.#nodes;
-    if (former === undefined || !former.concerns(node.path)) return;
-    (this.#formers ??= []).push([node.path, hasValue(node) ? valueOf(node) : undefined]);
+    if (this.#nodes.versioned.covers(node.path))
+      (this.#replaced ??= []).push(node.change("changed"));
   }
 
   #record(change: Change): void {

@@ -5,6 +5,7 @@ import { DataSlabs } from "./data-slabs.ts";
 import { FreshData } from "./fresh-data.ts";
 import type { Hash } from "./hash.ts";
 import { invariant } from "../invariant.ts";
+import { KeyOrder } from "../keys/key-order.ts";
 import { NodeDigest } from "./node-digest.ts";
 import { NodeMap } from "./node-map.ts";
 import { NodeView } from "./node-view.ts";
@@ -13,7 +14,7 @@ import { QuotaMeter } from "../quotas/quota-meter.ts";
 import { Siblings } from "./siblings.ts";
 import { SlabFiller } from "./slab-filler.ts";
 import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
-import type { FormerValues } from "../values/former-values.ts";
+import { VersionedRoots } from "../values/versioned-roots.ts";
 import { ViewTable } from "./view-table.ts";
 import { nothing, type Znode } from "./znode.ts";
 
@@ -28,8 +29,10 @@ const noNodes: Siblings<Znode> = new Siblings<Znode>();
 export class NodeStore {
   /** Usage of the quotas. */
   readonly quotas: QuotaMeter = new QuotaMeter();
-  /** Values that were replaced recently, if they are remembered. */
-  former: FormerValues | undefined;
+  /** The order of children as keys. */
+  readonly keyOrder: KeyOrder = new KeyOrder();
+  /** Where replaced values are kept. */
+  readonly versioned: VersionedRoots = new VersionedRoots();
   /** Whether a node has had a list that restricts access, since this store was built. */
   isGuarded = false;
   readonly #nodes = new NodeMap();
@@ -158,6 +161,7 @@ export class NodeStore {
     if (parent === undefined) return;
     node.parent = undefined;
     parent.children?.remove(node);
+    if (parent.children !== undefined) this.keyOrder.remove(parent.children, node);
     if (parent.numChildren === 0) parent.children = undefined;
   }
 
@@ -265,8 +269,10 @@ export class NodeStore {
       node.parent = parent;
       parent.children ??= new Siblings<Znode>();
       parent.children.add(node);
+      this.keyOrder.add(parent.children, node);
     }
     this.#latest = node;
+    this.versioned.notice(path);
     this.#dataBytes += node.dataLength;
     node.touched = this.#moment;
     if (!this.quotas.isEmpty) this.quotas.note(node, 1);

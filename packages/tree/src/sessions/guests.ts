@@ -20,6 +20,11 @@ export function isGuest({ secret }: Pick<Session, "secret">): boolean {
   return marks.has(markOf(secret));
 }
 
+/** Whether a session is that of a client at a door, or its copy in another cluster. */
+export function isGuestOrCopy(session: Pick<Session, "secret">): boolean {
+  return isGuest(session) || copyMark.every((byte, place) => session.secret[place] === byte);
+}
+
 /** The secret of a session at the other clusters that its ephemeral nodes move to. */
 export function secretAbroad({ secret }: Pick<Session, "secret">): Uint8Array {
   if (!marks.has(markOf(secret))) return secret;

@@ -4,6 +4,7 @@ import { failed } from "../failure.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
 import { clearValue } from "../values/write.ts";
+import { isGuestOrCopy } from "./guests.ts";
 import type { Znode } from "../nodes/znode.ts";
 
 type OpenSession = Extract<Operation, { kind: "open-session" }>;
@@ -57,23 +58,27 @@ export function movedOn(session: number, index: number): Applied {
  *
  * A command deletes a bounded number of nodes. Sessions that do not fit are skipped, and the caller
  * must ask again to end them. A session that exceeds the bound alone ends now, so it accepts no
- * more writes; the leader's cleanup rounds delete the rest of its nodes.
+ * more writes; the leader's cleanup rounds delete the rest of its nodes. With `isWhole`, a
+ * session of a client at a door has no such rest.
  */
 export function endSessions(
   state: State,
   index: number,
   timeMs: number,
   ids: readonly number[],
+  isWhole: boolean = false,
 ): Applied {
   const draft = state.draft(index, timeMs);
   const endedSessions: number[] = [];
   for (const id of ids) {
-    if (state.sessions.get(id) === undefined) continue;
+    const session = state.sessions.get(id);
+    if (session === undefined) continue;
     const left = goneMax - draft.changes.length;
     if (endedSessions.length > 0 && state.nodes.ownedBy(id).size > left) continue;
     state.sessions.close(id);
     endedSessions.push(id);
-    if (!deleteOwned(state, draft, id, left)) state.sessions.end(id);
+    const max = isWhole && isGuestOrCopy(session) ? Infinity : left;
+    if (!deleteOwned(state, draft, id, max)) state.sessions.end(id);
   }
   return { ...state.finishOwn(draft), endedSessions };
 }
@@ -102,4 +107,12 @@ function deleteOwned(state: State, draft: Draft, session: number, max: number): 
 
 function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
+}
+
+/** The answer to a repeated write whose first answer is no longer kept. */
+export function forgotten(sequence: number, index: number): Applied {
+  const message =
+    `write ${sequence} was overtaken by a later one of its session, ` +
+    "or its answer is no longer kept";
+  return unchanged(index, failed({ code: "UNKNOWN", message }));
 }

@@ -1,4 +1,5 @@
 import { rulesInForce } from "../access/rules-in-force.ts";
+import type { SealedHistory } from "../history/history.ts";
 import { invariant } from "../invariant.ts";
 import type { NodeRecord } from "../nodes/node-view.ts";
 import type { HeaderRecord, SnapshotRecord } from "./snapshot.ts";
@@ -48,15 +49,30 @@ export function restorePlain({ nodes }: State, plain: PlainNode): void {
 }
 
 /** Derives the rest of the state from the records. The history begins after them. */
-export function finishRestore(state: State): void {
+export function finishRestore(state: State, sealed: string | undefined): void {
   if (readZones(state)) fixRoots(state);
   state.rules = rulesInForce(state.nodes);
   findStrays(state);
   state.absences.read();
   // A crash may have come after the snapshot of a restriction and before the end of the old log.
   if (state.isWithheld) state.residueIndex = state.appliedIndex;
-  state.resetHistory();
+  state.resetHistory(sealed === undefined ? undefined : earlierHistory(state, sealed));
   state.nodes.settle();
+}
+
+/** The note with which a tree restored from a snapshot of this state finds the versions so far. */
+export function sealHistory(state: State): string | undefined {
+  const history = state.nodes.versioned.isInUse ? state.history.seal() : undefined;
+  return history && JSON.stringify({ place: placeOf(state), history });
+}
+
+function earlierHistory(state: State, sealed: string): SealedHistory | undefined {
+  const { place, history } = JSON.parse(sealed) as { place: string; history: SealedHistory };
+  return place === placeOf(state) ? history : undefined;
+}
+
+function placeOf({ cluster, incarnation, appliedIndex }: State): string {
+  return `${cluster} ${incarnation} ${appliedIndex}`;
 }
 
 function restoreHeader(state: State, header: HeaderRecord): void {

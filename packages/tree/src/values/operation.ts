@@ -1,15 +1,7 @@
-/**
- * Children of one node from a name (inclusive) to another (exclusive), in the order of code units.
- * An empty `from` means from the first child, an empty `to` to the last.
- */
-export interface Span {
-  /** Path of the parent. */
-  readonly parent: string;
-  readonly from: string;
-  readonly to: string;
-  /** Includes all nodes below these children too. */
-  readonly deep: boolean;
-}
+import type { KeyRange } from "../keys/key-range.ts";
+import type { Span } from "../keys/name-span.ts";
+
+export type { Span };
 
 /**
  * One step of a key-value write. A node without data that exists only for the nodes below it has no
@@ -29,7 +21,9 @@ export type ValueOperation =
     }
   /** Deletes a value, if it exists. */
   | { readonly kind: "clear"; readonly path: string }
-  /** Deletes the values of some spans, at most `clearedMax` of them. */
+  /** Deletes all keys of a range below a root. */
+  | { readonly kind: "clear-keys"; readonly root: string; readonly range: KeyRange }
+  /** In logs of earlier releases: deletes the values of some spans, at most `clearedMax`. */
   | { readonly kind: "clear-spans"; readonly spans: readonly Span[] }
   /** Fails with BAD_VERSION unless the value was last written at `mzxid`. 0: it must not exist. */
   | { readonly kind: "expect"; readonly path: string; readonly mzxid: number }
@@ -45,5 +39,5 @@ export interface Census {
   readonly newest: number;
 }
 
-/** Most values that one `clear-spans` deletes, which takes about ten milliseconds. */
+/** Most values that one `clear-spans` deletes. */
 export const clearedMax = 5_000;

@@ -1,9 +1,12 @@
+import type { Key } from "../keys/key-path.ts";
+import type { KeyRange } from "../keys/key-range.ts";
+import { visitKeys } from "../keys/key-walk.ts";
 import { joinPath, nameOf } from "../nodes/path.ts";
 import type { State } from "../state.ts";
-import { FormerValues, type FormerValueLimits, type Value } from "./former-values.ts";
+import type { HistoryPart } from "../history/history.ts";
 import type { Census, Span } from "./operation.ts";
 import { lastChange, takeCensus } from "./span.ts";
-import { hasValue, valueOf } from "./value.ts";
+import { hasValue, type Value, valueOf } from "./value.ts";
 
 /** A child of a node. */
 export interface Listed {
@@ -24,6 +27,11 @@ export class ValueReader {
   get(path: string): Value | undefined {
     const node = this.#state.nodes.get(path);
     return node !== undefined && hasValue(node) ? valueOf(node) : undefined;
+  }
+
+  /** Visits the keys of a range below a root in byte order, until `visit` returns false. */
+  visitKeys(root: string, range: KeyRange, visit: (key: Key, value: () => Value) => boolean): void {
+    visitKeys(this.#state.nodes, root, range, (key, node) => visit(key, () => valueOf(node)));
   }
 
   /** Children of a node from a name on, in the order of code units, at most `limit`. */
@@ -53,11 +61,22 @@ export class ValueReader {
     return lastChange(this.#state.nodes, spans);
   }
 
-  /** Starts to remember overwritten and deleted values below a path, within bounds. */
-  remember(root: string, limits: FormerValueLimits): FormerValues {
-    const { appliedIndex, history } = this.#state;
-    const former = new FormerValues(root, appliedIndex, limits, history);
-    this.#state.nodes.former = former;
-    return former;
+  /** From now on, the history also keeps the values that are replaced at or below a path. */
+  keepVersions(root: string): void {
+    this.#state.nodes.versioned.add(root);
+  }
+
+  /** Lowest index after which `since` has all transactions. */
+  get floor(): number {
+    return this.#state.history.versionFloor;
+  }
+
+  /**
+   * The first transactions after a local index, those of earlier processes included; undefined if
+   * they are no longer kept. Those that change nothing at or below `path` may be left out.
+   */
+  since(index: number, path: string): HistoryPart | undefined {
+    const { history, appliedIndex } = this.#state;
+    return history.versionsSince(index, path, appliedIndex);
   }
 }

@@ -1,6 +1,15 @@
 import type { Change } from "../change.ts";
 import type { Znode } from "../nodes/znode.ts";
-import type { Value } from "./former-values.ts";
+import type { AccessList } from "../nodes/access-list.ts";
+import type { Stat } from "../nodes/stat.ts";
+
+/** A value with its Stat. The caller must not change the data. */
+export interface Value {
+  readonly data: Uint8Array;
+  readonly stat: Stat;
+  /** Access control list of the node while it had this value. */
+  readonly acl?: AccessList | undefined;
+}
 
 /**
  * Whether a node has a value. Nodes that exist only for the nodes below them have none: they were

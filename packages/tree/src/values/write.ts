@@ -3,6 +3,7 @@ import { type Bounds, boundsOf } from "../bounds.ts";
 import type { Command, Operation } from "../command.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { type Failure, failed } from "../failure.ts";
+import { visitKeys } from "../keys/key-walk.ts";
 import { createAncestors, refuseForeign, refuseSizeOfData } from "../nodes/node-writer.ts";
 import { quote, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
@@ -58,15 +59,13 @@ function apply(
       if (refusal === undefined && node !== undefined) clearValue(state, draft, node);
       return refusal;
     }
+    case "clear-keys":
+      return clearKeys(state, draft, operation);
     case "clear-spans": {
-      const going: Znode[] = [];
-      let refusal: Failure | undefined;
-      visitValues(state.nodes, operation.spans, (node) => {
-        if (state.tends(node.path)) going.push(node);
-        else if (state.owns(node.path)) refusal = refuseUnowned(state, node.path);
-        return refusal === undefined && going.length < clearedMax;
-      });
-      if (refusal !== undefined) return refusal;
+      const going = clearable(state, clearedMax, (visit) =>
+        visitValues(state.nodes, operation.spans, visit),
+      );
+      if (!Array.isArray(going)) return going;
       // Lower nodes go first, so that the nodes above them can be removed completely.
       for (const node of going.toReversed()) clearValue(state, draft, node);
       return undefined;
@@ -88,6 +87,40 @@ function apply(
       };
     }
   }
+}
+
+/** Deletes values in the order of their keys, in which watchers expect to hear of them. */
+function clearKeys(
+  state: State,
+  draft: Draft,
+  { root, range }: Extract<ValueOperation, { kind: "clear-keys" }>,
+): Failure | undefined {
+  const going = clearable(state, Infinity, (visit) => {
+    visitKeys(state.nodes, root, range, (_key, node) => visit(node));
+  });
+  if (!Array.isArray(going)) return going;
+  const parents = going.filter(({ numChildren }) => numChildren > 0);
+  for (const node of going) clearValue(state, draft, node);
+  for (const node of parents.toReversed()) {
+    if (node.numChildren === 0 && !state.fixed.has(node.path)) draft.delete(node);
+  }
+  return undefined;
+}
+
+/** The first values that `walk` visits, of those that this cluster owns. */
+function clearable(
+  state: State,
+  countMax: number,
+  walk: (visit: (node: Znode) => boolean) => void,
+): Znode[] | Failure {
+  const going: Znode[] = [];
+  let refusal: Failure | undefined;
+  walk((node) => {
+    if (state.tends(node.path)) going.push(node);
+    else if (state.owns(node.path)) refusal = refuseUnowned(state, node.path);
+    return refusal === undefined && going.length < countMax;
+  });
+  return refusal ?? going;
 }
 
 function put(state: State, draft: Draft, operation: Put, bounds: Bounds): Failure | undefined {

@@ -32,7 +32,8 @@ export function found(
     state.nodes.touch(node);
     state.nodes.setData(node, zones);
   }
-  state.resetHistory();
+  // No value is older than the cluster, so the state at every earlier index is known.
+  state.resetHistory({ floor: 0, pages: [] });
   return unchanged(index);
 }
 

@@ -1043,6 +1043,8 @@ export interface IValueOperation {
   readonly expect: IExpectValue | undefined;
   /** Fails unless the values of some spans are as they were. */
   readonly expectSpans: IExpectSpans | undefined;
+  /** Deletes all keys of a range. */
+  readonly clearKeys: IClearKeys | undefined;
 }
 /** Codec of ValueOperation. */
 export const ValueOperation: Codec<IValueOperation> = codec(
@@ -1077,6 +1079,11 @@ export function writeValueOperation(m: Encodable<IValueOperation>, w: Writer): v
     writeExpectSpans(m.expectSpans, w);
     w.ldelim();
   }
+  if (m.clearKeys !== undefined) {
+    w.uint32(50).fork();
+    writeClearKeys(m.clearKeys, w);
+    w.ldelim();
+  }
 }
 
 export function readValueOperation(r: Reader): IValueOperation {
@@ -1105,6 +1112,10 @@ export function readValueOperation(r: Reader): IValueOperation {
         operation = readNested(r, readExpectSpans);
         operationIs = 5;
         break;
+      case 50:
+        operation = readNested(r, readClearKeys);
+        operationIs = 6;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1115,6 +1126,7 @@ export function readValueOperation(r: Reader): IValueOperation {
     clearSpans: operationIs === 3 ? (operation as ISpans) : undefined,
     expect: operationIs === 4 ? (operation as IExpectValue) : undefined,
     expectSpans: operationIs === 5 ? (operation as IExpectSpans) : undefined,
+    clearKeys: operationIs === 6 ? (operation as IClearKeys) : undefined,
   };
 }
 
@@ -1316,6 +1328,53 @@ export function readSpan(r: Reader): ISpan {
   return { parent: parentValue, from: fromValue, to: toValue, deep: deepValue };
 }
 
+/** The keys of an etcd door from one (inclusive) to another (exclusive). */
+export interface IClearKeys {
+  /** Root of the door. */
+  readonly root: string;
+  /** First key. */
+  readonly from: Uint8Array;
+  /** End of the range; empty: it has none. */
+  readonly to: Uint8Array;
+}
+/** Codec of ClearKeys. */
+export const ClearKeys: Codec<IClearKeys> = codec("ClearKeys", writeClearKeys, readClearKeys);
+
+export function writeClearKeys(m: Encodable<IClearKeys>, w: Writer): void {
+  if (m.root !== undefined && m.root !== "") {
+    w.uint32(10).string(m.root);
+  }
+  if (m.from !== undefined && m.from.length > 0) {
+    w.uint32(18).bytes(m.from);
+  }
+  if (m.to !== undefined && m.to.length > 0) {
+    w.uint32(26).bytes(m.to);
+  }
+}
+
+export function readClearKeys(r: Reader): IClearKeys {
+  let rootValue = "";
+  let fromValue: Uint8Array = EMPTY;
+  let toValue: Uint8Array = EMPTY;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        rootValue = readString(r);
+        break;
+      case 18:
+        fromValue = r.bytes();
+        break;
+      case 26:
+        toValue = r.bytes();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { root: rootValue, from: fromValue, to: toValue };
+}
+
 /** Several spans. */
 export interface ISpans {
   /** In order. */
@@ -1508,6 +1567,8 @@ export function readAttachSession(r: Reader): IAttachSession {
 export interface ICloseSession {
   /** Which. */
   readonly session: number;
+  /** All ephemeral nodes of a client at a door go in this command, however many they are. */
+  readonly isWhole: boolean;
 }
 /** Codec of CloseSession. */
 export const CloseSession: Codec<ICloseSession> = codec(
@@ -1520,21 +1581,28 @@ export function writeCloseSession(m: Encodable<ICloseSession>, w: Writer): void 
   if (m.session !== undefined && m.session !== 0) {
     writeUint64(w.uint32(8), m.session);
   }
+  if (m.isWhole !== undefined && m.isWhole !== false) {
+    w.uint32(16).bool(m.isWhole);
+  }
 }
 
 export function readCloseSession(r: Reader): ICloseSession {
   let sessionValue = 0;
+  let isWholeValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 8:
         sessionValue = readUint64(r);
         break;
+      case 16:
+        isWholeValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { session: sessionValue };
+  return { session: sessionValue, isWhole: isWholeValue };
 }
 
 /** Ends sessions that were silent for too long; only the leader of `term` may say so. */
@@ -1543,6 +1611,8 @@ export interface IExpireSessions {
   readonly sessions: readonly number[];
   /** Term of the leader that proposed it; the command is void in another. */
   readonly term: number;
+  /** As in CloseSession. */
+  readonly isWhole: boolean;
 }
 /** Codec of ExpireSessions. */
 export const ExpireSessions: Codec<IExpireSessions> = codec(
@@ -1559,11 +1629,15 @@ export function writeExpireSessions(m: Encodable<IExpireSessions>, w: Writer): v
   if (m.term !== undefined && m.term !== 0) {
     writeUint64(w.uint32(16), m.term);
   }
+  if (m.isWhole !== undefined && m.isWhole !== false) {
+    w.uint32(24).bool(m.isWhole);
+  }
 }
 
 export function readExpireSessions(r: Reader): IExpireSessions {
   const sessionsValue: number[] = [];
   let termValue = 0;
+  let isWholeValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1576,11 +1650,14 @@ export function readExpireSessions(r: Reader): IExpireSessions {
       case 16:
         termValue = readUint64(r);
         break;
+      case 24:
+        isWholeValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { sessions: sessionsValue, term: termValue };
+  return { sessions: sessionsValue, term: termValue, isWhole: isWholeValue };
 }
 
 /** Reaps nodes that are due; each only if still unchanged and childless. */

@@ -733,6 +733,8 @@ export interface ILivenessReport {
   readonly wallMs: number;
   /** What the sender can read in the log beyond the first release, as long as the cluster does not use all of it. */
   readonly abilities: readonly string[];
+  /** Sessions whose silence the sender wants to know. */
+  readonly asked: readonly number[];
 }
 /** Codec of LivenessReport. */
 export const LivenessReport: Codec<ILivenessReport> = codec(
@@ -759,6 +761,10 @@ export function writeLivenessReport(m: Encodable<ILivenessReport>, w: Writer): v
     for (const item of m.abilities) {
       w.uint32(482).string(item);
     }
+  if (m.asked !== undefined && m.asked.length > 0) {
+    w.uint32(42);
+    writePackedUint64(w, m.asked);
+  }
 }
 
 export function readLivenessReport(r: Reader): ILivenessReport {
@@ -767,6 +773,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
   let appliedValue = 0;
   let wallMsValue = 0;
   const abilitiesValue: string[] = [];
+  const askedValue: number[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -788,6 +795,12 @@ export function readLivenessReport(r: Reader): ILivenessReport {
       case 482:
         abilitiesValue.push(readString(r));
         break;
+      case 40:
+        askedValue.push(readUint64(r));
+        break;
+      case 42:
+        readPackedUint64(r, askedValue);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -798,6 +811,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
     applied: appliedValue,
     wallMs: wallMsValue,
     abilities: abilitiesValue,
+    asked: askedValue,
   };
 }
 
@@ -815,6 +829,8 @@ export interface ILivenessAnswer {
   readonly wallMs: number;
   /** How far each other region has this cluster on disk, where zones ask for it. Index 0: it cannot be reached. */
   readonly taken: readonly IPosition[];
+  /** One for each session in `asked`. */
+  readonly silences: readonly ISessionSilence[];
 }
 /** Codec of LivenessAnswer. */
 export const LivenessAnswer: Codec<ILivenessAnswer> = codec(
@@ -848,6 +864,12 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
       writePosition(item, w);
       w.ldelim();
     }
+  if (m.silences !== undefined)
+    for (const item of m.silences) {
+      w.uint32(50).fork();
+      writeSessionSilence(item, w);
+      w.ldelim();
+    }
 }
 
 export function readLivenessAnswer(r: Reader): ILivenessAnswer {
@@ -857,6 +879,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   let safeIndexValue = 0;
   let wallMsValue = 0;
   const takenValue: IPosition[] = [];
+  const silencesValue: ISessionSilence[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -878,6 +901,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 482:
         takenValue.push(readNested(r, readPosition));
         break;
+      case 50:
+        silencesValue.push(readNested(r, readSessionSilence));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -889,6 +915,214 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     safeIndex: safeIndexValue,
     wallMs: wallMsValue,
     taken: takenValue,
+    silences: silencesValue,
+  };
+}
+
+/** For how long the leader has not heard of a session. */
+export interface ISessionSilence {
+  /** Which. */
+  readonly session: number;
+  /** Milliseconds since its last sign of life, or since the leader was elected. */
+  readonly ms: number;
+}
+/** Codec of SessionSilence. */
+export const SessionSilence: Codec<ISessionSilence> = codec(
+  "SessionSilence",
+  writeSessionSilence,
+  readSessionSilence,
+);
+
+export function writeSessionSilence(m: Encodable<ISessionSilence>, w: Writer): void {
+  if (m.session !== undefined && m.session !== 0) {
+    writeUint64(w.uint32(8), m.session);
+  }
+  if (m.ms !== undefined && m.ms !== 0) {
+    writeUint64(w.uint32(16), m.ms);
+  }
+}
+
+export function readSessionSilence(r: Reader): ISessionSilence {
+  let sessionValue = 0;
+  let msValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        sessionValue = readUint64(r);
+        break;
+      case 16:
+        msValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { session: sessionValue, ms: msValue };
+}
+
+/** A part of a relayed connection, in either direction. The member's first frame is empty and accepts it. */
+export interface IRelayFrame {
+  /** The door's first frame only. */
+  readonly opening: IRelayOpening | undefined;
+  /** The next bytes of the connection. At most 4 MiB may be sent beyond those that were taken. */
+  readonly data: Uint8Array;
+  /** The sender's reader has taken so many more bytes. */
+  readonly takenBytes: number;
+}
+/** Codec of RelayFrame. */
+export const RelayFrame: Codec<IRelayFrame> = codec("RelayFrame", writeRelayFrame, readRelayFrame);
+
+export function writeRelayFrame(m: Encodable<IRelayFrame>, w: Writer): void {
+  if (m.opening !== undefined) {
+    w.uint32(10).fork();
+    writeRelayOpening(m.opening, w);
+    w.ldelim();
+  }
+  if (m.data !== undefined && m.data.length > 0) {
+    w.uint32(18).bytes(m.data);
+  }
+  if (m.takenBytes !== undefined && m.takenBytes !== 0) {
+    writeUint32(w.uint32(24), m.takenBytes);
+  }
+}
+
+export function readRelayFrame(r: Reader): IRelayFrame {
+  let openingValue: IRelayOpening | undefined;
+  let dataValue: Uint8Array = EMPTY;
+  let takenBytesValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        openingValue = readNested(r, readRelayOpening);
+        break;
+      case 18:
+        dataValue = r.bytes();
+        break;
+      case 24:
+        takenBytesValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { opening: openingValue, data: dataValue, takenBytes: takenBytesValue };
+}
+
+/** The door that relays a connection, and its client. */
+export interface IRelayOpening {
+  /** Root of the door. */
+  readonly root: string;
+  /** Interval of the progress notifications of watches. */
+  readonly progressMs: number;
+  /** Node of the door. */
+  readonly node: string;
+  /** Region of that node, in which its clients count for residency. */
+  readonly region: string;
+  /** Where clients reach the door. */
+  readonly url: string;
+  /** The connection speaks HTTP/2, not HTTP/1.1. */
+  readonly isHttp2: boolean;
+  /** The client's host:port. */
+  readonly address: string;
+  /** Common name in the client's certificate. */
+  readonly certified: string;
+  /** What that certificate proves, as `scheme:id`. */
+  readonly identities: readonly string[];
+}
+/** Codec of RelayOpening. */
+export const RelayOpening: Codec<IRelayOpening> = codec(
+  "RelayOpening",
+  writeRelayOpening,
+  readRelayOpening,
+);
+
+export function writeRelayOpening(m: Encodable<IRelayOpening>, w: Writer): void {
+  if (m.root !== undefined && m.root !== "") {
+    w.uint32(10).string(m.root);
+  }
+  if (m.progressMs !== undefined && m.progressMs !== 0) {
+    writeUint32(w.uint32(16), m.progressMs);
+  }
+  if (m.node !== undefined && m.node !== "") {
+    w.uint32(26).string(m.node);
+  }
+  if (m.region !== undefined && m.region !== "") {
+    w.uint32(34).string(m.region);
+  }
+  if (m.url !== undefined && m.url !== "") {
+    w.uint32(42).string(m.url);
+  }
+  if (m.isHttp2 !== undefined && m.isHttp2 !== false) {
+    w.uint32(48).bool(m.isHttp2);
+  }
+  if (m.address !== undefined && m.address !== "") {
+    w.uint32(58).string(m.address);
+  }
+  if (m.certified !== undefined && m.certified !== "") {
+    w.uint32(66).string(m.certified);
+  }
+  if (m.identities !== undefined)
+    for (const item of m.identities) {
+      w.uint32(74).string(item);
+    }
+}
+
+export function readRelayOpening(r: Reader): IRelayOpening {
+  let rootValue = "";
+  let progressMsValue = 0;
+  let nodeValue = "";
+  let regionValue = "";
+  let urlValue = "";
+  let isHttp2Value = false;
+  let addressValue = "";
+  let certifiedValue = "";
+  const identitiesValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        rootValue = readString(r);
+        break;
+      case 16:
+        progressMsValue = r.uint32();
+        break;
+      case 26:
+        nodeValue = readString(r);
+        break;
+      case 34:
+        regionValue = readString(r);
+        break;
+      case 42:
+        urlValue = readString(r);
+        break;
+      case 48:
+        isHttp2Value = r.uint32() !== 0;
+        break;
+      case 58:
+        addressValue = readString(r);
+        break;
+      case 66:
+        certifiedValue = readString(r);
+        break;
+      case 74:
+        identitiesValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    root: rootValue,
+    progressMs: progressMsValue,
+    node: nodeValue,
+    region: regionValue,
+    url: urlValue,
+    isHttp2: isHttp2Value,
+    address: addressValue,
+    certified: certifiedValue,
+    identities: identitiesValue,
   };
 }
 
@@ -1385,6 +1619,8 @@ export const PeerService: {
   readonly meet: Method<IMeetRequest, IMeetResponse>;
   /** Asks a voter to begin the next incarnation of the cluster, with its voter group alone. See Admin.ForcePromote. */
   readonly refound: Method<IRefoundRequest, IRefoundResponse>;
+  /** From a node of a region to a global voter: the connection of an etcd client whose door has a strict root. */
+  readonly relay: Method<IRelayFrame, IRelayFrame>;
 } = {
   connect: {
     path: "/meridian.v1.Peer/Connect",
@@ -1420,5 +1656,12 @@ export const PeerService: {
     response: RefoundResponse,
     requestStream: false,
     responseStream: false,
+  },
+  relay: {
+    path: "/meridian.v1.Peer/Relay",
+    request: RelayFrame,
+    response: RelayFrame,
+    requestStream: true,
+    responseStream: true,
   },
 };

@@ -773,7 +773,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             },
             ValueOperation: {
               oneofs: {
-                operation: { oneof: ["put", "clear", "clearSpans", "expect", "expectSpans"] },
+                operation: {
+                  oneof: ["put", "clear", "clearSpans", "expect", "expectSpans", "clearKeys"],
+                },
               },
               fields: {
                 put: { type: "PutValue", id: 1 },
@@ -781,6 +783,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 clearSpans: { type: "Spans", id: 3, protoName: "clear_spans" },
                 expect: { type: "ExpectValue", id: 4 },
                 expectSpans: { type: "ExpectSpans", id: 5, protoName: "expect_spans" },
+                clearKeys: { type: "ClearKeys", id: 6, protoName: "clear_keys" },
               },
             },
             PutValue: {
@@ -802,6 +805,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 from: { type: "string", id: 2 },
                 to: { type: "string", id: 3 },
                 deep: { type: "bool", id: 4 },
+              },
+            },
+            ClearKeys: {
+              fields: {
+                root: { type: "string", id: 1 },
+                from: { type: "bytes", id: 2 },
+                to: { type: "bytes", id: 3 },
               },
             },
             Spans: { fields: { spans: { rule: "repeated", type: "Span", id: 1 } } },
@@ -826,11 +836,17 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ticket: { type: "uint64", id: 3 },
               },
             },
-            CloseSession: { fields: { session: { type: "uint64", id: 1 } } },
+            CloseSession: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                isWhole: { type: "bool", id: 2, protoName: "is_whole" },
+              },
+            },
             ExpireSessions: {
               fields: {
                 sessions: { rule: "repeated", type: "uint64", id: 1 },
                 term: { type: "uint64", id: 2 },
+                isWhole: { type: "bool", id: 3, protoName: "is_whole" },
               },
             },
             Reap: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -1531,6 +1547,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
                 Meet: { requestType: "MeetRequest", responseType: "MeetResponse" },
                 Refound: { requestType: "RefoundRequest", responseType: "RefoundResponse" },
+                Relay: {
+                  requestType: "RelayFrame",
+                  requestStream: true,
+                  responseType: "RelayFrame",
+                  responseStream: true,
+                },
               },
             },
             PeerFrame: {
@@ -1634,6 +1656,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 applied: { type: "uint64", id: 3 },
                 wallMs: { type: "uint64", id: 4, protoName: "wall_ms" },
                 abilities: { rule: "repeated", type: "string", id: 60 },
+                asked: { rule: "repeated", type: "uint64", id: 5 },
               },
             },
             LivenessAnswer: {
@@ -1644,6 +1667,30 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 safeIndex: { type: "uint64", id: 4, protoName: "safe_index" },
                 wallMs: { type: "uint64", id: 5, protoName: "wall_ms" },
                 taken: { rule: "repeated", type: "Position", id: 60 },
+                silences: { rule: "repeated", type: "SessionSilence", id: 6 },
+              },
+            },
+            SessionSilence: {
+              fields: { session: { type: "uint64", id: 1 }, ms: { type: "uint64", id: 2 } },
+            },
+            RelayFrame: {
+              fields: {
+                opening: { type: "RelayOpening", id: 1 },
+                data: { type: "bytes", id: 2 },
+                takenBytes: { type: "uint32", id: 3, protoName: "taken_bytes" },
+              },
+            },
+            RelayOpening: {
+              fields: {
+                root: { type: "string", id: 1 },
+                progressMs: { type: "uint32", id: 2, protoName: "progress_ms" },
+                node: { type: "string", id: 3 },
+                region: { type: "string", id: 4 },
+                url: { type: "string", id: 5 },
+                isHttp2: { type: "bool", id: 6, protoName: "is_http2" },
+                address: { type: "string", id: 7 },
+                certified: { type: "string", id: 8 },
+                identities: { rule: "repeated", type: "string", id: 9 },
               },
             },
             SnapshotChunk: {

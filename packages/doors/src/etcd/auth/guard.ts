@@ -1,5 +1,5 @@
 import type { AccessRules } from "@meridian/tree";
-import { bytesOf, keyOf } from "../keys/key-path.ts";
+import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type {
   DeleteRangeRequest,
   PutRequest,
@@ -71,9 +71,8 @@ export class Guard {
   check(name: string, request: unknown, { user, identities, error }: Login): void {
     if (open.has(name)) return;
     if (error !== undefined) throw error;
-    const { enabled, users } = this.#book.present;
-    const roles = users[user]?.roles ?? [];
-    const isRoot = !enabled || roles.includes(rootRole);
+    const roles = this.#book.present.users[user]?.roles ?? [];
+    const isRoot = this.#isRoot(user);
     const test = tests[name];
     if (test === undefined) {
       if (!isRoot || !this.#rules.mayManage(identities)) throw refusal("permissionDenied");
@@ -90,9 +89,25 @@ export class Guard {
     return this.#book.present.enabled || this.#rules.isEnforcing;
   }
 
-  /** Refuses a caller that may not read, or delete, every one of `keys`. @throws {EtcdError} */
-  checkKeys(use: "read" | "erase", keys: readonly Uint8Array[], caller: Caller): void {
+  /** Refuses a caller that may not use every one of `keys`. @throws {EtcdError} */
+  checkKeys(use: KeyUse, keys: readonly Uint8Array[], caller: Caller): void {
     this.check("Lease/Keys", { use, keys }, this.authenticate(caller));
+  }
+
+  /** The identity by which a caller owns things; "" if it has none. */
+  nameOf(caller: Caller): string {
+    return this.authenticate(caller).identities[0] ?? "";
+  }
+
+  /** Whether a caller is an administrator of the door, by etcd's roles and by the access rules. */
+  mayManage(caller: Caller): boolean {
+    const { user, identities } = this.authenticate(caller);
+    return this.#isRoot(user) && this.#rules.mayManage(identities);
+  }
+
+  #isRoot(user: string): boolean {
+    const { enabled, users } = this.#book.present;
+    return !enabled || users[user]?.roles.includes(rootRole) === true;
   }
 
   #userOf({ token, certified }: Caller, atMs?: number): string {

@@ -4,6 +4,7 @@ import {
   type AccessRules,
   isSuper,
   isWithin,
+  type Key,
   parentOf,
   permission,
   permits,
@@ -11,8 +12,7 @@ import {
   type Tree,
   type Verb,
 } from "@meridian/tree";
-import { type Key, keyOf } from "../keys/key-path.ts";
-import { visitKeys } from "../keys/key-walk.ts";
+import { keyOf } from "../protocol/key-bytes.ts";
 
 /** The key or key range of a request. */
 export interface Keys {
@@ -91,7 +91,7 @@ export class RuleGuard {
     if (end === "" || use === "write") return this.#aclPermits(use, this.#store.pathOf(from));
     const { tree, root } = this.#store;
     let isPermitted = true;
-    visitKeys(tree.values, root, { from, to: end === "\0" ? undefined : end }, (found) => {
+    tree.values.visitKeys(root, { from, to: end === "\0" ? undefined : end }, (found) => {
       isPermitted = this.#aclPermits(use, this.#store.pathOf(found));
       return isPermitted;
     });

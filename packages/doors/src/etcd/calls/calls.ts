@@ -1,6 +1,6 @@
-import type { Pipeline, Principal, Protocol } from "@meridian/serving";
+import type { ClusterView, Pipeline, Principal, Protocol } from "@meridian/serving";
 import type { Guard, Login } from "../auth/guard.ts";
-import { errorOfRefusal } from "../protocol/status.ts";
+import { errorOfRefusal, refusal } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import {
@@ -20,7 +20,7 @@ export interface Permit {
 /** Takes the requests of etcd's clients through the node's pipeline. */
 export class EtcdCalls {
   readonly #pipeline: Pipeline;
-  readonly #region: string;
+  readonly #node: ClusterView;
   readonly #guard: Guard;
   readonly #protocol: Protocol<EtcdRequest, EtcdOutcome>;
   readonly #wallMs: () => number;
@@ -28,7 +28,7 @@ export class EtcdCalls {
 
   constructor(store: Store, guard: Guard, wallMs: () => number) {
     this.#pipeline = store.pipeline;
-    this.#region = store.node.place.region;
+    this.#node = store.node;
     this.#guard = guard;
     this.#protocol = etcdProtocol(store.root, (key) => store.pathOf(key));
     this.#wallMs = wallMs;
@@ -36,7 +36,7 @@ export class EtcdCalls {
 
   /** Names a caller. */
   identify(caller: Caller, { identities }: Login = this.#guard.authenticate(caller)): Principal {
-    return this.#pipeline.identify(caller.way, identities, caller.address, this.#region);
+    return this.#pipeline.identify(caller.way, identities, caller.address, this.#node.place.region);
   }
 
   /** Executes a request if its caller may make it now. @throws {EtcdError} */
@@ -53,6 +53,8 @@ export class EtcdCalls {
     let result: T;
     try {
       if (call.refusal !== undefined) throw errorOfRefusal(call.refusal);
+      const isLed = this.#node.leader !== undefined && this.#node.serving;
+      if (!isLed && caller.requiresLeader) throw refusal("noLeader");
       this.#guard.check(name, message, login);
       result = run(call);
     } catch (error) {

@@ -1,8 +1,9 @@
 import type { Call, OperationName, Protocol, RequestCost } from "@meridian/serving";
 import { errorCodeNumber } from "@meridian/wire";
+import type { Key } from "@meridian/tree";
+import { keyOf } from "../protocol/key-bytes.ts";
 import { DeniedKeys } from "../auth/denied-keys.ts";
 import type { KeyUse } from "../auth/rule-guard.ts";
-import { type Key, keyOf } from "../keys/key-path.ts";
 import type { KeyValue, ResponseOperation, TxnRequest } from "../protocol/messages.ts";
 import { meridianCodeOf } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";

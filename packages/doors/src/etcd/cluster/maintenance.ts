@@ -1,12 +1,10 @@
 import { createHash } from "node:crypto";
+import { bytesOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
-import { bytesOf } from "../keys/key-path.ts";
-import { visitKeys } from "../keys/key-walk.ts";
-import { readAt } from "../kv/range.ts";
-import { checkRevision } from "../kv/request.ts";
 import { bigintOf, bitsOf, type Int64, numberOf } from "../protocol/integers.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { StreamCall } from "../server/call.ts";
+import { inTurns, type Steps } from "../server/turns.ts";
 import { identifierOf } from "../store/identifier.ts";
 import type { Store } from "../store/store.ts";
 import type { Members } from "./members.ts";
@@ -52,20 +50,24 @@ export class MaintenanceService {
     return { header: this.#store.header() };
   }
 
-  hash(): object {
-    return { header: this.#store.header(), hash: this.#hashAt(this.#store.revision) };
+  async hash(_request: object, call: EtcdCall): Promise<object> {
+    const header = this.#store.header();
+    return { header, hash: await inTurns(call.request.caller, this.#hashAt(header.revision)) };
   }
 
   /** Hashes the keys at a revision. All members return the same hash. */
-  async hashKeys({ revision: wanted }: { readonly revision?: Int64 }): Promise<object> {
+  async hashKeys(
+    { revision: wanted }: { readonly revision?: Int64 },
+    call: EtcdCall,
+  ): Promise<object> {
     await this.#store.catchUp();
     const at = numberOf(wanted);
-    checkRevision(this.#store, at, this.#store.revision);
+    this.#store.revisions.check(at);
     const hashed = at === 0 ? this.#store.revision : at;
     return {
       header: this.#store.header(),
-      hash: this.#hashAt(hashed),
-      compact_revision: this.#store.compacted || -1,
+      hash: await inTurns(call.request.caller, this.#hashAt(hashed)),
+      compact_revision: this.#store.revisions.compacted || -1,
       hash_revision: hashed,
     };
   }
@@ -87,20 +89,13 @@ export class MaintenanceService {
     call.end(new EtcdError(StatusCode.UNIMPLEMENTED, message));
   }
 
-  #hashAt(revision: number): number {
+  *#hashAt(revision: number): Steps<number> {
     const hash = createHash("sha256");
-    const add = (key: string, { data, stat }: { data: Uint8Array; stat: { mzxid: number } }) => {
+    const keys = this.#store.revisions.at(revision, { from: "", to: undefined });
+    for (const { key, value } of (yield* keys.read("", Infinity)).entries) {
+      const { data, stat } = value;
       hash.update(`${bytesOf(key).toString("hex")} ${stat.mzxid} ${data.byteLength} `).update(data);
-    };
-    const everything = { from: "", to: undefined };
-    if (revision >= this.#store.revision) {
-      visitKeys(this.#store.tree.values, this.#store.root, everything, (key, value) => {
-        add(key, value);
-        return true;
-      });
-    } else {
-      const { entries } = readAt(this.#store, revision)(everything, Infinity);
-      for (const { key, value } of entries) add(key, value);
+      yield;
     }
     return hash.digest().readUInt32BE();
   }

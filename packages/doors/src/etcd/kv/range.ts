@@ -1,31 +1,43 @@
-import type { Value } from "@meridian/tree";
-import { type Key, keyOf } from "../keys/key-path.ts";
-import { spansOf } from "../keys/key-spans.ts";
-import { type KeyRange, visitKeys } from "../keys/key-walk.ts";
+import type { Key, KeyRange, Value } from "@meridian/tree";
+import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
-import type { RangeRequest } from "../protocol/messages.ts";
-import { refusal } from "../protocol/status.ts";
+import type { KeyValue, RangeRequest } from "../protocol/messages.ts";
+import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import type { Steps } from "../server/turns.ts";
+import type { PastKeys } from "../store/past-keys.ts";
+import type { Entry } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
-
-/** A key with its value. */
-export interface Entry {
-  readonly key: Key;
-  readonly value: Value;
-}
 
 /** What a range request found. */
 export interface Found {
-  readonly entries: readonly Entry[];
+  readonly kvs: readonly KeyValue[];
   readonly more: boolean;
   /** Number of all keys in the range. */
   readonly count: number;
 }
 
-/** Reads entries of a range in the order of their keys, and counts them all. */
-export type ReadRange = (range: KeyRange, limit: number) => Omit<Found, "more">;
+/** The largest message that etcd sends. */
+const answerBytesMax = 2 ** 31;
+/** Memory that a key takes in an answer, besides its bytes. */
+const keyOverheadBytes = 1024;
+/** Keys that one step puts into an answer. */
+const stepKeys = 2_000;
+
+/** Bounds the answer to one request. */
+export class AnswerSize {
+  #bytes = 0;
+
+  /** Counts a key. @throws {EtcdError} if the answer grows too large. */
+  add({ key, value }: KeyValue): void {
+    this.#bytes += keyOverheadBytes + key.byteLength + value.byteLength;
+    if (this.#bytes <= answerBytesMax) return;
+    const message = "meridian: the answer would take more than 2 GiB; read in pages with `limit`";
+    throw new EtcdError(StatusCode.RESOURCE_EXHAUSTED, message, { meridianCode: "TOO_LARGE" });
+  }
+}
 
 /** The key range of a request, or undefined if it names a single key. */
-export function rangeOf(key: Uint8Array, rangeEnd: Uint8Array): KeyRange | undefined {
+function rangeOf(key: Uint8Array, rangeEnd: Uint8Array): KeyRange | undefined {
   if (rangeEnd.byteLength === 0) return undefined;
   const isOpen = rangeEnd.byteLength === 1 && rangeEnd[0] === 0;
   return { from: keyOf(key), to: isOpen ? undefined : keyOf(rangeEnd) };
@@ -75,20 +87,37 @@ export function checkRange({ key, sort_order = 0, sort_target = 0 }: RangeReques
   if (!isKnown) throw refusal("invalidSort");
 }
 
-/** Reads a range and applies the request's filters, sort order and limit. */
-export function select(request: RangeRequest, read: ReadRange): Found {
-  const { key, range_end: rangeEnd, sort_order: order = 0, sort_target: target = 0 } = request;
-  const limit = numberOf(request.limit);
-  const range = rangeOfRequest({ key, range_end: rangeEnd });
-  const tests = testsOf(request);
-  if (request.count_only === true) return { entries: [], more: false, count: read(range, 0).count };
-  const isWhole = limit <= 0 || order !== 0 || tests.length > 0;
-  const found = read(range, isWhole ? Infinity : limit + 1);
-  let entries = [...found.entries];
-  for (const test of tests) entries = entries.filter(({ value }) => test(value));
-  if (order !== 0 || target !== 0) entries.sort(comparison(target, order === 2));
+/** Reads a range and applies the request's filters, sort order and limit. @throws {EtcdError} */
+export function* readRange(
+  store: Store,
+  request: RangeRequest,
+  keys: PastKeys,
+  size: AnswerSize = new AnswerSize(),
+): Steps<Found> {
+  const { entries, more, count } = yield* select(request, keys);
+  const kvs: KeyValue[] = [];
+  for (const { key, value } of entries) {
+    const kv = store.keyValue(key, value, request.keys_only === true);
+    size.add(kv);
+    if (kvs.push(kv) % stepKeys === 0) yield;
+  }
+  return { kvs, more, count };
+}
+
+function* select(request: RangeRequest, keys: PastKeys) {
+  const { sort_order: order = 0, sort_target: target = 0 } = request;
+  const [from, limit, tests] = [keyOf(request.key), numberOf(request.limit), testsOf(request)];
+  if (request.count_only === true) return { ...(yield* keys.read(from, 0)), more: false };
+  const isByKey = target === 0 && order !== 2;
+  // As in etcd, a target without an order sorts only the page.
+  const isWhole = limit <= 0 || (order !== 0 && !isByKey) || tests.length > 0;
+  const { entries: all, count } = yield* keys.read(from, isWhole ? Infinity : limit + 1);
+  const entries = all.filter(({ value }) => tests.every((test) => test(value)));
+  const last = isWhole ? undefined : entries[limit - 1];
+  if (last !== undefined) keys.noteRest(`${last.key}\0`, count - limit);
+  if (!isByKey) entries.sort(comparison(target, order === 2));
   const more = limit > 0 && entries.length > limit;
-  return { entries: more ? entries.slice(0, limit) : entries, more, count: found.count };
+  return { entries: more ? entries.slice(0, limit) : entries, more, count };
 }
 
 function testsOf(request: RangeRequest): ((value: Value) => boolean)[] {
@@ -120,61 +149,3 @@ const comparisons = [
   (a: Entry, b: Entry): number => a.value.stat.mzxid - b.value.stat.mzxid,
   (a: Entry, b: Entry): number => Buffer.compare(a.value.data, b.value.data),
 ];
-
-/** Returns a reader for the current state. */
-export function readNow(store: Store): ReadRange {
-  const { tree, root } = store;
-  const { values } = tree;
-  return (range, limit) => {
-    if (range.to === `${range.from}\0`) {
-      const value = values.get(store.pathOf(range.from));
-      const entries = value === undefined ? [] : [{ key: range.from, value }];
-      return { entries: limit === 0 ? [] : entries, count: entries.length };
-    }
-    const entries: Entry[] = [];
-    let isCut = limit === 0;
-    if (!isCut) {
-      visitKeys(values, root, range, (key, value) => {
-        isCut = entries.push({ key, value }) >= limit;
-        return !isCut;
-      });
-    }
-    return { entries, count: isCut ? countOf(store, range) : entries.length };
-  };
-}
-
-/** Reads the state at an earlier revision. */
-export function readAt(store: Store, revision: number): ReadRange {
-  const { former, root, tree } = store;
-  return (range, limit) => {
-    const entries: Entry[] = [];
-    const changed = new Set<Key>();
-    for (const path of former.changedSince(revision)) {
-      const key = store.keyAt(path);
-      if (key === undefined || key < range.from || (range.to && key >= range.to)) continue;
-      changed.add(key);
-      const value = former.at(path, revision)?.value;
-      if (value !== undefined) entries.push({ key, value });
-    }
-    // A value on the disk may have turned out to be lost.
-    if (revision < former.floor) throw refusal("compacted");
-    visitKeys(tree.values, root, range, (key, value) => {
-      if (!changed.has(key)) entries.push({ key, value });
-      return true;
-    });
-    if (changed.size > 0) entries.sort(byKey);
-    return {
-      entries: limit === Infinity ? entries : entries.slice(0, limit),
-      count: entries.length,
-    };
-  };
-}
-
-function countOf(store: Store, range: KeyRange): number {
-  const { tree, root } = store;
-  const { spans, isExact } = spansOf(tree.values, root, range);
-  if (isExact) return tree.values.census(spans).count;
-  let count = 0;
-  visitKeys(tree.values, root, range, () => (count += 1) > 0);
-  return count;
-}

@@ -1,25 +1,24 @@
 import type { ValueOperation } from "@meridian/tree";
-import { keyOf } from "../keys/key-path.ts";
+import { keyOf } from "../protocol/key-bytes.ts";
 import { bigintOf } from "../protocol/integers.ts";
-import type { PutRequest } from "../protocol/messages.ts";
+import type { PutRequest, TxnRequest } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import { sessionOf } from "../store/lease-id.ts";
 import type { Store } from "../store/store.ts";
 
 type Put = Extract<ValueOperation, { kind: "put" }>;
 
-/**
- * Rejects a compacted or future revision.
- * @throws {EtcdError}
- */
-export function checkRevision(store: Store, revision: number, current: number): void {
-  if (revision > current) throw refusal("futureRevision");
-  if (revision > 0 && revision < store.firstRevision) throw refusal("compacted");
+/** The leases that the puts of a transaction name, in either branch. */
+export function leasesOf({ success, failure }: Pick<TxnRequest, "success" | "failure">): bigint[] {
+  return [...success, ...failure].flatMap(({ request_put: put, request_txn: txn }) => {
+    return txn ? leasesOf(txn) : [bigintOf(put?.lease)].filter((id) => id !== 0n);
+  });
 }
 
-/** Converts a put request to a tree operation. */
+/** Converts a put request to a tree operation. @throws {EtcdError} if its lease is not known. */
 export function putOf(store: Store, request: PutRequest): Put {
   const id = bigintOf(request.lease);
+  if (id !== 0n && store.lease(id) === undefined) throw refusal("leaseNotFound");
   return {
     kind: "put",
     path: store.pathOf(keyOf(request.key)),

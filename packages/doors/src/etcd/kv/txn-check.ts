@@ -1,5 +1,5 @@
-import { type Key, keyOf } from "../keys/key-path.ts";
-import type { KeyRange } from "../keys/key-walk.ts";
+import type { Key, KeyRange } from "@meridian/tree";
+import { keyOf } from "../protocol/key-bytes.ts";
 import type {
   DeleteRangeRequest,
   PutRequest,

@@ -1,9 +1,6 @@
-import type { Session } from "@meridian/tree";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
-import type { StreamCall } from "../server/call.ts";
-import { bytesOf } from "../keys/key-path.ts";
-import { readNow } from "../kv/range.ts";
+import type { Caller, StreamCall } from "../server/call.ts";
 import { bigintOf, bitsOf, type LongBits, numberOf } from "../protocol/integers.ts";
 import type {
   Header,
@@ -11,9 +8,10 @@ import type {
   LeaseRequest,
   LeaseTimeToLiveRequest,
 } from "../protocol/messages.ts";
-import { refusal } from "../protocol/status.ts";
-import { type Lease, leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
+import { meridianCodeOf, refusal } from "../protocol/status.ts";
+import { leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
 import type { Store } from "../store/store.ts";
+import type { LeaseAccess } from "./lease-access.ts";
 
 /** The response to `LeaseGrant`. */
 export interface LeaseGrantResponse {
@@ -32,14 +30,18 @@ const ttlSecondsMin = 2;
  * stream breaks, and a TTL of a few seconds leaves no time for a longer wait.
  */
 const renewalMs = 1_000;
+/** How long the answer to a renewal waits until the leader has heard of it. */
+const reportMs = 250;
 
 /** etcd's service `Lease`: a lease is a session of the cluster. */
 export class LeaseService {
   readonly #store: Store;
   readonly #guard: Guard;
+  readonly #access: LeaseAccess;
   readonly #random: () => number;
 
-  constructor(store: Store, guard: Guard, random: () => number) {
+  constructor(store: Store, guard: Guard, access: LeaseAccess, random: () => number) {
+    this.#access = access;
     this.#store = store;
     this.#guard = guard;
     this.#random = random;
@@ -60,6 +62,7 @@ export class LeaseService {
       call,
     );
     if (isOpened !== true) throw refusal("leaseExists");
+    await this.#access.claim(id, call);
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
   }
 
@@ -72,10 +75,10 @@ export class LeaseService {
     const id = bigintOf(request.ID);
     const found = await this.#find(id);
     if (found === undefined) throw refusal("leaseNotFound");
-    if (isEnforcing) this.#guard.checkKeys("erase", this.#keysOf(found.session), caller);
+    if (isEnforcing) this.#guard.checkKeys("erase", this.#access.keysOf(found.session), caller);
     const session = sessionOf(id);
     const { endedSessions, index } = await this.#store.submit(
-      { kind: "close-session", session },
+      { kind: "close-session", session, isWhole: true },
       call,
     );
     if (!endedSessions.includes(session)) throw refusal("leaseNotFound");
@@ -93,7 +96,7 @@ export class LeaseService {
     call.listen({
       onMessage: (request) => {
         open += 1;
-        this.#renew(bigintOf(request.ID))
+        this.#renew(bigintOf(request.ID), call.caller)
           .then((answer) => {
             call.send(answer);
             open -= 1;
@@ -111,13 +114,19 @@ export class LeaseService {
 
   async timeToLive(request: LeaseTimeToLiveRequest, call: EtcdCall): Promise<object> {
     const id = bigintOf(request.ID);
-    const found = await this.#find(id);
+    // A member that is behind may still know a lease that has ended, or lack some of its keys.
+    const [silenceMs] = await Promise.all([
+      this.#store.silenceMs(sessionOf(id)),
+      this.#store.catchUp(),
+    ]);
+    if (silenceMs === undefined) throw refusal("timeout");
+    const found = this.#store.lease(id);
     const header = this.#store.header();
     if (found === undefined) return { header, ID: bitsOf(id), TTL: -1 };
     const { session, lease } = found;
-    const keys = request.keys === true ? this.#keysOf(session) : [];
+    const keys = request.keys === true ? this.#access.keysOf(session) : [];
     this.#guard.checkKeys("read", keys, call.request.caller);
-    const leftMs = session.timeoutMs - this.#store.node.silenceMs(session.id);
+    const leftMs = session.timeoutMs - silenceMs;
     return {
       header,
       ID: bitsOf(id),
@@ -137,41 +146,27 @@ export class LeaseService {
    * Renews a lease or fails fast. The error is never `noLeader`, which would make clients that
    * require a leader abandon their leases.
    */
-  async #renew(id: bigint): Promise<object> {
+  async #renew(id: bigint, caller: Caller): Promise<object> {
     const { node } = this.#store;
     // A node that cannot reach its leader must not confirm a renewal.
     if (!node.vouches) throw refusal("leaderFailed");
-    const found = await this.#find(id, renewalMs).catch(() => {
-      throw refusal("leaderFailed");
+    await this.#access.check([id], caller, renewalMs)?.catch((error: unknown) => {
+      throw meridianCodeOf(error) === "PERMISSION_DENIED" ? error : refusal("leaderFailed");
     });
     if (!node.vouches) throw refusal("leaderFailed");
-    if (found !== undefined) node.touch(found.session.id);
+    const found = this.#store.lease(id);
+    if (found !== undefined) {
+      node.touch(found.session.id);
+      // The renewal holds without this. With it, every member tells the new time left at once.
+      await this.#store.silenceMs(found.session.id, reportMs);
+    }
     const TTL = found?.lease.ttlSeconds ?? 0;
     return { header: this.#store.header(), ID: bitsOf(id), TTL };
   }
 
   /** Finds a lease and its session. On a miss, catches up and retries: the lease may be new. */
-  async #find(
-    id: bigint,
-    waitMs?: number,
-  ): Promise<{ session: Session; lease: Lease } | undefined> {
-    return this.#look(id) ?? (await this.#store.catchUp(waitMs).then(() => this.#look(id)));
-  }
-
-  #look(id: bigint): { session: Session; lease: Lease } | undefined {
-    const session = this.#store.tree.session(sessionOf(id));
-    const lease = session && leaseOf(session);
-    return session && lease?.id === id ? { session, lease } : undefined;
-  }
-
-  #keysOf(session: Session): readonly Buffer[] {
-    const keys = [...session.ephemerals].flatMap((path) => this.#store.keyAt(path) ?? []);
-    // The session does not list keys that another cluster owns.
-    for (const { range } of this.#store.moved.zones.meeting({ from: "", to: undefined })) {
-      const { entries } = readNow(this.#store)(range, Infinity);
-      const moved = entries.filter(({ value }) => value.stat.ephemeralOwner === session.id);
-      keys.push(...moved.map(({ key }) => key));
-    }
-    return [...new Set(keys)].toSorted().map(bytesOf);
+  async #find(id: bigint): Promise<ReturnType<Store["lease"]>> {
+    if (this.#store.lease(id) === undefined) await this.#store.catchUp();
+    return this.#store.lease(id);
   }
 }

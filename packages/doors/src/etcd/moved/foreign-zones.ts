@@ -1,7 +1,6 @@
-import { isWithin, type Tree, type Zone } from "@meridian/tree";
-import { keyAt } from "../keys/key-path.ts";
-import type { KeyRange } from "../keys/key-walk.ts";
+import { isWithin, keyAt, type KeyRange, type Zone } from "@meridian/tree";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
+import type { KeyPlace } from "../store/present-keys.ts";
 
 /** Keys of a door whose home is another cluster. */
 export interface ForeignKeys {
@@ -10,12 +9,6 @@ export interface ForeignKeys {
   readonly path: string;
   /** A range that covers all of the keys, and possibly a few others. */
   readonly range: KeyRange;
-}
-
-/** A door's root path and the local tree. */
-export interface KeyPlace {
-  readonly root: string;
-  readonly tree: Tree;
 }
 
 const template = "{region}";

@@ -2,15 +2,16 @@ import type { ClusterView } from "@meridian/serving";
 import {
   type Applied,
   type HistoryEntry,
+  type KeyRange,
   secretAbroad,
   type Session,
   type ValueOperation,
 } from "@meridian/tree";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
-import type { KeyRange } from "../keys/key-walk.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Conditions } from "../store/conditions.ts";
-import { ForeignZones, type KeyPlace } from "./foreign-zones.ts";
+import type { KeyPlace } from "../store/present-keys.ts";
+import { ForeignZones } from "./foreign-zones.ts";
 import type { HomeAnswer, HomeCalls } from "./home-calls.ts";
 import { planOf } from "./node-plan.ts";
 

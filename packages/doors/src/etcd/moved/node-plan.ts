@@ -65,6 +65,7 @@ class Planner {
         this.#clear(operation.path);
         return true;
       case "expect-spans":
+      case "clear-keys":
       case "clear-spans":
         throw cannot("transactions there are about single keys, not about ranges");
     }

@@ -1,6 +1,6 @@
+import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { EtcdCalls } from "../calls/calls.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
-import { bytesOf, keyOf } from "../keys/key-path.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import type { LeaseService } from "../lease/lease.ts";
 import { type Int64, numberOf } from "../protocol/integers.ts";

@@ -1,7 +1,7 @@
+import type { KeyRange } from "@meridian/tree";
+import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
-import { bytesOf, keyOf } from "../keys/key-path.ts";
-import type { KeyRange } from "../keys/key-walk.ts";
-import { type Entry, readNow } from "../kv/range.ts";
+import { type Entry, readNow } from "../store/present-keys.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
 import type { TxnResponse } from "../protocol/messages.ts";
@@ -87,7 +87,7 @@ export class TurnQueue {
 
   /** The entry at the head of the queue. */
   first(): Entry | undefined {
-    const { entries } = readNow(this.#store)(this.#range, Infinity);
+    const entries = readNow(this.#store, this.#range);
     return entries.toSorted((a, b) => a.value.stat.czxid - b.value.stat.czxid)[0];
   }
 

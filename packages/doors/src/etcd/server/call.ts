@@ -1,18 +1,15 @@
 import { type Flow, requestCost } from "@meridian/transport";
+import type { Client } from "./client.ts";
 
 /** What a client says besides its request. */
-export interface Caller {
+export interface Caller extends Client {
   readonly way: "etcd-grpc" | "etcd-json";
   /** Admits the work of the call. */
   readonly flow: Flow;
-  /** host:port. */
-  readonly address: string;
   /** What `Authenticate` gave the client; "": nothing. */
   readonly token: string;
-  /** Common name in the client's certificate, which is its user without a token; "": none. */
-  readonly certified: string;
-  /** What the client's certificate proves, as `scheme:id`. */
-  readonly identities: readonly string[];
+  /** The client wants an error instead of silence from a member without a leader. */
+  readonly requiresLeader: boolean;
   /** The header `traceparent`; "": none. */
   readonly traceparent: string;
   /** Aborted when the client has gone or does not wait any longer. */

@@ -6,8 +6,8 @@ import {
   type InputAccount,
   type InputBudget,
   OpenStreams,
-  ownerOfSocket,
 } from "@meridian/transport";
+import type { Client } from "./client.ts";
 
 /** What all ports of a node share. */
 export interface PortBounds {
@@ -20,8 +20,9 @@ export interface PortBounds {
 const bounds = { streamsMax: 100_000, mayGrow: () => false };
 
 /** One HTTP/2 connection of an etcd client. */
-export class ClientConnection implements FlowOwner {
+export class ClientConnection implements FlowOwner, Client {
   readonly address: string;
+  readonly certified: string;
   /** What the client's certificate proves. */
   readonly identities: readonly string[];
   /** Counts its unfinished requests. */
@@ -29,10 +30,10 @@ export class ClientConnection implements FlowOwner {
   readonly flow: Flow;
   readonly streams: OpenStreams;
 
-  constructor(session: Http2Session, { input, admission }: PortBounds) {
-    const { socket } = session;
-    this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
-    this.identities = ownerOfSocket(socket)?.identities ?? [];
+  constructor(session: Http2Session, client: Client, { input, admission }: PortBounds) {
+    this.address = client.address;
+    this.certified = client.certified;
+    this.identities = client.identities;
     this.account = input.account();
     this.flow = admission.flow(this);
     this.streams = new OpenStreams(session, bounds, () => performance.now());

@@ -1,12 +1,11 @@
 import http from "node:http";
 import http2 from "node:http2";
-import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import {
   type AdmissionControl,
   admitBody,
   type Flow,
   largeMessageBytes,
-  ownerOfSocket,
 } from "@meridian/transport";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
@@ -17,7 +16,7 @@ import {
   type StreamCall,
   type StreamListener,
 } from "./call.ts";
-import { certifiedName } from "./certified-name.ts";
+import type { Client } from "./client.ts";
 import type { PortBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
@@ -81,6 +80,8 @@ export class Gateway {
   readonly #bounds: PortBounds;
   /** Number of requests that wait behind another, by connection. */
   readonly #pipelined = new WeakMap<object, number>();
+  /** The clients by their connections, or by their streams of HTTP/2. */
+  readonly #clients = new WeakMap<object, Client>();
   /** Only for the streams that `adoptStream` takes over. */
   readonly #streams: http2.Http2Server;
 
@@ -96,31 +97,34 @@ export class Gateway {
     this.#handlers = handlers;
     this.#pages = pages;
     this.#server = http.createServer({ requestTimeout: 0 }, (request, response) => {
-      this.#accept(request, response);
+      this.#accept(request, response, request.socket);
     });
     this.#streams = http2.createServer((request, response) => {
       // Node gives both the methods of their counterparts of HTTP/1.1.
       const [asked, answer] = [request, response] as unknown[];
-      this.#accept(asked as http.IncomingMessage, answer as http.ServerResponse);
+      this.#accept(asked as http.IncomingMessage, answer as http.ServerResponse, request.stream);
     });
   }
 
   /** Serves one stream of HTTP/2. Over TLS, curl and browsers open such streams by themselves. */
-  adoptStream(stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders): void {
+  adoptStream(
+    stream: http2.ServerHttp2Stream,
+    head: http2.IncomingHttpHeaders,
+    client: Client,
+  ): void {
+    this.#clients.set(stream, client);
     this.#streams.emit("stream", stream, head, 0, []);
   }
 
   /** Serves a connection whose first bytes are still to be read. */
-  adopt(socket: Socket): void {
-    if (!socket.destroyed) this.#server.emit("connection", socket);
+  adopt(stream: Duplex, client: Client): void {
+    this.#clients.set(stream, client);
+    this.#server.emit("connection", stream);
   }
 
-  /** Ends all connections. */
-  close(): void {
-    this.#server.closeAllConnections();
-  }
-
-  #accept(request: http.IncomingMessage, response: http.ServerResponse): void {
+  #accept(request: http.IncomingMessage, response: http.ServerResponse, carrier: object): void {
+    const client = this.#clients.get(carrier);
+    if (client === undefined) return void response.destroy();
     const { url = "" } = request;
     const [path = ""] = url.split("?", 1);
     const page = this.#pages[path];
@@ -136,7 +140,7 @@ export class Gateway {
     const stream = this.#handlers.streams.get(method.path);
     const { input, admission } = this.#bounds;
     const unread = new UnreadInput(request, input.account());
-    const caller = new HttpCaller(request, response, admission);
+    const caller = new HttpCaller(request, response, client, admission);
     const exchange = { request, response, method, caller, unread };
     if (stream !== undefined) return stream(new HttpStream(exchange) as never);
     this.#answer(exchange).catch((error) => fail(response, error));
@@ -341,32 +345,29 @@ class HttpCaller implements Caller {
   readonly address: string;
   readonly token: string;
   readonly traceparent: string;
-  readonly #socket: http.IncomingMessage["socket"];
+  readonly certified: string;
+  readonly identities: readonly string[];
+  readonly requiresLeader: boolean;
   #gone: AbortController | undefined;
   #isGone = false;
 
   constructor(
-    { headers, socket }: http.IncomingMessage,
+    { headers }: http.IncomingMessage,
     response: http.ServerResponse,
+    client: Client,
     admission: AdmissionControl,
   ) {
     this.flow = admission.flow(this);
-    this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
+    this.address = client.address;
+    this.certified = client.certified;
+    this.identities = client.identities;
     this.token = String(headers.authorization ?? headers["grpc-metadata-token"] ?? "");
     this.traceparent = String(headers["traceparent"] ?? "");
-    this.#socket = socket;
+    this.requiresLeader = headers["grpc-metadata-hasleader"] === "true";
     response.once("close", () => {
       this.#isGone = true;
       this.#gone?.abort();
     });
-  }
-
-  get certified(): string {
-    return certifiedName(this.#socket);
-  }
-
-  get identities(): readonly string[] {
-    return ownerOfSocket(this.#socket)?.identities ?? [];
   }
 
   get signal(): AbortSignal {

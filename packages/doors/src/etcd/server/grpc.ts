@@ -1,5 +1,5 @@
 import http2 from "node:http2";
-import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import {
   admitBody,
   type Flow,
@@ -12,7 +12,7 @@ import { encode, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
-import { certifiedName } from "./certified-name.ts";
+import type { Client } from "./client.ts";
 import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { frameOf, FrameReader } from "./frames.ts";
 import { largeBytesOf } from "./large-values.ts";
@@ -36,7 +36,11 @@ const trailing = { waitForTrailers: true, sendDate: false };
 const only = { endStream: true, sendDate: false };
 
 /** Takes over a stream. */
-type StreamTaker = (stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders) => void;
+type StreamTaker = (
+  stream: http2.ServerHttp2Stream,
+  head: http2.IncomingHttpHeaders,
+  client: Client,
+) => void;
 
 /** A call that has begun. */
 interface Call {
@@ -52,6 +56,7 @@ export class GrpcServer {
   readonly #methods: ReadonlyMap<string, Method>;
   readonly #handlers: Handlers;
   readonly #others: StreamTaker;
+  readonly #bounds: PortBounds;
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
 
@@ -63,6 +68,7 @@ export class GrpcServer {
     others: StreamTaker,
   ) {
     this.#others = others;
+    this.#bounds = bounds;
     this.#methods = methods;
     this.#handlers = handlers;
     this.#server = http2.createServer({
@@ -70,16 +76,17 @@ export class GrpcServer {
       maxSessionMemory: 1_000,
     });
     this.#server.on("stream", (stream, head) => this.#accept(stream, head));
-    this.#server.on("session", (session) => {
-      this.#sessions.set(session, new ClientConnection(session, bounds));
-      session.on("error", () => session.destroy());
-      session.on("close", () => this.#sessions.delete(session));
-    });
   }
 
   /** Serves a connection whose first bytes are still to be read. */
-  adopt(socket: Socket): void {
-    if (!socket.destroyed) this.#server.emit("connection", socket);
+  adopt(stream: Duplex, client: Client): void {
+    // Node makes the session within `emit`.
+    this.#server.once("session", (session) => {
+      this.#sessions.set(session, new ClientConnection(session, client, this.#bounds));
+      session.on("error", () => session.destroy());
+      session.on("close", () => this.#sessions.delete(session));
+    });
+    this.#server.emit("connection", stream);
   }
 
   /** Ends all connections. */
@@ -94,7 +101,7 @@ export class GrpcServer {
     if (connection === undefined) return;
     const unary = this.#handlers.unary.get(path);
     connection.streams.count(stream, unary === undefined || waitingMethods.has(path));
-    if (!type.startsWith("application/grpc")) return this.#others(stream, head);
+    if (!type.startsWith("application/grpc")) return this.#others(stream, head, connection);
     const method = this.#methods.get(path);
     if (method === undefined) return fail(stream, this.#unknown(path));
     const unread = new UnreadInput(stream, connection.account, () => {
@@ -315,6 +322,7 @@ class GrpcCaller implements Caller {
   readonly way = "etcd-grpc";
   readonly flow: Flow;
   readonly address: string;
+  readonly certified: string;
   readonly identities: readonly string[];
   readonly #stream: http2.ServerHttp2Stream;
   readonly #head: http2.IncomingHttpHeaders;
@@ -323,6 +331,7 @@ class GrpcCaller implements Caller {
   constructor({ stream, head, connection }: Call) {
     this.flow = connection.flow;
     this.address = connection.address;
+    this.certified = connection.certified;
     this.identities = connection.identities;
     this.#stream = stream;
     this.#head = head;
@@ -332,9 +341,8 @@ class GrpcCaller implements Caller {
     return String(this.#head["token"] ?? this.#head.authorization ?? "");
   }
 
-  get certified(): string {
-    const { socket } = this.#stream.session ?? {};
-    return socket === undefined ? "" : certifiedName(socket);
+  get requiresLeader(): boolean {
+    return this.#head["hasleader"] === "true";
   }
 
   get traceparent(): string {

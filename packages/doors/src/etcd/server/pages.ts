@@ -1,6 +1,6 @@
 import { clusterVersion, serverVersion } from "../cluster/version.ts";
 import type { Store } from "../store/store.ts";
-import type { Pages } from "./gateway.ts";
+import type { Page, Pages } from "./gateway.ts";
 import { probePagesOf } from "./probes.ts";
 
 const version = JSON.stringify({
@@ -9,11 +9,14 @@ const version = JSON.stringify({
   storage: clusterVersion,
 });
 
+/** The page `/version`. */
+export const versionPage: Page = () => ({ status: 200, type: "application/json", text: version });
+
 /** The pages that monitoring and clients of the gateway ask for. */
 export function pagesOf(store: Store, connections: () => number): Pages {
   const { node } = store;
   return {
-    "/version": () => ({ status: 200, type: "application/json", text: version }),
+    "/version": versionPage,
     "/metrics": () => ({
       status: 200,
       type: "text/plain; version=0.0.4",

@@ -1,16 +1,12 @@
 import { once } from "node:events";
 import type net from "node:net";
 import { createSocketServer, type SocketServerOptions } from "@meridian/transport";
+import { clientOf } from "./client.ts";
+import type { Connection } from "./protocols.ts";
 
 /** Certificates of a port, and who hears of refused clients. */
 export type PortSecurity = Omit<SocketServerOptions, "onSocket">;
 const plain: PortSecurity = { tls: undefined, onRefusal: () => undefined };
-
-/** What serves the connections of a port. */
-export interface PortHandlers {
-  readonly http2: (socket: net.Socket) => void;
-  readonly http1: (socket: net.Socket) => void;
-}
 
 /** How long a client may take for its first bytes. */
 const firstBytesMs = 30_000;
@@ -23,10 +19,10 @@ export class Port {
   /** With the time of their coming. */
   readonly #sockets = new Map<net.Socket, number>();
 
-  constructor(handlers: PortHandlers, security: PortSecurity = plain) {
+  constructor(adopt: (connection: Connection) => void, security: PortSecurity = plain) {
     this.#server = createSocketServer({
       ...security,
-      onSocket: (socket) => this.#accept(socket, handlers),
+      onSocket: (socket) => this.#accept(socket, adopt),
     });
   }
 
@@ -41,9 +37,9 @@ export class Port {
     });
   }
 
-  /** Connections now. */
-  get connections(): number {
-    return this.#sockets.size;
+  /** Ends all connections. */
+  disconnect(): void {
+    for (const socket of this.#sockets.keys()) socket.destroy();
   }
 
   /** Listens, and gives the port that it got. @throws when the address cannot be had. */
@@ -57,11 +53,11 @@ export class Port {
   async close(): Promise<void> {
     const closed = once(this.#server, "close");
     this.#server.close();
-    for (const socket of this.#sockets.keys()) socket.destroy();
+    this.disconnect();
     await closed;
   }
 
-  #accept(socket: net.Socket, handlers: PortHandlers): void {
+  #accept(socket: net.Socket, adopt: (connection: Connection) => void): void {
     this.#sockets.set(socket, performance.now());
     socket.on("close", () => this.#sockets.delete(socket));
     socket.on("error", () => socket.destroy());
@@ -77,8 +73,7 @@ export class Port {
       socket.setTimeout(0);
       socket.removeAllListeners("timeout");
       socket.unshift(first);
-      if (start === preface) handlers.http2(socket);
-      else handlers.http1(socket);
+      adopt({ stream: socket, isHttp2: start === preface, client: clientOf(socket) });
     };
     socket.on("readable", look);
   }

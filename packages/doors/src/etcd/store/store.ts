@@ -2,17 +2,20 @@ import type { Clock, ClusterView, Pipeline, UnnumberedOutcome } from "@meridian/
 import { openChannel } from "@meridian/transport";
 import {
   type Applied,
-  type FormerValues,
-  isWithin,
+  type Key,
+  keyAt,
+  type KeyRange,
   type Operation,
+  pathOf,
   type Refused,
+  type Session,
   type Tree,
   type Value,
   type ValueOperation,
 } from "@meridian/tree";
+import { bytesOf } from "../protocol/key-bytes.ts";
 import { isHidden } from "../auth/rule-guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
-import { type Key, bytesOf, keyAt, keyOf, pathOf } from "../keys/key-path.ts";
 import { bitsOf, type LongBits } from "../protocol/integers.ts";
 import type { Header, KeyValue } from "../protocol/messages.ts";
 import {
@@ -24,10 +27,11 @@ import {
 } from "../protocol/status.ts";
 import { type ConnectNode, HomeCalls } from "../moved/home-calls.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
-import type { KeyRange } from "../keys/key-walk.ts";
 import { Conditions } from "./conditions.ts";
 import { identifierOf } from "./identifier.ts";
-import { LeaseNumbers } from "./lease-id.ts";
+import type { KeyChange } from "./key-changes.ts";
+import { type Lease, LeaseNumbers, leaseOf, sessionOf } from "./lease-id.ts";
+import { Revisions } from "./revisions.ts";
 
 /** What the door needs besides the node. */
 export interface StoreOptions {
@@ -44,10 +48,6 @@ export interface StoreOptions {
 const deadlineMs = 7_000;
 /** Pause before a write is tried again while its zone moves. */
 const movingMs = 50;
-/** Old values that are kept for reads of earlier revisions. */
-const formerLimits = { countMax: 200_000, bytesMax: 64 * 1024 * 1024 };
-/** Holds the revision up to which the clients gave the history up. No key lies there. */
-const compactionName = "%!compacted";
 
 /** The node's tree as etcd's clients see it: keys with revisions, which are indexes of its log. */
 export class Store {
@@ -58,12 +58,12 @@ export class Store {
   readonly conditions: Conditions = new Conditions();
   /** Keys that other clusters own. */
   readonly moved: MovedKeys;
+  readonly revisions: Revisions;
   readonly #options: StoreOptions;
   readonly #clusterId: LongBits;
   readonly #memberId: LongBits;
   readonly #leases = new LeaseNumbers();
   #tree: Tree;
-  #former: FormerValues;
 
   constructor(options: StoreOptions) {
     const { node, pipeline, root } = options;
@@ -75,34 +75,20 @@ export class Store {
     this.#memberId = bitsOf(identifierOf(node.place.node));
     this.moved = new MovedKeys(this, new HomeCalls(node, options.connect ?? openChannel));
     this.#tree = node.tree;
-    this.#former = this.#tree.values.remember(root, formerLimits);
+    this.#tree.values.keepVersions(root);
+    this.revisions = new Revisions(this);
   }
 
-  /** The present tree. */
+  /** The present tree. A snapshot of the leader replaces it. */
   get tree(): Tree {
-    this.#adopt();
-    return this.#tree;
-  }
-
-  /** Values that were replaced lately. */
-  get former(): FormerValues {
-    this.#adopt();
-    return this.#former;
+    const { tree } = this.node;
+    if (tree !== this.#tree) tree.values.keepVersions(this.root);
+    this.#tree = tree;
+    return tree;
   }
 
   get revision(): number {
-    return this.tree.appliedIndex;
-  }
-
-  /** Revision up to which clients gave the history up; 0: they did not. */
-  get compacted(): number {
-    const value = this.tree.values.get(this.#compactionPath);
-    return value === undefined ? 0 : Number(Buffer.from(value.data).toString());
-  }
-
-  /** First revision that can still be read. */
-  get firstRevision(): number {
-    return Math.max(this.compacted, this.former.floor);
+    return this.revisions.current;
   }
 
   /** What every answer begins with. */
@@ -119,14 +105,16 @@ export class Store {
     return pathOf(this.root, key);
   }
 
-  /** Whether a path lies below the root. */
-  holds(path: string): boolean {
-    return path.length > this.root.length && isWithin(path, this.root);
-  }
-
   /** The key of a path; undefined when no key lies there. */
   keyAt(path: string): Key | undefined {
     return keyAt(this.root, path);
+  }
+
+  /** A lease and its session, as far as this member knows. Other sessions are no leases. */
+  lease(id: bigint): { readonly session: Session; readonly lease: Lease } | undefined {
+    const session = this.tree.session(sessionOf(id));
+    const lease = session && leaseOf(session);
+    return session && lease?.id === id ? { session, lease } : undefined;
   }
 
   /** A value as clients get it. @throws {EtcdError} if its ACL hides it. */
@@ -143,10 +131,14 @@ export class Store {
     };
   }
 
-  /** The value of a key before a revision; undefined: none, forgotten or hidden. */
-  before(key: Key, revision: number): KeyValue | undefined {
-    const value = this.former.at(this.pathOf(key), revision - 1)?.value;
+  /** A replaced value as clients get it; undefined if there was none, or its ACL hid it. */
+  formerValue(key: Key, value: Value | undefined): KeyValue | undefined {
     return value === undefined || isHidden(value.acl) ? undefined : this.keyValue(key, value);
+  }
+
+  /** The values that some changes have replaced. */
+  formerValues(changes: readonly KeyChange[]): KeyValue[] {
+    return changes.flatMap(({ key, before }) => this.formerValue(key, before) ?? []);
   }
 
   /** Waits until the node has all that was written before the call. */
@@ -157,6 +149,12 @@ export class Store {
         else reject(refusal(this.node.leader === undefined ? "noLeader" : "timeout"));
       });
     });
+  }
+
+  /** For how long the leader has not heard of a session; undefined if it does not say in time. */
+  silenceMs(session: number, waitMs: number = deadlineMs): Promise<number | undefined> {
+    const deadlineAtMs = this.#options.clock.nowMs() + waitMs;
+    return new Promise((resolve) => this.node.askSilence(session, deadlineAtMs, resolve));
   }
 
   /** Waits until the node has all that was written to some keys before the call. */
@@ -199,9 +197,7 @@ export class Store {
       for (const step of meridianCodeOf(error) === "UNKNOWN" ? operations : []) {
         if (step.kind === "put") report("set", step.path);
         else if (step.kind === "clear") report("delete", step.path);
-        else if (step.kind === "clear-spans") {
-          report("delete", this.pathOf(keyOf(call.request.message?.key ?? nothing)));
-        }
+        else if (step.kind === "clear-keys") report("delete", this.pathOf(step.range.from));
       }
       throw error;
     }
@@ -236,25 +232,6 @@ export class Store {
         else resolve(applied);
       });
     });
-  }
-
-  /** Gives the history up to a revision up. */
-  async compact(revision: number, call: EtcdCall): Promise<void> {
-    const data = Buffer.from(String(revision));
-    const operation = { kind: "put", path: this.#compactionPath, data, owner: 0 } as const;
-    refuse(await this.write([operation], call));
-  }
-
-  /** A snapshot replaces the tree: what was remembered of the old one is gone. */
-  #adopt(): void {
-    const { tree } = this.node;
-    if (tree === this.#tree) return;
-    this.#tree = tree;
-    this.#former = tree.values.remember(this.root, formerLimits);
-  }
-
-  get #compactionPath(): string {
-    return `${this.root === "/" ? "" : this.root}/${compactionName}`;
   }
 
   #deadline(): number {

@@ -1,14 +1,17 @@
-import type { HistoryEntry } from "@meridian/tree";
+import { coverOf, directoryOf, isOneKey, type Key } from "@meridian/tree";
 import type { EtcdCalls } from "../calls/calls.ts";
-import type { Key } from "../keys/key-path.ts";
-import { spansOf } from "../keys/key-spans.ts";
 import type { WatchRequest, WatchResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { eventsOf, type KeyEvent } from "./events.ts";
-import type { Watch } from "./watch.ts";
-import { type WatchFeed, WatchStream } from "./watch-stream.ts";
+import { WatchIndex } from "./watch-index.ts";
+import { type OpenWatch, type WatchFeed, WatchStream } from "./watch-stream.ts";
+
+/** Events up to a revision, or the first revision after which the history has all of them. */
+type Read =
+  | { readonly events: readonly KeyEvent[]; readonly through: number }
+  | { readonly floor: number };
 
 /**
  * etcd's service `Watch`. Watches are told out of the history of the tree at the end of each of the
@@ -16,9 +19,11 @@ import { type WatchFeed, WatchStream } from "./watch-stream.ts";
  * history by themselves until they have caught up.
  */
 export class WatchHub implements WatchFeed {
+  /** The watches of all streams. */
+  readonly index: WatchIndex<OpenWatch> = new WatchIndex();
   readonly #store: Store;
   readonly #streams = new Set<WatchStream>();
-  /** Streams whose clients may have no more data for now. */
+  /** Streams that wait for the end of a turn. */
   readonly #held = new Set<WatchStream>();
   #next: number;
   /** Known once there is a stream, and the authority under which the watches were last checked. */
@@ -58,33 +63,45 @@ export class WatchHub implements WatchFeed {
 
   /** The node has applied something, perhaps. */
   onTurnEnd(): void {
+    if (this.#streams.size === 0) return;
     this.#confirmPermits();
     for (const stream of this.#held) if (stream.goOn()) this.#held.delete(stream);
     const { revision } = this.#store;
-    if (this.#streams.size === 0 || revision < this.#next) return;
+    if (revision < this.#next) return;
     const first = this.#next;
-    const events = this.#read(first, revision);
-    // Ten thousand idle watches must not each go through all events of a turn.
-    const keys = (events ?? []).map(({ key }) => key).toSorted();
+    const concerned = this.#concerned(first, revision);
     this.#next = revision + 1;
     if (this.#hidden.size > 0) this.#endHidden();
+    for (const [watch, events] of concerned ?? []) watch.stream.tellLive(watch, events, first);
     for (const stream of this.#streams) {
-      for (const watch of stream.watches.values()) {
-        // Behind: it reads for itself.
-        if (watch.next < first || stream.isBlocked) continue;
-        if (watch.next > revision) continue;
-        if (events === undefined) stream.compact(watch, this.#store.firstRevision);
-        else if (watch.coversAny(keys)) stream.tell(watch, events, revision);
-        else watch.next = this.#next;
-      }
+      if (concerned === undefined) stream.fallBehind(first);
       stream.settle();
     }
   }
 
+  /** The events of each watch in `[first, last]`; undefined if the history does not have all. */
+  #concerned(first: number, last: number): ReadonlyMap<OpenWatch, KeyEvent[]> | undefined {
+    const concerned = new Map<OpenWatch, KeyEvent[]>();
+    for (let at = first - 1; at < last;) {
+      const read = this.#read(at, last, this.#store.root);
+      if ("floor" in read) return undefined;
+      for (const event of read.events) {
+        this.index.visit(event.key, (watch) => {
+          if (concerned.get(watch)?.push(event) === undefined) concerned.set(watch, [event]);
+        });
+      }
+      at = read.through;
+    }
+    return concerned;
+  }
+
   /** A watch of a range skips hidden keys. That of one key would only fall silent. */
   #endHidden(): void {
-    const isHidden = ({ from, to }: Watch): boolean => to === `${from}\0` && this.#hidden.has(from);
-    for (const stream of this.#streams) stream.confirmPermits(isHidden);
+    for (const key of this.#hidden) {
+      this.index.visit(key, (watch) => {
+        if (isOneKey(watch)) watch.stream.confirmPermit(watch);
+      });
+    }
     this.#hidden.clear();
   }
 
@@ -92,7 +109,9 @@ export class WatchHub implements WatchFeed {
     const authority = this.#calls?.authority;
     if (authority === this.#authority) return;
     this.#authority = authority;
-    for (const stream of this.#streams) stream.confirmPermits();
+    for (const stream of this.#streams) {
+      for (const watch of stream.watches.values()) stream.confirmPermit(watch);
+    }
   }
 
   /** Says how far everything has been told. */
@@ -100,25 +119,15 @@ export class WatchHub implements WatchFeed {
     for (const stream of this.#streams) stream.progress();
   }
 
-  catchUp(stream: WatchStream, watch: Watch): void {
-    if (watch.next < this.#store.compacted) {
-      return stream.compact(watch, this.#store.compacted);
-    }
-    while (watch.next < this.#next && !stream.isBlocked) {
-      const { tree } = this.#store;
-      const read = tree.changesSince(watch.next - 1);
-      if (read.outcome !== "continue") {
-        if (!this.#isQuiet(watch)) return stream.compact(watch, this.#floor(watch));
-        watch.next = this.#next;
-        break;
-      }
-      const last =
-        read.next === undefined ? this.#next - 1 : (read.transactions.at(-1)?.index ?? 0);
-      const upTo = Math.min(Math.max(last, watch.next), this.#next - 1);
-      const events = this.#eventsOf(read.transactions, upTo);
-      stream.tell(watch, events, upTo);
-    }
-    stream.settle();
+  catchUp(watch: OpenWatch): void {
+    const { stream, next } = watch;
+    const { compacted } = this.#store.revisions;
+    if (next < compacted) return stream.compact(watch, compacted);
+    const last = this.#next - 1;
+    const read = this.#read(next - 1, last, directoryOf(this.#store.root, watch));
+    if ("events" in read) stream.tell(watch, read.events, read.through);
+    else if (this.#isQuiet(watch)) stream.tell(watch, [], last);
+    else stream.compact(watch, Math.max(compacted, read.floor + 1));
   }
 
   close(error: Error): void {
@@ -131,36 +140,26 @@ export class WatchHub implements WatchFeed {
    * Whether the tree itself shows that a watch has missed nothing, although the history does not
    * reach back so far: clients of keys that hardly ever change come back with old revisions.
    */
-  #isQuiet({ from, to, next }: Watch): boolean {
+  #isQuiet(watch: OpenWatch): boolean {
     const { tree, root, moved } = this.#store;
     // What another cluster wrote has its own numbers.
-    if (moved.zones.meeting({ from, to }).length > 0) return false;
-    const only = to === `${from}\0` ? tree.values.get(this.#store.pathOf(from)) : undefined;
-    if (only !== undefined) return only.stat.mzxid < next;
-    return tree.values.lastChange(spansOf(tree.values, root, { from, to }).spans) < next;
+    if (moved.zones.meeting(watch).length > 0) return false;
+    const only = isOneKey(watch) ? tree.values.get(this.#store.pathOf(watch.from)) : undefined;
+    if (only !== undefined) return only.stat.mzxid < watch.next;
+    return tree.values.lastChange(coverOf(root, watch)) < watch.next;
   }
 
-  /** A revision from which a watch can start. */
-  #floor(watch: Watch): number {
-    return Math.max(this.#store.firstRevision, watch.next + 1);
-  }
-
-  /** Events in `[first, last]`; undefined: not all of them are kept. */
-  #read(first: number, last: number): readonly KeyEvent[] | undefined {
+  /** The first events at or below a path in `(after, last]`. */
+  #read(after: number, last: number, within: string): Read {
+    const { values } = this.#store.tree;
+    const part = values.since(after, within);
+    if (part === undefined) return { floor: values.floor };
     const events: KeyEvent[] = [];
-    for (let at = first - 1; at < last;) {
-      const read = this.#store.tree.changesSince(at);
-      if (read.outcome !== "continue") return undefined;
-      events.push(...this.#eventsOf(read.transactions, last));
-      if (read.next === undefined) break;
-      at = read.transactions.at(-1)?.index ?? last;
+    for (const entry of part.entries) {
+      const found = entry.index > last ? [] : eventsOf(this.#store, entry, within, this.#hidden);
+      if (found === undefined) return { floor: entry.index };
+      for (const event of found) events.push(event);
     }
-    return events;
-  }
-
-  #eventsOf(entries: readonly HistoryEntry[], last: number): readonly KeyEvent[] {
-    return entries.flatMap((entry) =>
-      entry.index > last ? [] : eventsOf(this.#store, entry, this.#hidden),
-    );
+    return { events, through: Math.min(part.through, last) };
   }
 }

@@ -1,5 +1,6 @@
 import type { CallerAccount, CallerStream } from "@meridian/serving";
-import type { EtcdCalls, Permit } from "../calls/calls.ts";
+import { requestCost } from "@meridian/transport";
+import type { EtcdCalls } from "../calls/calls.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type {
   WatchCreateRequest,
@@ -12,20 +13,27 @@ import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import type { KeyEvent } from "./events.ts";
 import { Watch } from "./watch.ts";
+import type { WatchIndex } from "./watch-index.ts";
 
 /** Bytes of events that one answer of a watch that wants fragments has at most, about. */
 const fragmentBytesMax = 1_500_000;
 /** Watches of one stream. */
-const watchesMax = 100_000;
+const watchesMax = 1_000_000;
+/** Watches that one step forgets, or tells of their progress. */
+const stepWatches = 1_000;
 
 const denied = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
+
+/** A watch with its stream. */
+export type OpenWatch = Watch<WatchStream>;
 
 /** What a stream needs of the hub that feeds it. */
 export interface WatchFeed {
   /** All transactions before this revision have been told to the watches that keep up. */
   readonly next: number;
-  /** A watch has to be told what it missed. */
-  catchUp(stream: WatchStream, watch: Watch): void;
+  readonly index: WatchIndex<OpenWatch>;
+  /** Tells a watch the next part of what it missed, or ends it. */
+  catchUp(watch: OpenWatch): void;
   /** The client may have no more data for now: `goOn` is asked from time to time. */
   hold(stream: WatchStream): void;
   forget(stream: WatchStream): void;
@@ -33,13 +41,18 @@ export interface WatchFeed {
 
 /** The watches of one client's stream. */
 export class WatchStream implements CallerStream {
-  readonly watches: Map<number, Watch> = new Map();
+  readonly watches: Map<number, OpenWatch> = new Map();
   readonly #store: Store;
   readonly #feed: WatchFeed;
   readonly #call: StreamCall<WatchRequest, WatchResponse>;
   readonly #calls: EtcdCalls;
   readonly #account: CallerAccount | undefined;
-  readonly #permits = new WeakMap<Watch, Permit>();
+  /** Watches that read the history by themselves. All others have been told everything. */
+  readonly #behind = new Set<OpenWatch>();
+  #isCatchingUp = false;
+  #isClosed = false;
+  /** Latest revision at which a watch starts. Progress short of it would send its client back. */
+  #latestStart = 0;
   #lastId = -1;
   #isBlocked = false;
   /** The client has had as much data as its limits allow. */
@@ -67,8 +80,10 @@ export class WatchStream implements CallerStream {
       onEnd: () => undefined,
       onDrain: () => this.#unblock(),
       onClose: () => {
+        this.#isClosed = true;
         this.#account?.leave(this);
         this.#feed.forget(this);
+        this.#inSteps((watch) => this.#drop(watch));
       },
     });
   }
@@ -79,7 +94,7 @@ export class WatchStream implements CallerStream {
 
   /** The client takes no more for now: what happens meanwhile comes from the history later. */
   get isBlocked(): boolean {
-    return this.#isBlocked || this.#isHeld;
+    return this.#isBlocked || this.#isHeld || this.#isClosed;
   }
 
   /** Whether the client may have data again. If so, this tells it what it missed. */
@@ -90,55 +105,64 @@ export class WatchStream implements CallerStream {
     return !this.#isHeld;
   }
 
+  /** Tells a watch the events of a turn, which began at revision `first`, if it keeps up. */
+  tellLive(watch: OpenWatch, events: readonly KeyEvent[], first: number): void {
+    if (this.#behind.has(watch) || this.watches.get(watch.id) !== watch) return;
+    if (this.isBlocked) this.#leaveBehind(watch, first);
+    else this.tell(watch, events, this.#feed.next - 1);
+  }
+
+  /** The events from revision `first` on could not be told: each watch finds out for itself. */
+  fallBehind(first: number): void {
+    for (const watch of this.watches.values()) {
+      if (!this.#behind.has(watch)) this.#leaveBehind(watch, first);
+    }
+    this.#resume();
+  }
+
   /** Tells a watch of events, which reach up to a revision. */
-  tell(watch: Watch, events: readonly KeyEvent[], upTo: number): void {
+  tell(watch: OpenWatch, events: readonly KeyEvent[], upTo: number): void {
     const told: WatchEvent[] = [];
     for (const event of events) {
       const selected = watch.select(event);
       if (selected !== undefined) told.push(selected);
     }
-    watch.next = upTo + 1;
+    watch.next = Math.max(watch.next, upTo + 1);
+    if (watch.next >= this.#feed.next) this.#behind.delete(watch);
     if (told.length > 0) this.#tellEvents(watch, told, upTo);
   }
 
   /** Ends a watch whose next revision is no longer kept. */
-  compact(watch: Watch, revision: number): void {
-    this.watches.delete(watch.id);
+  compact(watch: OpenWatch, revision: number): void {
+    this.#drop(watch);
     const { id: watch_id } = watch;
     this.#send({ watch_id, canceled: true, compact_revision: revision });
   }
 
-  /** All its watches have been told everything. */
-  get isLevel(): boolean {
-    for (const { next } of this.watches.values()) if (next < this.#feed.next) return false;
-    return true;
-  }
-
   /** Says how far the client has been told everything, if it asked and that is so. */
   settle(): void {
-    if (!this.#wantsProgress || !this.isLevel || this.isBlocked) return;
+    if (!this.#wantsProgress || this.#behind.size > 0 || this.isBlocked) return;
+    if (this.#feed.next < this.#latestStart) return;
     this.#wantsProgress = false;
     this.#send({ watch_id: -1 }, this.#feed.next - 1);
   }
 
   /** Tells watches that want to hear of it how far they are. */
   progress(): void {
-    if (this.isBlocked) return;
-    for (const { id, wantsProgress, next } of this.watches.values()) {
-      if (wantsProgress && next === this.#feed.next) this.#send({ watch_id: id }, next - 1);
-    }
+    this.#inSteps((watch) => {
+      const { next } = this.#feed;
+      const isLevel = !this.isBlocked && !this.#behind.has(watch) && watch.next <= next;
+      if (watch.wantsProgress && isLevel) this.#send({ watch_id: watch.id }, next - 1);
+    });
   }
 
-  /** Ends the watches whose caller has lost the right to them. */
-  confirmPermits(isInDoubt: (watch: Watch) => boolean = () => true): void {
-    for (const watch of this.watches.values()) {
-      if (!isInDoubt(watch)) continue;
-      try {
-        this.#permits.get(watch)?.confirm();
-      } catch (error) {
-        this.watches.delete(watch.id);
-        this.#send({ watch_id: watch.id, canceled: true, cancel_reason: reasonOf(error) });
-      }
+  /** Ends a watch if its caller has lost the right to it. */
+  confirmPermit(watch: OpenWatch): void {
+    try {
+      watch.permit?.confirm();
+    } catch (error) {
+      this.#drop(watch);
+      this.#send({ watch_id: watch.id, canceled: true, cancel_reason: reasonOf(error) });
     }
   }
 
@@ -161,27 +185,63 @@ export class WatchStream implements CallerStream {
     const start = Watch.startOf(request);
     const now = this.#feed.next;
     // What is applied already was before this watch, also where it has not been told yet.
-    const watch = new Watch(id ?? -1, request, start > 0 ? start : this.#store.revision + 1);
+    const watch = new Watch<WatchStream>(
+      this,
+      id ?? -1,
+      request,
+      start > 0 ? start : this.#store.revision + 1,
+    );
     try {
       this.#calls.serve("Watch/Create", request, this.#call.caller, (call) => {
         if (id === undefined) throw unfit("duplicate watch ID provided on the WatchStream");
         if (watch.isEmpty) throw unfit("watcher range is empty");
         const isFull = this.watches.size >= watchesMax || this.#account?.refuseWatch();
         if (isFull) throw refusal("tooManyRequests");
-        this.#permits.set(watch, this.#calls.permitOf(call));
+        watch.permit = this.#calls.permitOf(call);
       });
     } catch (error) {
       const refused = { created: true, canceled: true, cancel_reason: reasonOf(error) };
       return this.#send({ watch_id: -1, ...refused }, now - 1);
     }
     this.watches.set(watch.id, watch);
+    this.#feed.index.add(watch);
+    this.#latestStart = Math.max(this.#latestStart, watch.next);
     this.#send({ watch_id: watch.id, created: true }, now - 1);
-    if (watch.next < now) this.#feed.catchUp(this, watch);
+    this.#leaveBehind(watch, watch.next);
+    this.#resume();
   }
 
   #cancel(id: number): void {
-    if (!this.watches.delete(id)) return;
+    const watch = this.watches.get(id);
+    if (watch === undefined) return;
+    this.#drop(watch);
     this.#send({ watch_id: id, canceled: true });
+    this.settle();
+  }
+
+  #drop(watch: OpenWatch): void {
+    this.watches.delete(watch.id);
+    this.#behind.delete(watch);
+    this.#feed.index.delete(watch);
+    if (this.watches.size === 0) this.#latestStart = 0;
+  }
+
+  #leaveBehind(watch: OpenWatch, first: number): void {
+    watch.next = Math.max(watch.next, first);
+    if (watch.next < this.#feed.next) this.#behind.add(watch);
+  }
+
+  /** Visits all watches, with other work of the node in between. */
+  #inSteps(
+    visit: (watch: OpenWatch) => void,
+    rest: Iterator<OpenWatch> = this.watches.values(),
+  ): void {
+    for (let count = 0; count < stepWatches; count += 1) {
+      const next = rest.next();
+      if (next.done === true) return;
+      visit(next.value);
+    }
+    this.#call.caller.flow.run(requestCost, () => this.#inSteps(visit, rest));
   }
 
   /** The id that a client chose, or the next free one; undefined: it is taken. */
@@ -193,7 +253,7 @@ export class WatchStream implements CallerStream {
   }
 
   #tellEvents(
-    { id, wantsFragments }: Watch,
+    { id, wantsFragments }: OpenWatch,
     events: readonly WatchEvent[],
     revision: number,
   ): void {
@@ -234,12 +294,21 @@ export class WatchStream implements CallerStream {
     this.#resume();
   }
 
+  /** Lets the watches that are behind catch up, one part of the history in each step. */
   #resume(): void {
-    if (this.isBlocked) return;
-    for (const watch of this.watches.values()) {
-      if (watch.next < this.#feed.next) this.#feed.catchUp(this, watch);
-    }
-    this.settle();
+    if (this.#isCatchingUp || this.isBlocked) return;
+    if (this.#behind.size === 0) return this.settle();
+    this.#isCatchingUp = true;
+    this.#call.caller.flow.run(requestCost, () => {
+      this.#isCatchingUp = false;
+      const [watch] = this.#behind;
+      try {
+        if (watch !== undefined && !this.isBlocked) this.#feed.catchUp(watch);
+        this.#resume();
+      } catch (error) {
+        this.close(error as Error);
+      }
+    });
   }
 }
 

@@ -1,5 +1,6 @@
-import type { Key } from "../keys/key-path.ts";
-import { keyOf } from "../keys/key-path.ts";
+import { hasKey, type Key } from "@meridian/tree";
+import { keyOf } from "../protocol/key-bytes.ts";
+import type { Permit } from "../calls/calls.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { WatchCreateRequest, WatchEvent } from "../protocol/messages.ts";
 import type { KeyEvent } from "./events.ts";
@@ -7,20 +8,23 @@ import type { KeyEvent } from "./events.ts";
 const [noPut, noDelete] = [0, 1];
 
 /** One watch of a stream. */
-export class Watch {
+export class Watch<Stream> {
+  readonly stream: Stream;
   readonly id: number;
   readonly from: Key;
   /** Undefined: to the end. */
   readonly to: Key | undefined;
   readonly wantsProgress: boolean;
   readonly wantsFragments: boolean;
-  /** First revision that it has not been told of. */
+  /** It takes events from this revision on. While it is behind, that is the first one it lacks. */
   next: number;
+  permit: Permit | undefined;
   readonly #withBefore: boolean;
   readonly #filters: readonly number[];
 
-  constructor(id: number, request: WatchCreateRequest, next: number) {
+  constructor(stream: Stream, id: number, request: WatchCreateRequest, next: number) {
     const { key, range_end: rangeEnd } = request;
+    this.stream = stream;
     this.id = id;
     this.from = key.byteLength === 0 ? "\0" : keyOf(key);
     const end = keyOf(rangeEnd);
@@ -42,25 +46,9 @@ export class Watch {
     return this.to !== undefined && this.to <= this.from;
   }
 
-  /** Whether a key concerns it. */
-  covers(key: Key): boolean {
-    return key >= this.from && (this.to === undefined || key < this.to);
-  }
-
-  /** Whether one of these keys, in ascending order, concerns it. */
-  coversAny(keys: readonly Key[]): boolean {
-    let [low, high] = [0, keys.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((keys[middle] as Key) < this.from) low = middle + 1;
-      else high = middle;
-    }
-    return low < keys.length && this.covers(keys[low] as Key);
-  }
-
   /** An event as this watch reports it; undefined if it does not. */
   select({ key, revision, isDeletion, event, before }: KeyEvent): WatchEvent | undefined {
-    if (revision < this.next || !this.covers(key)) return undefined;
+    if (revision < this.next || !hasKey(this, key)) return undefined;
     if (this.#filters.includes(isDeletion ? noDelete : noPut)) return undefined;
     return this.#withBefore ? { ...event, prev_kv: before() } : event;
   }

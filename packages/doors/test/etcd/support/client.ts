@@ -14,6 +14,8 @@ export type Answer =
 export interface Exchange {
   /** What has come so far. */
   readonly messages: readonly Record<string, unknown>[];
+  /** Text of the status with which it ended; undefined while it is open. */
+  readonly ending: string | undefined;
   send(message: object): void;
   close(): void;
 }
@@ -21,8 +23,10 @@ export interface Exchange {
 /** Speaks etcd's protocol with any server, without etcd's own conveniences. */
 export class RawClient {
   readonly #session: http2.ClientHttp2Session;
+  readonly #metadata: object;
 
-  constructor(address: string) {
+  constructor(address: string, metadata: object = {}) {
+    this.#metadata = metadata;
     this.#session = http2.connect(`http://${address}`, { maxSessionMemory: 100 });
     this.#session.on("error", () => undefined);
   }
@@ -52,8 +56,17 @@ export class RawClient {
     stream.on("data", (chunk: Buffer) => {
       for (const message of reader.add(chunk)) messages.push(plain(method, message));
     });
+    let ending: string | undefined;
+    stream.on(
+      "trailers",
+      (trailers) => (ending = decodeURIComponent(String(trailers["grpc-message"] ?? ""))),
+    );
+    stream.on("close", () => (ending ??= ""));
     return {
       messages,
+      get ending() {
+        return ending;
+      },
       send: (message) => void stream.write(encode(method, message)),
       close: () => stream.close(),
     };
@@ -67,7 +80,12 @@ export class RawClient {
     const method = methods.get(name.startsWith("v3") ? `/${name}` : `/etcdserverpb.${name}`);
     if (method === undefined) throw new Error(`there is no method ${name}`);
     const credentials = token === "" ? {} : { token };
-    const head = { "content-type": "application/grpc", te: "trailers", ...credentials };
+    const head = {
+      "content-type": "application/grpc",
+      te: "trailers",
+      ...this.#metadata,
+      ...credentials,
+    };
     const stream = this.#session.request({ ":method": "POST", ":path": method.path, ...head });
     return { method, stream };
   }

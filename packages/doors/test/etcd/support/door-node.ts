@@ -21,7 +21,13 @@ export function callsOf(store: Store): EtcdCalls {
 /** A client without credentials. `gone` ends its calls. */
 export function callerAt(address: string): Caller & { readonly gone: AbortController } {
   const gone = new AbortController();
-  const nothing = { token: "", certified: "", identities: [], traceparent: "" };
+  const nothing = {
+    token: "",
+    certified: "",
+    identities: [],
+    traceparent: "",
+    requiresLeader: false,
+  };
   return {
     way: "etcd-grpc",
     flow: admitAll.flow({ address, identities: [] }),

@@ -24,17 +24,6 @@ const directoriesMax = 32;
 const ordinary = /^[\x20-\x24\x26-\x2e\x30-\x7e][\x20-\x2e\x30-\x7e]*$/;
 // eslint-disable-next-line no-control-regex -- it looks for bytes that no name may have
 const ascii = /^[\0-\x7f]*$/;
-const strictText = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-/** Bytes as a key. */
-export function keyOf(bytes: Uint8Array): Key {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");
-}
-
-/** The bytes of a key. */
-export function bytesOf(key: Key): Buffer {
-  return Buffer.from(key, "latin1");
-}
 
 /** Path of a key's node. It may break the rules for paths where the key is too long. */
 export function pathOf(root: string, key: Key): string {
@@ -50,7 +39,7 @@ export function pathOf(root: string, key: Key): string {
 }
 
 /** Encodes a key segment as a node name. `isTop` is true directly under the root. */
-export function nameOfPart(part: string, isTop: boolean): string {
+function nameOfPart(part: string, isTop: boolean): string {
   if (ordinary.test(part)) {
     if (part === "." || part === ".." || (isTop && part === slashlessName)) return oddMark + part;
     return part;
@@ -94,29 +83,16 @@ export function keyAt(root: string, path: string): Key | undefined {
   return names.length === 0 ? undefined : key;
 }
 
-/**
- * The unescaped names of the segments that begin `part` and whose descendants sort after it, from
- * the shortest on. A key sorts between a name and its descendants if its next byte is below "/".
- */
-export function* namesBefore(part: string, isTop: boolean): Generator<string, undefined> {
-  for (let length = 1; length < part.length; length += 1) {
-    if (part.charCodeAt(length) >= 0x2f) continue;
-    const name = nameOfPart(part.slice(0, length), isTop);
-    if (!name.startsWith(oddMark)) yield name;
-    // Only ".", ".." and "~" lose their mark when they grow.
-    else if (length > 2) break;
-  }
-  return undefined;
-}
-
 function bytesOfText(text: string): string {
-  return ascii.test(text) ? text : Buffer.from(text, "utf8").toString("latin1");
+  return ascii.test(text)
+    ? text
+    : encodeURIComponent(text).replaceAll(/%(..)/g, (all, hex: string) => byteRun(all, hex));
 }
 
 /** Decodes a segment as UTF-8, or returns undefined if it needs escaping. */
 function textOf(part: string): string | undefined {
   try {
-    const text = strictText.decode(bytesOf(part));
+    const text = decodeURIComponent(part.replaceAll(/[%\x80-\xff]/g, escapeOf));
     // oxlint-disable-next-line no-control-regex -- these characters may not be in a name
     return /^%|[\0-\x1f\x7f-\x9f\ufffd]/.test(text) ? undefined : text;
   } catch {
@@ -125,13 +101,15 @@ function textOf(part: string): string | undefined {
 }
 
 function escaped(part: string): string {
-  const text = part.replaceAll(/[^\x20-\x24\x26-\x2e\x30-\x7e]/g, (byte) => {
-    return `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
-  });
+  const text = part.replaceAll(/[^\x20-\x24\x26-\x2e\x30-\x7e]/g, escapeOf);
   if (oddMark.length + text.length <= nameBytesMax) return text;
   return text.replaceAll(/(%..)\1{2,998}/g, (run, byte: string) => {
     return `%r${byte.slice(1)}${run.length / byte.length}.`;
   });
+}
+
+function escapeOf(byte: string): string {
+  return `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
 }
 
 /** The bytes that `%XX` or a run stands for. */

@@ -1,10 +1,9 @@
-import { validatePath } from "@meridian/tree";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-import { keyAt, keyOf, pathOf } from "../../src/etcd/keys/key-path.ts";
-import { spansOf } from "../../src/etcd/keys/key-spans.ts";
+import { keyAt, pathOf, validatePath } from "../../src/index.ts";
 
+const keyOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
 const root = "/regions/us/etcd";
 const key = (text: string): string => keyOf(Buffer.from(text));
 
@@ -79,10 +78,4 @@ test("nodes that no key stands for have none", () => {
   for (const path of ["~", "%41", "a/%b", "%!/x", "~/%"]) {
     expect(keyAt(root, `${root}/${path}`)).toBeUndefined();
   }
-});
-
-test("a range that ends in 0xff does not overflow", () => {
-  const source = { list: () => [] } as never;
-  const spansTo = (to: string) => spansOf(source, "/etcd", { from: "/a", to }).spans;
-  expect(spansTo("/a\xff")).toEqual(spansTo("/b"));
 });

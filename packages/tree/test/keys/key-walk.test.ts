@@ -1,10 +1,18 @@
-import { Tree } from "@meridian/tree";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Key, keyOf, pathOf } from "../../src/etcd/keys/key-path.ts";
-import { spansOf } from "../../src/etcd/keys/key-spans.ts";
-import { type KeyRange, visitKeys } from "../../src/etcd/keys/key-walk.ts";
+import {
+  coverOf,
+  directoryOf,
+  hasKey,
+  isWithin,
+  type Key,
+  type KeyRange,
+  pathOf,
+  Tree,
+  type ValueOperation,
+} from "../../src/index.ts";
 
+const keyOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
 const part = fc.oneof(
   { weight: 5, arbitrary: fc.constantFrom("a", "a-b", "a.c", "b", "a0", "a-", "ab", "c d") },
   fc.constantFrom("", ".", "~", "%", "é", "😀", "\uffee", "a\uffee", "a😀", "a\0", "\x7f"),
@@ -41,8 +49,8 @@ function treeOf(root: string, held: readonly Key[]): Tree {
 
 function walked(tree: Tree, root: string, range: KeyRange, max = Infinity): Key[] {
   const found: Key[] = [];
-  visitKeys(tree.values, root, range, (one, value) => {
-    expect(Buffer.from(value.data).toString()).toBe(one);
+  tree.values.visitKeys(root, range, (one, value) => {
+    expect(Buffer.from(value().data).toString()).toBe(one);
     return found.push(one) < max;
   });
   return found;
@@ -64,25 +72,49 @@ test("keys come in the order of their bytes, whatever they consist of", () => {
   }
 });
 
-test("spans of directories hold the keys of a range, and no others where they say so", () => {
+function write(tree: Tree, ...operations: ValueOperation[]): void {
+  const operation = { kind: "values", operations } as const;
+  const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation };
+  expect(tree.apply(tree.appliedIndex + 1, 1, command).result.kind).toBe("done");
+}
+
+const everything = { from: "", to: undefined };
+
+test("the directory and the cover of a range hold its keys, and a clear takes just those", () => {
   const root = "/keys";
+  const prefixed = key.map((from) => ({ from, to: `${from}\xff` }));
+  const any = fc.record({ from: key, to: fc.option(key, { nil: undefined }) });
   fc.assert(
-    fc.property(keys, key, fc.option(key, { nil: undefined }), (held, from, to) => {
+    fc.property(keys, fc.oneof(any, prefixed), (held, range) => {
+      const inside = held.filter((one) => hasKey(range, one));
+      const directory = directoryOf(root, range);
+      expect(inside.filter((one) => !isWithin(pathOf(root, one), directory))).toEqual([]);
+      const covered = treeOf(root, held);
+      write(covered, { kind: "clear-spans", spans: coverOf(root, range) });
+      expect(walked(covered, root, range)).toEqual([]);
       const tree = treeOf(root, held);
-      const { spans, isExact } = spansOf(tree.values, root, { from, to });
-      const all = held.filter((one) => one >= from && (to === undefined || one < to));
-      const { count } = tree.values.census(spans);
-      expect(count).toBeGreaterThanOrEqual(all.length);
-      if (!isExact) return;
-      expect(count).toBe(all.length);
-      const operation = { kind: "values", operations: [{ kind: "clear-spans", spans }] } as const;
-      const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation };
-      tree.apply(tree.appliedIndex + 1, 1, command);
-      expect(walked(tree, root, { from, to })).toEqual([]);
-      expect(walked(tree, root, { from: "", to: undefined })).toHaveLength(
-        held.length - all.length,
+      write(tree, { kind: "clear-keys", root, range });
+      expect(walked(tree, root, everything)).toEqual(
+        held.filter((one) => !hasKey(range, one)).toSorted(),
       );
     }),
-    { numRuns: 300 },
+    { numRuns: 500 },
   );
+});
+
+test("a large directory keeps its order while plain and binary keys come and go", () => {
+  const root = "/keys";
+  const held = new Set(Array.from({ length: 100 }, (_, at) => `/${at}`));
+  const tree = treeOf(root, [...held]);
+  for (const bytes of fc.sample(fc.uint8Array({ minLength: 1, maxLength: 2 }), {
+    numRuns: 200,
+    seed: 1,
+  })) {
+    expect(walked(tree, root, everything)).toEqual([...held].toSorted());
+    const [added, gone = ""] = [`/${keyOf(bytes)}`, [...held].at(-(bytes[0] ?? 0) % 50)];
+    write(tree, { kind: "clear", path: pathOf(root, gone) });
+    write(tree, { kind: "put", path: pathOf(root, added), data: Buffer.from(added), owner: 0 });
+    held.delete(gone);
+    held.add(added);
+  }
 });

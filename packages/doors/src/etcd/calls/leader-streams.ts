@@ -1,0 +1,31 @@
+import type { ClusterView } from "@meridian/serving";
+import { refusal } from "../protocol/status.ts";
+import type { StreamCall } from "../server/call.ts";
+
+/**
+ * The streams of clients that require a leader (`hasleader`). A member that is cut off would keep
+ * their watches open and silent, so it ends them, and the clients go to another member.
+ */
+export class LeaderStreams {
+  readonly #node: Pick<ClusterView, "serving">;
+  readonly #streams = new Set<StreamCall<never, unknown>>();
+
+  constructor(node: Pick<ClusterView, "serving">) {
+    this.#node = node;
+  }
+
+  /** Takes a stream until it ends, if its client requires a leader. */
+  add(stream: StreamCall<never, unknown>): void {
+    const { caller } = stream;
+    if (!caller.requiresLeader || caller.signal.aborted) return;
+    this.#streams.add(stream);
+    caller.signal.addEventListener("abort", () => this.#streams.delete(stream), { once: true });
+  }
+
+  /** A short election ends no stream: a member stops serving after `timeouts.leaderlessMs`. */
+  onTurnEnd(): void {
+    if (this.#streams.size === 0 || this.#node.serving) return;
+    for (const stream of this.#streams) stream.end(refusal("noLeader"));
+    this.#streams.clear();
+  }
+}

@@ -1,0 +1,108 @@
+import { hasKey, type Key, type Value } from "@meridian/tree";
+import { keyOf } from "../protocol/key-bytes.ts";
+import { numberOf } from "../protocol/integers.ts";
+import type {
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOperation,
+  ResponseOperation,
+  TxnResponse,
+} from "../protocol/messages.ts";
+import type { Steps } from "../server/turns.ts";
+import type { KeyChange } from "../store/key-changes.ts";
+import { PastKeys } from "../store/past-keys.ts";
+import type { Store } from "../store/store.ts";
+import { AnswerSize, rangeOfRequest, readRange } from "./range.ts";
+import type { Branch } from "./txn.ts";
+
+/** How a transaction has ended. */
+export interface TxnOutcome {
+  /** The revision that it read. */
+  readonly before: number;
+  /** The revision after it; the same if it only read. */
+  readonly after: number;
+  /** What it did to keys, in their order. */
+  readonly changes: readonly KeyChange[];
+}
+
+/** The response to a transaction. It is made from what the tree has done, and from its history. */
+export class TxnAnswer {
+  readonly #store: Store;
+  readonly #outcome: TxnOutcome;
+  /** The changes of each key that the operations so far do not account for, oldest first. */
+  readonly #ahead = new Map<Key, KeyChange[]>();
+  /** The keys that they have written. Undefined marks a deleted one. */
+  readonly #written = new Map<Key, Value | undefined>();
+  readonly #size = new AnswerSize();
+
+  constructor(store: Store, outcome: TxnOutcome) {
+    this.#store = store;
+    this.#outcome = outcome;
+    for (const change of outcome.changes) {
+      if (this.#ahead.get(change.key)?.push(change) === undefined)
+        this.#ahead.set(change.key, [change]);
+    }
+  }
+
+  /** Builds the response. @throws {EtcdError} */
+  *build(branch: Branch): Steps<TxnResponse> {
+    return { ...(yield* this.#txn(branch)), header: this.#store.header(this.#outcome.after) };
+  }
+
+  *#txn({ succeeded, operations }: Branch): Steps<TxnResponse> {
+    const responses: ResponseOperation[] = [];
+    for (const { operation, branch } of operations) {
+      const txn = branch && { response_txn: yield* this.#txn(branch) };
+      responses.push(txn ?? (yield* this.#operation(operation)));
+    }
+    // etcd leaves the header of a nested transaction empty.
+    return { header: { revision: 0 }, succeeded, responses };
+  }
+
+  *#operation(operation: RequestOperation): Steps<ResponseOperation> {
+    const { request_range: range, request_put: put, request_delete_range: remove } = operation;
+    if (range) return yield* this.#range(range);
+    return put ? this.#put(put) : this.#remove(remove as DeleteRangeRequest);
+  }
+
+  *#range(request: RangeRequest): Steps<ResponseOperation> {
+    const at = numberOf(request.revision);
+    const keys = new PastKeys(
+      this.#store,
+      at > 0 ? at : this.#outcome.before,
+      rangeOfRequest(request),
+    );
+    if (at <= 0) for (const [key, value] of this.#written) keys.overlay(key, value);
+    const found = yield* readRange(this.#store, request, keys, this.#size);
+    if (found.count > 1) yield;
+    return { response_range: { header: this.#header, ...found } };
+  }
+
+  #put({ key: bytes, prev_kv: wantsBefore }: PutRequest): ResponseOperation {
+    const key = keyOf(bytes);
+    const { before, after } = this.#ahead.get(key)?.shift() ?? {};
+    this.#written.set(key, after);
+    const prev_kv = wantsBefore === true ? this.#store.formerValue(key, before) : undefined;
+    return { response_put: { header: this.#header, prev_kv } };
+  }
+
+  #remove(request: DeleteRangeRequest): ResponseOperation {
+    const range = rangeOfRequest(request);
+    const deleted: KeyChange[] = [];
+    for (const [key, changes] of this.#ahead) {
+      const [next] = changes;
+      if (next === undefined || next.after !== undefined || !hasKey(range, key)) continue;
+      deleted.push(next);
+      changes.shift();
+      this.#written.set(key, undefined);
+    }
+    const prev_kvs = request.prev_kv === true ? this.#store.formerValues(deleted) : [];
+    return { response_delete_range: { header: this.#header, deleted: deleted.length, prev_kvs } };
+  }
+
+  get #header(): { readonly revision: number } {
+    const { before, after } = this.#outcome;
+    return { revision: this.#written.size > 0 ? after : before };
+  }
+}

@@ -1,0 +1,87 @@
+import { joinPath, type Session } from "@meridian/tree";
+import { bytesOf } from "../protocol/key-bytes.ts";
+import type { Guard } from "../auth/guard.ts";
+import type { EtcdCall } from "../calls/meaning.ts";
+import { refusal } from "../protocol/status.ts";
+import type { Caller } from "../server/call.ts";
+import { sessionOf } from "../store/lease-id.ts";
+import { readNow } from "../store/present-keys.ts";
+import { refuse, type Store } from "../store/store.ts";
+
+/** Name of the node below which each lease has the identity of its owner. No key lies there. */
+const ownersName = "%!leases";
+
+/**
+ * Decides which callers may keep a lease alive or attach keys to it. Under the platform's access
+ * rules that is the identity that was granted it. Under etcd's roles it is, as in etcd, every user
+ * that may write all of its keys.
+ */
+export class LeaseAccess {
+  readonly #store: Store;
+  readonly #guard: Guard;
+
+  constructor(store: Store, guard: Guard) {
+    this.#store = store;
+    this.#guard = guard;
+  }
+
+  /** Records the owner of a new lease, in a node that ends with the lease. @throws {EtcdError} */
+  async claim(id: bigint, { request }: EtcdCall): Promise<void> {
+    if (this.#guard.rules === undefined) return;
+    const data = Buffer.from(this.#guard.nameOf(request.caller));
+    const owner = sessionOf(id);
+    refuse(await this.#store.write([{ kind: "put", path: this.#pathOf(owner), data, owner }]));
+  }
+
+  /**
+   * Refuses a caller that may not use one of the leases; unknown ones pass. Returns a promise only
+   * if this member must catch up first, for at most `waitMs`.
+   * @throws {EtcdError}
+   */
+  check(ids: readonly bigint[], caller: Caller, waitMs?: number): Promise<void> | undefined {
+    const checkAll = (): void => ids.forEach((id) => this.#check(id, caller));
+    if (!ids.every((id) => this.#isKnown(id))) return this.#store.catchUp(waitMs).then(checkAll);
+    checkAll();
+    return undefined;
+  }
+
+  /** The keys of a lease, in their order. */
+  keysOf(session: Session): readonly Buffer[] {
+    const keys = [...session.ephemerals].flatMap((path) => this.#store.keyAt(path) ?? []);
+    // The session does not list keys that another cluster owns.
+    for (const { range } of this.#store.moved.zones.meeting({ from: "", to: undefined })) {
+      for (const { key, value } of readNow(this.#store, range)) {
+        if (value.stat.ephemeralOwner === session.id) keys.push(key);
+      }
+    }
+    return [...new Set(keys)].toSorted().map(bytesOf);
+  }
+
+  #isKnown(id: bigint): boolean {
+    const found = this.#store.lease(id);
+    if (found === undefined) return false;
+    return this.#guard.rules === undefined || this.#ownerOf(found.session) !== undefined;
+  }
+
+  #check(id: bigint, caller: Caller): void {
+    const { session } = (this.#guard.isEnforcing && this.#store.lease(id)) || {};
+    if (session === undefined) return;
+    const owner = this.#guard.rules && this.#ownerOf(session);
+    if (owner === undefined) {
+      if (!this.#guard.mayManage(caller))
+        this.#guard.checkKeys("write", this.keysOf(session), caller);
+    } else if (owner !== this.#guard.nameOf(caller) && !this.#guard.mayManage(caller)) {
+      throw refusal("permissionDenied");
+    }
+  }
+
+  /** Undefined for a lease that is older than the access rules. */
+  #ownerOf({ id }: Session): string | undefined {
+    const value = this.#store.tree.values.get(this.#pathOf(id));
+    return value && Buffer.from(value.data).toString();
+  }
+
+  #pathOf(session: number): string {
+    return `${joinPath(this.#store.root, ownersName)}/${session}`;
+  }
+}

@@ -1,0 +1,23 @@
+import { loadMethods } from "../protocol/protocol.ts";
+import type { Handlers, StreamHandler, UnaryHandler } from "../server/call.ts";
+import type { PortBounds } from "../server/client-connection.ts";
+import { versionPage } from "../server/pages.ts";
+import { probePagesOf } from "../server/probes.ts";
+import { Protocols } from "../server/protocols.ts";
+
+/** Answers every call with an error, and the probes as a member without a leader does. */
+export function refusing(reason: () => Error, bounds: PortBounds): Protocols {
+  const unary = new Map<string, UnaryHandler>();
+  const streams = new Map<string, StreamHandler>();
+  for (const { path, isResponseStream } of loadMethods().values()) {
+    if (isResponseStream) streams.set(path, (call) => call.end(reason()));
+    else unary.set(path, () => Promise.reject(reason()));
+  }
+  const handlers: Handlers = { unary, streams };
+  const probes = probePagesOf({
+    hasLeader: () => false,
+    isLearner: () => false,
+    catchUp: () => Promise.reject(reason()),
+  });
+  return new Protocols(handlers, { "/version": versionPage, ...probes }, bounds);
+}

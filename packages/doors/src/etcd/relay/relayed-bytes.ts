@@ -1,0 +1,78 @@
+import { Duplex } from "node:stream";
+import type { FrameStream } from "@meridian/transport";
+import type { Encodable, IRelayFrame } from "@meridian/wire";
+
+/** Bytes that may be on their way before the other side's reader has taken them. */
+const windowBytes = 4 * 1024 * 1024;
+const frameBytesMax = 256 * 1024;
+
+/**
+ * One end of a relayed connection, as a stream of bytes. Each side tells the other what its reader
+ * has taken, so a client that stops reading holds the sender up, as it does over TCP.
+ */
+export class RelayedBytes extends Duplex {
+  readonly #frames: FrameStream<Encodable<IRelayFrame>>;
+  /** Bytes that this side may still send. */
+  #credit = windowBytes;
+  /** Bytes received that the other side has no credit for yet. */
+  #untold = 0;
+  /** The write that waits for credit. */
+  #writing: { rest: Buffer; readonly done: () => void } | undefined;
+
+  constructor(frames: FrameStream<Encodable<IRelayFrame>>) {
+    super({
+      allowHalfOpen: false,
+      read: () => this.#tell(),
+      writev: (chunks, done) => {
+        this.#writing = { rest: Buffer.concat(chunks.map(({ chunk }) => chunk as Buffer)), done };
+        this.#send();
+      },
+      final(done) {
+        frames.close();
+        done();
+      },
+      destroy(error, done) {
+        frames.close();
+        done(error);
+      },
+    });
+    this.#frames = frames;
+  }
+
+  /** Takes a frame of the other side. */
+  receive({ data, takenBytes }: IRelayFrame): void {
+    this.#credit += takenBytes;
+    this.#untold += data.byteLength;
+    if (this.#untold > windowBytes) return void this.destroy();
+    if (data.byteLength > 0 && this.push(data)) this.#tell();
+    this.#send();
+  }
+
+  /** The stream of frames has ended. After an orderly end the reader still gets what has come. */
+  lose(error: Error | undefined): void {
+    if (error !== undefined) return void this.destroy();
+    this.#credit = Infinity;
+    this.#send();
+    this.push(null);
+  }
+
+  #tell(): void {
+    if (this.#untold < frameBytesMax) return;
+    this.#frames.send({ takenBytes: this.#untold });
+    this.#untold = 0;
+  }
+
+  #send(): void {
+    const writing = this.#writing;
+    if (writing === undefined) return;
+    while (writing.rest.byteLength > 0 && this.#credit > 0) {
+      const data = writing.rest.subarray(0, Math.min(this.#credit, frameBytesMax));
+      writing.rest = writing.rest.subarray(data.byteLength);
+      this.#credit -= data.byteLength;
+      this.#frames.send({ data });
+    }
+    if (writing.rest.byteLength > 0) return;
+    this.#writing = undefined;
+    writing.done();
+  }
+}

@@ -1,0 +1,22 @@
+import type { Socket } from "node:net";
+import { ownerOfSocket } from "@meridian/transport";
+
+/** The client at the other end of a connection. */
+export interface Client {
+  /** host:port. */
+  readonly address: string;
+  /** Common name in the client's certificate, which is its user without a token; "": none. */
+  readonly certified: string;
+  /** What the client's certificate proves, as `scheme:id`. */
+  readonly identities: readonly string[];
+}
+
+/** The client on a connection that this node has accepted. */
+export function clientOf(socket: Socket): Client {
+  const { subject = "", identities = [] } = ownerOfSocket(socket) ?? {};
+  return {
+    address: `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`,
+    certified: /(?:^|,)CN=([^,]*)/.exec(subject)?.[1] ?? "",
+    identities,
+  };
+}

@@ -1,0 +1,36 @@
+import type { Duplex } from "node:stream";
+import { loadMethods } from "../protocol/protocol.ts";
+import type { Handlers } from "./call.ts";
+import type { Client } from "./client.ts";
+import type { PortBounds } from "./client-connection.ts";
+import { Gateway, type Pages } from "./gateway.ts";
+import { GrpcServer } from "./grpc.ts";
+
+/** A client's connection, whose first bytes are still to be read. */
+export interface Connection {
+  readonly stream: Duplex;
+  readonly isHttp2: boolean;
+  readonly client: Client;
+}
+
+/** Speaks gRPC and the JSON gateway on connections. */
+export class Protocols {
+  readonly #gateway: Gateway;
+  readonly #grpc: GrpcServer;
+
+  constructor(handlers: Handlers, pages: Pages, bounds: PortBounds) {
+    const methods = loadMethods();
+    const gateway = new Gateway(methods, handlers, bounds, pages);
+    this.#gateway = gateway;
+    this.#grpc = new GrpcServer(methods, handlers, bounds, gateway.adoptStream.bind(gateway));
+  }
+
+  adopt({ stream, isHttp2, client }: Connection): void {
+    if (!stream.destroyed) (isHttp2 ? this.#grpc : this.#gateway).adopt(stream, client);
+  }
+
+  /** Ends the connections of HTTP/2. The owner of the streams ends the others. */
+  close(): void {
+    this.#grpc.close();
+  }
+}

@@ -1,0 +1,31 @@
+import {
+  type Key,
+  keyAt,
+  type Transaction,
+  type ValueChange,
+  valueChangesOf,
+} from "@meridian/tree";
+
+/** What one change did to its key. */
+export interface KeyChange extends ValueChange {
+  readonly key: Key;
+}
+
+/**
+ * What a transaction did to the keys at or below `within`. Undefined if the values before it are
+ * not known, because it is older than the first door at `root`.
+ */
+export function keyChangesOf(
+  root: string,
+  transaction: Transaction,
+  within: string = root,
+): readonly KeyChange[] | undefined {
+  const changes = valueChangesOf(transaction, within);
+  if (changes === undefined) return undefined;
+  const found: KeyChange[] = [];
+  for (const { path, before, after, change } of changes) {
+    const key = path === root ? undefined : keyAt(root, path);
+    if (key !== undefined) found.push({ key, path, before, after, change });
+  }
+  return found;
+}

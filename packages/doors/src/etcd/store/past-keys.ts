@@ -1,0 +1,203 @@
+import {
+  directoryOf,
+  hasKey,
+  isOneKey,
+  type Key,
+  type KeyRange,
+  pathOf,
+  Siblings,
+  type Transaction,
+  type Tree,
+  type Value,
+} from "@meridian/tree";
+import { refusal } from "../protocol/status.ts";
+import type { Steps } from "../server/turns.ts";
+import { keyChangesOf } from "./key-changes.ts";
+import { type Entry, type KeyPlace, readNow } from "./present-keys.ts";
+
+/** A key that has changed since the revision. */
+interface Former {
+  /** The key; `Siblings` orders by this name. */
+  readonly path: Key;
+  /** Its value then: none, the value, or the index of the transaction that replaced it. */
+  readonly source: undefined | Value | number;
+  isPresent: boolean;
+}
+
+/** An entry whose value may still have to be read from the history. */
+interface Found {
+  readonly key: Key;
+  value: Value | number;
+}
+
+/** Keys that one step reads from the tree: at least and at most. */
+const stepKeys = { min: 64, max: 2_000 };
+/** Keys that one step counts. */
+const countedKeys = 10_000;
+
+/**
+ * The keys of a range at one revision, read in steps while the tree continues to change. They are
+ * the present keys, corrected by what the history says was replaced since. It remembers which keys
+ * those are and not their values, so the next page of a range costs what it returns.
+ */
+export class PastKeys {
+  readonly revision: number;
+  readonly range: KeyRange;
+  readonly #place: KeyPlace;
+  readonly #directory: string;
+  readonly #formers = new Siblings<Former>();
+  /** Index up to which `#formers` has the changes. */
+  #through: number;
+  /** Number of the keys from one on, as the last page found it. */
+  #rest: { readonly from: Key; readonly count: number } | undefined;
+
+  constructor(place: KeyPlace, revision: number, range: KeyRange) {
+    this.revision = revision;
+    this.range = range;
+    this.#place = place;
+    this.#directory = directoryOf(place.root, range);
+    this.#through = revision;
+  }
+
+  /** Shows another value for a key that was written after the revision. Call it before reading. */
+  overlay(key: Key, value: Value | undefined): void {
+    if (!hasKey(this.range, key)) return;
+    this.#formers.add({ path: key, source: value, isPresent: true });
+  }
+
+  /**
+   * The first `limit` entries from a key on, and the number of all of them.
+   * @throws {EtcdError} if the history no longer reaches back to the revision.
+   */
+  *read(from: Key, limit: number): Steps<{ entries: Entry[]; count: number }> {
+    const found = yield* this.#find(from, limit);
+    const count = found.length < limit ? found.length : yield* this.#count(from);
+    return { entries: yield* this.#resolve(found), count };
+  }
+
+  /** Notes how many keys follow a page, so that the next page need not count them. */
+  noteRest(from: Key, count: number): void {
+    this.#rest = { from, count };
+  }
+
+  *#find(first: Key, limit: number): Steps<Found[]> {
+    const found: Found[] = [];
+    for (let from: Key | undefined = first; from !== undefined && found.length < limit;) {
+      if (from !== first) yield;
+      yield* this.#catchUp();
+      const size = Math.min(Math.max(limit - found.length, stepKeys.min), stepKeys.max);
+      from = this.#findSome({ from, to: this.range.to }, size, found);
+    }
+    found.length = Math.min(found.length, limit);
+    return found;
+  }
+
+  /** Adds about `size` entries. Returns the key at which to continue, or undefined at the end. */
+  #findSome(range: KeyRange, size: number, found: Found[]): Key | undefined {
+    const present = readNow(this.#place, range, size);
+    let last = present.length < size ? undefined : present.at(-1)?.key;
+    const replaced: Found[] = [];
+    this.#formers.visit(range.from, ({ path: key, source: value }) => {
+      if (!hasKey(range, key) || (last !== undefined && key > last)) return false;
+      if (value !== undefined && replaced.push({ key, value }) === size) last = key;
+      return true;
+    });
+    const unchanged = present.filter(({ key }) => {
+      return (last === undefined || key <= last) && this.#formers.get(key) === undefined;
+    });
+    const merged: Found[] = [...unchanged, ...replaced];
+    if (replaced.length > 0) merged.sort((a, b) => (a.key < b.key ? -1 : 1));
+    for (const entry of merged) found.push(entry);
+    return last === undefined ? undefined : `${last}\0`;
+  }
+
+  *#count(from: Key): Steps<number> {
+    if (this.#rest?.from === from) return this.#rest.count;
+    let count = 0;
+    for (let next: Key | undefined = from; next !== undefined;) {
+      if (next !== from) yield;
+      yield* this.#catchUp();
+      const range: KeyRange = { from: next, to: this.range.to };
+      let [present, last] = [0, undefined as Key | undefined];
+      this.#tree.values.visitKeys(this.#place.root, range, (key) => {
+        present += 1;
+        if (present === countedKeys) last = key;
+        return last === undefined;
+      });
+      count += present;
+      this.#formers.visit(next, ({ path: key, source, isPresent }) => {
+        if (last !== undefined && key > last) return false;
+        count += Number(source !== undefined) - Number(isPresent);
+        return true;
+      });
+      next = last === undefined ? undefined : `${last}\0`;
+    }
+    return count;
+  }
+
+  /** Notes all changes up to the present. Its last step ends without a yield. */
+  *#catchUp(): Steps<void> {
+    // The first change of a key tells its value, whatever follows.
+    const isKnown = (): boolean => isOneKey(this.range) && this.#formers.size > 0;
+    for (let isFirst = true; this.#through < this.#tree.appliedIndex; isFirst = false) {
+      if (!isFirst) yield;
+      if (isKnown()) return this.#notePresence();
+      const part = this.#tree.values.since(this.#through, this.#directory);
+      if (part === undefined) throw refusal("compacted");
+      for (const { index, transaction } of part.entries) {
+        const changes = keyChangesOf(this.#place.root, transaction, this.#directory);
+        if (changes === undefined) throw refusal("compacted");
+        for (const { key, before, after } of changes) {
+          if (hasKey(this.range, key)) this.#note(key, before && index, after !== undefined);
+        }
+      }
+      this.#through = part.through;
+    }
+  }
+
+  #notePresence(): void {
+    const former = this.#formers.get(this.range.from);
+    if (former !== undefined) former.isPresent = readNow(this.#place, this.range).length > 0;
+  }
+
+  #note(key: Key, source: number | undefined, isPresent: boolean): void {
+    const former = this.#formers.get(key);
+    if (former === undefined) this.#formers.add({ path: key, source, isPresent });
+    // Keys that came and went, such as those of a lock, take no memory.
+    else if (former.source === undefined && !isPresent) this.#formers.remove(former);
+    else former.isPresent = isPresent;
+  }
+
+  /** Reads the values that lie in the history, in its order. */
+  *#resolve(found: Found[]): Steps<Entry[]> {
+    const wanted = new Map<number, Map<string, Found>>();
+    for (const entry of found) {
+      if (typeof entry.value !== "number") continue;
+      const byPath = wanted.get(entry.value) ?? new Map<string, Found>();
+      wanted.set(entry.value, byPath.set(pathOf(this.#place.root, entry.key), entry));
+    }
+    for (const index of [...wanted.keys()].toSorted((a, b) => a - b)) {
+      if (wanted.get(index)?.size === 0) continue;
+      const entries = this.#tree.values.since(index - 1, this.#directory)?.entries ?? [];
+      for (const entry of entries) fill(wanted.get(entry.index), entry.transaction);
+      if (wanted.get(index)?.size !== 0) throw refusal("compacted");
+      yield;
+    }
+    return found as Entry[];
+  }
+
+  get #tree(): Tree {
+    return this.#place.tree;
+  }
+}
+
+/** Gives entries, by their paths, the values that a transaction has replaced, and forgets them. */
+function fill(lacking: Map<string, Found> | undefined, { replaced = [] }: Transaction): void {
+  if (lacking === undefined) return;
+  for (const former of replaced) {
+    const entry = lacking.get(former.path);
+    // A copy does not keep the whole page of the history in memory.
+    if (entry !== undefined) entry.value = { ...former, data: Buffer.from(former.data) };
+    lacking.delete(former.path);
+  }
+}

@@ -1,0 +1,84 @@
+import { hasKey, joinPath, type KeyRange, type ValueOperation } from "@meridian/tree";
+import { refusal } from "../protocol/status.ts";
+import { PastKeys } from "./past-keys.ts";
+import type { KeyPlace } from "./present-keys.ts";
+
+/** Ranges whose next page is expected. */
+const pagedMax = 32;
+
+/** The revisions of a door. They are indexes of the log, and its history has their states. */
+export class Revisions {
+  readonly #place: KeyPlace;
+  /** Holds the revision of the last compaction. No key lies there. */
+  readonly #compactedPath: string;
+  /** Holds the index and the revision that the last compaction found. */
+  readonly #foundPath: string;
+  /** The least recently used first. */
+  #paged: PastKeys[] = [];
+
+  constructor(place: KeyPlace) {
+    this.#place = place;
+    this.#compactedPath = joinPath(place.root, "%!compacted");
+    this.#foundPath = joinPath(place.root, "%!compacted-at");
+  }
+
+  /** The applied index. A compaction is an entry of the log too, but takes no revision. */
+  get current(): number {
+    const { appliedIndex, values } = this.#place.tree;
+    const found = values.get(this.#foundPath);
+    if (found?.stat.mzxid !== appliedIndex) return appliedIndex;
+    const [index, revision = 0] = textOf(found.data).split(" ").map(Number);
+    return index === appliedIndex - 1 ? revision : appliedIndex - 1;
+  }
+
+  /** Revision of the last compaction; 0 if there was none. */
+  get compacted(): number {
+    const value = this.#place.tree.values.get(this.#compactedPath);
+    return value === undefined ? 0 : Number(textOf(value.data));
+  }
+
+  /** First revision that can still be read. */
+  get first(): number {
+    return Math.max(this.compacted, this.#place.tree.values.floor);
+  }
+
+  /** Rejects a compacted or future revision; 0 stands for the current one. @throws {EtcdError} */
+  check(revision: number): void {
+    if (revision <= 0) return;
+    const { current } = this;
+    if (revision > current) throw refusal("futureRevision");
+    if (revision < current && revision < this.first) throw refusal("compacted");
+  }
+
+  /** The write that compacts up to a revision, unless another compaction comes first. */
+  compaction(revision: number): readonly ValueOperation[] {
+    const { appliedIndex, values } = this.#place.tree;
+    const [path, found] = [this.#compactedPath, `${appliedIndex} ${this.current}`];
+    return [
+      { kind: "expect", path, mzxid: values.get(path)?.stat.mzxid ?? 0 },
+      { kind: "put", path, data: Buffer.from(String(revision)), owner: 0 },
+      { kind: "put", path: this.#foundPath, data: Buffer.from(found), owner: 0 },
+    ];
+  }
+
+  /** The keys of a range at a revision, with what its earlier pages have found out. */
+  at(revision: number, range: KeyRange): PastKeys {
+    const known = this.#paged.findLast((keys) => {
+      return (
+        keys.revision === revision && keys.range.to === range.to && hasKey(keys.range, range.from)
+      );
+    });
+    return known ?? new PastKeys(this.#place, revision, range);
+  }
+
+  /** Keeps or forgets the keys of a range, by whether it has another page. */
+  paged(keys: PastKeys, hasMore: boolean): void {
+    if (!hasMore && this.#paged.length === 0) return;
+    this.#paged = this.#paged.filter((other) => other !== keys).slice(1 - pagedMax);
+    if (hasMore) this.#paged.push(keys);
+  }
+}
+
+function textOf(data: Uint8Array): string {
+  return Buffer.from(data).toString();
+}

@@ -1,0 +1,29 @@
+import type { GroupMember } from "@meridian/replica";
+import type { Group } from "@meridian/replica/harness";
+import { AccountBook } from "../../../src/etcd/auth/accounts.ts";
+import { Guard } from "../../../src/etcd/auth/guard.ts";
+import { RuleGuard } from "../../../src/etcd/auth/rule-guard.ts";
+import type { EtcdCall } from "../../../src/etcd/calls/meaning.ts";
+import { KeyValueService } from "../../../src/etcd/kv/kv.ts";
+import { LeaseAccess } from "../../../src/etcd/lease/lease-access.ts";
+import { LeaseService } from "../../../src/etcd/lease/lease.ts";
+import { Store } from "../../../src/etcd/store/store.ts";
+import { callerAt, nodeOf } from "./door-node.ts";
+
+const root = "/regions/us-west/etcd";
+
+/** etcd's services at a member on virtual time, and a call to make them with. */
+export function servicesAt(group: Group, member: GroupMember) {
+  const { clock } = group.life(member.place.node);
+  const store = new Store({ ...nodeOf(member), root, clock });
+  const guard = new Guard(new AccountBook(store), new RuleGuard(store), Date.now);
+  const access = new LeaseAccess(store, guard);
+  const kv = new KeyValueService(store, access);
+  const leases = new LeaseService(store, guard, access, Math.random);
+  return { store, kv, leases, call: callAs([]) };
+}
+
+/** A call of a client that has proved some identities. */
+export function callAs(identities: readonly string[]): EtcdCall {
+  return { request: { caller: { ...callerAt("10.0.0.1:1"), identities } } } as unknown as EtcdCall;
+}

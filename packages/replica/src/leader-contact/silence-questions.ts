@@ -1,0 +1,58 @@
+import type { LivenessAnswer } from "@meridian/transport";
+
+interface Question {
+  readonly session: number;
+  readonly askedAtMs: number;
+  readonly deadlineAtMs: number;
+  readonly done: (silenceMs: number | undefined) => void;
+}
+
+/** Questions that may wait at one member. */
+const questionsMax = 50_000;
+
+/** A follower's questions to the leader: for how long has a session been silent? */
+export class SilenceQuestions {
+  #open: Question[] = [];
+  /** Whether a question has been in no report yet. */
+  hasNew = false;
+
+  /** `done` gets undefined if no answer comes before the deadline, or too many questions wait. */
+  add(question: Question): void {
+    if (this.#open.length >= questionsMax) return question.done(undefined);
+    this.#open.push(question);
+    this.hasNew = true;
+  }
+
+  /** The sessions to ask about. Each report repeats the open questions, as one may be lost. */
+  report(): readonly number[] {
+    this.hasNew = false;
+    return this.#open.map(({ session }) => session);
+  }
+
+  /** Takes the answer to the report made at a time, in whole milliseconds. */
+  answer(reportedAtMs: number, { silences = [] }: LivenessAnswer): void {
+    if (this.#open.length === 0) return;
+    const known = new Map(silences.map(({ session, ms }) => [session, ms]));
+    this.#settle(({ session, askedAtMs }) => {
+      // A leader of an earlier release tells nothing, and the session counts as just heard.
+      if (askedAtMs < reportedAtMs) return known.get(session) ?? 0;
+      return Math.floor(askedAtMs) === reportedAtMs ? known.get(session) : undefined;
+    });
+  }
+
+  /** Answers the questions for which `silenceOf` has a number, and fails those that are overdue. */
+  #settle(silenceOf: (question: Question) => number | undefined, nowMs = -Infinity): void {
+    const questions = this.#open;
+    this.#open = [];
+    for (const question of questions) {
+      const silenceMs = silenceOf(question);
+      if (silenceMs !== undefined || question.deadlineAtMs <= nowMs) question.done(silenceMs);
+      else this.#open.push(question);
+    }
+  }
+
+  /** Fails the questions that are overdue. A member that leads by now answers the others itself. */
+  sweep(nowMs: number, ownSilenceMs: (session: number) => number | undefined): void {
+    if (this.#open.length > 0) this.#settle(({ session }) => ownSilenceMs(session), nowMs);
+  }
+}

@@ -1,0 +1,61 @@
+import type { RelayHost } from "@meridian/doors";
+import { type GroupMember, viewOf } from "@meridian/replica";
+import { systemClock } from "@meridian/serving";
+import { type FrameHandler, openChannel, type Services } from "@meridian/transport";
+import { type IRelayFrame, MeridianError } from "@meridian/wire";
+
+import type { DoorNode } from "./doors.ts";
+
+/** Serves the etcd doors that other nodes relay to a global voter. */
+export class RelayedDoors {
+  readonly #open: () => Promise<RelayHost>;
+  /** Loaded for the first connection: most voters get none, and need no memory for it. */
+  #loading: Promise<RelayHost> | undefined;
+  #host: RelayHost | undefined;
+  #isClosed = false;
+
+  constructor(member: GroupMember, { tls, input }: Pick<DoorNode, "tls" | "input">) {
+    this.#open = async () => {
+      const { RelayHost } = await import("@meridian/doors");
+      this.#host = new RelayHost({
+        node: viewOf(member),
+        pipeline: member.sessions.pipeline,
+        input,
+        random: Math.random,
+        clock: systemClock,
+        connect: (address) => openChannel(address, { tls, isFar: true }),
+      });
+      return this.#host;
+    };
+  }
+
+  /** Accepts a stream of the method `Relay`. A door sends one frame, and waits for the answer. */
+  readonly accept: NonNullable<Services["relay"]> = (stream) => {
+    let handler: FrameHandler<IRelayFrame> | undefined;
+    let isOver = false;
+    const begin = (host: RelayHost, first: IRelayFrame): void => {
+      if (isOver || handler !== undefined) return;
+      if (this.#isClosed) return stream.close(new MeridianError("NOT_LEADER", "the node stops"));
+      handler = host.accept(stream);
+      handler.onFrame(first);
+    };
+    return {
+      onFrame: (frame) => {
+        if (handler !== undefined) return handler.onFrame(frame);
+        this.#loading ??= this.#open();
+        this.#loading
+          .then((host) => begin(host, frame))
+          .catch((error: Error) => stream.close(error));
+      },
+      onClose: (error) => {
+        isOver = true;
+        handler?.onClose(error);
+      },
+    };
+  };
+
+  close(): void {
+    this.#isClosed = true;
+    this.#host?.close();
+  }
+}

@@ -1,0 +1,69 @@
+import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Cipher } from "../sealing/cipher.ts";
+import { pageLength, readPage, writePage } from "./pages.ts";
+
+/** Where the pages were at one moment, and what their owner wants to remember with them. */
+export interface PageNote {
+  readonly text: string;
+  /** Numbers of the pages: the half-open range [first, next). */
+  readonly first: number;
+  readonly next: number;
+  /** The files, oldest first, each with the number of its first page and the end of each page. */
+  readonly files: readonly { name: string; first: number; ends: number[] }[];
+}
+
+const prefix = "note-";
+
+/** The files by which a later process finds the pages of a folder again. */
+export class PageNotes {
+  readonly #directory: string;
+  readonly #cipher: Cipher | undefined;
+
+  constructor(directory: string, cipher: Cipher | undefined) {
+    this.#directory = directory;
+    this.#cipher = cipher;
+  }
+
+  /** Labels of all notes. */
+  async labels(): Promise<readonly string[]> {
+    const names = await readdir(this.#directory).catch(() => []);
+    return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
+  }
+
+  /** Writes a note. A crash leaves all of it or nothing. */
+  async write(label: string, note: PageNote): Promise<void> {
+    const text = JSON.stringify(note);
+    const page = Buffer.alloc(pageLength([], text));
+    writePage(page, 0, [], text);
+    const unfinished = this.#pathOf(`${label}.new`);
+    await writeFile(unfinished, this.#cipher?.seal(placeOf(label), page) ?? page, { flush: true });
+    await rename(unfinished, this.#pathOf(label));
+  }
+
+  /** Reads a note; undefined if it is missing, damaged, or sealed with another key. */
+  async read(label: string): Promise<PageNote | undefined> {
+    try {
+      const data = await readFile(this.#pathOf(label));
+      const page = readPage(this.#cipher?.open(placeOf(label), data) ?? data, 0);
+      return page && (JSON.parse(page.text) as PageNote);
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Deletes all notes but these. */
+  async dropOthers(kept: readonly string[]): Promise<void> {
+    const others = (await this.labels()).filter((label) => !kept.includes(label));
+    await Promise.all(others.map((label) => rm(this.#pathOf(label), { force: true })));
+  }
+
+  #pathOf(label: string): string {
+    return join(this.#directory, prefix + label);
+  }
+}
+
+/** Where a sealed note belongs. */
+function placeOf(label: string): Buffer {
+  return Buffer.from(`page-note:${label}`);
+}

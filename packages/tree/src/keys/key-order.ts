@@ -1,0 +1,93 @@
+import { joinPath, nameOf } from "../nodes/path.ts";
+import { Siblings } from "../nodes/siblings.ts";
+import type { Znode } from "../nodes/znode.ts";
+import { partOfName } from "./key-path.ts";
+
+/** Where a directory lies below its root, which decides how its names are read. */
+export interface Depth {
+  readonly isTop: boolean;
+  readonly isRest: boolean;
+}
+
+/** A child under its key segment; `Siblings` orders by the name `path`. */
+interface Segment {
+  readonly path: string;
+  readonly node: Znode;
+}
+
+/** The order of one directory. `segments` is undefined while every name is its own segment. */
+interface Order extends Depth {
+  readonly segments: Siblings<Segment> | undefined;
+}
+
+/** Smaller directories are sorted anew for each walk. */
+const keptChildrenMin = 32;
+
+/**
+ * The children of directories in the byte order of their key segments. For names of plain ASCII
+ * that is the order of the tree. A directory with other names gets a second order when it is first
+ * walked, so that a page of binary keys costs what it returns.
+ */
+export class KeyOrder {
+  #orders: WeakMap<Siblings<Znode>, Order> | undefined;
+
+  /** Visits the children from a segment on, until `visit` returns false; then so does this. */
+  visit(
+    { path, children }: Znode,
+    depth: Depth,
+    from: string,
+    visit: (part: string, child: Znode) => boolean,
+  ): boolean {
+    if (children === undefined) return true;
+    const { segments } = this.#orderOf(children, depth);
+    if (segments !== undefined) return segments.visit(from, (each) => visit(each.path, each.node));
+    return children.visit(joinPath(path, from), (child) => {
+      const part = partOf(child, depth);
+      return part === undefined || visit(part, child);
+    });
+  }
+
+  /** Call it when a node has joined its siblings. */
+  add(children: Siblings<Znode>, node: Znode): void {
+    const order = this.#orders?.get(children);
+    const part = order && partOf(node, order);
+    if (order === undefined || part === undefined) return;
+    if (order.segments !== undefined) order.segments.add({ path: part, node });
+    else if (part !== nameOf(node.path)) this.#orders?.delete(children);
+  }
+
+  /** Call it when a node leaves its siblings. */
+  remove(children: Siblings<Znode>, node: Znode): void {
+    const order = this.#orders?.get(children);
+    const part = order?.segments && partOf(node, order);
+    const segment = part === undefined ? undefined : order?.segments?.get(part);
+    if (segment !== undefined) order?.segments?.remove(segment);
+  }
+
+  #orderOf(children: Siblings<Znode>, depth: Depth): Order {
+    const { isTop, isRest } = depth;
+    const known = this.#orders?.get(children);
+    if (known?.isTop === isTop && known.isRest === isRest) return known;
+    const isPlain = children.visit(undefined, (child) => {
+      const name = nameOf(child.path);
+      return (partOfName(name, isTop, isRest) ?? name) === name;
+    });
+    const order = { isTop, isRest, segments: isPlain ? undefined : segmentsOf(children, depth) };
+    if (children.size >= keptChildrenMin) (this.#orders ??= new WeakMap()).set(children, order);
+    return order;
+  }
+}
+
+function segmentsOf(children: Siblings<Znode>, depth: Depth): Siblings<Segment> {
+  const segments = new Siblings<Segment>();
+  children.visit(undefined, (node) => {
+    const part = partOf(node, depth);
+    if (part !== undefined) segments.add({ path: part, node });
+    return true;
+  });
+  return segments;
+}
+
+function partOf({ path }: Znode, { isTop, isRest }: Depth): string | undefined {
+  return partOfName(nameOf(path), isTop, isRest);
+}

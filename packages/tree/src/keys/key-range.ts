@@ -1,0 +1,60 @@
+import { joinPath } from "../nodes/path.ts";
+import { type Key, oddMark, pathOf, slashlessName } from "./key-path.ts";
+import type { Span } from "./name-span.ts";
+
+/** The keys in `[from, to)`, in byte order. */
+export interface KeyRange {
+  readonly from: Key;
+  /** Exclusive end, or undefined for no upper bound. */
+  readonly to: Key | undefined;
+}
+
+/** Whether a key lies in a range. */
+export function hasKey({ from, to }: KeyRange, key: Key): boolean {
+  return key >= from && (to === undefined || key < to);
+}
+
+/** Whether a range has room for one key only. */
+export function isOneKey({ from, to }: KeyRange): boolean {
+  return to?.length === from.length + 1 && to === `${from}\0`;
+}
+
+/** The longest prefix that all keys of a range have. */
+export function prefixOf({ from, to }: KeyRange): Key {
+  if (to === undefined) return "";
+  let length = 0;
+  while (length < from.length && from[length] === to[length]) length += 1;
+  // The keys from "/a/x" to "/a0" all begin with "/a/", because "0" follows the slash.
+  const isNext = to.length === length + 1 && to.charCodeAt(length) === from.charCodeAt(length) + 1;
+  return from.slice(0, isNext ? length + 1 : length);
+}
+
+/** Segments of a prefix that narrow a search. Deeper ones need not be nodes of their own. */
+const segmentsMax = 16;
+
+/** A path at or below which all keys of a range lie. */
+export function directoryOf(root: string, range: KeyRange): string {
+  if (isOneKey(range)) return pathOf(root, range.from);
+  return partsOf(root, range).directory;
+}
+
+/** Spans that hold all keys of a range, now and later, and perhaps others. */
+export function coverOf(root: string, range: KeyRange): readonly Span[] {
+  const { directory: parent, rest } = partsOf(root, range);
+  // These characters are the same in a segment and in its name, escaped or not.
+  const [start = ""] = /^[\x20-\x24\x26-\x2e\x30-\x7e]*/.exec(rest) ?? [];
+  if (start === "") return [{ parent, from: "", to: "", deep: true }];
+  const end = start.slice(0, -1) + String.fromCharCode(start.charCodeAt(start.length - 1) + 1);
+  return ["", oddMark].map((mark) => ({ parent, from: mark + start, to: mark + end, deep: true }));
+}
+
+/** The prefix of a range, as the path of its whole segments and the start of the next one. */
+function partsOf(root: string, range: KeyRange): { directory: string; rest: string } {
+  const prefix = prefixOf(range);
+  const segments = prefix.split("/", segmentsMax);
+  const rest = segments.pop() ?? "";
+  const above = segments.join("/");
+  if (above !== "") return { directory: pathOf(root, above), rest };
+  const isSlashless = prefix !== "" && segments.length === 0;
+  return { directory: isSlashless ? joinPath(root, slashlessName) : root, rest };
+}

@@ -1,0 +1,12 @@
+/**
+ * Children of one node from a name (inclusive) to another (exclusive), in the order of code units.
+ * An empty `from` means from the first child, an empty `to` to the last.
+ */
+export interface Span {
+  /** Path of the parent. */
+  readonly parent: string;
+  readonly from: string;
+  readonly to: string;
+  /** Includes all nodes below these children too. */
+  readonly deep: boolean;
+}

@@ -1,0 +1,39 @@
+import type { Change, Transaction } from "../change.ts";
+import { isWithin } from "../nodes/path.ts";
+import { hasValueIn, type Value } from "./value.ts";
+
+/** What one change did to the value of its path. At least one side is defined. */
+export interface ValueChange {
+  readonly path: string;
+  readonly before: Value | undefined;
+  readonly after: Value | undefined;
+  readonly change: Change;
+}
+
+/**
+ * What a transaction did to the values at or below a path, in its order. Undefined if it replaced a
+ * node there whose versions were not kept at the time.
+ */
+export function valueChangesOf(
+  { changes, replaced = [] }: Transaction,
+  within: string,
+): readonly ValueChange[] | undefined {
+  const latest = new Map(replaced.toReversed().map((former) => [former.path, former]));
+  const found: ValueChange[] = [];
+  for (const change of changes) {
+    const { path, kind } = change;
+    if (!isWithin(path, within)) continue;
+    const former = kind === "created" ? undefined : latest.get(path);
+    if (kind !== "created" && former === undefined) return undefined;
+    latest.set(path, change);
+    const [before, after] = [valueIn(former), valueIn(change)];
+    if ((before ?? after) !== undefined) found.push({ path, before, after, change });
+  }
+  return found;
+}
+
+function valueIn(change: Change | undefined): Value | undefined {
+  return change !== undefined && change.kind !== "deleted" && hasValueIn(change)
+    ? change
+    : undefined;
+}

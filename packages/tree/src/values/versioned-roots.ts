@@ -1,0 +1,44 @@
+import { isWithin, parentOf } from "../nodes/path.ts";
+
+/**
+ * Name of the node that marks its parent as the root of a key-value store. The mark is replicated,
+ * so every member keeps the versions there, also while it replays its log.
+ */
+export const storeMark = "%!members";
+
+const markEnd = `/${storeMark}`;
+/** Each write looks at all roots. */
+const markedMax = 64;
+
+/** The subtrees in which the history also keeps what each change has replaced. */
+export class VersionedRoots {
+  /** Whether the marks below a path count at this node. */
+  heeds: (root: string) => boolean = () => true;
+  /** The roots, with whether a reader at this node has asked for them. */
+  readonly #roots = new Map<string, boolean>();
+
+  /** Whether versions are kept anywhere. */
+  get isInUse(): boolean {
+    return [...this.#roots].some(([root, isAsked]) => isAsked || this.heeds(root));
+  }
+
+  /** Keeps the versions at and below a path from now on. */
+  add(root: string): void {
+    this.#roots.set(root, true);
+  }
+
+  /** Call it for each node that joins the tree. */
+  notice(path: string): void {
+    if (!path.endsWith(markEnd) || this.#roots.size >= markedMax) return;
+    const root = parentOf(path);
+    if (!this.#roots.has(root)) this.#roots.set(root, false);
+  }
+
+  covers(path: string): boolean {
+    if (this.#roots.size === 0) return false;
+    for (const [root, isAsked] of this.#roots) {
+      if (isWithin(path, root) && (isAsked || this.heeds(root))) return true;
+    }
+    return false;
+  }
+}
