@@ -19,6 +19,7 @@ import { withoutNull } from "./nodes/without-null.ts";
  */
 export const abilities = [
   "access",
+  "branches",
   "growth",
   "null-data",
   "policies",
@@ -74,6 +75,9 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   const operation = lacking.has("null-data") ? withoutNull(given, !lacking.has("access")) : given;
   // Without access lists no node asks who issued a command.
   const issuer = identities === undefined || lacking.has("access") ? {} : { identities };
+  if (operation.kind === "attach-session" && lacking.has("branches")) {
+    return { ...rest, operation: { ...operation, branch: "" } };
+  }
   // What is too large for some members is refused by all.
   const isRefused = lacking.has("sizes") && exceedsFirstBounds(operation);
   const issued = { ...rest, ...issuer, ...(isRefused && { hasFirstBounds: true }) };

@@ -99,6 +99,8 @@ export type Operation =
       /** Number of the stream as its client counts them, or 0 if the client does not count. */
       readonly attachment: number;
       readonly ticket: number;
+      /** A cluster at which the session has a branch from now on. Absent or empty: none. */
+      readonly branch?: string;
     }
   /** Accepts a write for a path whose owner, another cluster, cannot be reached. */
   | { readonly kind: "provisional"; readonly operation: ProvisionalOperation }

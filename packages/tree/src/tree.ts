@@ -15,7 +15,7 @@ import { mirrorChange, placeChange } from "./remote/mirror.ts";
 import { foresee, multi, reap, refuseSizeOf, write } from "./nodes/node-commands.ts";
 import { refuseSizeOfData } from "./nodes/node-writer.ts";
 import type { Loss } from "./zones/journal.ts";
-import { joinPath, nameOf } from "./nodes/path.ts";
+import { allNames, type ChildrenPage, type NamesPage, pageOfNames } from "./nodes/child-names.ts";
 import {
   provisionalNode,
   settleWrites,
@@ -47,7 +47,12 @@ import type { Stat } from "./nodes/stat.ts";
 import type { Ownership, Zone } from "./zones/zone.ts";
 import type { EdgeCopies } from "./zones/edge-policy.ts";
 import { fenceOf } from "./zones/home-move.ts";
-import { departedSessions, movingSessions } from "./zones/moving-sessions.ts";
+import {
+  type Branches,
+  branchesOf,
+  departedSessions,
+  movingSessions,
+} from "./zones/moving-sessions.ts";
 import { digestZone, type ZoneDigest } from "./zones/zone-digest.ts";
 import { type Misfit, misfitsOf } from "./zones/zone-fit.ts";
 import { switchZones } from "./zones/zone-switch.ts";
@@ -74,13 +79,6 @@ export interface TreeOptions {
    * Store for the part of the history that does not fit into memory. One tree at a time may use it.
    */
   readonly archive?: PageArchive | undefined;
-}
-
-/** Selects a page of children. */
-export interface ChildrenPage {
-  /** Lists names after this one, which need not exist. */
-  readonly after?: string;
-  readonly limit?: number;
 }
 
 /**
@@ -327,21 +325,14 @@ export class Tree {
   }
 
   /** One page of the names of a node's children, in ascending order of code units. */
-  children(
-    path: string,
-    { after = "", limit = Infinity }: ChildrenPage = {},
-  ): { readonly names: readonly string[]; readonly more: boolean } | undefined {
+  children(path: string, page: ChildrenPage = {}): NamesPage | undefined {
     const node = this.#state.nodes.get(path);
-    if (node === undefined) return undefined;
-    const names: string[] = [];
-    const from = after === "" ? undefined : joinPath(path, after);
-    const atEnd = node.children?.visit(from, (child) => {
-      if (child.path === from) return true;
-      if (names.length >= limit) return false;
-      names.push(nameOf(child.path));
-      return true;
-    });
-    return { names, more: atEnd === false };
+    return node && pageOfNames(node, page);
+  }
+
+  /** The names of a node's children as they are now, to be read while the tree changes. */
+  childNames(path: string): Iterable<string> {
+    return allNames(this.#state.nodes.get(path));
   }
 
   /** Reads the nodes as keys and values. */
@@ -506,6 +497,11 @@ export class Tree {
    */
   departedSessions(): ReadonlyMap<string, ReadonlySet<Session>> {
     return departedSessions(this.#state);
+  }
+
+  /** The other clusters at which a session owns ephemeral nodes, or soon will. */
+  branchesOf(session: number): Branches {
+    return branchesOf(this.#state, session);
   }
 
   /**

@@ -171,7 +171,7 @@ export function childrenDraft(
   page: { withStats: boolean; withData: boolean; limit: number; after: string },
 ): DraftRequest {
   const request = draftRequest();
-  request.children = { path, ...page };
+  request.children = { path, ...page, isWhole: false };
   return request;
 }
 
@@ -184,7 +184,7 @@ export function watchDraft(
   hidden: number = 0,
 ): DraftRequest {
   const request = draftRequest();
-  request.watch = { path, kind, from, withData, hidden };
+  request.watch = { path, kind, from, withData, hidden, isUnresumable: false };
   return request;
 }
 

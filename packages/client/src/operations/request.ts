@@ -93,7 +93,7 @@ export function unwatchRequest(watch: number): DraftRequest {
 /** A request that only asks for an answer. */
 export function pingRequest(): DraftRequest {
   const request = draftRequest();
-  request.ping = {};
+  request.ping = { withBranches: false };
   return request;
 }
 

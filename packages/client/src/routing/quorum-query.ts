@@ -77,6 +77,7 @@ async function readChildren(asked: IChildren, electorate: Electorate): Promise<A
   }
   const children: IChildrenResult = {
     children: found.sort((a, b) => (a.path < b.path ? -1 : 1)),
+    names: [],
     stat: response.node?.stat,
     more,
   };

@@ -223,5 +223,5 @@ const noSecret = new Uint8Array(0);
 /** The hello of a stream without a session. */
 export function sessionlessHello(region: string): IHello {
   const session = { sessionId: 0, secret: noSecret, timeoutMs: 0, create: false, attachment: 0 };
-  return { ...session, region, visitor: undefined };
+  return { ...session, region, visitor: undefined, awaitsAttachment: false };
 }

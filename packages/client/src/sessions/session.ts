@@ -80,6 +80,7 @@ export class ClusterSession {
       region: this.#region,
       attachment: this.#attachments,
       visitor: undefined,
+      awaitsAttachment: false,
     };
   }
 

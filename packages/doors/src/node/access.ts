@@ -1,10 +1,16 @@
 import type { CallOptions, FrameHandler, FrameStream } from "@meridian/transport";
-import type {
-  Encodable,
-  IClientFrame,
-  IExecuteResponse,
-  IRequest,
-  IServerFrame,
+import {
+  type Encodable,
+  errorCodeName,
+  type IClientFrame,
+  type IError,
+  type IExecuteResponse,
+  type IRequest,
+  type IResponse,
+  type IServerFrame,
+  MeridianError,
+  type MeridianErrorCode,
+  Response,
 } from "@meridian/wire";
 
 /** The foreign client for which a door acts. */
@@ -40,6 +46,23 @@ export interface NodeAccess {
    * @throws {MeridianError} what the node refused or what failed.
    */
   execute(request: Encodable<IRequest>, options?: CallOptions): Promise<IExecuteResponse>;
-  /** The way to another cluster; undefined: there is none. */
-  elsewhere?(cluster: string): NodeAccess | undefined;
+}
+
+/** Receives the answer to a request: once, or in several parts for a long list of children. */
+export type Settle = (response: IResponse) => void;
+
+/** An answer that the door gives in place of a node. */
+export function refusalOf(code: MeridianErrorCode, message: string): IResponse {
+  return Response.decode(Response.encode({ error: new MeridianError(code, message).toWire() }));
+}
+
+/** The name of an error's code, or undefined without an error. */
+export function nameOf(error: IError | undefined): MeridianErrorCode | undefined {
+  return error && errorCodeName(error.code);
+}
+
+/** Whether a request changes nodes. */
+export function isWrite(request: Encodable<IRequest>): boolean {
+  const { create, set, delete: remove, multi, setAccess } = request;
+  return (create ?? set ?? remove ?? multi ?? setAccess) !== undefined;
 }

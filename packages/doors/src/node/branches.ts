@@ -1,143 +1,240 @@
+import { secretAbroad } from "@meridian/tree";
 import {
   type Encodable,
-  errorCodeName,
+  type IBranches,
   type IError,
+  type IHello,
   type IPosition,
-  type IRequest,
-  type IResponse,
-  type IWelcome,
   MeridianError,
-  Response,
 } from "@meridian/wire";
-import type { NodeAccess } from "./access.ts";
-
-/** Called once with the answer to a request. */
-export type Settle = (response: IResponse) => void;
-
-/** A session at another cluster, as far as branches use it. */
-export interface BranchLink {
-  submit(request: Encodable<IRequest>, settle: Settle): void;
-  flush(): void;
-  goodbye(): void;
-  close(): void;
-}
+import type { Settle } from "./access.ts";
+import type { ClusterStream, StreamEvents } from "./cluster-stream.ts";
 
 /** What branches need from the session that they belong to. */
 export interface BranchOptions {
-  /** How to reach a cluster; undefined: not at all. */
-  readonly reach: (cluster: string) => NodeAccess | undefined;
-  /** Opens the same session at a node of another cluster. */
-  readonly connect: (
-    node: NodeAccess,
-    events: { welcome(welcome: IWelcome): void; ended(reason: IError | undefined): void },
-  ) => BranchLink;
-  /** A branch has ended with requests open, whose outcome is not known. */
-  readonly onLost: (reason: IError | undefined) => void;
+  /** The session's home, and the stream to it. */
+  readonly home: string;
+  readonly stream: ClusterStream;
+  /** The session's hello, with the timeout that was granted. */
+  readonly hello: Encodable<IHello> & { readonly timeoutMs: number };
+  readonly connect: (cluster: string, hello: Encodable<IHello>, on: Opening) => ClusterStream;
+  /** A branch has opened, or is noted at home. */
+  readonly onReady: () => void;
+  /** The stream to a cluster has ended, or never began. */
+  readonly onLost: (cluster: string, loss: BranchLoss) => void;
+}
+
+/** The events by which a stream begins and ends. */
+export type Opening = Pick<StreamEvents, "welcome" | "ended">;
+
+/** How a branch was lost. */
+export interface BranchLoss {
+  readonly reason: IError | undefined;
+  /** The client must not go on without it. */
+  readonly isVital: boolean;
+  readonly wasOpen: boolean;
 }
 
 interface Branch {
-  readonly link: BranchLink;
-  /** Requests that wait for the session to be open. */
-  held: (() => void)[] | undefined;
-  open: number;
-  seen: IPosition | undefined;
-  welcome: IWelcome | undefined;
+  readonly stream: ClusterStream;
+  /** It may own ephemeral nodes. */
+  isVital: boolean;
+  /** Whether the home knows of it. */
+  note: "none" | "wanted" | "sent" | "kept";
+  /** When the latest ping that it has answered was sent. */
+  confirmedAtMs: number;
+  isPinged: boolean;
 }
 
+/** Pings to a branch within one session timeout. */
+const pingsPerTimeout = 12;
+
 /**
- * What a session does at other clusters, because they own a part of its door's paths: a zone inside
- * has moved, for example. The session has the same id there, and lives as long as its client.
+ * The sessions that a client has at other clusters than its home, under the same id.
+ *
+ * Suppose a client holds a lock in eu-west through a door in us-west. Before the lock's node is
+ * created, the home notes the branch in its log. Any door that resumes the session learns of the
+ * branch from there, and accepts the client only after resuming that too. While the client is
+ * connected, the door pings the branch. If eu-west confirms nothing for a third of the timeout, the
+ * connection ends. A client gives a silent connection up after two thirds, so it is disconnected
+ * before eu-west can give its lock away, even if the door dies.
  */
 export class Branches {
   readonly #options: BranchOptions;
   readonly #byCluster = new Map<string, Branch>();
+  readonly #seen = new Map<string, IPosition>();
+  #timer: NodeJS.Timeout | undefined;
+  /** When the latest ping to the home was sent, and whether its answer is missing. */
+  #askedAtMs = performance.now();
+  #isAsking = false;
+  #isOver = false;
 
   constructor(options: BranchOptions) {
     this.#options = options;
   }
 
   /** Positions that the client has seen at the other clusters. */
-  get seen(): readonly IPosition[] {
-    if (this.#byCluster.size === 0) return none;
-    return [...this.#byCluster.values()].flatMap(({ seen }) => seen ?? []);
+  get seen(): readonly IPosition[] | undefined {
+    return this.#seen.size === 0 ? undefined : [...this.#seen.values()];
   }
 
-  /** Hands a request to the cluster that owns its path. False: it cannot be reached. */
-  take(cluster: string, request: Encodable<IRequest>, settle: Settle): boolean {
-    const branch = this.#byCluster.get(cluster) ?? this.#begin(cluster);
-    if (branch === undefined) return false;
-    branch.open += 1;
-    const submit = (): void => {
-      branch.link.submit({ ...request, id: undefined }, (response) => {
-        branch.open -= 1;
-        const { incarnation = 0 } = branch.welcome ?? {};
-        const { index } = response;
-        if (index > (branch.seen?.index ?? 0)) branch.seen = { cluster, incarnation, index };
-        // An index of another history says nothing to the client.
-        settle({ ...(isSplit(request, response) ? split : response), index: 0 });
-      });
-      branch.link.flush();
-    };
-    if (branch.held === undefined) submit();
-    else branch.held.push(submit);
-    return true;
+  /** Whether every vital branch is open. */
+  get isWhole(): boolean {
+    return [...this.#byCluster.values()].every(({ isVital, stream }) => !isVital || stream.welcome);
   }
 
-  /** The client gives a sign of life. */
-  ping(): void {
-    for (const { link, held } of this.#byCluster.values()) {
-      if (held !== undefined) continue;
-      link.submit({ ping: {} }, () => undefined);
-      link.flush();
+  /** The open streams; with `isVital`, only those that may own ephemeral nodes. */
+  *streams(isVital: boolean = false): Generator<ClusterStream, undefined> {
+    for (const branch of this.#byCluster.values()) {
+      if (branch.stream.welcome && (branch.isVital || !isVital)) yield branch.stream;
+    }
+    return undefined;
+  }
+
+  /**
+   * The stream to a cluster; undefined while it is being prepared, until `onReady` or `onLost`.
+   * With `isOwning` it may create ephemeral nodes.
+   */
+  to(cluster: string, isOwning: boolean): ClusterStream | undefined {
+    const branch = this.#byCluster.get(cluster) ?? this.#begin(cluster, false);
+    if (isOwning) this.#note(cluster, branch);
+    const isReady = branch.stream.welcome !== undefined && (!isOwning || branch.note === "kept");
+    return isReady ? branch.stream : undefined;
+  }
+
+  /** Notes that the client has seen an index of a cluster, and returns that position. */
+  see(cluster: string, index: number): IPosition {
+    const { incarnation = 0 } = this.#byCluster.get(cluster)?.stream.welcome ?? {};
+    const position = { cluster, incarnation, index };
+    if (index > (this.#seen.get(cluster)?.index ?? 0)) this.#seen.set(cluster, position);
+    return position;
+  }
+
+  /** Takes up the branches that a cluster names. Zones that move bring new ones. */
+  learn(named: IBranches | undefined): void {
+    if (named === undefined || this.#isOver) return;
+    for (const cluster of [...named.clusters, ...named.coming]) {
+      if (cluster === this.#options.home) continue;
+      const isVital = named.clusters.includes(cluster);
+      const branch = this.#byCluster.get(cluster) ?? this.#begin(cluster, isVital);
+      branch.isVital ||= isVital;
+      this.#note(cluster, branch);
     }
   }
 
-  /** Ends the sessions. */
-  goodbye(): void {
-    for (const { link } of this.#byCluster.values()) link.goodbye();
+  /** Pings the home, which names the branches in its answer. */
+  ping(settle: Settle): void {
+    // A later ping must not hide that an earlier one has no answer.
+    if (!this.#isAsking) this.#askedAtMs = performance.now();
+    this.#isAsking = true;
+    this.#options.stream.submit({ ping: { withBranches: true } }, (answer) => {
+      this.#isAsking = false;
+      this.learn(answer.branches);
+      settle(answer);
+    });
+  }
+
+  /** The client is at work, and may be too busy to ping. */
+  onActive(): void {
+    const isDue = performance.now() - this.#askedAtMs > this.#options.hello.timeoutMs / 4;
+    if (isDue && !this.#isAsking) this.ping(() => undefined);
+  }
+
+  /** Ends the sessions, and calls `done` then. */
+  leave(done: () => void): void {
+    const streams = this.#stop();
+    let left = streams.length;
+    if (left === 0) done();
+    for (const stream of streams) stream.leave(() => void ((left -= 1) === 0 && done()));
   }
 
   /** Ends the streams; the sessions go on until their timeouts. */
   close(): void {
-    for (const { link } of this.#byCluster.values()) link.close();
-    this.#byCluster.clear();
+    for (const stream of this.#stop()) stream.close();
   }
 
-  #begin(cluster: string): Branch | undefined {
-    const node = this.#options.reach(cluster);
-    if (node === undefined) return undefined;
-    const link = this.#options.connect(node, {
-      welcome: (welcome) => {
-        branch.welcome = welcome;
-        const held = branch.held ?? [];
-        branch.held = undefined;
-        for (const submit of held) submit();
+  #stop(): readonly ClusterStream[] {
+    const streams = [...this.#byCluster.values()].map(({ stream }) => stream);
+    this.#isOver = true;
+    this.#byCluster.clear();
+    clearInterval(this.#timer);
+    return streams;
+  }
+
+  /** A vital branch exists already. If it does not, its nodes are gone. */
+  #begin(cluster: string, isVital: boolean): Branch {
+    const { connect, hello } = this.#options;
+    const secret = hello.secret && secretAbroad({ secret: hello.secret });
+    const opening: Opening = {
+      welcome: ({ index, branches }) => {
+        branch.confirmedAtMs = performance.now();
+        // An earlier connection may have left writes there.
+        if (hello.create !== true) this.see(cluster, index);
+        if (branch.note === "wanted") this.#note(cluster, branch);
+        this.learn(branches);
+        this.#options.onReady();
       },
-      ended: (reason) => {
-        this.#byCluster.delete(cluster);
-        if (branch.open > 0) this.#options.onLost(reason);
-      },
-    });
-    const branch: Branch = { link, held: [], open: 0, seen: undefined, welcome: undefined };
+      ended: (reason) => this.#lose(cluster, branch, reason),
+    };
+    const stream = connect(cluster, { ...hello, secret, create: !isVital }, opening);
+    const branch: Branch = { stream, isVital, note: "none", confirmedAtMs: 0, isPinged: false };
     this.#byCluster.set(cluster, branch);
+    this.#timer ??= setInterval(() => this.#check(), hello.timeoutMs / pingsPerTimeout);
     return branch;
   }
+
+  /** Tells the home of a branch once that is open. */
+  #note(cluster: string, branch: Branch): void {
+    if (branch.note === "none") branch.note = "wanted";
+    if (branch.note !== "wanted" || branch.stream.welcome === undefined) return;
+    branch.note = "sent";
+    branch.isVital = true;
+    const { stream, onReady } = this.#options;
+    stream.submit({ addBranch: { cluster } }, ({ error }) => {
+      if (error !== undefined) return this.#lose(cluster, branch, error);
+      branch.note = "kept";
+      onReady();
+    });
+    stream.flush();
+  }
+
+  #check(): void {
+    const { hello, home, onLost } = this.#options;
+    const nowMs = performance.now();
+    const oldestMs = nowMs - hello.timeoutMs / 3;
+    // What the branches tell the client would hide from it that its home is silent.
+    if (this.#isAsking && this.#askedAtMs < oldestMs) {
+      return onLost(home, { reason: silence(home), isVital: true, wasOpen: true });
+    }
+    for (const [cluster, branch] of this.#byCluster) {
+      const isOpen = branch.stream.welcome !== undefined;
+      if (isOpen && branch.confirmedAtMs < oldestMs) this.#lose(cluster, branch, silence(cluster));
+      else if (isOpen && !branch.isPinged) this.#ping(branch, nowMs);
+    }
+    if (this.#byCluster.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #ping(branch: Branch, nowMs: number): void {
+    branch.isPinged = true;
+    branch.stream.submit({ ping: { withBranches: true } }, ({ error, branches }) => {
+      branch.isPinged = false;
+      if (error === undefined) branch.confirmedAtMs = nowMs;
+      this.learn(branches);
+    });
+    branch.stream.flush();
+  }
+
+  #lose(cluster: string, branch: Branch, reason: IError | undefined): void {
+    if (this.#byCluster.get(cluster) !== branch) return;
+    this.#byCluster.delete(cluster);
+    branch.stream.close();
+    const wasOpen = branch.stream.welcome !== undefined;
+    this.#options.onLost(cluster, { reason, isVital: branch.isVital, wasOpen });
+  }
 }
 
-const none: readonly IPosition[] = [];
-
-/** Whether one cluster owns a part of a transaction, and another one the rest. */
-function isSplit({ multi }: Encodable<IRequest>, response: IResponse): boolean {
-  return multi !== undefined && movedTo(response) !== undefined;
-}
-
-const message = "the paths of a transaction belong to several clusters";
-const split = Response.decode(
-  Response.encode({ error: new MeridianError("UNSUPPORTED", message).toWire() }),
-);
-
-/** Where a refused request has to go; "" while its zone moves. Undefined: it was not refused so. */
-export function movedTo({ error }: IResponse): string | undefined {
-  if (error === undefined || errorCodeName(error.code) !== "MOVED") return undefined;
-  return error.hint;
+function silence(cluster: string): IError {
+  return new MeridianError("NOT_LEADER", `${cluster} does not confirm the session`).toWire();
 }

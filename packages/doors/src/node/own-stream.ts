@@ -62,6 +62,8 @@ export class OwnStream implements NodeStream {
       requests: requests.map(wholeRequest),
       acknowledged,
       goodbye,
+      // The node shares the visitor's list of identities.
+      visitor: undefined,
     });
   }
 

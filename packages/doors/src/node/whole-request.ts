@@ -5,7 +5,7 @@ const nothing = Request.decode(new Uint8Array(0));
 
 /** Operations that only have simple fields, with the defaults of these. */
 const simple = new Map<string, object | undefined>(
-  (["set", "get", "exists", "delete", "children"] as const).map((name) => {
+  (["set", "get", "exists", "delete", "children", "thenWatch", "unwatch"] as const).map((name) => {
     return [name, Request.decode(Request.encode({ [name]: {} }))[name]];
   }),
 );

@@ -8,6 +8,8 @@ export interface Place {
   answer: readonly Packet[] | undefined;
   /** Events that must not overtake the answer. */
   after: Buffer[] | undefined;
+  /** Counts the requests of the connection. */
+  readonly order: number;
   readonly openedMs: number;
   /** Size of the request. */
   readonly bytes: number;
@@ -29,6 +31,7 @@ export class AnswerQueue {
   /** Latest place with the answer to a watch that has not been sent. */
   #latest: Place | undefined;
   #bytes = 0;
+  #count = 0;
 
   /** `traffic` records how long each answer took. */
   constructor(write: (packet: Packet) => void, traffic: Traffic) {
@@ -52,6 +55,7 @@ export class AnswerQueue {
     const place: Place = {
       answer: undefined,
       after: undefined,
+      order: (this.#count += 1),
       openedMs: performance.now(),
       bytes,
       ticket,
@@ -65,7 +69,7 @@ export class AnswerQueue {
     place.answer = answer;
     place.ticket?.release();
     this.#traffic.note(performance.now() - place.openedMs);
-    if (isWatch) this.#latest = place;
+    if (isWatch && place.order > (this.#latest?.order ?? 0)) this.#latest = place;
     this.#send();
   }
 

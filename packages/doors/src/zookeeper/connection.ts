@@ -10,7 +10,7 @@ import {
   requestCost,
   type Ticket,
 } from "@meridian/transport";
-import type { NodeAccess } from "../node/access.ts";
+import type { SessionWays } from "../node/session-link.ts";
 import { ClientIdentities } from "./client-identities.ts";
 import { expired, type Greeting, readGreeting } from "./handshake.ts";
 import { JuteError } from "./jute/reader.ts";
@@ -32,7 +32,7 @@ const greetingMaxMs = 10_000;
 
 /** What a connection needs of its door. */
 export interface ConnectionOptions {
-  readonly node: NodeAccess;
+  readonly ways: SessionWays;
   readonly paths: RootedPaths;
   readonly traffic: Traffic;
   readonly accounts: ZookeeperAccounts | undefined;
@@ -225,7 +225,8 @@ export class ZookeeperConnection implements FlowOwner {
     if (packet?.kind !== "packet") return false;
     this.#isBegun = true;
     this.#socket.setTimeout(0);
-    this.#greet(readGreeting(packet.bytes, Date.now()));
+    const { clusters } = this.#options.ways;
+    this.#greet(readGreeting(packet.bytes, Date.now(), clusters.markOf(clusters.home)));
     return true;
   }
 
@@ -236,14 +237,14 @@ export class ZookeeperConnection implements FlowOwner {
       return this.end("its session is of another platform, or its password is not one");
     }
     const socket = this.#socket;
-    const { node, paths } = this.#options;
+    const { ways, paths } = this.#options;
     const identities = new ClientIdentities(
       socket.remoteAddress ?? "",
       ownerOfSocket(socket),
       this.#options.accounts,
     );
     this.session = new ZookeeperSession({
-      node,
+      ways,
       paths,
       greeting,
       identities,

@@ -5,7 +5,10 @@ import {
   InputBudget,
   type SocketServerOptions,
 } from "@meridian/transport";
+import { AbsentClusters } from "../node/absent-clusters.ts";
 import type { NodeAccess } from "../node/access.ts";
+import { Clusters, type PlatformView } from "../node/clusters.ts";
+import type { SessionWays } from "../node/session-link.ts";
 import { AdminPages } from "./admin-pages.ts";
 import { ZookeeperConnection } from "./connection.ts";
 import { DoorFacts, type NodeContents, type NodeState } from "./door-facts.ts";
@@ -41,6 +44,8 @@ export interface DoorClientView {
 /** What a door for ZooKeeper's clients is made of. */
 export interface ZookeeperDoorOptions {
   readonly node: NodeAccess;
+  /** The other clusters. Default: the door serves only what its node does. */
+  readonly platform?: PlatformView | undefined;
   /** host and port to listen on; port 0: any free one. */
   readonly host: string;
   readonly port: number;
@@ -67,6 +72,7 @@ export class ZookeeperDoor {
   readonly #server: Server;
   readonly #options: ZookeeperDoorOptions;
   readonly #paths: RootedPaths;
+  readonly #ways: SessionWays;
   readonly #traffic = new Traffic();
   readonly #words: FourLetterWords;
   readonly #pages: AdminPages;
@@ -77,6 +83,8 @@ export class ZookeeperDoor {
     this.#options = options;
     this.#input = options.input ?? new InputBudget();
     this.#paths = new RootedPaths(options.root);
+    const clusters = new Clusters(options.node, options.root, options.platform);
+    this.#ways = { clusters, absent: new AbsentClusters() };
     const facts = new DoorFacts(this.#connections, this.#traffic, options);
     this.#words = new FourLetterWords(facts);
     this.#pages = new AdminPages(facts);
@@ -127,9 +135,9 @@ export class ZookeeperDoor {
   }
 
   #accept(socket: ConstructorParameters<typeof ZookeeperConnection>[0]): void {
-    const { node, log, admission } = this.#options;
+    const { log, admission } = this.#options;
     const connection = new ZookeeperConnection(socket, {
-      node,
+      ways: this.#ways,
       paths: this.#paths,
       traffic: this.#traffic,
       input: this.#input,

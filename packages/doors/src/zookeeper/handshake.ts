@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { guestMarks } from "@meridian/tree";
 import type { Encodable, IHello, IWelcome } from "@meridian/wire";
 import { JuteReader } from "./jute/reader.ts";
 import { JuteWriter } from "./jute/writer.ts";
@@ -20,8 +19,11 @@ export interface Greeting {
 const passwordBytes = 16;
 const sessionBits = 52;
 
-/** Reads the first packet of a connection. @throws {JuteError} */
-export function readGreeting(packet: Buffer, nowMs: number): Greeting {
+/**
+ * Reads the first packet of a connection. The secret of a new session begins with `mark`.
+ * @throws {JuteError}
+ */
+export function readGreeting(packet: Buffer, nowMs: number, mark: Uint8Array): Greeting {
   const from = new JuteReader(packet);
   const { lastZxidSeen, timeoutMs, sessionId, password } = connectRequest.read(from);
   const knowsReadOnly = from.left > 0;
@@ -30,7 +32,7 @@ export function readGreeting(packet: Buffer, nowMs: number): Greeting {
   const isKnown = sessionId > 0 && sessionId <= 2 ** sessionBits;
   const hello = {
     sessionId: isNew ? newSessionId() : sessionId,
-    secret: isNew ? newSecret() : Buffer.from(password),
+    secret: isNew ? newSecret(mark) : Buffer.from(password),
     timeoutMs: Math.max(0, timeoutMs),
     create: isNew,
     // ZooKeeper's clients do not count their connections. The later one is to hold the session, and
@@ -68,9 +70,7 @@ function response(
   return to.packet();
 }
 
-/** Begins as those of all clients at this door, and cannot be guessed. */
-function newSecret(): Buffer {
-  const mark = Buffer.from(guestMarks.zookeeper);
+function newSecret(mark: Uint8Array): Buffer {
   return Buffer.concat([mark, randomBytes(passwordBytes - mark.byteLength)]);
 }
 

@@ -1,7 +1,6 @@
 import type { Ticket } from "@meridian/transport";
 import {
   type Encodable,
-  errorCodeName,
   type IError,
   type IHello,
   type IRequest,
@@ -9,8 +8,9 @@ import {
   type IWatchEvents,
   type IWelcome,
 } from "@meridian/wire";
-import type { NodeAccess, Visitor } from "../node/access.ts";
-import { SessionLink } from "../node/session-link.ts";
+import { nameOf, type Visitor } from "../node/access.ts";
+import { isRefused } from "../node/cluster-stream.ts";
+import { SessionLink, type SessionWays } from "../node/session-link.ts";
 import { AnswerQueue, type Place } from "./answer-queue.ts";
 import type { ClientIdentities } from "./client-identities.ts";
 import type { Traffic } from "./traffic.ts";
@@ -47,7 +47,7 @@ export interface SessionOutlet {
 
 /** What a session is made of. */
 export interface SessionOptions {
-  readonly node: NodeAccess;
+  readonly ways: SessionWays;
   readonly paths: RootedPaths;
   readonly visitor: Visitor;
   readonly identities: ClientIdentities;
@@ -73,6 +73,7 @@ export class ZookeeperSession {
   /** The client was told that its session is open. */
   #isAccepted = false;
   #pingedAtMs = -Infinity;
+  #isFlushing = false;
   /** Packets that wait for the session to be open, or for the answer to a `#fence`. */
   #held: (readonly [Buffer, Ticket | undefined])[] = [];
   #heldBytes = 0;
@@ -82,12 +83,12 @@ export class ZookeeperSession {
   #closing: { readonly place: Place; readonly xid: number } | undefined;
 
   constructor(options: SessionOptions) {
-    const { node, paths, visitor, identities, greeting, outlet, traffic } = options;
+    const { ways, paths, visitor, identities, greeting, outlet, traffic } = options;
     this.#greeting = greeting;
     this.#outlet = outlet;
     this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic);
     this.#connect = (hello) =>
-      new SessionLink(node, visitor, hello, {
+      new SessionLink(ways, visitor, hello, {
         welcome: (welcome) => this.#open(welcome),
         events: (events) => this.#tell(events),
         retrying: () => this.#onRetry(),
@@ -97,11 +98,7 @@ export class ZookeeperSession {
     this.#link = this.#connect(greeting.hello ?? {});
     const send = (request: Encodable<IRequest>): void => this.#link.submit(request, () => {});
     this.watches = new WatchBook(() => this.#link.nextId(), send);
-    const positionOf = (index: number) => {
-      const { cluster = "", incarnation = 0 } = this.#welcome ?? {};
-      return { cluster, incarnation, index };
-    };
-    this.#translator = { paths, watches: this.watches, identities, positionOf };
+    this.#translator = { paths, watches: this.watches, identities };
   }
 
   /** The session as granted; undefined until it is open. */
@@ -139,7 +136,7 @@ export class ZookeeperSession {
   }
 
   flush(): void {
-    this.#link.flush();
+    this.#link.flush(true);
   }
 
   drained(): void {
@@ -175,7 +172,7 @@ export class ZookeeperSession {
     this.#welcome = welcome;
     const { lastZxidSeen: index } = this.#greeting;
     if (index === 0) return this.#accept(welcome);
-    const after = [this.#translator.positionOf(index)];
+    const after = [{ cluster: welcome.cluster, incarnation: welcome.incarnation, index }];
     const exists = { path: this.#translator.paths.root };
     this.#link.submit({ exists, after, deadlineMs: catchUpMs }, ({ error }) => {
       if (error === undefined) this.#accept(welcome);
@@ -235,19 +232,24 @@ export class ZookeeperSession {
   }
 
   /** Asks the node for what a plan needs, and answers the client when all of it is known. */
-  #follow({ requests, reply }: Plan, place: Place, id: number): void {
+  #follow({ requests, reply, take }: Plan, place: Place, id: number): void {
     const answers: IResponse[] = [];
     let left = requests.length;
     const finish = (): void => {
-      const made = this.#madeOf(reply, answers);
+      const made = this.#unlessUnanswerable(() => reply(answers));
       if (made === undefined) return;
-      if ("error" in made) return this.#reply(place, id, made);
-      this.#follow(made, place, id);
-      this.#link.flush();
+      if ("error" in made) this.#reply(place, id, made);
+      else {
+        for (const event of made.events ?? []) this.#answers.tell(this.#packetOf(event));
+        this.#follow(made, place, id);
+      }
+      if (requests.length > 0) this.#flushSoon();
     };
     if (left === 0) return finish();
     for (const [at, request] of requests.entries()) {
       this.#link.submit(request, (answer) => {
+        if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
+        if (answer.children?.more === true) return;
         answers[at] = answer;
         if (answer.index > this.lastZxid) this.lastZxid = answer.index;
         left -= 1;
@@ -256,9 +258,19 @@ export class ZookeeperSession {
     }
   }
 
-  #madeOf(reply: Plan["reply"], answers: readonly IResponse[]): Reply | Plan | undefined {
+  /** Sends what the answers of one frame have led to. */
+  #flushSoon(): void {
+    if (this.#isFlushing) return;
+    this.#isFlushing = true;
+    queueMicrotask(() => {
+      this.#isFlushing = false;
+      this.#link.flush();
+    });
+  }
+
+  #unlessUnanswerable<T>(translate: () => T): T | undefined {
     try {
-      return reply(answers);
+      return translate();
     } catch (error) {
       if (!(error instanceof Unanswerable)) throw error;
       this.#outlet.end(error.message);
@@ -266,13 +278,12 @@ export class ZookeeperSession {
     }
   }
 
-  #reply(place: Place, id: number, { error, write, events = [], later, reason }: Reply): void {
+  #reply(place: Place, id: number, { error, write, events = [], isWatch, reason }: Reply): void {
     const to = new JuteWriter();
     replyHeader.write(to, { xid: id, zxid: this.lastZxid, error });
     write?.(to);
     const packets = [...events.map((event) => this.#packetOf(event)), to.parts()];
-    for (const event of later ?? []) packets.push(this.#packetOf(event));
-    this.#answers.settle(place, packets, later !== undefined);
+    this.#answers.settle(place, packets, isWatch === true);
     if (error === errorCode.authFailed)
       return this.#outlet.end(reason ?? "it could not prove who it is");
     if (this.#fence === place) {
@@ -284,10 +295,8 @@ export class ZookeeperSession {
 
   #tell(told: readonly IWatchEvents[]): void {
     const events = this.watches.take(told);
-    if (events === undefined)
-      return this.#outlet.end("a watch was denied, or its events were not taken");
+    if ("message" in events) return this.#outlet.end(`a watch has ended: ${events.message}`);
     for (const event of events) this.#answers.tell(this.#packetOf(event));
-    this.#link.flush();
   }
 
   #packetOf({ type, path }: ClientEvent): Buffer {
@@ -312,7 +321,7 @@ export class ZookeeperSession {
   }
 
   #end(reason: IError | undefined): void {
-    const code = reason === undefined ? undefined : errorCodeName(reason.code);
+    const code = nameOf(reason);
     if (this.#welcome === undefined && !this.#isReadOnly && this.#mayRead(code)) {
       this.#isReadOnly = true;
       this.#link = this.#connect({ sessionId: 0 });
@@ -322,7 +331,7 @@ export class ZookeeperSession {
       const { place, xid: id } = this.#closing;
       this.#closing = undefined;
       this.#reply(place, id, { error: 0 });
-    } else if (this.#welcome === undefined && this.#isRefused(code)) {
+    } else if (this.#welcome === undefined && isRefused(reason)) {
       this.#outlet.write(expired(this.#greeting));
     }
     this.#outlet.end(reason?.message ?? "the node ended the stream");
@@ -333,10 +342,5 @@ export class ZookeeperSession {
     const isPassive =
       code === "NOT_LEADER" || code === "GLOBAL_UNAVAILABLE" || code === "UNSUPPORTED";
     return this.#greeting.takesReadOnly && isPassive;
-  }
-
-  /** The session is over, or never was this client's. */
-  #isRefused(code: string | undefined): boolean {
-    return code === "SESSION_EXPIRED" || code === "BAD_ARGUMENTS" || code === "PERMISSION_DENIED";
   }
 }

@@ -2,12 +2,12 @@ import {
   type Encodable,
   EventKind,
   HiddenNodes,
-  type IPosition,
+  type IError,
   type IRequest,
+  type IWatch,
   type IWatchEvents,
   WatchKind,
 } from "@meridian/wire";
-import { isDenial } from "./protocol/error-code.ts";
 
 /** What a client watches, by the names of its protocol. */
 export type WatchSort = "data" | "child" | "persistent" | "recursive";
@@ -20,14 +20,15 @@ export interface ClientEvent {
   readonly path: string;
 }
 
-/** A watch that the client wants: the request that begins it, and what follows its answer. */
+/** A watch that the client wants. */
 export interface NewWatch {
-  readonly request: Encodable<IRequest>;
-  /**
-   * The client has its watch now. Gives what it must be told behind the answer: events that the
-   * node told before it. `isWanted` false: there is no such watch after all.
-   */
-  readonly settle: (isWanted: boolean) => readonly ClientEvent[];
+  /** Id of the request that begins it. */
+  readonly id: number;
+  readonly watch: Encodable<IWatch>;
+  /** The node has set the watch. Until then its events count for nothing. */
+  readonly keep: () => void;
+  /** The node has set the watch, but the client does not need it. */
+  readonly drop: () => void;
 }
 
 const kinds: Readonly<Record<WatchSort, WatchKind>> = {
@@ -50,17 +51,14 @@ interface Entry {
   readonly id: number;
   readonly sort: WatchSort;
   readonly path: string;
-  /** It went on from a position that the client told. */
-  readonly isResumed: boolean;
-  /** Events from before the client was told that it has the watch; undefined afterwards. */
-  early: ClientEvent[] | undefined;
 }
 
 /** An event with its place in the history. */
 interface PlacedEvent extends ClientEvent {
   readonly index: number;
+  /** Counts the transactions in the order in which the node told them. */
+  readonly turn: number;
   readonly place: number;
-  readonly entry: Entry;
 }
 
 /**
@@ -75,7 +73,12 @@ interface PlacedEvent extends ClientEvent {
 export class WatchBook {
   readonly #nextId: () => number;
   readonly #send: (request: Encodable<IRequest>) => void;
-  readonly #byKey = new Map<string, Entry>();
+  readonly #byPath: Readonly<Record<WatchSort, Map<string, Entry>>> = {
+    data: new Map(),
+    child: new Map(),
+    persistent: new Map(),
+    recursive: new Map(),
+  };
   readonly #byId = new Map<number, Entry>();
   /** Index in the log of the latest event, and what was told of it. */
   #index = 0;
@@ -88,92 +91,68 @@ export class WatchBook {
   }
 
   get size(): number {
-    return this.#byKey.size;
+    return this.#byId.size;
   }
 
   /** Paths with their sorts, for status pages. */
-  *entries(): Generator<{ readonly sort: WatchSort; readonly path: string }, undefined> {
-    yield* this.#byKey.values();
-    return undefined;
+  entries(): Iterable<{ readonly sort: WatchSort; readonly path: string }> {
+    return this.#byId.values();
   }
 
   has(sort: WatchSort, path: string): boolean {
-    return this.#byKey.has(keyOf(sort, path));
+    return this.#byPath[sort].has(path);
   }
 
-  /** Begins a watch. `from`: it goes on from what the client has heard. */
-  add(sort: WatchSort, path: string, from?: IPosition): NewWatch {
-    const isResumed = from !== undefined;
-    const entry: Entry = { id: this.#nextId(), sort, path, isResumed, early: [] };
-    this.#byId.set(entry.id, entry);
+  /** Prepares a watch. */
+  add(sort: WatchSort, path: string): NewWatch {
+    const id = this.#nextId();
     // ZooKeeper's protocol cannot tell a client that an ACL has ended its watch.
-    const hidden = HiddenNodes.SKIP;
-    const watch = { path, kind: kinds[sort], from: isResumed ? [from] : [], hidden };
-    const settle = (isWanted: boolean): readonly ClientEvent[] => this.#settle(entry, isWanted);
-    return { request: { id: entry.id, watch }, settle };
+    const watch = { path, kind: kinds[sort], hidden: HiddenNodes.SKIP, isUnresumable: true };
+    const drop = (): void => this.#send({ unwatch: { watch: id } });
+    const keep = (): void => {
+      if (this.has(sort, path)) return drop();
+      const entry = { id, sort, path };
+      this.#byId.set(id, entry);
+      this.#byPath[sort].set(path, entry);
+    };
+    return { id, watch, keep, drop };
   }
 
   /** Ends a watch; false if there is none. */
   remove(sort: WatchSort, path: string): boolean {
-    const entry = this.#byKey.get(keyOf(sort, path));
+    const entry = this.#byPath[sort].get(path);
     if (entry === undefined) return false;
-    this.#end(entry);
+    this.#forget(entry);
+    this.#send({ unwatch: { watch: entry.id } });
     return true;
   }
 
   /**
    * What the client has to be told of events of the node, in ZooKeeper's order: change by change,
-   * and of each the node itself before the children of its parent. Undefined: the node gave a watch
+   * and of each the node itself before the children of its parent. An error: the node gave a watch
    * up, and the client has to set its watches again on another connection.
    */
-  take(told: readonly IWatchEvents[]): readonly ClientEvent[] | undefined {
+  take(told: readonly IWatchEvents[]): readonly ClientEvent[] | IError {
     const placed: PlacedEvent[] = [];
+    let turn = 0;
     for (const { watch, events, error } of told) {
       const entry = this.#byId.get(watch);
       if (entry === undefined) continue;
+      if (error !== undefined) return error;
       const isOnce = entry.sort === "data" || entry.sort === "child";
-      if (error !== undefined || (isOnce && events.length > 0)) this.#forget(entry);
-      if (error !== undefined && (isDenial(error.code) || !this.#goOn(entry))) return undefined;
+      if (isOnce && events.length > 0) this.#forget(entry);
       for (const { kind, path, position, place } of events) {
         const type = eventTypes[kind];
         const index = position?.index ?? 0;
-        if (type !== undefined) placed.push({ type, path, index, place, entry });
+        if (index !== placed.at(-1)?.index) turn += 1;
+        if (type !== undefined) placed.push({ type, path, index, turn, place });
       }
     }
+    // Indexes of several clusters do not compare, so only the events of one transaction are sorted.
     return placed.toSorted(byPlace).filter((event) => this.#isNews(event));
   }
 
-  #settle(entry: Entry, isWanted: boolean): readonly ClientEvent[] {
-    const { early = [] } = entry;
-    entry.early = undefined;
-    if (!isWanted) {
-      if (this.#byId.has(entry.id)) this.#end(entry);
-      return [];
-    }
-    const key = keyOf(entry.sort, entry.path);
-    if (!this.#byId.has(entry.id)) return early;
-    if (this.#byKey.has(key)) this.#end(entry);
-    else this.#byKey.set(key, entry);
-    return early;
-  }
-
-  /**
-   * A watch that was to go on from a position whose history is gone. ZooKeeper never tells what was
-   * missed: it goes on from now.
-   */
-  #goOn({ sort, path, isResumed }: Entry): boolean {
-    if (!isResumed) return false;
-    const { request, settle } = this.add(sort, path);
-    this.#send(request);
-    settle(true);
-    return true;
-  }
-
-  #isNews({ index, place, type, path, entry }: PlacedEvent): boolean {
-    if (entry.early !== undefined) {
-      entry.early.push({ type, path });
-      return false;
-    }
+  #isNews({ index, place, type, path }: PlacedEvent): boolean {
     if (index !== this.#index) {
       this.#index = index;
       this.#told.clear();
@@ -184,24 +163,14 @@ export class WatchBook {
     return true;
   }
 
-  #end(entry: Entry): void {
-    this.#forget(entry);
-    this.#send({ id: this.#nextId(), unwatch: { watch: entry.id } });
-  }
-
-  #forget(entry: Entry): void {
-    this.#byId.delete(entry.id);
-    const key = keyOf(entry.sort, entry.path);
-    if (this.#byKey.get(key) === entry) this.#byKey.delete(key);
+  #forget({ id, sort, path }: Entry): void {
+    this.#byId.delete(id);
+    this.#byPath[sort].delete(path);
   }
 }
 
 function byPlace(a: PlacedEvent, b: PlacedEvent): number {
-  if (a.index !== b.index) return a.index - b.index;
+  if (a.turn !== b.turn) return a.turn - b.turn;
   if (a.place !== b.place) return a.place - b.place;
   return Number(a.type === childrenChanged) - Number(b.type === childrenChanged);
-}
-
-function keyOf(sort: WatchSort, path: string): string {
-  return `${sort}${path}`;
 }

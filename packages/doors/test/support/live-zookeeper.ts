@@ -13,6 +13,8 @@ export interface LiveDoors {
   readonly tree: Tree;
   /** The first member, for requests in its own protocol. */
   readonly node: OwnNode;
+  /** Number of watches at the first member. */
+  watches(): number;
   /** Creates a node with JSON, anywhere in the tree. */
   create(path: string, value: object): Promise<unknown>;
   /** Ends a member at once, as a crash does; its door stays. */
@@ -58,6 +60,7 @@ export async function openZookeeperDoors(
   if (first === undefined) throw new Error("a cluster has members");
   return {
     doors,
+    watches: () => first.sessions.watches.size,
     node: new OwnNode(first.sessions.handlers()),
     create: (path, value) => {
       const create = { path, data: Buffer.from(JSON.stringify(value)) };
@@ -75,7 +78,8 @@ export async function openZookeeperDoors(
   };
 }
 
-async function run(scene: Scene, isOpen: () => boolean): Promise<void> {
+/** Runs a scene as fast as the real clock, while `isOpen` holds. */
+export async function run(scene: Scene, isOpen: () => boolean): Promise<void> {
   let lastMs = performance.now();
   while (isOpen()) {
     const nowMs = performance.now();

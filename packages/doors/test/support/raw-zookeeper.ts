@@ -8,6 +8,8 @@ import { connectRequest, connectResponse } from "../../src/zookeeper/protocol/re
 export class RawClient {
   /** The session timeout that it asks for. */
   timeoutMs = 20_000;
+  /** The zxid that it claims to have seen. */
+  lastZxidSeen = 0;
   readonly #socket: Socket;
   #bytes = Buffer.alloc(0);
 
@@ -44,7 +46,8 @@ export class RawClient {
   /** `takesReadOnly` undefined: it greets in the old form of 44 bytes, which does not tell. */
   async greet(sessionId = 0, password = Buffer.alloc(16), takesReadOnly?: boolean) {
     const to = new JuteWriter();
-    const common = { protocolVersion: 0, lastZxidSeen: 0, timeoutMs: this.timeoutMs };
+    const { lastZxidSeen, timeoutMs } = this;
+    const common = { protocolVersion: 0, lastZxidSeen, timeoutMs };
     connectRequest.write(to, { ...common, sessionId, password });
     if (takesReadOnly !== undefined) to.bool(takesReadOnly);
     this.send(to.packet());

@@ -144,8 +144,9 @@ function decodeSession(session: ISnapshotSession): SessionRecord {
     index,
     result: decodeResult(response),
   }));
-  const { session: id, secret, timeoutMs, appliedSequence, attachment } = session;
-  return { session: id, secret, timeoutMs, appliedSequence, attachment, answers };
+  const { session: id, secret, timeoutMs, appliedSequence, attachment, branches } = session;
+  const record = { session: id, secret, timeoutMs, appliedSequence, attachment, answers };
+  return branches.length === 0 ? record : { ...record, branches };
 }
 
 function decodeResult(response: IResponse | undefined): Result {

@@ -1,7 +1,8 @@
-import type { OwnerNodeOptions } from "@meridian/doors";
+import type { PlatformView } from "@meridian/doors";
 import type { GroupMember } from "@meridian/replica";
 import { addressFor } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
+import { globalCluster } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Log } from "../observability/log.ts";
@@ -14,35 +15,37 @@ export interface DoorWays {
 }
 
 /**
- * Routes a door to other clusters: the owner of its root, if remote, and the owners of subtrees.
- * Calls rotate through the members, so a reconnecting client gets past a failed one.
+ * The platform as a door sees it. Each call begins with another member of a cluster, which spreads
+ * the sessions.
  */
-export function waysOf(
+export function platformOf(
   root: string,
   { region, global, regions }: Pick<NodeConfig, "region" | "global" | "regions">,
   { member, channelTo }: DoorWays,
   log: Log,
-): Pick<OwnerNodeOptions, "owner" | "memberOf"> {
-  let calls = 0;
+): PlatformView {
+  const { cluster: own } = member.place;
+  const calls = new Map<string, number>();
   let isTold = false;
-  const memberOf = (cluster: string): Channel | undefined => {
-    const members = cluster === "global" ? global : (regions[cluster] ?? []);
+  const ownerOf = (path: string): string | undefined => {
+    // Until the zones are known, the node serves what it can.
+    return member.tree.cluster === "" ? own : member.tree.ownership(path).cluster;
+  };
+  const membersOf = (cluster: string): readonly Channel[] => {
+    const members = cluster === globalCluster ? global : (regions[cluster] ?? []);
     const serving = members.filter(({ role }) => role !== "witness");
-    const next = serving[calls % Math.max(1, serving.length)];
-    calls += 1;
-    return next && channelTo(addressFor(next, region));
+    const first = (calls.get(cluster) ?? 0) % Math.max(1, serving.length);
+    calls.set(cluster, first + 1);
+    const ordered = [...serving.slice(first), ...serving.slice(0, first)];
+    const channels = ordered.map((next) => channelTo(addressFor(next, region)));
+    if (channels[0] !== undefined && !isTold && cluster === ownerOf(root)) {
+      isTold = true;
+      void tellCost(channels[0], { root, cluster }, log);
+    }
+    return channels;
   };
-  const owner = (): Channel | undefined => {
-    const { tree, place } = member;
-    const { cluster } = tree.ownership(root);
-    // Serve locally if zones are not known yet, or if this cluster or every region owns the root.
-    if (tree.cluster === "" || cluster === undefined || cluster === place.cluster) return undefined;
-    const channel = memberOf(cluster);
-    if (channel !== undefined && !isTold) void tellCost(channel, { root, cluster }, log);
-    isTold ||= channel !== undefined;
-    return channel;
-  };
-  return { owner, memberOf };
+  const clusters = [...new Set([own, globalCluster, ...Object.keys(regions)])];
+  return { cluster: own, region, clusters, ownerOf, membersOf };
 }
 
 /** Warns that another cluster owns a door's root, and logs the round-trip time to it. */

@@ -7,7 +7,7 @@ import type { Encodable, IDoorClient, IDoorStatus } from "@meridian/wire";
 
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
 import type { Log } from "../observability/log.ts";
-import { type DoorWays, waysOf } from "./door-owner.ts";
+import { type DoorWays, platformOf } from "./door-owner.ts";
 import type { SaslUsers } from "./sasl-users.ts";
 
 /** What the doors of a node lead to. */
@@ -46,20 +46,12 @@ export class Doors {
     const { coordination } = services;
     if (Object.keys(doors).length === 0) return;
     // Most nodes have no doors, and need no memory for them.
-    const { EtcdDoor, OwnerNode, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
+    const { EtcdDoor, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
     if (doors.zookeeper !== undefined && coordination !== undefined) {
       const place = placeOf(doors.zookeeper, region);
-      const own = new OwnNode(coordination, region);
-      const node =
-        member === undefined
-          ? own
-          : new OwnerNode({
-              own,
-              region,
-              ...waysOf(place.root, config, { member, channelTo }, log),
-            });
       const door = await ZookeeperDoor.open({
-        node,
+        node: new OwnNode(coordination, region),
+        platform: member && platformOf(place.root, config, { member, channelTo }, log),
         ...place,
         accounts: await this.#accounts(),
         status: () => stateOf(services),

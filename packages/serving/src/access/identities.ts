@@ -1,6 +1,5 @@
 import type { Caller } from "@meridian/transport";
 import { isSuper } from "@meridian/tree";
-import type { IHello } from "@meridian/wire";
 
 const anonymous: readonly string[] = [];
 const platform: readonly string[] = ["super:node"];
@@ -20,12 +19,9 @@ export function isUnguarded({ identities = anonymous, isEncrypted }: Partial<Cal
 }
 
 /**
- * The identities that count on a session stream. A node that opens it for a client of another
- * system has no more rights there than that client.
+ * Whether a caller may open a session stream for a client of another system, and say who that is.
+ * It has no more rights there than that client.
  */
-export function identitiesFor(
-  identities: readonly string[],
-  { visitor }: Pick<IHello, "visitor">,
-): readonly string[] {
-  return visitor !== undefined && isSuper(identities) ? visitor.identities : identities;
+export function mayBringVisitors(caller: Partial<Caller>): boolean {
+  return isSuper(caller.identities ?? anonymous) || (!caller.door && isUnguarded(caller));
 }

@@ -96,7 +96,7 @@ export function encodeChange(change: Change): Encodable<IChange> {
  */
 export function decodeChange(change: IChange): Change {
   const { path, stat, stamp, ttlMs, merged, access } = change;
-  const data = dataOf(change);
+  const data = change.isNull ? dataOf(change) : change.data;
   const mode = modeOf(change.mode);
   const kind = kindOf(change.kind);
   if (stat === undefined || mode === undefined || kind === undefined) {

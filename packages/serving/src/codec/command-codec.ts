@@ -236,7 +236,8 @@ function provisionalMultiOf({ operations }: IMulti): Operation | undefined {
 }
 
 function setOf(set: ISetData): Extract<NodeOperation, { kind: "set" }> {
-  return { kind: "set", path: set.path, data: dataOf(set), version: set.version };
+  const { path, data, isNull, version } = set;
+  return { kind: "set", path, data: isNull ? dataOf(set) : data, version };
 }
 
 function createOf(create: ICreate): Extract<NodeOperation, { kind: "create" }> | undefined {

@@ -22,14 +22,18 @@ export const meridianProtocol: Protocol<IRequest, Encodable<IResponse>> = {
   operationOf,
   costOf(request) {
     if (request.ping !== undefined || request.unwatch !== undefined) return undefined;
+    if (request.multiRead !== undefined) {
+      return { operations: request.multiRead.parts.length, bytes: 0 };
+    }
     const parts = request.multi?.operations ?? [request];
     let bytes = 0;
     for (const { create, set } of parts) bytes += (create ?? set)?.data.byteLength ?? 0;
     return { operations: parts.length, bytes };
   },
-  bytesOf({ node, children }) {
+  bytesOf({ node, children, reads }) {
     let bytes = node?.data?.byteLength ?? 0;
     for (const child of children?.children ?? []) bytes += child.data?.byteLength ?? 0;
+    for (const part of reads?.parts ?? []) bytes += part.node?.data?.byteLength ?? 0;
     return bytes;
   },
   errorOf: ({ error }) => error?.code,
@@ -46,7 +50,7 @@ export const meridianProtocol: Protocol<IRequest, Encodable<IResponse>> = {
 };
 
 function operationOf(request: IRequest): OperationName {
-  if (request.get !== undefined) return "get";
+  if (request.get !== undefined || request.multiRead !== undefined) return "get";
   if (request.set !== undefined) return "set";
   if (request.create !== undefined) return "create";
   if (request.delete !== undefined) return "delete";

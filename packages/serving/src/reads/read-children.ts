@@ -1,12 +1,58 @@
-import { joinPath, type Tree } from "@meridian/tree";
+import { joinPath, type Stat, type Tree } from "@meridian/tree";
 import type { Encodable, IChildren, INode, IResponse } from "@meridian/wire";
 import { hiddenBy, mayHide, type Reader } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal } from "../refusal.ts";
+import type { LaterParts } from "./respond.ts";
 
 /** Maximum number of names in a page of children, and about how many bytes of data. */
 const childrenMax = 10_000;
 const childrenBytesMax = 2 * 1024 * 1024;
+
+/** Approximate size of one part of a whole list, and of all parts. */
+const partBytes = 32 * 1024;
+const wholeBytesMax = 64 * 1024 * 1024;
+
+/** The answer to `isWhole` in parts, all of the state at the time of the call. */
+export function readWholeChildren(tree: Tree, reader: Reader, path: string): LaterParts {
+  const stat = tree.stat(path);
+  if (stat === undefined) return [noNode(path)].values();
+  return partsOf(visibleNames(tree, reader, path), stat);
+}
+
+/** The names of a node's children as they are now, without those that access rules hide. */
+export function visibleNames(tree: Tree, { identities }: Reader, path: string): Iterable<string> {
+  const [names, { rules }] = [tree.childNames(path), tree];
+  if (rules === undefined || rules.permits(identities, "read", path)) return names;
+  return {
+    *[Symbol.iterator]() {
+      for (const name of names) {
+        if (rules.reaches(identities, "read", joinPath(path, name))) yield name;
+      }
+    },
+  };
+}
+
+function* partsOf(all: Iterable<string>, stat: Stat): LaterParts {
+  let names: string[] = [];
+  let [bytes, sentBytes, numChildren] = [0, 0, 0];
+  for (const name of all) {
+    if (bytes >= partBytes) {
+      yield { children: { names, more: true } };
+      [names, bytes, sentBytes] = [[], 0, sentBytes + bytes];
+    }
+    if (sentBytes > wholeBytesMax) {
+      const message = `the names of the children have more than ${wholeBytesMax} bytes`;
+      yield { error: encodeRefusal({ code: "TOO_LARGE", message }) };
+      return undefined;
+    }
+    names.push(name);
+    bytes += 4 + name.length;
+    numChildren += 1;
+  }
+  yield { children: { names, stat: encodeStat({ ...stat, numChildren }) } };
+  return undefined;
+}
 
 /**
  * A page of a node's children. A child that access rules hide is left out, unless it leads to a

@@ -1,31 +1,16 @@
-import {
-  globalCluster,
-  isNullDataMark,
-  nullData,
-  refuseByRules,
-  type Stat,
-  type Tree,
-  validatePath,
-  zonesPath,
-} from "@meridian/tree";
-import {
-  Consistency,
-  type Encodable,
-  type IPosition,
-  type IRequest,
-  type IResponse,
-} from "@meridian/wire";
+import { globalCluster, refuseByRules, type Tree, validatePath, zonesPath } from "@meridian/tree";
+import { Consistency, type IPosition, type IRequest } from "@meridian/wire";
 import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
-import { encodeStat } from "../codec/change-codec.ts";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { Proof } from "../staleness/freshness.ts";
-import { listLosses, siblingsOf, stateOf } from "./concurrent-values.ts";
+import { listLosses } from "./concurrent-values.ts";
 import { listReceipts } from "./receipts.ts";
-import { noNode, readChildren } from "./read-children.ts";
+import { readWholeChildren } from "./read-children.ts";
+import { read, refuseMany } from "./read-result.ts";
 import { PositionWaiters, type WaitEnd } from "./position-waiters.ts";
 import type { PacedReads } from "./paced-reads.ts";
-import { aspectOf, readAround } from "./read-access.ts";
+import { aspectOf } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planRead, type ReadPlan } from "./read-plan.ts";
@@ -41,7 +26,7 @@ const stalenessMaxMs = 2 ** 32 - 1;
  */
 const doubtMs = 60_000;
 
-const nowhere: readonly IPosition[] = [];
+const none: readonly never[] = [];
 
 type Serve = Extract<ReadPlan, { kind: "serve" }>;
 
@@ -84,6 +69,8 @@ export class Reads {
     if ((request.losses ?? request.receipts ?? request.fitZones) !== undefined) {
       return this.#report(open);
     }
+    const tooMany = request.multiRead && refuseMany(request.multiRead);
+    if (tooMany !== undefined) return refuse(request, respond, tooMany);
     const path = pathOf(request);
     const fault = validatePath(path);
     if (fault !== undefined) {
@@ -184,7 +171,20 @@ export class Reads {
     });
   }
 
+  /** Several reads of one state follow the most demanding of their plans. */
   #plan(path: string, request: IRequest): ReadPlan {
+    let plan = this.#planPath(path, request);
+    for (const part of request.multiRead?.parts ?? none) {
+      if (plan.kind === "refuse") break;
+      if (validatePath(part.path) !== undefined) continue;
+      const next = this.#planPath(part.path, request);
+      const isLocal = !plan.barrier && plan.ageOf === this.#member.place.cluster;
+      if (next.kind === "refuse" || next.barrier || isLocal) plan = next;
+    }
+    return plan;
+  }
+
+  #planPath(path: string, request: IRequest): ReadPlan {
     const { place, tree } = this.#member;
     const ownership = tree.ownership(path);
     const plan = planRead(place, ownership, askedBy(request, ownership.cluster === undefined));
@@ -328,13 +328,14 @@ export class Reads {
     const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });
     if (hidden) return refuse(request, respond, hidden);
     // Field by field, because spreading would cost more than the rest of the read.
-    const answer = read(tree, reader, request);
-    const { error, node, exists, children, provisional, access, count, state } = answer;
-    respond({
+    const parts = request.children?.isWhole ? readWholeChildren(tree, reader, path) : undefined;
+    const answer = parts?.next().value ?? read(tree, reader, request);
+    const { error, node, exists, children, provisional, access, count, state, reads } = answer;
+    const response = {
       id: request.id,
       error,
       index: tree.appliedIndex,
-      positions: foreign || plan.eventual ? positionsOf(tree, plan) : nowhere,
+      positions: foreign || plan.eventual ? positionsOf(tree, plan) : none,
       consistency: plan.delivered,
       stalenessMs: Math.min(Math.ceil(ageMs), stalenessMaxMs),
       provisional,
@@ -345,7 +346,9 @@ export class Reads {
       children,
       access,
       count,
-    });
+      reads,
+    };
+    respond(response, children?.more === true ? parts : undefined);
   }
 
   /**
@@ -376,6 +379,9 @@ function askedBy({ sync, consistency }: IRequest, eventual: boolean): number {
 
 function pathOf(request: IRequest): string {
   const { get, exists, children, sync, getAccess, descendants, zoneDigest } = request;
+  if (request.multiRead !== undefined) {
+    return request.multiRead.parts.find(({ path }) => !validatePath(path))?.path ?? "/";
+  }
   const around = getAccess ?? descendants ?? zoneDigest;
   return (get ?? exists ?? children ?? sync ?? around)?.path ?? "";
 }
@@ -418,48 +424,4 @@ function positionsOf(tree: Tree, plan: Serve): readonly IPosition[] {
   if (plan.eventual) return [...tree.cursors().values()];
   const cursor = tree.cursors().get(plan.ageOf);
   return cursor === undefined ? [] : [cursor];
-}
-
-function read(tree: Tree, reader: Reader, request: IRequest): Encodable<IResponse> {
-  const read = request.get ?? request.exists;
-  const pending = read === undefined ? undefined : tree.provisionalNode(read.path);
-  if (pending !== undefined) return readProvisional(request, pending.node);
-  if (request.get !== undefined) {
-    const { path, withState } = request.get;
-    return withState ? { ...readNode(tree, path), ...stateOf(tree, path) } : readNode(tree, path);
-  }
-  if (request.exists !== undefined) {
-    const stat = tree.stat(request.exists.path);
-    return { exists: stat === undefined ? {} : { stat: encodeStat(stat) } };
-  }
-  if (request.children !== undefined) return readChildren(tree, reader, request.children);
-  const path = request.getAccess?.path ?? request.descendants?.path;
-  return path === undefined ? {} : (readAround(tree, reader, request, path) ?? noNode(path));
-}
-
-/** A node with its data, and what was written beside that at the same time. */
-function readNode(tree: Tree, path: string): Encodable<IResponse> {
-  const found = tree.get(path);
-  if (found === undefined) return noNode(path);
-  const { data, stat } = found;
-  const isMarked = data.byteLength === 0 && stat.version === 0 && hasNullMark(tree, path);
-  const node = { path, data, isNull: data === nullData || isMarked, stat: encodeStat(stat) };
-  const siblings = stat.origin === undefined ? [] : siblingsOf(tree, path);
-  return { node: siblings.length === 0 ? node : { ...node, siblings } };
-}
-
-function hasNullMark(tree: Tree, path: string): boolean {
-  return tree.accessOf(path)?.some(isNullDataMark) === true;
-}
-
-/** A node as provisional writes leave it. */
-function readProvisional(
-  { get, exists }: IRequest,
-  node: { readonly data: Uint8Array; readonly stat: Stat } | undefined,
-): Encodable<IResponse> {
-  const stat = node === undefined ? undefined : encodeStat(node.stat);
-  if (get === undefined) return { exists: stat === undefined ? {} : { stat }, provisional: true };
-  const { path } = get;
-  if (node === undefined || exists !== undefined) return { ...noNode(path), provisional: true };
-  return { node: { path, data: node.data, stat: encodeStat(node.stat) }, provisional: true };
 }

@@ -49,8 +49,9 @@ export class SessionHolders<Stream extends Holding> {
   /**
    * Gives a stream its session and ends the stream that held it before, at this node or another.
    * Returns false if a later stream of the same client holds the session; then this one ends.
+   * `onKnown` runs once the log has the stream.
    */
-  take(stream: Stream, known: Session): boolean {
+  take(stream: Stream, known: Session, onKnown?: () => void): boolean {
     const { session, attachment, isFirst } = stream;
     const older = this.get(session);
     invariant(known.id === session, "a stream takes the session that it named");
@@ -63,7 +64,8 @@ export class SessionHolders<Stream extends Holding> {
     const ticket = this.#options.drawTicket();
     this.#holders.set(session, { stream, ticket });
     older?.farewell(movedFrom(older, attachment));
-    if (!isFirst) this.#tell(stream, { kind: "attach-session", session, attachment, ticket });
+    if (isFirst) onKnown?.();
+    else this.#tell(stream, { kind: "attach-session", session, attachment, ticket }, onKnown);
     return true;
   }
 
@@ -84,13 +86,14 @@ export class SessionHolders<Stream extends Holding> {
   }
 
   /** Announces to all members that a stream now holds its session. */
-  #tell(stream: Stream, operation: Operation): void {
+  #tell(stream: Stream, operation: Operation, onKnown?: () => void): void {
     const { submit, noLeader } = this.#options;
     submit(operation, (outcome) => {
       if (this.get(stream.session) !== stream) return;
       if (outcome.kind !== "applied") return stream.farewell(noLeader());
       const { result } = outcome.applied;
       if (result.kind === "failed") stream.farewell(result);
+      else onKnown?.();
     });
   }
 }

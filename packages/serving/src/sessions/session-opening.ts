@@ -199,19 +199,24 @@ export class SessionOpening {
     return serving ? undefined : noLeader(this.#member);
   }
 
-  #welcome(stream: SessionStream, hello: IHello): void {
-    const session = this.#member.tree.session(hello.sessionId);
-    if (session !== undefined) {
-      if (!this.#holders.take(stream, session)) return;
-      this.#member.touch(session.id);
-    }
-    stream.welcome({
-      ...identityOf(this.#member),
-      zonesVersion: this.#member.tree.zones().version,
-      sessionId: hello.sessionId,
-      timeoutMs: session?.timeoutMs ?? 0,
-      appliedSequence: session?.appliedSequence ?? 0,
-    });
+  #welcome(stream: SessionStream, { sessionId, awaitsAttachment }: IHello): void {
+    const session = this.#member.tree.session(sessionId);
+    const welcome = (): void => {
+      const { tree } = this.#member;
+      stream.welcome({
+        ...identityOf(this.#member),
+        zonesVersion: tree.zones().version,
+        sessionId,
+        timeoutMs: session?.timeoutMs ?? 0,
+        appliedSequence: session?.appliedSequence ?? 0,
+        hasWholeReads: true,
+        ...(awaitsAttachment && { index: tree.appliedIndex, branches: tree.branchesOf(sessionId) }),
+      });
+    };
+    if (session === undefined) return welcome();
+    if (!this.#holders.take(stream, session, awaitsAttachment ? welcome : undefined)) return;
+    this.#member.touch(sessionId);
+    if (!awaitsAttachment) welcome();
   }
 
   #grant(timeoutMs: number): number {

@@ -276,7 +276,7 @@ export class SessionService implements StreamHost {
     const { rules, zonesInForce, isRestricted } = this.member.tree;
     this.#rules = rules;
     this.#residency = zonesInForce;
-    if (rules === undefined && !isRestricted) return;
+    if (rules === undefined && !isRestricted && this.member.place.tier !== "global") return;
     for (const stream of this.#streams) stream.revoke();
     for (const watcher of this.#watchers) watcher.revoke();
   }

@@ -6,6 +6,7 @@ import {
   type FlowOwner,
   type FrameHandler,
 } from "@meridian/transport";
+import { globalCluster } from "@meridian/tree";
 import {
   type Encodable,
   type IClientFrame,
@@ -18,7 +19,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import type { CallAudit } from "../access/call-audit.ts";
-import { identitiesFor } from "../access/identities.ts";
+import { mayBringVisitors } from "../access/identities.ts";
 import type { Clock } from "../clock.ts";
 import { invariant } from "../invariant.ts";
 import type { ServingNode } from "../serving-node.ts";
@@ -27,6 +28,7 @@ import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protoc
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import { PacedReads } from "../reads/paced-reads.ts";
 import { readEphemerals } from "../reads/read-access.ts";
+import type { LaterParts, Respond } from "../reads/respond.ts";
 import type { Reads } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { regionOf } from "../residency.ts";
@@ -182,6 +184,9 @@ export class SessionStream
     }
     if (this.#hello === undefined) this.#greet(frame.hello);
     if (this.#closed) return;
+    if (frame.visitor !== undefined && mayBringVisitors(this.#caller)) {
+      this.#principal = { ...this.#principal, identities: frame.visitor.identities };
+    }
     this.#input.add(frame, byteLength);
     if (this.#input.isOpen || this.#input.size <= openRequestsMax) return;
     this.farewell({ code: "OVERLOADED", message: "wait for the welcome", retryAfterMs: 100 });
@@ -194,7 +199,8 @@ export class SessionStream
     }
     this.#hello = hello;
     const { way, identities, address } = this.#principal;
-    const [own, region] = [identitiesFor(identities, hello), regionOf(this.#caller, hello.region)];
+    const visitor = mayBringVisitors(this.#caller) ? hello.visitor : undefined;
+    const [own, region] = [visitor?.identities ?? identities, regionOf(this.#caller, hello.region)];
     this.#principal = this.#host.pipeline.identify(way, own, address, region);
     const refused = this.#principal.account?.enter(this);
     if (refused === undefined) this.#host.open(this, hello);
@@ -283,7 +289,7 @@ export class SessionStream
   /** Ends the stream with a reason that the client can act on. */
   farewell(refusal: Refusal): void {
     if (this.#closed) return;
-    if (this.#mayAnswer) {
+    if (this.#mayAnswer && !this.#packer.hasLongAnswer) {
       // A slow reader resumes its watches from the last position that arrived.
       if (this.#isBlocked) this.#packer.dropReports();
       while (!this.#packer.isEmpty) this.#stream.sendEncoded(this.#packer.take());
@@ -386,7 +392,7 @@ export class SessionStream
     const { reports, reportBytes } = this.#packer;
     if (reports > reportsMax || reportBytes > this.#host.scheduler.backlogBytes)
       this.#watches.cut();
-    if (this.#packer.bytes > bufferedBytesMax) this.#reset();
+    if (this.#packer.unboundedBytes > bufferedBytesMax) this.#reset();
   }
 
   /** Ends the stream and drops what the client has not taken. */
@@ -412,10 +418,25 @@ export class SessionStream
     this.#open += 1;
     if (refusal !== undefined) return this.#refuse(call, refusal);
     if (isWrite(request)) return this.#writes.write(call);
-    if (request.ping !== undefined) return this.#settle(call, {});
+    if (request.ping !== undefined) {
+      if (!request.ping.withBranches) return this.#settle(call, {});
+      return this.#settle(call, { branches: this.#host.member.tree.branchesOf(this.session) });
+    }
+    if (request.addBranch !== undefined) return this.#addBranch(call, request.addBranch.cluster);
     const deadlineAtMs = reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
     if (this.#order.isSettled && !this.#paced.isHolding) this.#read(call, deadlineAtMs);
     else this.#readLater(call, deadlineAtMs);
+  }
+
+  #addBranch(call: MeridianCall, branch: string): void {
+    const { member, writes } = this.#host;
+    if (branch !== globalCluster && !member.tree.regions.includes(branch)) {
+      return this.#refuse(call, { code: "BAD_ARGUMENTS", message: "there is no such cluster" });
+    }
+    const { session, attachment } = this;
+    writes.submit({ kind: "attach-session", session, attachment, ticket: 0, branch }, (outcome) => {
+      this.#settle(call, writes.responseOf(outcome, call.request.id));
+    });
   }
 
   #refuse(call: MeridianCall, refusal: Refusal): void {
@@ -440,7 +461,7 @@ export class SessionStream
 
   /** Whether missed events have to leave first, or the client takes its answers slowly. */
   get #holdsReads(): boolean {
-    if (this.#watches.isCatchingUp) return true;
+    if (this.#watches.isCatchingUp || this.#packer.hasLongAnswer) return true;
     return this.#packer.bytes + this.#stream.bufferedBytes > pacedBytesMin;
   }
 
@@ -455,7 +476,7 @@ export class SessionStream
       return this.#settle(call, readEphemerals(member.tree, this, ephemerals));
     }
     if (watch === undefined) {
-      const respond = (response: Encodable<IResponse>): void => this.#settle(call, response);
+      const respond: Respond = (response, rest) => this.#answerRead(call, response, rest);
       return reads.execute(call.request, call.caller, deadlineAtMs, respond, this.#ready);
     }
     const refused = this.#watches.refuse(watch) ?? call.caller.account?.refuseWatch();
@@ -469,6 +490,16 @@ export class SessionStream
     });
   }
 
+  /** The watch of a read begins in the state that the answer shows. */
+  #answerRead(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void {
+    const { id, thenWatch } = call.request;
+    if (thenWatch !== undefined && response.error === undefined && !this.#closed) {
+      const refusal = call.caller.account?.refuseWatch() ?? this.#watches.openNow(id, thenWatch);
+      if (refusal !== undefined) return this.#refuse(call, refusal);
+    }
+    this.#settle(call, response, rest);
+  }
+
   #openWatch(call: MeridianCall, watch: IWatch): void {
     const { member, scheduler, reads } = this.#host;
     const { id } = call.request;
@@ -479,14 +510,14 @@ export class SessionStream
     reads.doubt(watch.path, watch.from, () => this.#watches.fork(id, watch.path));
   }
 
-  #settle(call: MeridianCall, response: Encodable<IResponse>): void {
+  #settle(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void {
     this.#open -= 1;
     invariant(this.#open >= 0, "a request has one response");
     this.#traced?.delete(call);
     call.end(response);
     if (this.#closed) return;
     const { id } = call.request;
-    this.#packer.respond(response.id === id ? response : { ...response, id });
+    this.#packer.respond(response.id === id ? response : { ...response, id }, rest);
     this.#flushSoon();
   }
 }

@@ -1,5 +1,6 @@
 import type { Encodable, IChildrenResult, IResponse, IServerFrame, IWelcome } from "@meridian/wire";
 import { invariant } from "../invariant.ts";
+import type { LaterParts } from "../reads/respond.ts";
 import { AddressedReport, encodeServerFrame, type Utterance } from "./server-frame.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
 
@@ -21,18 +22,31 @@ export class FramePacker {
   #bytes = 0;
   #reports = 0;
   #reportBytes = 0;
+  #lastBytes = 0;
+  /** The later parts of waiting answers. Each takes the place of the one before it. */
+  #rests: Map<Utterance, LaterParts> | undefined;
 
   /** Approximate size of all waiting items. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Number of waiting reports. */
+  /** The same without the last reports of watches, which their limit bounds. */
+  get unboundedBytes(): number {
+    return this.#bytes - this.#lastBytes;
+  }
+
+  /** Whether an answer with further parts waits. */
+  get hasLongAnswer(): boolean {
+    return this.#rests !== undefined;
+  }
+
+  /** Number of waiting reports that are not the last of their watch. */
   get reports(): number {
     return this.#reports;
   }
 
-  /** Approximate size of the waiting reports. */
+  /** Approximate size of these reports. */
   get reportBytes(): number {
     return this.#reportBytes;
   }
@@ -45,12 +59,15 @@ export class FramePacker {
     this.#welcome = welcome;
   }
 
-  respond(response: Encodable<IResponse>): void {
+  respond(response: Encodable<IResponse>, rest?: LaterParts): void {
+    if (rest !== undefined) (this.#rests ??= new Map()).set(response, rest);
     this.#add(response, responseBytes(response));
   }
 
-  report(watch: number, report: WatchReport): void {
-    this.#add(new AddressedReport(watch, report), report.bytes);
+  /** `isLast`: see `AddressedReport`. */
+  report(watch: number, report: WatchReport, isLast: boolean = false): void {
+    this.#add(new AddressedReport(watch, report, isLast), report.bytes);
+    if (isLast) return void (this.#lastBytes += report.bytes);
     this.#reports += 1;
     this.#reportBytes += report.bytes;
   }
@@ -101,6 +118,7 @@ export class FramePacker {
   /** Forgets everything that was collected. */
   clear(): void {
     this.#welcome = undefined;
+    this.#rests = undefined;
     this.#clearSaid();
   }
 
@@ -120,19 +138,38 @@ export class FramePacker {
   #takeFrame(bytesMax: number): Buffer {
     const welcome = this.#welcome;
     this.#welcome = undefined;
-    if (this.#bytes <= bytesMax) {
+    if (this.#bytes <= bytesMax && this.#rests === undefined) {
       const said = this.#said;
       this.#clearSaid();
       return encodeServerFrame(welcome, said);
     }
     let [end, bytes] = [0, 0];
-    while (end < this.#sizes.length) {
+    for (const one of this.#said) {
       const next = this.#sizes[end] ?? 0;
       if (bytes + next > bytesMax && end > 0) break;
       bytes += next;
       end += 1;
+      if (this.#rests?.has(one) === true) break;
     }
-    return encodeServerFrame(welcome, this.#remove(end, bytes));
+    const said = this.#remove(end, bytes);
+    this.#goOnAfter(said.at(-1));
+    return encodeServerFrame(welcome, said);
+  }
+
+  /** If an answer has a further part, puts that before everything else. */
+  #goOnAfter(last: Utterance | undefined): void {
+    const rests = this.#rests;
+    const rest = last && rests?.get(last);
+    if (rests === undefined || rest === undefined || last === undefined) return;
+    invariant(!(last instanceof AddressedReport), "only answers have further parts");
+    rests.delete(last);
+    const next = { ...last, children: undefined, ...rest.next().value };
+    if (next.children?.more === true) rests.set(next, rest);
+    else if (rests.size === 0) this.#rests = undefined;
+    const bytes = responseBytes(next);
+    this.#said.unshift(next);
+    this.#sizes.unshift(bytes);
+    this.#bytes += bytes;
   }
 
   /** Removes the oldest `count` items, whose sizes add up to `bytes`. */
@@ -142,8 +179,11 @@ export class FramePacker {
     this.#bytes -= bytes;
     for (const one of said) {
       if (!(one instanceof AddressedReport)) continue;
-      this.#reports -= 1;
-      this.#reportBytes -= one.report.bytes;
+      if (one.isLast) this.#lastBytes -= one.report.bytes;
+      else {
+        this.#reports -= 1;
+        this.#reportBytes -= one.report.bytes;
+      }
     }
     invariant(this.#reports <= this.#said.length, "every counted report waits in the packer");
     invariant(this.#said.length > 0 || this.#bytes === 0, "an empty packer counts no bytes");
@@ -156,22 +196,25 @@ export class FramePacker {
     this.#bytes = 0;
     this.#reports = 0;
     this.#reportBytes = 0;
+    this.#lastBytes = 0;
   }
 }
 
 /** Approximate size of a Stat with the numbers and lengths around it. */
 const baseBytes = 160;
 
-function responseBytes({ node, children, multi, error }: Encodable<IResponse>): number {
+function responseBytes({ node, children, multi, reads, error }: Encodable<IResponse>): number {
   let bytes = baseBytes + (error?.message?.length ?? 0);
   if (node !== undefined) bytes += nodeBytes(node);
   if (children !== undefined) bytes += childrenBytes(children);
   for (const part of multi?.parts ?? []) bytes += baseBytes + nodeBytes(part.node ?? {});
+  for (const part of reads?.parts ?? []) bytes += responseBytes(part);
   return bytes;
 }
 
-function childrenBytes({ children = [] }: Encodable<IChildrenResult>): number {
+function childrenBytes({ children = [], names = [] }: Encodable<IChildrenResult>): number {
   let bytes = baseBytes;
+  for (const name of names) bytes += 4 + name.length;
   for (const child of children) bytes += nodeBytes(child);
   return bytes;
 }

@@ -6,8 +6,11 @@ export class AddressedReport {
   /** Id of the request that opened the watch. */
   readonly watch: number;
   readonly report: WatchReport;
+  /** The report is small and takes the place of its watch, so the limit of watches bounds it. */
+  readonly isLast: boolean;
 
-  constructor(watch: number, report: WatchReport) {
+  constructor(watch: number, report: WatchReport, isLast: boolean = false) {
+    this.isLast = isLast;
     this.watch = watch;
     this.report = report;
   }

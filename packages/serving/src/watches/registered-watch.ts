@@ -28,6 +28,8 @@ export interface RegisteredWatch extends WatchSubject {
   readonly sink: WatchSink;
   /** What it does at hidden nodes: one of `HiddenNodes`. */
   readonly hidden: number;
+  /** See the field of the request. */
+  readonly isUnresumable: boolean;
   /**
    * Filters what a resumed watch has already seen elsewhere, until this node has caught up with its
    * watcher. Undefined if every event is new to it.

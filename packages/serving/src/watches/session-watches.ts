@@ -2,15 +2,17 @@ import { type Position, validatePath } from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
 import type { AuditedCaller, CallAudit } from "../access/call-audit.ts";
 import type { Reader } from "../access/visibility.ts";
+import { type Clock, inTurn } from "../clock.ts";
 import type { FramePacker } from "../streams/frame-packer.ts";
 import type { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { type ServingNode, positionOf } from "../serving-node.ts";
 import type { Refusal } from "../refusal.ts";
 import { refuseElsewhere } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
+import { refuseUnheard } from "./unheard-watch.ts";
 import { WatchAccess } from "./watch-access.ts";
 import { isKnownKind, isOnce } from "./watch-events.ts";
-import { type WatchRegistry, watchesPerStreamMax } from "./watch-registry.ts";
+import { type WatchRegistry, watchesPerStreamMax, watchOf } from "./watch-registry.ts";
 import { lost, type WatchResume } from "./watch-resume.ts";
 import { WatchReport } from "./watch-report.ts";
 
@@ -20,7 +22,11 @@ export interface WatchSource {
   readonly member: ServingNode;
   readonly scheduler: StreamScheduler;
   readonly audit: CallAudit | undefined;
+  readonly clock: Clock;
 }
+
+/** Watches that are checked or removed in one step, and told of progress in one round. */
+const stepWatches = 10_000;
 
 /** The watches of one session stream. At most one of them is catching up at a time. */
 export class SessionWatches implements WatchSink {
@@ -30,6 +36,11 @@ export class SessionWatches implements WatchSink {
   readonly #onReport: () => void;
   readonly #watches = new Map<number, RegisteredWatch>();
   #catchUp: WatchResume | undefined;
+  /** Where the next round of progress goes on. */
+  #untold: Iterator<RegisteredWatch, undefined> | undefined;
+  /** Watches that are still to be checked against new access rules or zones. */
+  #unchecked: Iterator<RegisteredWatch, undefined> | undefined;
+  #isCleared = false;
 
   /** `onReport` runs when a report was given to the packer. */
   constructor(
@@ -56,10 +67,13 @@ export class SessionWatches implements WatchSink {
   }
 
   /** The reason why a watch can never be opened; undefined if it may be. */
-  refuse({ path, kind }: IWatch): Refusal | undefined {
+  refuse(watch: IWatch): Refusal | undefined {
+    const { path, kind } = watch;
     const fault = validatePath(path);
     if (fault !== undefined) return { code: "BAD_PATH", message: fault };
-    if (isKnownKind(kind)) return refuseElsewhere(this.#source.member, path);
+    if (isKnownKind(kind)) {
+      return refuseElsewhere(this.#source.member, path) ?? this.#refuseUnheard(watch);
+    }
     return { code: "UNSUPPORTED", message: `this version knows no watches of kind ${kind}` };
   }
 
@@ -73,6 +87,20 @@ export class SessionWatches implements WatchSink {
     this.#watches.set(id, outcome.watch);
     this.#catchUp = outcome.catchUp;
     return undefined;
+  }
+
+  /** Opens a watch in the present state of the tree. It hears no positions first. */
+  openNow(id: number, request: IWatch): Refusal | undefined {
+    const refusal = this.refuse(request) ?? this.access.refuse(request) ?? this.#refuseOneMore(id);
+    if (refusal !== undefined) return refusal;
+    const watch = watchOf(id, request, this);
+    this.#watches.set(id, watch);
+    this.#source.watches.begin(watch);
+    return undefined;
+  }
+
+  #refuseUnheard(watch: Omit<IWatch, "from">): Refusal | undefined {
+    return watch.isUnresumable ? refuseUnheard(this.#source.member, watch) : undefined;
   }
 
   #refuseOneMore(id: number): Refusal | undefined {
@@ -98,14 +126,21 @@ export class SessionWatches implements WatchSink {
   }
 
   deliver(watch: RegisteredWatch, report: WatchReport): void {
-    if (report.hasEvents && isOnce(watch.kind)) this.#watches.delete(watch.id);
-    this.#tell(watch.id, report);
+    if (this.#isCleared) return;
+    const refusal = this.#unchecked && this.#refuseNow(watch);
+    if (refusal !== undefined && !this.isLate(watch.id)) return this.fail(watch, refusal);
+    const isLast = report.hasEvents && isOnce(watch.kind);
+    if (isLast) this.#watches.delete(watch.id);
+    this.#tell(watch.id, report, isLast && !watch.withData);
   }
 
-  /** Tells all live watches how far their node is. */
+  /** Tells live watches how far their node is. Very many of them take turns. */
   progress(report: WatchReport): void {
-    const late = this.#catchUp?.watch.id;
-    for (const id of this.#watches.keys()) if (id !== late) this.#tell(id, report);
+    const untold = this.#untold ?? this.#watches.values();
+    const hasMore = step(untold, ({ id, isUnresumable }) => {
+      if (!isUnresumable && !this.isLate(id)) this.#tell(id, report);
+    });
+    this.#untold = hasMore ? untold : undefined;
   }
 
   /** Whether a watch is the one that is catching up. */
@@ -140,12 +175,27 @@ export class SessionWatches implements WatchSink {
     if (watch?.path === path) this.fail(watch, lost(path, "forked"));
   }
 
-  /** Ends the watches that the caller may not have any more. */
+  /**
+   * Ends the watches that the caller may not have any more, some at a time. Until its turn, a watch
+   * is checked when it has a report.
+   */
   revoke(): void {
-    for (const watch of this.#watches.values()) {
-      const refusal = this.access.revoke(watch);
-      if (refusal !== undefined) this.fail(watch, refusal);
-    }
+    const unchecked = this.#watches.values();
+    this.#unchecked = unchecked;
+    const goOn = (): void => {
+      if (this.#unchecked !== unchecked) return;
+      const hasMore = step(unchecked, (watch) => {
+        const refusal = this.#refuseNow(watch);
+        if (refusal !== undefined) this.fail(watch, refusal);
+      });
+      if (hasMore) inTurn(this.#source.clock, goOn);
+      else this.#unchecked = undefined;
+    };
+    goOn();
+  }
+
+  #refuseNow(watch: RegisteredWatch): Refusal | undefined {
+    return this.access.revoke(watch) ?? this.#refuseUnheard(watch);
   }
 
   fail({ id }: RegisteredWatch, refusal: Refusal): void {
@@ -153,15 +203,32 @@ export class SessionWatches implements WatchSink {
     this.#tell(id, WatchReport.ofEnd(refusal, []));
   }
 
-  /** Ends all watches. */
+  /** Ends all watches for good. They leave the registry some at a time. */
   clear(): void {
-    for (const id of this.#watches.keys()) this.end(id);
+    this.#isCleared = true;
+    this.#unchecked = undefined;
+    const ids = this.#watches.keys();
+    const goOn = (): void => {
+      if (step(ids, (id) => this.end(id))) inTurn(this.#source.clock, goOn);
+    };
+    goOn();
   }
 
-  #tell(id: number, report: WatchReport): void {
-    this.#packer.report(id, report);
+  #tell(id: number, report: WatchReport, isLast: boolean = false): void {
+    if (this.#isCleared) return;
+    this.#packer.report(id, report, isLast);
     this.#onReport();
   }
+}
+
+/** Visits the next items, and returns whether there may be more. */
+function step<T>(items: Iterator<T, undefined>, visit: (item: T) => void): boolean {
+  for (let count = 0; count < stepWatches; count += 1) {
+    const { done, value } = items.next();
+    if (done === true) return false;
+    visit(value);
+  }
+  return true;
 }
 
 /** The refusal for a client that does not take its events. */

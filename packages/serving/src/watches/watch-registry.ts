@@ -7,7 +7,7 @@ import { isOnce, isRecursive, type WatchSubject } from "./watch-events.ts";
 import { lost, WatchResume } from "./watch-resume.ts";
 
 /** Maximum number of watches of one stream. */
-export const watchesPerStreamMax = 10_000;
+export const watchesPerStreamMax = 1_000_000;
 
 /** The result of opening a watch: one that starts with `WatchResume.run`, or a refusal. */
 export type Registration =
@@ -42,12 +42,11 @@ export class WatchRegistry {
    * The watch gets no events until `run` of the returned `catchUp` is called.
    */
   open(id: number, request: IWatch, tree: Tree, own: Position, sink: WatchSink): Registration {
-    const { path, kind, withData, hidden } = request;
-    const watch = { id, path, kind, withData, hidden, sink, seen: undefined, place: 0 };
+    const watch = watchOf(id, request, sink);
     const begin = (): void => this.begin(watch);
     const resumed = WatchResume.from(request.from, watch, tree, own, begin);
     return typeof resumed === "string"
-      ? { ok: false, refusal: lost(path, resumed) }
+      ? { ok: false, refusal: lost(watch.path, resumed) }
       : { ok: true, watch, catchUp: resumed };
   }
 
@@ -130,6 +129,12 @@ export class WatchRegistry {
     }
     return concerned;
   }
+}
+
+/** A watch that is not live yet. */
+export function watchOf(id: number, request: IWatch, sink: WatchSink): RegisteredWatch {
+  const { path, kind, withData, hidden, isUnresumable } = request;
+  return { id, path, kind, withData, hidden, isUnresumable, sink, seen: undefined, place: 0 };
 }
 
 function isSame(one: WatchSubject, other: WatchSubject): boolean {

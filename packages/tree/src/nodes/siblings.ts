@@ -73,6 +73,11 @@ export class Siblings<N extends { readonly path: string }> {
     return true;
   }
 
+  /** The nodes as they are now, in groups. That takes a few milliseconds for a million. */
+  copy(): readonly (readonly N[])[] {
+    return this.#chunks.map((chunk) => chunk.slice());
+  }
+
   /** Place of the last chunk that begins at or before a path, or 0 if there is none. */
   #chunkOf(path: string): number {
     let low = 0;

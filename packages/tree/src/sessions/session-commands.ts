@@ -34,9 +34,10 @@ export function openSession(state: State, index: number, operation: OpenSession)
 
 /** Hands a session to another stream, unless its client has begun a later stream since. */
 export function attachSession(state: State, index: number, operation: AttachSession): Applied {
-  const { session, attachment, ticket } = operation;
+  const { session, attachment, ticket, branch = "" } = operation;
   if (state.sessions.get(session) === undefined) return endedBefore(session, index);
   if (!state.sessions.attach(session, attachment)) return movedOn(session, index);
+  if (branch !== "") state.sessions.addBranch(session, branch);
   return { ...unchanged(index), attached: { session, attachment, ticket } };
 }
 

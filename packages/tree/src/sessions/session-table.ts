@@ -27,6 +27,8 @@ export interface Session {
   readonly appliedSequence: number;
   /** Highest attachment so far, or 0 if the client does not count attachments. */
   readonly attachment: number;
+  /** Other clusters at which a session with the same id may own ephemeral nodes. */
+  readonly branches: readonly string[];
   /** Paths of the session's ephemeral nodes at the time of the call. */
   readonly ephemerals: ReadonlySet<string>;
 }
@@ -39,6 +41,8 @@ export interface SessionRecord {
   readonly appliedSequence: number;
   readonly attachment: number;
   readonly answers: readonly NumberedAnswer[];
+  /** Absent: none. */
+  readonly branches?: readonly string[];
 }
 
 /** An answer with the number of its write in the session. */
@@ -53,6 +57,8 @@ const answerBytesMax = 4 * 1024 * 1024;
 /** While the answers of all sessions exceed the first bound, each session keeps only the second. */
 const allAnswersBytesMax = 256 * 1024 * 1024;
 const crowdedBytesMax = 64 * 1024;
+
+const noBranches: readonly string[] = [];
 
 /** Finds the paths of a session's ephemeral nodes. */
 type FindEphemerals = (session: number) => ReadonlySet<string>;
@@ -134,6 +140,14 @@ export class SessionTable {
     return true;
   }
 
+  /** Records that a session has a branch at another cluster. */
+  addBranch(id: number, cluster: string): void {
+    const entry = this.#sessions.get(id);
+    if (entry === undefined || entry.branches.includes(cluster)) return;
+    this.#change(entry);
+    entry.branches = [...entry.branches, cluster];
+  }
+
   /**
    * The earlier answer to a repeated write. Undefined if the write is new, `forgotten` if its
    * answer is no longer kept.
@@ -170,9 +184,10 @@ export class SessionTable {
   /** All sessions as records. They share the answers, which never change. */
   records(): SessionRecord[] {
     return [...this.#sessions.values()].map((entry) => {
-      const { id: session, secret, timeoutMs, appliedSequence, attachment } = entry;
+      const { id: session, secret, timeoutMs, appliedSequence, attachment, branches } = entry;
       const answers = entry.answers();
-      return { session, secret, timeoutMs, appliedSequence, attachment, answers };
+      const record = { session, secret, timeoutMs, appliedSequence, attachment, answers };
+      return branches.length === 0 ? record : { ...record, branches };
     });
   }
 
@@ -182,6 +197,7 @@ export class SessionTable {
     for (const answer of record.answers) entry.add(answer);
     entry.appliedSequence = record.appliedSequence;
     entry.attachment = record.attachment;
+    entry.branches = record.branches ?? noBranches;
     this.#add(entry);
   }
 
@@ -224,6 +240,7 @@ class Entry implements Session {
   readonly timeoutMs: number;
   appliedSequence = 0;
   attachment = 0;
+  branches: readonly string[] = noBranches;
   /** Whether the entry is missing from the table's sum. */
   isUnhashed = false;
   /** Answers in ascending order of their numbers, from `#first` on. */
@@ -304,6 +321,7 @@ class Entry implements Session {
     hashNumber(hash, this.appliedSequence);
     hashNumber(hash, this.#digestOfAnswers());
     hashNumber(hash, this.attachment);
+    for (const cluster of this.branches) hashText(hash, cluster);
     finishHash(hash);
     return hash;
   }

@@ -56,3 +56,25 @@ export function departedSessions({
   }
   return departed;
 }
+
+/** The other clusters of a session. */
+export interface Branches {
+  /** Those that were noted, or that own ephemeral nodes of the session since a move. */
+  readonly clusters: readonly string[];
+  /** Those to which such nodes are moving. */
+  readonly coming: readonly string[];
+}
+
+/** Where a session has ephemeral nodes beside this cluster. */
+export function branchesOf({ cluster, nodes, sessions, zones }: SessionHome, id: number): Branches {
+  const [clusters, coming] = [new Set(sessions.get(id)?.branches), new Set<string>()];
+  if (zones.hasMoved || zones.isMoving) {
+    nodes.ownedBy(id).visit(undefined, ({ path }) => {
+      const { cluster: home = cluster, zone } = zones.ownership(path);
+      if (home !== cluster) clusters.add(home);
+      else if (zone.moving !== undefined) coming.add(zone.moving.to);
+      return true;
+    });
+  }
+  return { clusters: [...clusters], coming: [...coming] };
+}

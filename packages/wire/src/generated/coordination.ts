@@ -122,6 +122,8 @@ export interface IClientFrame {
   readonly acknowledged: number;
   /** Ends the session through the log: ephemeral nodes go, the stream is closed by the server. */
   readonly goodbye: boolean;
+  /** The visitor has proved more of itself than the hello says. Heeded from nodes only. */
+  readonly visitor: IVisitor | undefined;
 }
 /** Codec of ClientFrame. */
 export const ClientFrame: Codec<IClientFrame> = codec(
@@ -148,6 +150,11 @@ export function writeClientFrame(m: Encodable<IClientFrame>, w: Writer): void {
   if (m.goodbye !== undefined && m.goodbye !== false) {
     w.uint32(32).bool(m.goodbye);
   }
+  if (m.visitor !== undefined) {
+    w.uint32(42).fork();
+    writeVisitor(m.visitor, w);
+    w.ldelim();
+  }
 }
 
 export function readClientFrame(r: Reader): IClientFrame {
@@ -155,6 +162,7 @@ export function readClientFrame(r: Reader): IClientFrame {
   const requestsValue: IRequest[] = [];
   let acknowledgedValue = 0;
   let goodbyeValue = false;
+  let visitorValue: IVisitor | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -170,6 +178,9 @@ export function readClientFrame(r: Reader): IClientFrame {
       case 32:
         goodbyeValue = r.uint32() !== 0;
         break;
+      case 42:
+        visitorValue = readNested(r, readVisitor);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -179,6 +190,7 @@ export function readClientFrame(r: Reader): IClientFrame {
     requests: requestsValue,
     acknowledged: acknowledgedValue,
     goodbye: goodbyeValue,
+    visitor: visitorValue,
   };
 }
 
@@ -205,6 +217,8 @@ export interface IHello {
    * not by what the node has. Heeded from nodes only.
    */
   readonly visitor: IVisitor | undefined;
+  /** The welcome waits until the log has this stream, so that every write of an earlier one is applied or void. */
+  readonly awaitsAttachment: boolean;
 }
 /** Codec of Hello. */
 export const Hello: Codec<IHello> = codec("Hello", writeHello, readHello);
@@ -233,6 +247,9 @@ export function writeHello(m: Encodable<IHello>, w: Writer): void {
     writeVisitor(m.visitor, w);
     w.ldelim();
   }
+  if (m.awaitsAttachment !== undefined && m.awaitsAttachment !== false) {
+    w.uint32(64).bool(m.awaitsAttachment);
+  }
 }
 
 export function readHello(r: Reader): IHello {
@@ -243,6 +260,7 @@ export function readHello(r: Reader): IHello {
   let regionValue = "";
   let attachmentValue = 0;
   let visitorValue: IVisitor | undefined;
+  let awaitsAttachmentValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -267,6 +285,9 @@ export function readHello(r: Reader): IHello {
       case 58:
         visitorValue = readNested(r, readVisitor);
         break;
+      case 64:
+        awaitsAttachmentValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -279,6 +300,7 @@ export function readHello(r: Reader): IHello {
     region: regionValue,
     attachment: attachmentValue,
     visitor: visitorValue,
+    awaitsAttachment: awaitsAttachmentValue,
   };
 }
 
@@ -340,6 +362,11 @@ export interface IRequest {
   readonly traceparent: string;
   /** Methods without a session: the caller's region. */
   readonly region: string;
+  /**
+   * Reads on a stream: starts this watch, without `from`, in the state that the answer shows, unless that is an error.
+   * Its events carry the id of this request.
+   */
+  readonly thenWatch: IWatch | undefined;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces data. */
@@ -380,6 +407,10 @@ export interface IRequest {
   readonly fitZones: IFitZones | undefined;
   /** Keeps sessions of another cluster alive here, where a zone with their ephemeral nodes moves. Without a session only. */
   readonly keepSessions: IKeepSessions | undefined;
+  /** Several reads of one state. On a stream only. */
+  readonly multiRead: IMultiRead | undefined;
+  /** Notes that the stream's session has a branch at another cluster. */
+  readonly addBranch: IAddBranch | undefined;
 }
 /** Codec of Request. */
 export const Request: Codec<IRequest> = codec("Request", writeRequest, readRequest);
@@ -417,6 +448,11 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
   }
   if (m.region !== undefined && m.region !== "") {
     w.uint32(482).string(m.region);
+  }
+  if (m.thenWatch !== undefined) {
+    w.uint32(722).fork();
+    writeWatch(m.thenWatch, w);
+    w.ldelim();
   }
   if (m.create !== undefined) {
     w.uint32(82).fork();
@@ -518,6 +554,16 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
     writeKeepSessions(m.keepSessions, w);
     w.ldelim();
   }
+  if (m.multiRead !== undefined) {
+    w.uint32(730).fork();
+    writeMultiRead(m.multiRead, w);
+    w.ldelim();
+  }
+  if (m.addBranch !== undefined) {
+    w.uint32(738).fork();
+    writeAddBranch(m.addBranch, w);
+    w.ldelim();
+  }
 }
 
 export function readRequest(r: Reader): IRequest {
@@ -533,6 +579,7 @@ export function readRequest(r: Reader): IRequest {
   let ownWorkValue = false;
   let traceparentValue = "";
   let regionValue = "";
+  let thenWatchValue: IWatch | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -565,6 +612,9 @@ export function readRequest(r: Reader): IRequest {
         break;
       case 482:
         regionValue = readString(r);
+        break;
+      case 722:
+        thenWatchValue = readNested(r, readWatch);
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -646,6 +696,14 @@ export function readRequest(r: Reader): IRequest {
         operation = readNested(r, readKeepSessions);
         operationIs = 83;
         break;
+      case 730:
+        operation = readNested(r, readMultiRead);
+        operationIs = 91;
+        break;
+      case 738:
+        operation = readNested(r, readAddBranch);
+        operationIs = 92;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -662,6 +720,7 @@ export function readRequest(r: Reader): IRequest {
       ownWork: ownWorkValue,
       traceparent: traceparentValue,
       region: regionValue,
+      thenWatch: thenWatchValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -685,6 +744,7 @@ export function readRequest(r: Reader): IRequest {
     ownWork: ownWorkValue,
     traceparent: traceparentValue,
     region: regionValue,
+    thenWatch: thenWatchValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -705,7 +765,148 @@ export function readRequest(r: Reader): IRequest {
     zoneDigest: operationIs === 80 ? (operation as IDigestZone) : undefined,
     fitZones: operationIs === 82 ? (operation as IFitZones) : undefined,
     keepSessions: operationIs === 83 ? (operation as IKeepSessions) : undefined,
+    multiRead: operationIs === 91 ? (operation as IMultiRead) : undefined,
+    addBranch: operationIs === 92 ? (operation as IAddBranch) : undefined,
   };
+}
+
+/** Several reads of one state. Their results may have 3 MiB together. */
+export interface IMultiRead {
+  /** In order. */
+  readonly parts: readonly IReadPart[];
+}
+/** Codec of MultiRead. */
+export const MultiRead: Codec<IMultiRead> = codec("MultiRead", writeMultiRead, readMultiRead);
+
+export function writeMultiRead(m: Encodable<IMultiRead>, w: Writer): void {
+  if (m.parts !== undefined)
+    for (const item of m.parts) {
+      w.uint32(10).fork();
+      writeReadPart(item, w);
+      w.ldelim();
+    }
+}
+
+export function readMultiRead(r: Reader): IMultiRead {
+  const partsValue: IReadPart[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        partsValue.push(readNested(r, readReadPart));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { parts: partsValue };
+}
+
+/** One read among several. */
+export interface IReadPart {
+  /** Absolute path. */
+  readonly path: string;
+  /** Reads the names of the node's children instead of its data. */
+  readonly isChildren: boolean;
+}
+/** Codec of ReadPart. */
+export const ReadPart: Codec<IReadPart> = codec("ReadPart", writeReadPart, readReadPart);
+
+export function writeReadPart(m: Encodable<IReadPart>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.uint32(10).string(m.path);
+  }
+  if (m.isChildren !== undefined && m.isChildren !== false) {
+    w.uint32(16).bool(m.isChildren);
+  }
+}
+
+export function readReadPart(r: Reader): IReadPart {
+  let pathValue = "";
+  let isChildrenValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 16:
+        isChildrenValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, isChildren: isChildrenValue };
+}
+
+/** Notes that a session has a branch: a session with the same id at another cluster, which owns ephemeral nodes there. */
+export interface IAddBranch {
+  /** That cluster. */
+  readonly cluster: string;
+}
+/** Codec of AddBranch. */
+export const AddBranch: Codec<IAddBranch> = codec("AddBranch", writeAddBranch, readAddBranch);
+
+export function writeAddBranch(m: Encodable<IAddBranch>, w: Writer): void {
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.uint32(10).string(m.cluster);
+  }
+}
+
+export function readAddBranch(r: Reader): IAddBranch {
+  let clusterValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clusterValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { cluster: clusterValue };
+}
+
+/** Where a session has branches. */
+export interface IBranches {
+  /** Clusters that were noted, or that own ephemeral nodes of the session. */
+  readonly clusters: readonly string[];
+  /** Clusters to which ephemeral nodes of the session are moving. */
+  readonly coming: readonly string[];
+}
+/** Codec of Branches. */
+export const Branches: Codec<IBranches> = codec("Branches", writeBranches, readBranches);
+
+export function writeBranches(m: Encodable<IBranches>, w: Writer): void {
+  if (m.clusters !== undefined)
+    for (const item of m.clusters) {
+      w.uint32(10).string(item);
+    }
+  if (m.coming !== undefined)
+    for (const item of m.coming) {
+      w.uint32(18).string(item);
+    }
+}
+
+export function readBranches(r: Reader): IBranches {
+  const clustersValue: string[] = [];
+  const comingValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clustersValue.push(readString(r));
+        break;
+      case 18:
+        comingValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { clusters: clustersValue, coming: comingValue };
 }
 
 /** Opens sessions of another cluster here, or gives them their full timeout again. */
@@ -1551,6 +1752,11 @@ export interface IChildren {
   readonly limit: number;
   /** Names after this one, for paging. */
   readonly after: string;
+  /**
+   * On a stream: all names of one state, in `names`, whatever the other fields say. While a response has `more`, the next
+   * thing on the stream is another one with the same id. Beyond 64 MiB the last one is the error TOO_LARGE.
+   */
+  readonly isWhole: boolean;
 }
 /** Codec of Children. */
 export const Children: Codec<IChildren> = codec("Children", writeChildren, readChildren);
@@ -1571,6 +1777,9 @@ export function writeChildren(m: Encodable<IChildren>, w: Writer): void {
   if (m.after !== undefined && m.after !== "") {
     w.uint32(42).string(m.after);
   }
+  if (m.isWhole !== undefined && m.isWhole !== false) {
+    w.uint32(48).bool(m.isWhole);
+  }
 }
 
 export function readChildren(r: Reader): IChildren {
@@ -1579,6 +1788,7 @@ export function readChildren(r: Reader): IChildren {
   let withDataValue = false;
   let limitValue = 0;
   let afterValue = "";
+  let isWholeValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1597,6 +1807,9 @@ export function readChildren(r: Reader): IChildren {
       case 42:
         afterValue = readString(r);
         break;
+      case 48:
+        isWholeValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1607,6 +1820,7 @@ export function readChildren(r: Reader): IChildren {
     withData: withDataValue,
     limit: limitValue,
     after: afterValue,
+    isWhole: isWholeValue,
   };
 }
 
@@ -1651,6 +1865,8 @@ export interface IWatch {
   readonly withData: boolean;
   /** What the watch does at a node that its caller may not see. */
   readonly hidden: number;
+  /** Its caller never resumes it: it hears no progress, and ends with MOVED at a node that would miss some of its events. */
+  readonly isUnresumable: boolean;
 }
 /** Codec of Watch. */
 export const Watch: Codec<IWatch> = codec("Watch", writeWatch, readWatch);
@@ -1674,6 +1890,9 @@ export function writeWatch(m: Encodable<IWatch>, w: Writer): void {
   if (m.hidden !== undefined && m.hidden !== 0) {
     writeUint32(w.uint32(40), m.hidden);
   }
+  if (m.isUnresumable !== undefined && m.isUnresumable !== false) {
+    w.uint32(48).bool(m.isUnresumable);
+  }
 }
 
 export function readWatch(r: Reader): IWatch {
@@ -1682,6 +1901,7 @@ export function readWatch(r: Reader): IWatch {
   const fromValue: IPosition[] = [];
   let withDataValue = false;
   let hiddenValue = 0;
+  let isUnresumableValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1700,6 +1920,9 @@ export function readWatch(r: Reader): IWatch {
       case 40:
         hiddenValue = r.uint32();
         break;
+      case 48:
+        isUnresumableValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1710,6 +1933,7 @@ export function readWatch(r: Reader): IWatch {
     from: fromValue,
     withData: withDataValue,
     hidden: hiddenValue,
+    isUnresumable: isUnresumableValue,
   };
 }
 
@@ -1743,21 +1967,32 @@ export function readUnwatch(r: Reader): IUnwatch {
 }
 
 /** Keeps a session alive. */
-export type IPing = Readonly<Record<never, never>>;
+export interface IPing {
+  /** The answer has `branches`. */
+  readonly withBranches: boolean;
+}
 /** Codec of Ping. */
 export const Ping: Codec<IPing> = codec("Ping", writePing, readPing);
 
-export function writePing(_m: Encodable<IPing>, _w: Writer): void {}
+export function writePing(m: Encodable<IPing>, w: Writer): void {
+  if (m.withBranches !== undefined && m.withBranches !== false) {
+    w.uint32(8).bool(m.withBranches);
+  }
+}
 
 export function readPing(r: Reader): IPing {
+  let withBranchesValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
+      case 8:
+        withBranchesValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return {};
+  return { withBranches: withBranchesValue };
 }
 
 /** What a server sends. */
@@ -1930,6 +2165,12 @@ export interface IWelcome {
   readonly appliedSequence: number;
   /** Version of the zone table, as in the topology. */
   readonly zonesVersion: number;
+  /** The node knows `then_watch`, `is_whole`, `multi_read` and `add_branch`. */
+  readonly hasWholeReads: boolean;
+  /** With `awaits_attachment`: the index that the node has applied. */
+  readonly index: number;
+  /** With `awaits_attachment`: where the session has branches. */
+  readonly branches: IBranches | undefined;
 }
 /** Codec of Welcome. */
 export const Welcome: Codec<IWelcome> = codec("Welcome", writeWelcome, readWelcome);
@@ -1965,6 +2206,17 @@ export function writeWelcome(m: Encodable<IWelcome>, w: Writer): void {
   if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
     writeUint32(w.uint32(360), m.zonesVersion);
   }
+  if (m.hasWholeReads !== undefined && m.hasWholeReads !== false) {
+    w.uint32(720).bool(m.hasWholeReads);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    writeUint64(w.uint32(728), m.index);
+  }
+  if (m.branches !== undefined) {
+    w.uint32(738).fork();
+    writeBranches(m.branches, w);
+    w.ldelim();
+  }
 }
 
 export function readWelcome(r: Reader): IWelcome {
@@ -1978,6 +2230,9 @@ export function readWelcome(r: Reader): IWelcome {
   let leaderValue = "";
   let appliedSequenceValue = 0;
   let zonesVersionValue = 0;
+  let hasWholeReadsValue = false;
+  let indexValue = 0;
+  let branchesValue: IBranches | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2011,6 +2266,15 @@ export function readWelcome(r: Reader): IWelcome {
       case 360:
         zonesVersionValue = r.uint32();
         break;
+      case 720:
+        hasWholeReadsValue = r.uint32() !== 0;
+        break;
+      case 728:
+        indexValue = readUint64(r);
+        break;
+      case 738:
+        branchesValue = readNested(r, readBranches);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2026,6 +2290,9 @@ export function readWelcome(r: Reader): IWelcome {
     leader: leaderValue,
     appliedSequence: appliedSequenceValue,
     zonesVersion: zonesVersionValue,
+    hasWholeReads: hasWholeReadsValue,
+    index: indexValue,
+    branches: branchesValue,
   };
 }
 
@@ -2075,6 +2342,10 @@ export interface IResponse {
   readonly zoneDigest: IZoneDigest | undefined;
   /** Fit zones. */
   readonly zoneFit: IZoneFit | undefined;
+  /** Multi read. */
+  readonly reads: IReadResults | undefined;
+  /** Ping. */
+  readonly branches: IBranches | undefined;
 }
 /** Codec of Response. */
 export const Response: Codec<IResponse> = codec("Response", writeResponse, readResponse);
@@ -2173,6 +2444,16 @@ export function writeResponse(m: Encodable<IResponse>, w: Writer): void {
     writeZoneFit(m.zoneFit, w);
     w.ldelim();
   }
+  if (m.reads !== undefined) {
+    w.uint32(722).fork();
+    writeReadResults(m.reads, w);
+    w.ldelim();
+  }
+  if (m.branches !== undefined) {
+    w.uint32(730).fork();
+    writeBranches(m.branches, w);
+    w.ldelim();
+  }
 }
 
 export function readResponse(r: Reader): IResponse {
@@ -2269,6 +2550,14 @@ export function readResponse(r: Reader): IResponse {
         result = readNested(r, readZoneFit);
         resultIs = 82;
         break;
+      case 722:
+        result = readNested(r, readReadResults);
+        resultIs = 90;
+        break;
+      case 730:
+        result = readNested(r, readBranches);
+        resultIs = 91;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2314,7 +2603,98 @@ export function readResponse(r: Reader): IResponse {
     count: resultIs === 53 ? (result as ICountResult) : undefined,
     zoneDigest: resultIs === 81 ? (result as IZoneDigest) : undefined,
     zoneFit: resultIs === 82 ? (result as IZoneFit) : undefined,
+    reads: resultIs === 90 ? (result as IReadResults) : undefined,
+    branches: resultIs === 91 ? (result as IBranches) : undefined,
   };
+}
+
+/** Results of several reads. */
+export interface IReadResults {
+  /** One a part. */
+  readonly parts: readonly IReadResult[];
+}
+/** Codec of ReadResults. */
+export const ReadResults: Codec<IReadResults> = codec(
+  "ReadResults",
+  writeReadResults,
+  readReadResults,
+);
+
+export function writeReadResults(m: Encodable<IReadResults>, w: Writer): void {
+  if (m.parts !== undefined)
+    for (const item of m.parts) {
+      w.uint32(10).fork();
+      writeReadResult(item, w);
+      w.ldelim();
+    }
+}
+
+export function readReadResults(r: Reader): IReadResults {
+  const partsValue: IReadResult[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        partsValue.push(readNested(r, readReadResult));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { parts: partsValue };
+}
+
+/** Result of one read among several. */
+export interface IReadResult {
+  /** Set when this part was refused. */
+  readonly error: IError | undefined;
+  /** Data and Stat. */
+  readonly node: INode | undefined;
+  /** Children, in `names`. */
+  readonly children: IChildrenResult | undefined;
+}
+/** Codec of ReadResult. */
+export const ReadResult: Codec<IReadResult> = codec("ReadResult", writeReadResult, readReadResult);
+
+export function writeReadResult(m: Encodable<IReadResult>, w: Writer): void {
+  if (m.error !== undefined) {
+    w.uint32(10).fork();
+    writeError(m.error, w);
+    w.ldelim();
+  }
+  if (m.node !== undefined) {
+    w.uint32(18).fork();
+    writeNode(m.node, w);
+    w.ldelim();
+  }
+  if (m.children !== undefined) {
+    w.uint32(26).fork();
+    writeChildrenResult(m.children, w);
+    w.ldelim();
+  }
+}
+
+export function readReadResult(r: Reader): IReadResult {
+  let errorValue: IError | undefined;
+  let nodeValue: INode | undefined;
+  let childrenValue: IChildrenResult | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        errorValue = readNested(r, readError);
+        break;
+      case 18:
+        nodeValue = readNested(r, readNode);
+        break;
+      case 26:
+        childrenValue = readNested(r, readChildrenResult);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { error: errorValue, node: nodeValue, children: childrenValue };
 }
 
 /** Provisional writes, newest first. */
@@ -2858,6 +3238,8 @@ export interface IChildrenResult {
   readonly stat: IStat | undefined;
   /** More names follow after the last one. */
   readonly more: boolean;
+  /** The names alone, in the same order, where all were asked for. The Stat comes with the last of them. */
+  readonly names: readonly string[];
 }
 /** Codec of ChildrenResult. */
 export const ChildrenResult: Codec<IChildrenResult> = codec(
@@ -2881,12 +3263,17 @@ export function writeChildrenResult(m: Encodable<IChildrenResult>, w: Writer): v
   if (m.more !== undefined && m.more !== false) {
     w.uint32(24).bool(m.more);
   }
+  if (m.names !== undefined)
+    for (const item of m.names) {
+      w.uint32(34).string(item);
+    }
 }
 
 export function readChildrenResult(r: Reader): IChildrenResult {
   const childrenValue: INode[] = [];
   let statValue: IStat | undefined;
   let moreValue = false;
+  const namesValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2899,11 +3286,14 @@ export function readChildrenResult(r: Reader): IChildrenResult {
       case 24:
         moreValue = r.uint32() !== 0;
         break;
+      case 34:
+        namesValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { children: childrenValue, stat: statValue, more: moreValue };
+  return { children: childrenValue, stat: statValue, more: moreValue, names: namesValue };
 }
 
 /** Result of a multi, part by part; on failure the error of the response names the part. */

@@ -1520,6 +1520,8 @@ export interface IAttachSession {
   readonly attachment: number;
   /** Made at random by the server of the stream, which knows its own by it. */
   readonly ticket: number;
+  /** A cluster at which the session has a branch from now on; empty: none. */
+  readonly branch: string;
 }
 /** Codec of AttachSession. */
 export const AttachSession: Codec<IAttachSession> = codec(
@@ -1538,12 +1540,16 @@ export function writeAttachSession(m: Encodable<IAttachSession>, w: Writer): voi
   if (m.ticket !== undefined && m.ticket !== 0) {
     writeUint64(w.uint32(24), m.ticket);
   }
+  if (m.branch !== undefined && m.branch !== "") {
+    w.uint32(34).string(m.branch);
+  }
 }
 
 export function readAttachSession(r: Reader): IAttachSession {
   let sessionValue = 0;
   let attachmentValue = 0;
   let ticketValue = 0;
+  let branchValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1556,11 +1562,19 @@ export function readAttachSession(r: Reader): IAttachSession {
       case 24:
         ticketValue = readUint64(r);
         break;
+      case 34:
+        branchValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { session: sessionValue, attachment: attachmentValue, ticket: ticketValue };
+  return {
+    session: sessionValue,
+    attachment: attachmentValue,
+    ticket: ticketValue,
+    branch: branchValue,
+  };
 }
 
 /** Ends a session. */
@@ -2864,6 +2878,8 @@ export interface ISnapshotSession {
   readonly ended: boolean;
   /** Highest attachment that it has had. */
   readonly attachment: number;
+  /** Clusters at which it has branches. */
+  readonly branches: readonly string[];
 }
 /** Codec of SnapshotSession. */
 export const SnapshotSession: Codec<ISnapshotSession> = codec(
@@ -2897,6 +2913,10 @@ export function writeSnapshotSession(m: Encodable<ISnapshotSession>, w: Writer):
   if (m.attachment !== undefined && m.attachment !== 0) {
     writeUint64(w.uint32(56), m.attachment);
   }
+  if (m.branches !== undefined)
+    for (const item of m.branches) {
+      w.uint32(162).string(item);
+    }
 }
 
 export function readSnapshotSession(r: Reader): ISnapshotSession {
@@ -2907,6 +2927,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
   const answersValue: ISnapshotAnswer[] = [];
   let endedValue = false;
   let attachmentValue = 0;
+  const branchesValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2931,6 +2952,9 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
       case 56:
         attachmentValue = readUint64(r);
         break;
+      case 162:
+        branchesValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2943,6 +2967,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
     answers: answersValue,
     ended: endedValue,
     attachment: attachmentValue,
+    branches: branchesValue,
   };
 }
 

@@ -834,6 +834,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 session: { type: "uint64", id: 1 },
                 attachment: { type: "uint64", id: 2 },
                 ticket: { type: "uint64", id: 3 },
+                branch: { type: "string", id: 4 },
               },
             },
             CloseSession: {
@@ -1018,6 +1019,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 answers: { rule: "repeated", type: "SnapshotAnswer", id: 5 },
                 ended: { type: "bool", id: 6 },
                 attachment: { type: "uint64", id: 7 },
+                branches: { rule: "repeated", type: "string", id: 20 },
               },
             },
             SnapshotAnswer: {
@@ -1057,6 +1059,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 requests: { rule: "repeated", type: "Request", id: 2 },
                 acknowledged: { type: "uint64", id: 3 },
                 goodbye: { type: "bool", id: 4 },
+                visitor: { type: "Visitor", id: 5 },
               },
             },
             Hello: {
@@ -1068,6 +1071,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 region: { type: "string", id: 5 },
                 attachment: { type: "uint64", id: 6 },
                 visitor: { type: "Visitor", id: 7 },
+                awaitsAttachment: { type: "bool", id: 8, protoName: "awaits_attachment" },
               },
             },
             Visitor: { fields: { identities: { rule: "repeated", type: "string", id: 1 } } },
@@ -1095,6 +1099,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "zoneDigest",
                     "fitZones",
                     "keepSessions",
+                    "multiRead",
+                    "addBranch",
                   ],
                 },
               },
@@ -1109,6 +1115,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ownWork: { type: "bool", id: 8, protoName: "own_work" },
                 traceparent: { type: "string", id: 9 },
                 region: { type: "string", id: 60 },
+                thenWatch: { type: "Watch", id: 90, protoName: "then_watch" },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -1129,6 +1136,22 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 zoneDigest: { type: "DigestZone", id: 80, protoName: "zone_digest" },
                 fitZones: { type: "FitZones", id: 82, protoName: "fit_zones" },
                 keepSessions: { type: "KeepSessions", id: 83, protoName: "keep_sessions" },
+                multiRead: { type: "MultiRead", id: 91, protoName: "multi_read" },
+                addBranch: { type: "AddBranch", id: 92, protoName: "add_branch" },
+              },
+            },
+            MultiRead: { fields: { parts: { rule: "repeated", type: "ReadPart", id: 1 } } },
+            ReadPart: {
+              fields: {
+                path: { type: "string", id: 1 },
+                isChildren: { type: "bool", id: 2, protoName: "is_children" },
+              },
+            },
+            AddBranch: { fields: { cluster: { type: "string", id: 1 } } },
+            Branches: {
+              fields: {
+                clusters: { rule: "repeated", type: "string", id: 1 },
+                coming: { rule: "repeated", type: "string", id: 2 },
               },
             },
             KeepSessions: {
@@ -1237,6 +1260,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 withData: { type: "bool", id: 3, protoName: "with_data" },
                 limit: { type: "uint32", id: 4 },
                 after: { type: "string", id: 5 },
+                isWhole: { type: "bool", id: 6, protoName: "is_whole" },
               },
             },
             Sync: { fields: { path: { type: "string", id: 1 } } },
@@ -1257,13 +1281,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 from: { rule: "repeated", type: "Position", id: 3 },
                 withData: { type: "bool", id: 4, protoName: "with_data" },
                 hidden: { type: "HiddenNodes", id: 5 },
+                isUnresumable: { type: "bool", id: 6, protoName: "is_unresumable" },
               },
             },
             HiddenNodes: {
               values: { HIDDEN_NODES_UNSPECIFIED: 0, HIDDEN_NODES_SKIP: 1, HIDDEN_NODES_REFUSE: 2 },
             },
             Unwatch: { fields: { watch: { type: "uint64", id: 1 } } },
-            Ping: { fields: {} },
+            Ping: { fields: { withBranches: { type: "bool", id: 1, protoName: "with_branches" } } },
             ServerFrame: {
               fields: {
                 welcome: { type: "Welcome", id: 1 },
@@ -1293,6 +1318,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 leader: { type: "string", id: 8 },
                 appliedSequence: { type: "uint64", id: 9, protoName: "applied_sequence" },
                 zonesVersion: { type: "uint32", id: 45, protoName: "zones_version" },
+                hasWholeReads: { type: "bool", id: 90, protoName: "has_whole_reads" },
+                index: { type: "uint64", id: 91 },
+                branches: { type: "Branches", id: 92 },
               },
             },
             Response: {
@@ -1310,6 +1338,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "count",
                     "zoneDigest",
                     "zoneFit",
+                    "reads",
+                    "branches",
                   ],
                 },
               },
@@ -1336,6 +1366,16 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 count: { type: "CountResult", id: 53 },
                 zoneDigest: { type: "ZoneDigest", id: 81, protoName: "zone_digest" },
                 zoneFit: { type: "ZoneFit", id: 82, protoName: "zone_fit" },
+                reads: { type: "ReadResults", id: 90 },
+                branches: { type: "Branches", id: 91 },
+              },
+            },
+            ReadResults: { fields: { parts: { rule: "repeated", type: "ReadResult", id: 1 } } },
+            ReadResult: {
+              fields: {
+                error: { type: "Error", id: 1 },
+                node: { type: "Node", id: 2 },
+                children: { type: "ChildrenResult", id: 3 },
               },
             },
             ReceiptList: {
@@ -1394,6 +1434,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 children: { rule: "repeated", type: "Node", id: 1 },
                 stat: { type: "Stat", id: 2 },
                 more: { type: "bool", id: 3 },
+                names: { rule: "repeated", type: "string", id: 4 },
               },
             },
             MultiResult: { fields: { parts: { rule: "repeated", type: "MultiPart", id: 1 } } },

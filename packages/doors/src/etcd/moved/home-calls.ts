@@ -2,7 +2,7 @@ import { addressFor, type ClusterView } from "@meridian/serving";
 import { type Channel, saysNeverSent } from "@meridian/transport";
 import { secretAbroad, type Session } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
-import { SessionLink } from "../../node/session-link.ts";
+import { ClusterStream } from "../../node/cluster-stream.ts";
 
 /** Connects to a node of another cluster. */
 export type ConnectNode = (address: string) => Pick<Channel, "session" | "execute" | "close">;
@@ -104,17 +104,16 @@ export class HomeCalls {
     const { region } = this.#node.place;
     const secret = Buffer.from(secretAbroad(session));
     const hello = { sessionId, secret, timeoutMs, create: true, region, visitor };
-    const node = {
-      session: channel.session.bind(channel),
-      execute: channel.execute.bind(channel),
-    };
+    let lastId = 0;
+    const way = { nodes: [channel], patienceMs: undefined, nextId: () => (lastId += 1) };
+    const options = { ...way, visitor: { address: "" }, hello };
     return new Promise((resolve, reject) => {
       let isOpen = false;
       const timer = setTimeout(() => {
         link.close();
         reject(new MeridianError("DEADLINE", "the session gave no answer in time"));
       }, deadlineMs);
-      const link = new SessionLink(node, { address: "" }, hello, {
+      const link = new ClusterStream(options, {
         welcome: ({ incarnation }) => {
           isOpen = true;
           link.submit(request, (response) => {

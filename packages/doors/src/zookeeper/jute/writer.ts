@@ -35,6 +35,11 @@ export class JuteWriter {
 
   buffer(value: Uint8Array): void {
     this.int(value.byteLength);
+    this.bytes(value);
+  }
+
+  /** Bytes that are encoded already. */
+  bytes(value: Uint8Array): void {
     if (value.byteLength >= largeBytesMin) {
       (this.#large ??= []).push({ at: this.#end, value });
       return;

@@ -40,6 +40,9 @@ const codes: Readonly<Partial<Record<MeridianErrorCode, number>>> = {
   SESSION_MOVED: errorCode.sessionMoved,
   PERMISSION_DENIED: errorCode.noAuth,
   RESIDENCY_DENIED: errorCode.noAuth,
+  // Nothing was done, as the cluster that owns the path is out of reach. Clients try again.
+  MOVED: errorCode.operationTimeout,
+  STALE: errorCode.operationTimeout,
   UNSUPPORTED: errorCode.unimplemented,
 };
 
@@ -49,9 +52,4 @@ const codes: Readonly<Partial<Record<MeridianErrorCode, number>>> = {
  */
 export function errorCodeOf(wireCode: number): number | undefined {
   return codes[errorCodeName(wireCode)];
-}
-
-/** Whether access rules, an ACL or residency caused a Meridian error. */
-export function isDenial(wireCode: number): boolean {
-  return errorCodeOf(wireCode) === errorCode.noAuth;
 }

@@ -1,8 +1,9 @@
 import {
+  Consistency,
   type Encodable,
   type IMultiOperation,
   type INode,
-  type IRequest,
+  type IReadResult,
   type IResponse,
   MultiOutcome,
 } from "@meridian/wire";
@@ -12,6 +13,7 @@ import { errorCode, errorCodeOf } from "../protocol/error-code.ts";
 import { opcode } from "../protocol/opcode.ts";
 import {
   errorOnly,
+  names,
   partHeader,
   pathOnly,
   pathVersion,
@@ -19,10 +21,18 @@ import {
   setDataRequest,
   statOnly,
 } from "../protocol/record.ts";
-import { answered, codeOf, done, type Plan, type Reply, statOf, type Translator } from "./plan.ts";
-import { allNames, readChildren, readData, replyData } from "./read.ts";
+import {
+  answered,
+  codeOf,
+  codeOfNode,
+  done,
+  type Plan,
+  type Reply,
+  statOf,
+  type Translator,
+} from "./plan.ts";
+import { replyData } from "./read.ts";
 import { isTooLarge, readCreate, readCreateTtl, replyCreated } from "./write.ts";
-import { names } from "../protocol/record.ts";
 
 /** One operation of a multi, and the encoder of its result. */
 interface Part {
@@ -54,29 +64,34 @@ export function multi(from: JuteReader, translator: Translator): Plan {
   };
 }
 
-/** `multiRead`: several reads, each with its own result. */
-export function multiRead(from: JuteReader, translator: Translator): Plan {
-  const reads: { type: number; path: string; request: Encodable<IRequest> }[] = [];
+/** `multiRead`: several reads of one state, each with its own result. */
+export function multiRead(from: JuteReader, { paths }: Translator): Plan {
+  const parts: { readonly path: string; readonly isChildren: boolean }[] = [];
   for (let header = partHeader.read(from); !header.isLast; header = partHeader.read(from)) {
-    const { type } = header;
-    const { path } = pathWatch.read(from);
-    if (type === opcode.getData) reads.push({ type, path, request: readData(translator, path) });
-    else if (type !== opcode.getChildren) return answered({ error: errorCode.marshallingError });
-    else reads.push({ type, path, request: readChildren(translator, path) });
+    const isChildren = header.type === opcode.getChildren;
+    if (!isChildren && header.type !== opcode.getData) {
+      return answered({ error: errorCode.marshallingError });
+    }
+    parts.push({ path: paths.toNode(pathWatch.read(from).path), isChildren });
   }
+  if (parts.length === 0) return answered(replyAll([]));
   return {
-    requests: reads.map(({ request }) => request),
-    reply: (answers) =>
-      replyAll(
-        reads.map(({ type, path }, place) => {
-          const answer = answers[place];
-          if (type === opcode.getData) return { type, reply: replyData(answer) };
-          const reply = allNames(translator, path, answer, (all) => done(names, all));
-          // A child list that spans several pages is too large for a multi response.
-          return { type, reply: "error" in reply ? reply : { error: errorCode.marshallingError } };
-        }),
-      ),
+    requests: [{ consistency: Consistency.EVENTUAL, multiRead: { parts } }],
+    reply: ([answer]) => {
+      const error = codeOf(answer);
+      if (error !== 0) return { error };
+      return replyAll(
+        parts.map((part, at) => replyRead(part.isChildren, answer?.reads?.parts[at])),
+      );
+    },
   };
+}
+
+function replyRead(isChildren: boolean, result: IReadResult | undefined): PartReply {
+  if (!isChildren) return { type: opcode.getData, reply: replyData(result) };
+  const error = codeOfNode(result);
+  const reply = error === 0 ? done(names, { names: result?.children?.names ?? [] }) : { error };
+  return { type: opcode.getChildren, reply };
 }
 
 function readPart(type: number, from: JuteReader, translator: Translator): Part | undefined {

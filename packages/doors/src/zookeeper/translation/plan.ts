@@ -1,14 +1,13 @@
 import {
   type Encodable,
   errorCodeName,
-  type IPosition,
   type IRequest,
   type IResponse,
   type IStat,
 } from "@meridian/wire";
 import type { Shape } from "../jute/shape.ts";
 import type { JuteWriter } from "../jute/writer.ts";
-import { errorCode, errorCodeOf, isDenial } from "../protocol/error-code.ts";
+import { errorCode, errorCodeOf } from "../protocol/error-code.ts";
 import type { ClientIdentities } from "../client-identities.ts";
 import type { RootedPaths } from "../rooted-paths.ts";
 import type { ClientEvent, WatchBook } from "../watch-book.ts";
@@ -22,8 +21,8 @@ export interface Reply {
   readonly write?: (to: JuteWriter) => void;
   /** Watch events to send before the response. */
   readonly events?: readonly ClientEvent[];
-  /** Events to send right after the response, for a watch that the response registers. */
-  readonly later?: readonly ClientEvent[];
+  /** Whether the response registers a watch, whose events must not overtake it. */
+  readonly isWatch?: boolean;
 }
 
 /** The Meridian requests that implement one ZooKeeper request, and how to build its reply. */
@@ -32,6 +31,14 @@ export interface Plan {
   readonly requests: readonly Encodable<IRequest>[];
   /** Whether the client's later requests must wait for this one, so that they see its effect. */
   readonly isFence?: boolean;
+  /** Watch events to send before a follow-up plan starts. */
+  readonly events?: readonly ClientEvent[];
+  /**
+   * Takes each response as it arrives, before any later event; a long list of children has several.
+   * `at` is the place of its request.
+   * @throws {Unanswerable} as `reply` does.
+   */
+  readonly take?: (answer: IResponse, at: number) => void;
   /**
    * Builds the reply, or a follow-up plan, from one response per request.
    * @throws {Unanswerable} if a response has an error that is not about the request itself.
@@ -44,8 +51,6 @@ export interface Translator {
   readonly paths: RootedPaths;
   readonly watches: WatchBook;
   readonly identities: ClientIdentities;
-  /** Converts a zxid to a position in the history of the node's cluster. */
-  readonly positionOf: (zxid: number) => IPosition;
 }
 
 /** The node cannot serve a request, so the client must fail over to another node. */
@@ -64,7 +69,7 @@ export function done<T>(shape: Shape<T>, value: T): Reply {
 }
 
 /** ZooKeeper's error code for a response, or 0 on success. */
-export function codeOf(answer: IResponse | undefined): number {
+export function codeOf(answer: Pick<IResponse, "error"> | undefined): number {
   if (answer === undefined) throw new Unanswerable("an answer is missing");
   if (answer.error === undefined) return 0;
   const code = errorCodeOf(answer.error.code);
@@ -72,11 +77,9 @@ export function codeOf(answer: IResponse | undefined): number {
   return code;
 }
 
-/** ZooKeeper's error code for a watch that access rules, residency or a limit refuse; else 0. */
-export function codeOfWatch(answer: IResponse | undefined): number {
-  const wireCode = answer?.error?.code ?? 0;
-  if (isDenial(wireCode)) return errorCode.noAuth;
-  const code = errorCodeName(wireCode);
+/** ZooKeeper's error code if a limit refuses a watch; else 0. */
+export function codeOfLimit(answer: IResponse | undefined): number {
+  const code = errorCodeName(answer?.error?.code ?? 0);
   // Not `quotaExceeded`: a client from before ZooKeeper 3.7 fails on a code that it does not know.
   return code === "QUOTA_EXCEEDED" || code === "OVERLOADED" ? errorCode.systemError : 0;
 }
@@ -85,7 +88,7 @@ export function codeOfWatch(answer: IResponse | undefined): number {
  * Like `codeOf`, for requests that need an existing node. As in ZooKeeper, an invalid path is
  * reported as a missing node.
  */
-export function codeOfNode(answer: IResponse | undefined): number {
+export function codeOfNode(answer: Pick<IResponse, "error"> | undefined): number {
   const code = codeOf(answer);
   const isPath = errorCodeName(answer?.error?.code ?? 0) === "BAD_PATH";
   return isPath ? errorCode.noNode : code;

@@ -1,4 +1,4 @@
-import { Consistency, type Encodable, type IRequest } from "@meridian/wire";
+import { Consistency, type Encodable, type IRequest, type IResponse } from "@meridian/wire";
 import type { JuteReader } from "../jute/reader.ts";
 import { errorCode } from "../protocol/error-code.ts";
 import {
@@ -10,7 +10,7 @@ import {
   watchesRequest,
 } from "../protocol/record.ts";
 import type { ClientEvent, WatchSort } from "../watch-book.ts";
-import { answered, codeOf, codeOfWatch, done, type Plan, type Translator } from "./plan.ts";
+import { answered, codeOf, codeOfLimit, done, type Plan, type Translator } from "./plan.ts";
 
 /** ZooKeeper's `AddWatchMode`. */
 const addModes: readonly WatchSort[] = ["persistent", "recursive"];
@@ -27,14 +27,15 @@ export function addWatch(from: JuteReader, { paths, watches }: Translator): Plan
   const { path, mode } = addWatchRequest.read(from);
   const sort = addModes[mode];
   if (sort === undefined) return answered({ error: errorCode.marshallingError });
-  const watch = watches.add(sort, paths.toNode(path));
+  const { id, watch, keep } = watches.add(sort, paths.toNode(path));
   return {
-    requests: [watch.request],
+    requests: [{ id, watch }],
     reply: ([answer]) => {
-      const error = codeOfWatch(answer) || codeOf(answer);
-      const later = watch.settle(error === 0);
+      const error = codeOfLimit(answer) || codeOf(answer);
+      if (error !== 0) return { error };
+      keep();
       // This is the only response whose body repeats the error code.
-      return error === 0 ? { ...done(errorOnly, { error }), later } : { error };
+      return { ...done(errorOnly, { error }), isWatch: true };
     },
   };
 }
@@ -93,76 +94,64 @@ interface Lasting {
   readonly recursive: readonly string[];
 }
 
-/** A restored watch, and a test for the event that the client missed. */
-interface Resumed {
+/** A watch that a client names after a reconnect, by the list in which it stands. */
+interface Named {
+  readonly list: "data" | "exist" | "child" | "persistent" | "recursive";
   readonly path: string;
-  readonly sort: WatchSort;
-  readonly missed: (stat: { mzxid: number; pzxid: number } | undefined) => number | undefined;
 }
+
+/** Watches that are restored in one turn of the node. */
+const portionWatches = 500;
 
 /**
- * Restores each watch and then reads its node. As in ZooKeeper, the watch fires at once if the node
- * changed after the client's last zxid. A refused watch fires too, because the protocol has no
- * error for it: the client reads again, and is refused then.
+ * Restores watches, some at a time. As in ZooKeeper, a one-time watch fires at once if its node
+ * changed after the client's last zxid, and a persistent one goes on from now. A refused watch
+ * fires too, because the protocol has no error for it: the client reads again, and is refused then.
  */
-function resume({ paths, watches, positionOf }: Translator, once: Once, lasting: Lasting): Plan {
-  const since = once.relativeZxid;
-  const resumed: Resumed[] = [
-    ...once.data.map((path) =>
-      watchOf(path, "data", (stat) => {
-        if (stat === undefined) return eventTypes.deleted;
-        return stat.mzxid > since ? eventTypes.dataChanged : undefined;
-      }),
-    ),
-    ...once.exist.map((path) =>
-      watchOf(path, "data", (stat) => (stat === undefined ? undefined : eventTypes.created)),
-    ),
-    ...once.child.map((path) =>
-      watchOf(path, "child", (stat) => {
-        if (stat === undefined) return eventTypes.deleted;
-        return stat.pzxid > since ? eventTypes.childrenChanged : undefined;
-      }),
-    ),
-  ];
-  const requests: Encodable<IRequest>[] = [];
-  const reads = resumed.map(({ path, sort, missed }) => {
-    const node = paths.toNode(path);
-    const watch = watches.add(sort, node);
-    requests.push(watch.request);
-    requests.push({ consistency: Consistency.EVENTUAL, exists: { path: node } });
-    return { node, sort, watch, missed, place: requests.length - 1 };
+function resume({ paths, watches }: Translator, once: Once, lasting: Lasting): Plan {
+  const lists = { ...once, ...lasting };
+  const named = (["data", "exist", "child", "persistent", "recursive"] as const).flatMap((list) => {
+    return lists[list].map((path): Named => ({ list, path }));
   });
-  const sorts = ["persistent", "recursive"] as const;
-  const lastingOnes = sorts.flatMap((sort) =>
-    lasting[sort].map((path) => {
-      const node = paths.toNode(path);
-      const watch = watches.add(sort, node, positionOf(since));
-      return { node, watch, place: requests.push(watch.request) - 1 };
-    }),
-  );
-  return {
-    requests,
-    reply: (answers) => {
-      const events: ClientEvent[] = [];
-      const later: ClientEvent[] = [];
-      for (const { node, sort, watch, missed, place } of reads) {
-        const answer = answers[place];
-        codeOf(answer);
-        const changed = sort === "child" ? eventTypes.childrenChanged : eventTypes.dataChanged;
-        const type = codeOfWatch(answers[place - 1]) !== 0 ? changed : missed(answer?.exists?.stat);
-        if (type !== undefined) events.push({ type, path: node });
-        later.push(...watch.settle(type === undefined));
-      }
-      for (const { node, watch, place } of lastingOnes) {
-        const isKept = codeOfWatch(answers[place]) === 0;
-        if (!isKept) events.push({ type: eventTypes.dataChanged, path: node });
-        later.push(...watch.settle(isKept));
-      }
-      return { ...ok, events, later };
-    },
+  const planFrom = (first: number, events: readonly ClientEvent[]): Plan => {
+    const portion = named.slice(first, first + portionWatches).map(({ list, path: own }) => {
+      const path = paths.toNode(own);
+      return { list, path, ...watches.add(list === "exist" ? "data" : list, path) };
+    });
+    const requests = portion.map(({ list, path, id, watch }): Encodable<IRequest> => {
+      if (list === "persistent" || list === "recursive") return { id, watch };
+      return { id, consistency: Consistency.EVENTUAL, exists: { path }, thenWatch: watch };
+    });
+    const missed: ClientEvent[] = [];
+    const take = (answer: IResponse, at: number): void => {
+      const restored = portion[at];
+      if (restored === undefined) return;
+      const { list, path, keep, drop } = restored;
+      const isSet = (codeOfLimit(answer) || codeOf(answer)) === 0;
+      const type = isSet ? missedBy(list, answer, once.relativeZxid) : changeOf(list);
+      if (type !== undefined) missed.push({ type, path });
+      if (isSet) (type === undefined ? keep : drop)();
+    };
+    const next = first + portionWatches;
+    const reply = () => (next < named.length ? planFrom(next, missed) : { ...ok, events: missed });
+    return { requests, events, take, reply, isFence: true };
   };
+  return planFrom(0, []);
 }
 
-function watchOf(path: string, sort: WatchSort, missed: Resumed["missed"]): Resumed {
-  return { path, sort, missed };
+/** The type of the event that a watch has missed since a zxid. */
+function missedBy(list: Named["list"], answer: IResponse, since: number): number | undefined {
+  const stat = answer.exists?.stat;
+  if (list === "persistent" || list === "recursive") return undefined;
+  if (list === "exist") return stat && eventTypes.created;
+  if (stat === undefined) return eventTypes.deleted;
+  // The Stat of a node of another cluster has zxids of that one, so the node may have changed.
+  const isForeign = answer.index === 0 || answer.positions.length > 0;
+  return isForeign || (list === "child" ? stat.pzxid : stat.mzxid) > since
+    ? changeOf(list)
+    : undefined;
+}
+
+function changeOf(list: Named["list"]): number {
+  return list === "child" ? eventTypes.childrenChanged : eventTypes.dataChanged;
 }

@@ -1,6 +1,6 @@
-import { type NodeAccess, OwnerNode } from "@meridian/doors";
 import type { Encodable, IClientFrame } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { Clusters } from "../../src/node/clusters.ts";
 import { opened, startedNode } from "../support/own-node-scene.ts";
 
 const handler = { onFrame: () => undefined, onClose: () => undefined };
@@ -12,13 +12,13 @@ test("a client at a node of another cluster has its own rights there, and a regi
     send: (frame: Encodable<IClientFrame>): void => void sent.push(frame),
     close: () => undefined,
   };
-  const owner = { session: () => stream, execute: () => Promise.reject(new Error("not asked")) };
-  const own: NodeAccess = { ...owner };
-  const node = new OwnerNode({ own, region: "eu", owner: () => owner, memberOf: () => undefined });
-  const visitor = { address: "10.0.0.1:1", identities: ["ip:10.0.0.1"] };
-  const session = node.session(handler, visitor);
-  session.send({ hello: { sessionId: 7 } });
-  session.send({ acknowledged: 1 });
+  const member = { session: () => stream };
+  const place = { cluster: "eu", region: "eu", clusters: [] };
+  const platform = { ...place, ownerOf: () => "global", membersOf: () => [member] };
+  const [node] = new Clusters(member, "/", platform).nodesOf("global");
+  const session = node?.session(handler, { address: "10.0.0.1:1", identities: ["ip:10.0.0.1"] });
+  session?.send({ hello: { sessionId: 7 } });
+  session?.send({ acknowledged: 1 });
   expect(sent).toEqual([
     { hello: { sessionId: 7, region: "eu", visitor: { identities: ["ip:10.0.0.1"] } } },
     { acknowledged: 1 },

@@ -1,0 +1,30 @@
+/** Sessions that are remembered; the oldest make room. */
+const sessionsMax = 50_000;
+
+/**
+ * Remembers since when a door has failed to resume sessions because a cluster is out of reach. A
+ * client gives each connection only a part of its session timeout.
+ */
+export class AbsentClusters {
+  readonly #failures = new Map<number, { readonly sinceMs: number; readonly lastMs: number }>();
+
+  /** Notes a failure, and says whether the session has failed for its whole timeout. */
+  note(session: number, timeoutMs: number, nowMs: number): boolean {
+    const known = this.#failures.get(session);
+    // After a long pause, the client has been at another door. Clients also back off.
+    const isLasting = known !== undefined && nowMs - known.lastMs < Math.max(timeoutMs, 60_000);
+    const sinceMs = isLasting ? known.sinceMs : nowMs;
+    this.#failures.delete(session);
+    this.#failures.set(session, { sinceMs, lastMs: nowMs });
+    for (const oldest of this.#failures.keys()) {
+      if (this.#failures.size <= sessionsMax) break;
+      this.#failures.delete(oldest);
+    }
+    return nowMs - sinceMs > timeoutMs;
+  }
+
+  /** The session was resumed. */
+  forget(session: number): void {
+    this.#failures.delete(session);
+  }
+}

@@ -1,0 +1,273 @@
+import {
+  type Encodable,
+  type IError,
+  type IHello,
+  type IRequest,
+  type IResponse,
+  type IServerFrame,
+  type IWatchEvents,
+  type IWelcome,
+  MeridianError,
+} from "@meridian/wire";
+import { isWrite, nameOf, type NodeStream, type Settle, type Visitor } from "./access.ts";
+import type { SessionNode } from "./clusters.ts";
+import { OlderNode } from "./older-node.ts";
+
+/** Events of a session at one cluster. */
+export interface StreamEvents {
+  /** The session is open: requests may be submitted from now on. */
+  welcome(welcome: IWelcome): void;
+  /** Events of watches between two answers, in their order. */
+  events(events: readonly IWatchEvents[]): void;
+  /** Requests that had to wait are about to be sent again. That renews the session. */
+  retrying?(): void;
+  /** The stream has ended, perhaps with a reason. Nothing follows. */
+  ended(reason: IError | undefined): void;
+  /** A fault of the door itself. The stream has ended; no other session is disturbed. */
+  failed(error: unknown): void;
+}
+
+/** What a stream is opened with. */
+export interface StreamOptions {
+  /** Members of the cluster. Each is tried once, until one gives a welcome or a final refusal. */
+  readonly nodes: readonly SessionNode[];
+  /** How long a member may take for that. Undefined: as long as it needs. */
+  readonly patienceMs: number | undefined;
+  readonly visitor: Visitor;
+  readonly hello: Encodable<IHello>;
+  /** Gives ids that no other request of the client's connection has. */
+  readonly nextId: () => number;
+}
+
+interface Open {
+  readonly request: Encodable<IRequest>;
+  readonly settle: Settle;
+  isAnswered: boolean;
+}
+
+/**
+ * Numbers between the writes of two streams of a session. The node may not know yet how many of the
+ * first it has applied; those of the second must not pass for repetitions.
+ */
+const sequenceGap = 2 ** 20;
+const retryMs = 50;
+
+/**
+ * A session at one cluster: finds a member, numbers requests, collects those of one turn in a
+ * frame, finds their answers, and repeats those that the node had no room for, in their order.
+ */
+export class ClusterStream {
+  /** Undefined until the session is open. */
+  welcome: IWelcome | undefined;
+  readonly #options: StreamOptions;
+  #events: StreamEvents;
+  #stream: NodeStream | undefined;
+  #older: OlderNode | undefined;
+  #tried = 0;
+  readonly #open = new Map<number, Open>();
+  /** Writes without an answer, the oldest first. */
+  readonly #writes: Open[] = [];
+  #unsent: Encodable<IRequest>[] = [];
+  /** Refused for want of room. */
+  #refused: Encodable<IRequest>[] = [];
+  #retry: NodeJS.Timeout | undefined;
+  /** Ends the wait for a welcome, or for the end of the session. */
+  #patience: NodeJS.Timeout | undefined;
+  /** How many of the visitor's identities the node has. */
+  #identities = 0;
+  #lastSequence = 0;
+  #isOver = false;
+
+  constructor(options: StreamOptions, events: StreamEvents) {
+    this.#options = options;
+    this.#events = events;
+    const unknown = new MeridianError("NOT_LEADER", "no member of the cluster is known");
+    if (options.nodes.length > 0) this.#tryNext(undefined);
+    else queueMicrotask(() => this.#end(unknown.toWire()));
+  }
+
+  /** Takes a request, which belongs to the stream from here on; `flush` sends it. */
+  submit(request: Encodable<IRequest>, settle: Settle): void {
+    if (this.#older === undefined) this.#submit(request, settle);
+    else this.#older.submit(request, settle);
+  }
+
+  /** Sends what was submitted, and what the visitor has proved since the last frame. */
+  flush(): void {
+    const { identities = [] } = this.#options.visitor;
+    const visitor = identities.length === this.#identities ? undefined : { identities };
+    if (this.#unsent.length === 0 && visitor === undefined) return;
+    if (this.#isOver || this.welcome === undefined) return;
+    const requests = this.#unsent;
+    this.#unsent = [];
+    this.#identities = identities.length;
+    const acknowledged = (this.#writes[0]?.request.sequence ?? this.#lastSequence + 1) - 1;
+    this.#stream?.send({ requests, acknowledged, visitor });
+  }
+
+  /** The client has taken everything that was sent to it. */
+  drained(): void {
+    this.#stream?.drained?.();
+  }
+
+  /** Ends the session itself. `ended` follows. */
+  goodbye(): void {
+    this.flush();
+    this.#stream?.send({ goodbye: true });
+  }
+
+  /** Ends the session, and calls `done` then or after `patienceMs`. No other event follows. */
+  leave(done: () => void): void {
+    if (this.#isOver || this.welcome === undefined) {
+      this.close();
+      return done();
+    }
+    const nothing = (): void => undefined;
+    this.#open.clear();
+    this.#events = { welcome: nothing, events: nothing, failed: done, ended: done };
+    this.#wait(() => this.#end(undefined));
+    this.goodbye();
+  }
+
+  /** Ends the stream; the session goes on until its timeout. `ended` does not follow. */
+  close(): void {
+    this.#isOver = true;
+    clearTimeout(this.#retry);
+    clearTimeout(this.#patience);
+    this.#stream?.close();
+  }
+
+  #tryNext(reason: IError | undefined): void {
+    const { nodes, visitor, hello } = this.#options;
+    const node = nodes[this.#tried];
+    if (node === undefined) return this.#end(reason);
+    const [attempt, before] = [(this.#tried += 1), this.#stream];
+    const isCurrent = (): boolean => attempt === this.#tried && !this.#isOver;
+    before?.close();
+    const handler = {
+      onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
+      onClose: (error: Error | undefined) => void (isCurrent() && this.#lose(reasonOf(error))),
+    };
+    this.#stream = node.session(handler, visitor);
+    this.#identities = visitor.identities?.length ?? 0;
+    this.#stream.send({ hello });
+    this.#wait(() => this.#lose(new MeridianError("NOT_LEADER", "no member answers").toWire()));
+  }
+
+  #wait(giveUp: () => void): void {
+    const { patienceMs } = this.#options;
+    clearTimeout(this.#patience);
+    if (patienceMs !== undefined) this.#patience = setTimeout(giveUp, patienceMs);
+  }
+
+  #lose(reason: IError | undefined): void {
+    if (this.welcome === undefined && !isFinal(reason)) this.#tryNext(reason);
+    else this.#end(reason);
+  }
+
+  #submit(request: Encodable<IRequest>, settle: Settle): void {
+    const id = request.id ?? this.#options.nextId();
+    const sequence = isWrite(request) ? (this.#lastSequence += 1) : 0;
+    const open = { request: { ...request, id, sequence }, settle, isAnswered: false };
+    this.#open.set(id, open);
+    if (sequence > 0) this.#writes.push(open);
+    this.#unsent.push(open.request);
+  }
+
+  #take(frame: IServerFrame): void {
+    try {
+      this.#onFrame(frame);
+    } catch (error) {
+      this.close();
+      this.#events.failed(error);
+    }
+  }
+
+  #onFrame({ welcome, responses, events, farewell }: IServerFrame): void {
+    if (welcome !== undefined) this.#onWelcome(welcome);
+    let next = 0;
+    let between: IWatchEvents[] = [];
+    for (const told of events) {
+      const end = responses.length - told.laterResponses;
+      if (next < end && between.length > 0) {
+        this.#tell(between);
+        between = [];
+      }
+      for (; next < end; next += 1) this.#answer(responses[next]);
+      between.push(told);
+    }
+    if (between.length > 0) this.#tell(between);
+    for (; next < responses.length; next += 1) this.#answer(responses[next]);
+    if (farewell !== undefined && !this.#isOver) this.#lose(farewell);
+  }
+
+  #onWelcome(welcome: IWelcome): void {
+    clearTimeout(this.#patience);
+    this.welcome = welcome;
+    this.#lastSequence = welcome.appliedSequence + sequenceGap;
+    if (!welcome.hasWholeReads) {
+      this.#older = new OlderNode((request, settle) => {
+        this.#submit(request, settle);
+        queueMicrotask(() => this.flush());
+      });
+    }
+    this.#events.welcome(welcome);
+  }
+
+  #tell(events: readonly IWatchEvents[]): void {
+    this.#older?.note(events);
+    if (!this.#isOver) this.#events.events(events);
+  }
+
+  #answer(response: IResponse | undefined): void {
+    const open = response && this.#open.get(response.id);
+    if (open === undefined || response === undefined || this.#isOver) return;
+    const { error, children } = response;
+    if (nameOf(error) === "OVERLOADED" && error?.hint !== "watchesMax") {
+      return this.#again(open.request, error?.retryAfterMs ?? 0);
+    }
+    if (children?.more !== true || this.#older !== undefined) this.#open.delete(response.id);
+    open.isAnswered = true;
+    // An idle client must not keep the data of its last write in memory.
+    while (this.#writes[0]?.isAnswered === true) this.#writes.shift();
+    open.settle(response);
+  }
+
+  /** All that was refused goes out together: a part of it would overtake the rest. */
+  #again(request: Encodable<IRequest>, afterMs: number): void {
+    this.#refused.push(request);
+    this.#retry ??= setTimeout(() => {
+      this.#retry = undefined;
+      this.#events.retrying?.();
+      const refused = this.#refused.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0));
+      this.#refused = [];
+      this.#unsent = [...refused, ...this.#unsent];
+      this.flush();
+    }, afterMs || retryMs);
+  }
+
+  #end(reason: IError | undefined): void {
+    if (this.#isOver) return;
+    this.close();
+    this.#events.ended(reason);
+  }
+}
+
+/** Whether a session is over, or never was this client's. */
+export function isRefused(reason: IError | undefined): boolean {
+  const code = nameOf(reason);
+  return code === "SESSION_EXPIRED" || code === "BAD_ARGUMENTS" || code === "PERMISSION_DENIED";
+}
+
+/** Whether every member of a cluster would answer a hello like this. */
+export function isFinal(reason: IError | undefined): boolean {
+  return isRefused(reason) || nameOf(reason) === "SESSION_MOVED";
+}
+
+/** Why a stream broke; undefined: it ended in good order. */
+function reasonOf(error: Error | undefined): IError | undefined {
+  if (error === undefined) return undefined;
+  return (
+    error instanceof MeridianError ? error : new MeridianError("UNKNOWN", error.message)
+  ).toWire();
+}

@@ -1,0 +1,110 @@
+import { createHash } from "node:crypto";
+import type { Channel } from "@meridian/transport";
+import { globalCluster, guestMarks } from "@meridian/tree";
+import type { NodeAccess } from "./access.ts";
+
+/** What a door's node knows of its platform. */
+export interface PlatformView {
+  /** Cluster of the node. */
+  readonly cluster: string;
+  /** Region of the node, in which the door's clients count for residency. */
+  readonly region: string;
+  /** Names of all clusters. */
+  readonly clusters: readonly string[];
+  /** The cluster that takes the writes of a path; undefined if every region does. */
+  ownerOf(path: string): string | undefined;
+  /** The members of another cluster, in the order in which to try them. */
+  membersOf(cluster: string): readonly Pick<Channel, "session">[];
+}
+
+/** A node that holds sessions. */
+export type SessionNode = Pick<NodeAccess, "session">;
+
+const alone: PlatformView = {
+  cluster: "",
+  region: "",
+  clusters: [],
+  ownerOf: () => undefined,
+  membersOf: () => [],
+};
+
+/**
+ * The clusters that the sessions of a door use. A session has its home at the cluster that owned
+ * the door's root when it began. Its secret says which, so that every door finds it after the root
+ * has moved.
+ */
+export class Clusters {
+  readonly root: string;
+  readonly #own: SessionNode;
+  readonly #platform: PlatformView;
+
+  /** Without `platform`, the door's own node serves everything that it can. */
+  constructor(own: SessionNode, root: string, platform: PlatformView = alone) {
+    this.root = root;
+    this.#own = own;
+    this.#platform = platform;
+  }
+
+  /** Cluster of the door's node. */
+  get own(): string {
+    return this.#platform.cluster;
+  }
+
+  /** The home of sessions that begin now. */
+  get home(): string {
+    return this.ownerOf(this.root) ?? this.own;
+  }
+
+  /** The region for paths that any region serves. */
+  get anyRegion(): string {
+    const { cluster, region, clusters } = this.#platform;
+    if (cluster !== globalCluster) return cluster;
+    if (clusters.includes(region)) return region;
+    return clusters.find((name) => name !== globalCluster) ?? cluster;
+  }
+
+  /** The first bytes of the secret of a session with this home. */
+  markOf(home: string): Buffer {
+    const hash = createHash("sha256").update(`${home} ${this.root}`).digest();
+    return Buffer.concat([Buffer.from(guestMarks.zookeeper), hash.subarray(0, 2)]);
+  }
+
+  /** The home of a session. Secrets of earlier releases name none. */
+  homeOf(secret: Uint8Array): string {
+    const isNamed = (cluster: string): boolean => {
+      return this.markOf(cluster).every((byte, at) => byte === secret[at]);
+    };
+    return [this.home, ...this.#platform.clusters].find(isNamed) ?? this.home;
+  }
+
+  /** See `PlatformView`. The door's node may be behind. */
+  ownerOf(path: string): string | undefined {
+    return this.#platform.ownerOf(path);
+  }
+
+  /** The nodes of a cluster, in the order in which to try them. */
+  nodesOf(cluster: string): readonly SessionNode[] {
+    if (cluster === this.own) return [this.#own];
+    const { region } = this.#platform;
+    return this.#platform.membersOf(cluster).map((member) => visited(member, region));
+  }
+}
+
+/** A member of another cluster. There the door's node may do everything, but not its client. */
+function visited(member: Pick<Channel, "session">, region: string): SessionNode {
+  return {
+    session(handler, { identities = [] }) {
+      const stream = member.session(handler);
+      return {
+        get bufferedBytes() {
+          return stream.bufferedBytes;
+        },
+        send({ hello, ...frame }) {
+          if (hello === undefined) stream.send(frame);
+          else stream.send({ ...frame, hello: { ...hello, region, visitor: { identities } } });
+        },
+        close: (error) => stream.close(error),
+      };
+    },
+  };
+}

@@ -1,0 +1,268 @@
+import {
+  Consistency,
+  CreateMode,
+  type Encodable,
+  type IRequest,
+  type IResponse,
+} from "@meridian/wire";
+import { isWrite, nameOf, refusalOf, type Settle } from "./access.ts";
+import type { Branches } from "./branches.ts";
+import type { ClusterStream } from "./cluster-stream.ts";
+import type { Clusters } from "./clusters.ts";
+
+/** What a router sends with. */
+export interface RouterOptions {
+  readonly clusters: Clusters;
+  /** The session's home, and the stream to it. */
+  readonly home: string;
+  readonly stream: ClusterStream;
+  readonly branches: Branches;
+  /** Requests that have waited are about to be sent again. */
+  readonly retrying: () => void;
+}
+
+/** A request on its way to an answer. */
+interface Errand {
+  readonly request: Encodable<IRequest>;
+  readonly settle: Settle;
+  readonly order: number;
+  readonly isWrite: boolean;
+  /** Where it goes; undefined: where the zones say. */
+  cluster: string | undefined;
+  /** When it was first sent elsewhere; undefined if it never was. */
+  movedAtMs: number | undefined;
+}
+
+const pauseMs = 50;
+/** How long a request follows a zone that moves. */
+const movingMaxMs = 30_000;
+/** How long the answer to a write at another cluster waits for the home's mirror. */
+const mirrorMaxMs = 1_000;
+
+/**
+ * Brings the requests of a session to the clusters that serve them, in the client's order.
+ *
+ * A write goes to the owner of its path. A read goes to the home, which mirrors most other zones,
+ * and to the owner if the home refuses it. Only requests of one lane are under way together: those
+ * for the home, or the reads or the writes for another cluster.
+ * The connection bounds how many wait.
+ */
+export class RequestRouter {
+  readonly #options: RouterOptions;
+  #waiting: Errand[] = [];
+  /** Errands before this one have left `#waiting`. */
+  #first = 0;
+  readonly #sent = new Set<Errand>();
+  #lane = { cluster: "", isWrite: false };
+  /** Errands that go again once the lane is empty. */
+  #returned: Errand[] = [];
+  /** Order of the first write among them. */
+  #returnedFrom = Infinity;
+  #pauseMs = 0;
+  #pause: NodeJS.Timeout | undefined;
+  /** Other clusters that have had watches. */
+  readonly #watched = new Set<string>();
+  #count = 0;
+  #isOver = false;
+
+  constructor(options: RouterOptions) {
+    this.#options = options;
+  }
+
+  /** Takes a request; `flush` sends it. */
+  submit(request: Encodable<IRequest>, settle: Settle): void {
+    const order = (this.#count += 1);
+    const known = { request, settle, order, isWrite: isWrite(request) };
+    this.#waiting.push({ ...known, cluster: undefined, movedAtMs: undefined });
+  }
+
+  /** Sends the requests whose turn it is. */
+  flush(): void {
+    const { stream, branches } = this.#options;
+    if (this.#isOver) return;
+    if (this.#sent.size === 0 && this.#returned.length > 0) this.#takeBack();
+    while (this.#returned.length === 0 && this.#pause === undefined && this.#sendNext()) {
+      this.#first += 1;
+    }
+    if (this.#first > 0) this.#waiting = this.#waiting.slice(this.#first);
+    this.#first = 0;
+    stream.flush();
+    for (const branch of branches.streams()) branch.flush();
+  }
+
+  /**
+   * A cluster is out of reach: its requests get an error. False if that would hide something from
+   * the client: a watch that is gone, or a write whose outcome is not known.
+   */
+  giveUp(cluster: string): boolean {
+    const sent = this.#lane.cluster === cluster ? [...this.#sent] : [];
+    if (this.#watched.has(cluster) || sent.some((errand) => errand.isWrite)) return false;
+    for (const errand of sent) this.#sent.delete(errand);
+    const failed = new Set(this.#waiting.filter((errand) => this.#clusterOf(errand) === cluster));
+    this.#waiting = this.#waiting.filter((errand) => !failed.has(errand));
+    const refusal = unserved(`${cluster} is out of reach`);
+    for (const { settle } of [...sent, ...failed]) settle(refusal);
+    this.flush();
+    return true;
+  }
+
+  /** Nothing more is sent. */
+  close(): void {
+    this.#isOver = true;
+    clearTimeout(this.#pause);
+  }
+
+  #clusterOf({ cluster, request }: Errand): string {
+    if (cluster !== undefined) return cluster;
+    const path = ownedPathOf(request);
+    return (path && this.#options.clusters.ownerOf(path)) || this.#options.home;
+  }
+
+  #sendNext(): boolean {
+    const errand = this.#waiting[this.#first];
+    if (errand === undefined) return false;
+    const { home, branches } = this.#options;
+    const cluster = this.#clusterOf(errand);
+    // A read at another cluster waits for a quorum there, and a write could overtake it.
+    const isWriting = cluster !== home && errand.isWrite;
+    if (cluster !== this.#lane.cluster || isWriting !== this.#lane.isWrite) {
+      if (this.#sent.size > 0) return false;
+      this.#lane = { cluster, isWrite: isWriting };
+    }
+    const { request } = errand;
+    const stream = cluster === home ? this.#options.stream : branches.to(cluster, owns(request));
+    if (stream === undefined) return false;
+    this.#sent.add(errand);
+    const sent = errand.isWrite ? request : this.#readAt(cluster, request);
+    stream.submit(sent, (response) => this.#answer(errand, cluster, stream, response));
+    return true;
+  }
+
+  /** A read that shows everything which the client has written. */
+  #readAt(cluster: string, request: Encodable<IRequest>): Encodable<IRequest> {
+    const { home, branches } = this.#options;
+    if (cluster !== home) return { ...request, consistency: undefined };
+    const { seen } = branches;
+    return seen === undefined
+      ? request
+      : { ...request, after: [...(request.after ?? []), ...seen] };
+  }
+
+  #answer(errand: Errand, cluster: string, stream: ClusterStream, response: IResponse): void {
+    const { request, order, settle } = errand;
+    const isPart = response.children?.more === true;
+    const isHome = cluster === this.#options.home;
+    const hasWatch = (request.thenWatch ?? request.watch) !== undefined && !response.error;
+    if (!errand.isWrite && order > this.#returnedFrom) {
+      // The read has overtaken a write.
+      if (isPart) return;
+      if (hasWatch) stream.submit({ unwatch: { watch: request.id ?? 0 } }, () => undefined);
+      return this.#return(errand);
+    }
+    if (hasWatch && !isHome) this.#watched.add(cluster);
+    if (isPart) return settle(isHome ? response : { ...response, index: 0 });
+    if (nameOf(response.error) === "MOVED") return this.#follow(errand, response);
+    if (isHome) this.#finish(errand, response);
+    else this.#comeHome(errand, cluster, response);
+  }
+
+  /**
+   * Answers with an index of the home, as one of another history says nothing to the client.
+   * A write waits for the home's mirror, so that the client reads it after a reconnect too.
+   */
+  #comeHome(errand: Errand, cluster: string, response: IResponse): void {
+    const { stream, branches } = this.#options;
+    const code = nameOf(response.error);
+    if (!errand.isWrite && (code === "REGION_UNAVAILABLE" || code === "GLOBAL_UNAVAILABLE")) {
+      return this.#finish(errand, unserved(`${cluster} has no quorum`));
+    }
+    const after = [branches.see(cluster, response.index)];
+    const path = ownedPathOf(errand.request);
+    if (code !== undefined || !errand.isWrite || path === undefined) {
+      return this.#finish(errand, { ...response, index: 0 });
+    }
+    const exists = { path: response.node?.path || path };
+    const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
+    stream.submit(wait, ({ index }) => this.#finish(errand, { ...response, index }));
+    stream.flush();
+  }
+
+  /** Sends a request where a refusal points, or after a pause if the zone is moving. */
+  #follow(errand: Errand, { error }: IResponse): void {
+    const { clusters } = this.#options;
+    const { hint = "", retryAfterMs = 0 } = error ?? {};
+    const nowMs = performance.now();
+    const owners = new Set(pathsOf(errand.request).map((path) => clusters.ownerOf(path)));
+    const isAgain = errand.movedAtMs !== undefined;
+    if (owners.size > 1 && (errand.isWrite || isAgain) && hint !== "") {
+      const message = "the paths of a transaction belong to several clusters";
+      return this.#finish(errand, refusalOf("UNSUPPORTED", message));
+    }
+    errand.movedAtMs ??= nowMs;
+    if (nowMs - errand.movedAtMs > movingMaxMs) {
+      return this.#finish(errand, unserved("the zone of the path is still moving"));
+    }
+    const isMoving = hint === "" && errand.isWrite && !owners.has(undefined);
+    errand.cluster = isMoving ? this.#lane.cluster : hint || clusters.anyRegion;
+    if (isMoving || isAgain) this.#pauseMs = retryAfterMs || pauseMs;
+    if (errand.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, errand.order);
+    this.#return(errand);
+  }
+
+  #return(errand: Errand): void {
+    this.#sent.delete(errand);
+    this.#returned.push(errand);
+    if (this.#sent.size === 0) this.flush();
+  }
+
+  #takeBack(): void {
+    this.#waiting = [...this.#returned.toSorted((a, b) => a.order - b.order), ...this.#waiting];
+    this.#returned = [];
+    this.#returnedFrom = Infinity;
+    if (this.#pauseMs === 0) return;
+    this.#pause = setTimeout(() => {
+      this.#pause = undefined;
+      this.#options.retrying();
+      this.flush();
+    }, this.#pauseMs);
+    this.#pauseMs = 0;
+  }
+
+  #finish(errand: Errand, response: IResponse): void {
+    this.#sent.delete(errand);
+    errand.settle(response);
+    if (this.#sent.size === 0 && this.#waiting.length + this.#returned.length > 0) this.flush();
+  }
+}
+
+/** The answer to a request that was not executed, and may succeed later. */
+function unserved(message: string): IResponse {
+  return refusalOf("MOVED", message);
+}
+
+/** The path whose owner has to serve a request; undefined if a mirror may. */
+function ownedPathOf(request: Encodable<IRequest>): string | undefined {
+  const [part] = request.multi?.operations ?? [];
+  return part === undefined ? pathOf(request) : (pathOf(part) ?? part.check?.path);
+}
+
+function pathOf(write: Pick<Encodable<IRequest>, PathKey>): string | undefined {
+  return (write.set ?? write.create ?? write.delete ?? write.setAccess ?? write.sync)?.path;
+}
+
+type PathKey = "set" | "create" | "delete" | "setAccess" | "sync";
+
+function pathsOf(request: Encodable<IRequest>): readonly string[] {
+  const { multi, multiRead } = request;
+  const parts = multi?.operations?.map((part) => pathOf(part) ?? part.check?.path);
+  const paths = parts ?? multiRead?.parts?.map(({ path }) => path) ?? [pathOf(request)];
+  return paths.filter((path) => path !== undefined);
+}
+
+/** Whether a request creates an ephemeral node. */
+function owns({ create, multi }: Encodable<IRequest>): boolean {
+  return (multi?.operations ?? [{ create }]).some((part) => {
+    const mode = part.create?.mode;
+    return mode === CreateMode.EPHEMERAL || mode === CreateMode.EPHEMERAL_SEQUENTIAL;
+  });
+}

@@ -1,0 +1,110 @@
+import { RegionalMember } from "@meridian/region";
+import type { GroupMember } from "@meridian/replica";
+import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
+import { type Tree, zonesPath } from "@meridian/tree";
+import { expect, onTestFinished } from "vitest";
+import type { PlatformView } from "../../src/node/clusters.ts";
+import { OwnNode } from "../../src/node/own-node.ts";
+import { ZookeeperDoor } from "../../src/zookeeper/door.ts";
+import { run } from "./live-zookeeper.ts";
+
+/** The global tier and the regions us and eu in this process, as fast as the real clock. */
+export interface LivePlatform {
+  readonly scene: Scene;
+  group(cluster: string): Group;
+  /** What the leader of a cluster holds. */
+  tree(cluster: string): Tree;
+  /** Opens a door at a member of a cluster, and gives its address. */
+  door(cluster: string, root: string, place?: number): Promise<string>;
+  /** Puts zones in force beside the usual ones. */
+  setZones(...zones: readonly object[]): Promise<void>;
+}
+
+const usualZones = [
+  { prefix: "/global", consistency: "strict" },
+  { prefix: "/meridian", consistency: "strict" },
+  { prefix: "/regions/{region}", consistency: "regional", home: "{region}" },
+];
+
+/** Waits for a condition in real time. */
+export function eventually(holds: () => unknown): Promise<void> {
+  return expect.poll(async () => Boolean(await holds()), { timeout: 60_000 }).toBe(true);
+}
+
+/** Starts a platform that ends with its test. */
+export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
+  const voters = { global: globalVoters, us: 1, eu: 1 };
+  const plans = Object.entries(voters).map(([cluster, count]) => ({ cluster, voters: count }));
+  const scene = new Scene(1, plans);
+  const groups = new Map<string, Group>();
+  for (const plan of plans) {
+    groups.set(
+      plan.cluster,
+      await scene.group(plan, plan.cluster === "global" ? {} : region(scene)),
+    );
+  }
+  for (const one of groups.values()) await one.led();
+  let isOpen = true;
+  const running = run(scene, () => isOpen);
+  const [doors, faults]: [ZookeeperDoor[], object[]] = [[], []];
+  onTestFinished(async () => {
+    await Promise.all(doors.map((door) => door.close()));
+    isOpen = false;
+    await running;
+    expect(faults).toEqual([]);
+  });
+  const group = (cluster: string): Group => groups.get(cluster)!;
+  const tree = (cluster: string): Tree =>
+    (group(cluster).leader ?? group(cluster).members[0]!).tree;
+  return {
+    scene,
+    group,
+    tree,
+    async door(cluster, root, place = 0) {
+      const member = group(cluster).members[place]!;
+      const door = await ZookeeperDoor.open({
+        node: new OwnNode(member.sessions.handlers(), member.place.region),
+        platform: viewOf(scene, member, groups),
+        admission: member.sessions.pipeline.admission,
+        host: "127.0.0.1",
+        port: 0,
+        root,
+        status: () => Promise.reject(new Error("not asked")),
+        log: { info: () => undefined, error: (fields) => void faults.push(fields) },
+      });
+      doors.push(door);
+      return door.address;
+    },
+    async setZones(...zones) {
+      const data = Buffer.from(JSON.stringify([...usualZones, ...zones]));
+      const keeper = new OwnNode(group("global").leader!.sessions.handlers());
+      await keeper.execute({ set: { path: zonesPath, data, version: -1 } });
+      const { version } = tree("global").zones();
+      await eventually(() => ["us", "eu"].every((name) => tree(name).zones().version === version));
+    },
+  };
+}
+
+function region(scene: Scene): Partial<GroupOptions> {
+  return {
+    make: (options) => {
+      const { node } = options.place;
+      const operate = (address: string) => scene.network.openChannel(node, address);
+      const part = new RegionalMember({ ...options, follow: scene.follow(node), operate });
+      return { member: part.member, services: () => part.services(), stop: () => part.stop() };
+    },
+  };
+}
+
+function viewOf(scene: Scene, member: GroupMember, groups: Map<string, Group>): PlatformView {
+  const { cluster, region: own, node } = member.place;
+  return {
+    cluster,
+    region: own,
+    clusters: [...groups.keys()],
+    ownerOf: (path) => member.tree.ownership(path).cluster,
+    membersOf: (other) => {
+      return (groups.get(other)?.names ?? []).map((name) => scene.network.openChannel(node, name));
+    },
+  };
+}

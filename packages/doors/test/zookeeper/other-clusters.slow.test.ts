@@ -1,0 +1,189 @@
+import { setTimeout as pause } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { errorCode } from "../../src/zookeeper/protocol/error-code.ts";
+import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
+import {
+  addWatchRequest,
+  names,
+  partHeader,
+  pathOnly,
+  pathVersion,
+} from "../../src/zookeeper/protocol/record.ts";
+import { eventually, type LivePlatform, livePlatform } from "../support/live-platform.ts";
+import { PlainClient } from "../support/plain-client.ts";
+
+const timeoutMs = 4_000;
+const ephemeral = 1;
+const own = [{ permissions: 31, scheme: "auth", id: "" }];
+const far = { prefix: "/regions/us/far", consistency: "regional", home: "eu" };
+const near = { ...far, home: "us" };
+const lock = `${far.prefix}/lock`;
+
+/** Two doors in a cluster, and a client at the first. */
+async function started(root: string, zones: readonly object[], cluster = "us") {
+  const platform = await livePlatform();
+  await platform.setZones(...zones);
+  const [door, other] = [await platform.door(cluster, root), await platform.door(cluster, root)];
+  return { platform, door, other, client: await PlainClient.at(door, timeoutMs) };
+}
+
+function cut({ scene, group }: LivePlatform, isCut = true): void {
+  scene.link(group("us").names, group("eu").names, { cut: isCut });
+}
+
+/** Moves a zone from us to eu. `whileSealed` runs while neither takes its writes. */
+async function move(platform: LivePlatform, zone: typeof near, whileSealed = (): void => {}) {
+  await platform.setZones({ ...zone, moving: { to: "eu", id: "1" } });
+  whileSealed();
+  await pause(1_000);
+  const [index, since] = [platform.tree("us").appliedIndex, platform.tree("eu").appliedIndex];
+  const moved = { from: "us", incarnation: 1, index, since, fence: index };
+  await platform.setZones({ ...zone, home: "eu", moved });
+}
+
+/** Reconnects until a door gives an answer. */
+async function resumed(client: PlainClient, door: string): Promise<string> {
+  for (;;) {
+    const outcome = await client.connect(door);
+    if (outcome !== "refused") return outcome;
+    await pause(100);
+  }
+}
+
+describe.each([
+  ["a mirrored zone of another region", "/regions/us", far, "us"],
+  ["a zone that only its home may hold", "/regions/us", { ...far, residency: ["eu"] }, "us"],
+  ["a regional zone below a strict root", "/global", { ...far, prefix: "/global/far" }, "us"],
+  ["a strict zone", "/global", { prefix: "/global/far", consistency: "strict" }, "us"],
+  ["a regional zone at a global voter", "/global", { ...far, prefix: "/global/far" }, "global"],
+])("in %s", (_, root, zone, cluster) => {
+  test("requests keep their order, and watches and later logins count", async () => {
+    const { client, other } = await started(root, [zone], cluster);
+    const stranger = await PlainClient.at(other);
+    const mixed = [client.create("/far/a"), client.set("/far/a", "1"), client.get("/far/a", true)];
+    expect(await Promise.all([...mixed, client.create("/b")])).toEqual([0, 0, "1", 0]);
+    await client.logIn("ann");
+    expect([await client.create("/far/own", 0, own), await client.get("/far/own")]).toEqual([
+      0,
+      "",
+    ]);
+    expect(await stranger.get("/far/own")).toBe(errorCode.noAuth);
+    expect(await client.code(opcode.addWatch, addWatchRequest, { path: "/far", mode: 1 })).toBe(0);
+    await Promise.all([stranger.set("/far/a", "2"), stranger.create("/far/c")]);
+    await eventually(() => client.events.length >= 2);
+    expect(client.events).toEqual(["3 /far/a", "1 /far/c"]);
+  });
+
+  test("a session goes on at another door with its nodes, and misses no change", async () => {
+    const { client, other } = await started(root, [zone], cluster);
+    const rival = await PlainClient.at(other);
+    await Promise.all([client.create("/far/lock", ephemeral), client.create("/far/a")]);
+    await client.get("/far/a", true);
+    const since = client.zxid;
+    client.hangUp();
+    await rival.set("/far/a", "changed");
+    expect(await client.connect(other)).toBe("open");
+    await client.setWatches({ data: ["/far/a"] }, since);
+    expect(client.events).toEqual(["3 /far/a"]);
+    if (zone === far) await pause(1.5 * timeoutMs);
+    const { body } = await client.ask(opcode.getEphemerals, (to) =>
+      pathOnly.write(to, { path: "/" }),
+    );
+    expect(names.read(body).names).toEqual(["/far/lock"]);
+    expect(await rival.create("/far/lock", ephemeral)).toBe(errorCode.nodeExists);
+    await client.ask(opcode.closeSession);
+    expect(await rival.create("/far/lock", ephemeral)).toBe(0);
+  });
+});
+
+test.each(["lay", "moved"])(
+  "a holder is disconnected before it loses a lock that %s behind a cut, and then expires",
+  async (how) => {
+    const { platform, client, door } = await started("/regions/us", [how === "lay" ? far : near]);
+    await Promise.all([client.create("/far/lock", ephemeral), client.create("/own", ephemeral)]);
+    if (how === "moved") await move(platform, near);
+    expect(platform.tree("eu").stat(lock)).toBeDefined();
+    cut(platform);
+    await eventually(() => !client.isConnected || platform.tree("eu").stat(lock) === undefined);
+    expect([client.isConnected, platform.tree("eu").stat(lock)?.version]).toEqual([false, 0]);
+    expect(await resumed(client, door)).toBe("expired");
+    await eventually(() => platform.tree("us").stat("/regions/us/own") === undefined);
+  },
+);
+
+test("a session whose branch has ended is expired at every door", async () => {
+  const { platform, client, other } = await started("/regions/us", [far]);
+  await client.create("/far/lock", ephemeral);
+  client.hangUp();
+  await platform.group("eu").leader?.sessions.end(platform.tree("eu").stat(lock)!.ephemeralOwner);
+  expect(await client.connect(other)).toBe("expired");
+});
+
+test("a region that is out of reach costs a session without nodes there only errors", async () => {
+  const { platform, client } = await started("/regions/us", [far]);
+  expect(await client.create("/far/a")).toBe(0);
+  cut(platform);
+  await pause(timeoutMs / 2);
+  const answers = [
+    client.set("/far/a", "1"),
+    client.create("/far/b", ephemeral),
+    client.create("/c"),
+  ];
+  const { operationTimeout } = errorCode;
+  expect(await Promise.all(answers)).toEqual([operationTimeout, operationTimeout, 0]);
+  cut(platform, false);
+  await eventually(async () => (await client.set("/far/a", "2")) === 0);
+});
+
+test("writes wait in their order while a zone moves, and its watches go on", async () => {
+  const { platform, client } = await started("/regions/us", [near]);
+  await Promise.all([client.create("/far/a"), client.create("/far/b"), client.get("/far/b", true)]);
+  let answers: Promise<unknown>[] = [];
+  await move(platform, near, () => {
+    answers = ["1", "2"].flatMap((text) => [
+      client.set("/far/a", text),
+      client.get("/far/a", true),
+    ]);
+  });
+  expect(await Promise.all(answers)).toEqual([0, "1", 0, "2"]);
+  await client.set("/far/b", "1");
+  expect(client.events).toEqual(["3 /far/a", "3 /far/b"]);
+});
+
+test("a session outlasts the move of its door's root", async () => {
+  const { platform, client, other } = await started(near.prefix, [near]);
+  await client.create("/lock", ephemeral);
+  await move(platform, near);
+  expect(await client.connect(other)).toBe("open");
+  expect([await client.create("/more", ephemeral), await client.children("/")]).toEqual([
+    0,
+    ["lock", "more"],
+  ]);
+  await client.ask(opcode.closeSession);
+  expect(platform.tree("eu").stat(near.prefix)?.numChildren).toBe(0);
+});
+
+test("a transaction over two clusters is refused as such", async () => {
+  const { client } = await started("/regions/us", [far]);
+  const { body } = await client.ask(opcode.multi, (to) => {
+    for (const path of ["/", "/far"]) {
+      partHeader.write(to, { type: opcode.check, isLast: false, error: -1 });
+      pathVersion.write(to, { path, version: -1 });
+    }
+    partHeader.write(to, { type: -1, isLast: true, error: -1 });
+  });
+  expect(partHeader.read(body).error).toBe(errorCode.unimplemented);
+});
+
+test("on a strict root, sessions and locks outlast the loss of the global leader", async () => {
+  const platform = await livePlatform(3);
+  await platform.setZones();
+  const doors = [await platform.door("us", "/global"), await platform.door("eu", "/global")];
+  const client = await PlainClient.at(doors[0]!, 10_000);
+  await client.create("/lock", ephemeral);
+  const lost = platform.group("global").leader!.place.node;
+  platform.scene.isolate(lost);
+  platform.group("global").crash(lost);
+  expect(await resumed(client, doors[1]!)).toBe("open");
+  expect(await client.create("/lock", ephemeral)).toBe(errorCode.nodeExists);
+});

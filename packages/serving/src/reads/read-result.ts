@@ -1,0 +1,112 @@
+import { isNullDataMark, nullData, type Stat, type Tree, validatePath } from "@meridian/tree";
+import type { Encodable, IMultiRead, IReadResult, IRequest, IResponse } from "@meridian/wire";
+import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
+import { encodeStat } from "../codec/change-codec.ts";
+import { encodeRefusal, type Refusal } from "../refusal.ts";
+import { siblingsOf, stateOf } from "./concurrent-values.ts";
+import { readAround } from "./read-access.ts";
+import { noNode, readChildren, visibleNames } from "./read-children.ts";
+
+/** Size of the results of a multi read, in which each part counts with its Stat. */
+const manyBytesMax = 3 * 1024 * 1024;
+const partBytes = 160;
+
+const tooLarge: Refusal = {
+  code: "TOO_LARGE",
+  message: `the results of a multi read may have ${manyBytesMax} bytes: ask for fewer at once`,
+};
+
+/** The refusal of a multi read that is too large whatever it finds. */
+export function refuseMany({ parts }: IMultiRead): Refusal | undefined {
+  return parts.length * partBytes > manyBytesMax ? tooLarge : undefined;
+}
+
+/** The result of a read that `reader` is permitted. */
+export function read(tree: Tree, reader: Reader, request: IRequest): Encodable<IResponse> {
+  if (request.multiRead !== undefined) return readMany(tree, reader, request.multiRead);
+  const read = request.get ?? request.exists;
+  const pending = read === undefined ? undefined : tree.provisionalNode(read.path);
+  if (pending !== undefined) return readProvisional(request, pending.node);
+  if (request.get !== undefined) {
+    const { path, withState } = request.get;
+    return withState ? { ...readNode(tree, path), ...stateOf(tree, path) } : readNode(tree, path);
+  }
+  if (request.exists !== undefined) {
+    const stat = tree.stat(request.exists.path);
+    return { exists: stat === undefined ? {} : { stat: encodeStat(stat) } };
+  }
+  if (request.children !== undefined) return readChildren(tree, reader, request.children);
+  const path = request.getAccess?.path ?? request.descendants?.path;
+  return path === undefined ? {} : (readAround(tree, reader, request, path) ?? noNode(path));
+}
+
+/** A node with its data, and what was written beside that at the same time. */
+function readNode(tree: Tree, path: string): Encodable<IResponse> {
+  const found = tree.get(path);
+  if (found === undefined) return noNode(path);
+  const { data, stat } = found;
+  const isMarked = data.byteLength === 0 && stat.version === 0 && hasNullMark(tree, path);
+  const node = { path, data, isNull: data === nullData || isMarked, stat: encodeStat(stat) };
+  const siblings = stat.origin === undefined ? [] : siblingsOf(tree, path);
+  return { node: siblings.length === 0 ? node : { ...node, siblings } };
+}
+
+function hasNullMark(tree: Tree, path: string): boolean {
+  return tree.accessOf(path)?.some(isNullDataMark) === true;
+}
+
+/** A node as provisional writes leave it. */
+function readProvisional(
+  { get, exists }: IRequest,
+  node: { readonly data: Uint8Array; readonly stat: Stat } | undefined,
+): Encodable<IResponse> {
+  const stat = node === undefined ? undefined : encodeStat(node.stat);
+  if (get === undefined) return { exists: stat === undefined ? {} : { stat }, provisional: true };
+  const { path } = get;
+  if (node === undefined || exists !== undefined) return { ...noNode(path), provisional: true };
+  return { node: { path, data: node.data, stat: encodeStat(node.stat) }, provisional: true };
+}
+
+function readMany(tree: Tree, reader: Reader, { parts }: IMultiRead): Encodable<IResponse> {
+  const results: Encodable<IReadResult>[] = [];
+  let bytes = 0;
+  for (const { path, isChildren } of parts) {
+    const refusal = refusePart(tree, reader, path, isChildren);
+    if (refusal !== undefined) results.push({ error: encodeRefusal({ ...refusal, message: "" }) });
+    else if (isChildren) {
+      // Hidden names count too, as they take time.
+      if ((bytes += 4 * (tree.stat(path)?.numChildren ?? 0)) > manyBytesMax) break;
+      const names: string[] = [];
+      for (const name of visibleNames(tree, reader, path)) {
+        if ((bytes += Buffer.byteLength(name)) > manyBytesMax) break;
+        names.push(name);
+      }
+      results.push({ children: { names } });
+    } else {
+      const { data, isNull, stat } = readData(tree, path).node ?? {};
+      results.push({ node: { data, isNull, stat } });
+      bytes += data?.byteLength ?? 0;
+    }
+    if ((bytes += partBytes) > manyBytesMax) break;
+  }
+  return bytes > manyBytesMax ? { error: encodeRefusal(tooLarge) } : { reads: { parts: results } };
+}
+
+function readData(tree: Tree, path: string): Encodable<IResponse> {
+  const node = tree.provisionalNode(path)?.node;
+  return node ? { node: { data: node.data, stat: encodeStat(node.stat) } } : readNode(tree, path);
+}
+
+function refusePart(
+  tree: Tree,
+  reader: Reader,
+  path: string,
+  isChildren: boolean,
+): Pick<Refusal, "code"> | undefined {
+  if (validatePath(path) !== undefined) return { code: "BAD_PATH" };
+  const aspect = isChildren ? "children" : "data";
+  const hidden = mayHide(tree) ? refuseHidden(tree, reader, aspect, { path }) : undefined;
+  const pending = isChildren ? undefined : tree.provisionalNode(path);
+  const isThere = pending === undefined ? tree.stat(path) : pending.node;
+  return hidden ?? (isThere === undefined ? { code: "NO_NODE" } : undefined);
+}

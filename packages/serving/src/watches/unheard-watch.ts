@@ -1,0 +1,23 @@
+import { globalCluster, isWithin } from "@meridian/tree";
+import type { Refusal } from "../refusal.ts";
+import type { ServingNode } from "../serving-node.ts";
+import { isRecursive, type WatchSubject } from "./watch-events.ts";
+
+/**
+ * Sends a watcher to a region if this node would miss some of its events: the global tier mirrors
+ * no other cluster.
+ */
+export function refuseUnheard(
+  { place, tree }: Pick<ServingNode, "place" | "tree">,
+  { path, kind }: WatchSubject,
+): Refusal | undefined {
+  if (place.tier !== "global") return undefined;
+  const { cluster = "" } = tree.ownership(path);
+  const isMixed = (): boolean =>
+    tree.zonesInForce.some(({ prefix, consistency }) => {
+      return consistency !== "strict" && isWithin(prefix, path);
+    });
+  if (cluster === globalCluster && !(isRecursive(kind) && isMixed())) return undefined;
+  const message = `${place.node} does not hear of all changes of ${path}: ask a region`;
+  return { code: "MOVED", message, hint: cluster === globalCluster ? "" : cluster };
+}

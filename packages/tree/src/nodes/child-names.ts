@@ -1,0 +1,39 @@
+import { joinPath, nameOf } from "./path.ts";
+import type { Znode } from "./znode.ts";
+
+/** Selects a page of children. */
+export interface ChildrenPage {
+  /** Lists names after this one, which need not exist. */
+  readonly after?: string;
+  readonly limit?: number;
+}
+
+/** Names of children, and whether more follow. */
+export interface NamesPage {
+  readonly names: readonly string[];
+  readonly more: boolean;
+}
+
+/** One page of the names of a node's children. */
+export function pageOfNames(node: Znode, page: ChildrenPage): NamesPage {
+  const { after = "", limit = Infinity } = page;
+  const names: string[] = [];
+  const from = after === "" ? undefined : joinPath(node.path, after);
+  const atEnd = node.children?.visit(from, (child) => {
+    if (child.path === from) return true;
+    if (names.length >= limit) return false;
+    names.push(nameOf(child.path));
+    return true;
+  });
+  return { names, more: atEnd === false };
+}
+
+/** The names of a node's children at the time of the call. Each is made when it is read. */
+export function allNames(node: Znode | undefined): Iterable<string> {
+  const groups = node?.children?.copy() ?? [];
+  return {
+    *[Symbol.iterator]() {
+      for (const group of groups) for (const { path } of group) yield nameOf(path);
+    },
+  };
+}
