@@ -44,8 +44,8 @@ export interface Transaction {
   readonly timeMs: number;
   readonly changes: readonly Change[];
   /**
-   * The nodes as they were before these changes, where versions are kept. It is local to a node of
-   * the cluster, and is not sent to followers.
+   * Where versions are kept, the node as it was before each change but a creation, in their order.
+   * It is local to a member, and is not sent to followers.
    */
   readonly replaced?: readonly Change[];
 }

@@ -63,6 +63,33 @@ test("a client learns up to where its events are complete", async () => {
   exchange.close();
 });
 
+test("long lists in a transaction's answer arrive whole", async () => {
+  for (let first = 0; first < 2_500; first += 125) {
+    const keys = Array.from({ length: 125 }, (_, at) => base64(`/long/${first + at}`));
+    await client.call("KV/Txn", { success: keys.map((key) => ({ request_put: { key } })) });
+  }
+  const range = { key: base64("/long/"), range_end: base64("/long0") };
+  const inner = { success: [{ request_delete_range: { ...range, prev_kv: true } }] };
+  const read = await client.call("KV/Range", range);
+  const kvs = read.ok ? read.message["kvs"] : [];
+  expect(kvs).toHaveLength(2_500);
+  expect(
+    await client.call("KV/Txn", { success: [{ request_range: range }, { request_txn: inner }] }),
+  ).toMatchObject({
+    message: {
+      succeeded: true,
+      responses: [
+        { response_range: { kvs, count: "2500" } },
+        {
+          response_txn: {
+            responses: [{ response_delete_range: { prev_kvs: kvs, deleted: "2500" } }],
+          },
+        },
+      ],
+    },
+  });
+});
+
 test("large events come in fragments where the client wants them", async () => {
   const value = base64("x".repeat(800_000));
   const puts = ["/large/0", "/large/1"].map((key) => ({

@@ -18,14 +18,14 @@ export function valueChangesOf(
   { changes, replaced = [] }: Transaction,
   within: string,
 ): readonly ValueChange[] | undefined {
-  const latest = new Map(replaced.toReversed().map((former) => [former.path, former]));
+  let next = 0;
   const found: ValueChange[] = [];
   for (const change of changes) {
     const { path, kind } = change;
+    const former = kind !== "created" && replaced[next]?.path === path ? replaced[next] : undefined;
+    if (former !== undefined) next += 1;
     if (!isWithin(path, within)) continue;
-    const former = kind === "created" ? undefined : latest.get(path);
     if (kind !== "created" && former === undefined) return undefined;
-    latest.set(path, change);
     const [before, after] = [valueIn(former), valueIn(change)];
     if ((before ?? after) !== undefined) found.push({ path, before, after, change });
   }

@@ -28,7 +28,9 @@ export function writeValues(
     const message = "no access rule permits key-value writes of this node: upgrade it";
     return unchanged(index, failed({ code: "PERMISSION_DENIED", message }));
   }
-  const draft = state.draft(index, timeMs, true);
+  // A range delete fails before it changes anything, and its undo steps would be many.
+  const isOneDelete = operations.length === 1 && operations[0]?.kind === "clear-keys";
+  const draft = state.draft(index, timeMs, !isOneDelete);
   for (const operation of operations) {
     const failure = apply(state, draft, operation, boundsOf(command));
     if (failure === undefined) continue;

@@ -26,8 +26,6 @@ import { isSerializable, rangesOf, TxnDraft } from "./txn.ts";
 import { TxnAnswer } from "./txn-answer.ts";
 import { checkDelete, checkPut, checkTxn } from "./txn-check.ts";
 
-/** Batch size for deleting keys that another cluster owns. */
-const movedMax = 32;
 /** Maximum attempts at a transaction whose reads conflict with concurrent writes. */
 const triesMax = 200;
 
@@ -68,23 +66,23 @@ export class KeyValueService {
     checkDelete(request);
     const range = rangeOfRequest(request);
     const { moved } = this.#store;
-    const home = moved.zones.clusterOf(this.#store.pathOf(range.from));
-    if (isOneKey(range) && home !== undefined)
+    const isMoved = (key: Key): boolean =>
+      moved.zones.clusterOf(this.#store.pathOf(key)) !== undefined;
+    if (isOneKey(range) && isMoved(range.from))
       return this.#deleteMoved([range.from], request, call);
-    const own = await this.#deleteOwn(range, request, call);
     const foreign = isOneKey(range) ? [] : moved.zones.meeting(range);
-    if (foreign.length === 0) return own;
+    if (foreign.length === 0) return this.#deleteOwn(range, request, call);
     await moved.catchUp([range]);
-    const parts = [own];
-    for (const each of foreign) {
-      const common = overlap(range, each.range);
-      for (;;) {
-        const keys = readNow(this.#store, common, movedMax).map(({ key }) => key);
-        if (keys.length === 0) break;
-        // oxlint-disable-next-line no-await-in-loop -- the rest is deleted after this portion
-        parts.push(await this.#deleteMoved(keys, request, call));
-      }
+    const parts: DeleteRangeResponse[] = [];
+    // Other homes go first, because they refuse more.
+    for (const { cluster, range: theirs } of foreign) {
+      const keys = readNow(this.#store, overlap(range, theirs))
+        .map(({ key }) => key)
+        .filter((key) => moved.zones.clusterOf(this.#store.pathOf(key)) === cluster);
+      // oxlint-disable-next-line no-await-in-loop -- a refusal ends the deletion
+      if (keys.length > 0) parts.push(await this.#deleteMoved(keys, request, call));
     }
+    parts.push(await this.#deleteOwn(range, request, call));
     return joined(parts, this.#store.header());
   }
 
@@ -92,6 +90,10 @@ export class KeyValueService {
     checkTxn(request);
     const leases = leasesOf(request);
     if (leases.length > 0) await this.#leases.check(leases, call.request.caller);
+    return await this.#txn(request, call);
+  }
+
+  async #txn(request: TxnRequest, call: EtcdCall): Promise<TxnResponse> {
     // Local state may be stale. Writes are validated when applied; reads must catch up first.
     let isCurrent = isSerializable(request);
     for (let tries = 0; tries < triesMax; tries += 1) {
@@ -208,7 +210,7 @@ export class KeyValueService {
     const success = keys.map((key) => {
       return { request_delete_range: { key: bytesOf(key), range_end: new Uint8Array(0), prev_kv } };
     });
-    const { responses, header } = await this.txn({ compare: [], success, failure: [] }, call);
+    const { responses, header } = await this.#txn({ compare: [], success, failure: [] }, call);
     return joined(
       responses.flatMap((each) => each.response_delete_range ?? []),
       header,

@@ -1,4 +1,4 @@
-import { hasKey, type Key, type Value } from "@meridian/tree";
+import { hasKey, isOneKey, type Key, type Value } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type {
@@ -90,7 +90,8 @@ export class TxnAnswer {
   #remove(request: DeleteRangeRequest): ResponseOperation {
     const range = rangeOfRequest(request);
     const deleted: KeyChange[] = [];
-    for (const [key, changes] of this.#ahead) {
+    for (const key of isOneKey(range) ? [range.from] : this.#ahead.keys()) {
+      const changes = this.#ahead.get(key) ?? [];
       const [next] = changes;
       if (next === undefined || next.after !== undefined || !hasKey(range, key)) continue;
       deleted.push(next);

@@ -21,8 +21,6 @@ export interface NodePlan {
 type Put = Extract<ValueOperation, { kind: "put" }>;
 type Part = Encodable<IMultiOperation>;
 
-/** Maximum operations in one multi. */
-const partsMax = 128;
 /** Name prefix of the temporary sequential nodes that detect concurrent creates. */
 const witness = "%!seen-";
 const nothing = new Uint8Array(0);
@@ -73,7 +71,6 @@ class Planner {
 
   plan(): NodePlan {
     const operations = this.#writes.length === 0 ? [] : [...this.#checks, ...this.#writes];
-    if (operations.length > partsMax) throw refusal("tooManyOperations");
     return { operations, owner: this.#owner };
   }
 

@@ -27,6 +27,42 @@ export function encodeParts(type: protobuf.Type, message: object): readonly Buff
   return writer.parts();
 }
 
+/** Items of a list that one step encodes. */
+const stepItems = 1_000;
+/** The fields of answers that can be long, or hold such fields. */
+const longFields = /^(?:kvs|prev_kvs|responses|response_.*)$/;
+
+/**
+ * A message in parts, with a yield after each thousand keys. Protobuf allows the fields of a
+ * message in any order, and a list in several pieces.
+ */
+export function* encodeInSteps(
+  type: protobuf.Type,
+  message: object,
+): Generator<void, readonly Buffer[], void> {
+  const fields = Object.entries(message).filter(([, value]) => value !== undefined);
+  const short = Object.fromEntries(fields.filter(([name]) => !longFields.test(name)));
+  const parts = [encodeParts(type, short)];
+  for (const [name, value] of fields.filter(([each]) => longFields.test(each))) {
+    const { id, resolvedType } = type.fields[name] as protobuf.Field;
+    const items = (Array.isArray(value) ? value : [value]) as object[];
+    if (name.endsWith("kvs")) {
+      for (let at = 0; at < items.length; at += stepItems) {
+        parts.push(encodeParts(type, { [name]: items.slice(at, at + stepItems) }));
+        if (items.length > 1) yield;
+      }
+      continue;
+    }
+    for (const item of items) {
+      const inner = yield* encodeInSteps(resolvedType as protobuf.Type, item);
+      const length = inner.reduce((sum, { byteLength }) => sum + byteLength, 0);
+      const head = new protobuf.BufferWriter().uint32((id << 3) | 2).uint32(length);
+      parts.push([head.finish() as Buffer], inner);
+    }
+  }
+  return parts.flat();
+}
+
 function isShort(value: unknown): value is number {
   return typeof value === "number" && value >>> 0 === value;
 }

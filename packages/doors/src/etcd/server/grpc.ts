@@ -8,7 +8,7 @@ import {
   requestCost,
   streamsAtFirst,
 } from "@meridian/transport";
-import { encode, encodeParts } from "../protocol/encode.ts";
+import { encode, encodeInSteps, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
@@ -17,6 +17,7 @@ import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { frameOf, FrameReader } from "./frames.ts";
 import { largeBytesOf } from "./large-values.ts";
 import { StreamInput } from "./stream-input.ts";
+import { inTurns } from "./turns.ts";
 import { UnreadInput } from "./unread-input.ts";
 
 /** Largest request; etcd takes as much. */
@@ -24,6 +25,8 @@ export const requestBytesMax: number = 2 * 1024 * 1024;
 
 /** While so many bytes wait for a client, its stream is not read. */
 const unsentBytesMax = 4 * 1024 * 1024;
+/** What each key counts in an answer, so that one with a thousand keys is sent as a large one. */
+const keyBytes = 16;
 /** Unary methods that wait for another client. */
 const waitingMethods: ReadonlySet<string> = new Set([
   "/v3lockpb.Lock/Lock",
@@ -256,21 +259,26 @@ function requestOf({ request }: Method, bytes: Buffer): object {
   }
 }
 
-function reply({ stream, method, connection }: Call, value: object): void {
+function reply(call: Call, value: object): void {
+  const { stream, method, connection } = call;
   if (stream.destroyed) return;
-  const largeBytes = largeBytesOf(value);
-  if (largeBytes === 0) {
+  const largeBytes = largeBytesOf(value, keyBytes);
+  if (largeBytes < largeMessageBytes) {
     const frame = frameOf(encode(method.response, value));
     stream.respond(headers, trailing);
     return finish(stream, okay, frame);
   }
-  const parts = framedParts(encodeParts(method.response, value));
-  connection.flow.run(largeBytes, () => {
-    if (stream.destroyed || stream.closed) return;
-    stream.respond(headers, trailing);
-    for (const part of parts) stream.write(part);
-    finish(stream, okay);
-  });
+  const send = (parts: readonly Buffer[]): void => {
+    connection.flow.run(largeBytes, () => {
+      if (stream.destroyed || stream.closed) return;
+      stream.respond(headers, trailing);
+      for (const part of framedParts(parts)) stream.write(part);
+      finish(stream, okay);
+    });
+  };
+  const encoded = inTurns(new GrpcCaller(call), encodeInSteps(method.response, value));
+  if (encoded instanceof Promise) encoded.then(send).catch((error) => fail(stream, error));
+  else send(encoded);
 }
 
 const okay = { code: StatusCode.OK as number, message: "" };

@@ -4,16 +4,24 @@ import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
 /** The fields of answers that hold values. */
 interface Valued {
   readonly kvs?: readonly KeyValue[];
+  readonly prev_kvs?: readonly KeyValue[];
   readonly events?: readonly WatchEvent[];
-  readonly responses?: readonly { readonly response_range?: Valued }[];
+  readonly responses?: readonly Readonly<Record<string, Valued | undefined>>[];
 }
 
-/** Size of the large values in an answer. Slow readers of the same value share its memory. */
-export function largeBytesOf({ kvs, events, responses = [] }: Valued): number {
+/**
+ * Size of the large values in an answer, and `keyBytes` more for each key. Slow readers of the same
+ * value share its memory.
+ */
+export function largeBytesOf(answer: Valued, keyBytes: number = 0): number {
+  const { kvs, prev_kvs, events, responses = [] } = answer;
   let bytes = 0;
-  for (const { value } of kvs ?? events?.map(({ kv }) => kv) ?? []) {
-    if (value !== undefined && value.byteLength >= largeMessageBytes) bytes += value.byteLength;
+  for (const { value } of kvs ?? prev_kvs ?? events?.map(({ kv }) => kv) ?? []) {
+    const valueBytes = value?.byteLength ?? 0;
+    bytes += keyBytes + (valueBytes >= largeMessageBytes ? valueBytes : 0);
   }
-  for (const { response_range: range = {} } of responses) bytes += largeBytesOf(range);
+  for (const response of responses) {
+    for (const part of Object.values(response)) bytes += largeBytesOf(part ?? {}, keyBytes);
+  }
   return bytes;
 }
