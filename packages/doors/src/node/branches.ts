@@ -41,7 +41,7 @@ interface Branch {
   isVital: boolean;
   /** Whether the home knows of it. */
   note: "none" | "wanted" | "sent" | "kept";
-  /** When the latest ping that it has answered was sent. */
+  /** When the latest ping that it has answered was sent; Infinity while nothing relies on it. */
   confirmedAtMs: number;
   isPinged: boolean;
 }
@@ -110,13 +110,19 @@ export class Branches {
     return position;
   }
 
-  /** Takes up the branches that a cluster names. Zones that move bring new ones. */
-  learn(named: IBranches | undefined): void {
+  /**
+   * Takes up the branches that a cluster names. Zones that move bring new ones, which the client
+   * relies on since `sinceMs`.
+   */
+  learn(named: IBranches | undefined, sinceMs: number = Infinity): void {
     if (named === undefined || this.#isOver) return;
     for (const cluster of [...named.clusters, ...named.coming]) {
       if (cluster === this.#options.home) continue;
       const isVital = named.clusters.includes(cluster);
       const branch = this.#byCluster.get(cluster) ?? this.#begin(cluster, isVital);
+      if (isVital && !branch.stream.welcome) {
+        branch.confirmedAtMs = Math.min(branch.confirmedAtMs, sinceMs);
+      }
       branch.isVital ||= isVital;
       this.#note(cluster, branch);
     }
@@ -129,7 +135,7 @@ export class Branches {
     this.#isAsking = true;
     this.#options.stream.submit({ ping: { withBranches: true } }, (answer) => {
       this.#isAsking = false;
-      this.learn(answer.branches);
+      this.learn(answer.branches, this.#askedAtMs);
       settle(answer);
     });
   }
@@ -177,7 +183,8 @@ export class Branches {
       ended: (reason) => this.#lose(cluster, branch, reason),
     };
     const stream = connect(cluster, { ...hello, secret, create: !isVital }, opening);
-    const branch: Branch = { stream, isVital, note: "none", confirmedAtMs: 0, isPinged: false };
+    const unconfirmed = { confirmedAtMs: Infinity, isPinged: false };
+    const branch: Branch = { stream, isVital, note: "none", ...unconfirmed };
     this.#byCluster.set(cluster, branch);
     this.#timer ??= setInterval(() => this.#check(), hello.timeoutMs / pingsPerTimeout);
     return branch;
@@ -208,7 +215,7 @@ export class Branches {
     }
     for (const [cluster, branch] of this.#byCluster) {
       const isOpen = branch.stream.welcome !== undefined;
-      if (isOpen && branch.confirmedAtMs < oldestMs) this.#lose(cluster, branch, silence(cluster));
+      if (branch.confirmedAtMs < oldestMs) this.#lose(cluster, branch, silence(cluster));
       else if (isOpen && !branch.isPinged) this.#ping(branch, nowMs);
     }
     if (this.#byCluster.size > 0) return;
@@ -221,7 +228,7 @@ export class Branches {
     branch.stream.submit({ ping: { withBranches: true } }, ({ error, branches }) => {
       branch.isPinged = false;
       if (error === undefined) branch.confirmedAtMs = nowMs;
-      this.learn(branches);
+      this.learn(branches, nowMs);
     });
     branch.stream.flush();
   }

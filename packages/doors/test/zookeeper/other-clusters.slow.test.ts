@@ -175,6 +175,28 @@ test("a transaction over two clusters is refused as such", async () => {
   expect(partHeader.read(body).error).toBe(errorCode.unimplemented);
 });
 
+test("a client's /global is global only below a strict root", async () => {
+  const platform = await livePlatform();
+  await platform.setZones();
+  const holders = async (rootOf: (region: string) => string): Promise<number> => {
+    const codes = ["us", "eu"].map(async (region) => {
+      const client = await PlainClient.at(await platform.door(region, rootOf(region)));
+      return await client.create("/global", ephemeral);
+    });
+    return (await Promise.all(codes)).filter((code) => code === 0).length;
+  };
+  expect(await holders((region) => `/regions/${region}`)).toBe(2);
+  expect(await holders(() => "/global")).toBe(1);
+});
+
+test("a restored watch on a node of another cluster fires, as its zxids say nothing", async () => {
+  const { client, other } = await started("/regions/us", [far]);
+  await Promise.all([client.create("/far/a"), client.create("/b")]);
+  await client.connect(other);
+  await client.setWatches({ data: ["/far/a", "/b"] });
+  expect(client.events).toEqual(["3 /far/a"]);
+});
+
 test("on a strict root, sessions and locks outlast the loss of the global leader", async () => {
   const platform = await livePlatform(3);
   await platform.setZones();

@@ -52,7 +52,7 @@ async function expectWorks(count: number, program: string, args: readonly string
 test("kazoo works, with its recipes", { timeout }, async (context) => {
   const python = pythons.find((name) => succeeds(name, "-c", "import kazoo"));
   need(context, python !== undefined, "kazoo: apt-get install python3-kazoo");
-  await expectWorks(15, python ?? "", [join(here, "kazoo-client.py")]);
+  await expectWorks(16, python ?? "", [join(here, "kazoo-client.py")]);
 });
 
 test("Curator works, with its recipes", { timeout }, async (context) => {

@@ -44,6 +44,23 @@ transaction.check("/a", 99)
 results = transaction.commit()
 works("transactions", isinstance(results[0], RolledBackError) and one.exists("/b") is None)
 
+
+def take_turns(client):
+    for _ in range(50):
+        lock = client.Lock("/turns")
+        lock.acquire(timeout=120)
+        turns.append(client)
+        lock.release()
+
+
+turns = []
+takers = [threading.Thread(target=take_turns, args=(each,)) for each in (one, two, connected())]
+for taker in takers:
+    taker.start()
+for taker in takers:
+    taker.join()
+works("turns at a lock without a name", len(turns) == 150)
+
 owner = connected(auth_data=[("digest", "anna:secret")])
 owner.create("/private", b"secret", acl=CREATOR_ALL_ACL)
 two.sync("/private")
