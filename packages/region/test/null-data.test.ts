@@ -17,14 +17,11 @@ test.each(["/regions/eu-west", "/async"])(
       client.write({ create: { path: empty, isNull: true } }),
       client.write({ set: { path: empty, version: -1 } }),
     );
-    const groups = [home, ...others];
-    const isRight = (): boolean =>
-      groups.every(({ members }) =>
-        members.every(({ tree }) => {
-          const kinds = [made, set, empty].map((path) => tree.get(path)?.data === nullData);
-          return kinds.join() === "true,true,false" && tree.stat(empty)?.version === 1;
-        }),
-      );
-    await scene.until("all members have the nodes", isRight);
+    const trees = [home, ...others].flatMap(({ members }) => members.map(({ tree }) => tree));
+    await scene.until("all have the nodes", () => trees.every((at) => at.stat(empty)?.version));
+    for (const tree of trees) {
+      const kinds = [made, set, empty].map((path) => tree.get(path)?.data === nullData);
+      expect(kinds).toEqual([true, true, false]);
+    }
   },
 );

@@ -2,6 +2,7 @@ import {
   Consistency,
   CreateMode,
   type Encodable,
+  type IError,
   type IRequest,
   type IResponse,
 } from "@meridian/wire";
@@ -150,18 +151,18 @@ export class RequestRouter {
 
   #answer(errand: Errand, cluster: string, stream: ClusterStream, response: IResponse): void {
     const { request, order, settle } = errand;
-    const isPart = response.children?.more === true;
+    const { error, children } = response;
+    const isPart = children?.more === true;
     const isHome = cluster === this.#options.home;
-    const hasWatch = (request.thenWatch ?? request.watch) !== undefined && !response.error;
+    const hasWatch = (request.thenWatch ?? request.watch) !== undefined && !error;
     if (!errand.isWrite && order > this.#returnedFrom) {
       // The read has overtaken a write.
-      if (isPart) return;
-      if (hasWatch) stream.submit({ unwatch: { watch: request.id ?? 0 } }, () => undefined);
-      return this.#return(errand);
+      if (!isPart) this.#repeat(errand, hasWatch ? stream : undefined);
+      return;
     }
     if (hasWatch && !isHome) this.#watched.add(cluster);
-    if (isPart) return settle(isHome ? response : { ...response, index: 0 });
-    if (nameOf(response.error) === "MOVED") return this.#follow(errand, response);
+    if (isPart) return settle(response);
+    if (error !== undefined && nameOf(error) === "MOVED") return this.#follow(errand, error);
     if (isHome) this.#finish(errand, response);
     else this.#comeHome(errand, cluster, response);
   }
@@ -188,24 +189,22 @@ export class RequestRouter {
   }
 
   /** Sends a request where a refusal points, or after a pause if the zone is moving. */
-  #follow(errand: Errand, { error }: IResponse): void {
+  #follow(errand: Errand, { hint, retryAfterMs }: IError): void {
     const { clusters } = this.#options;
-    const { hint = "", retryAfterMs = 0 } = error ?? {};
-    const nowMs = performance.now();
     const owners = new Set(pathsOf(errand.request).map((path) => clusters.ownerOf(path)));
-    const isAgain = errand.movedAtMs !== undefined;
-    if (owners.size > 1 && (errand.isWrite || isAgain) && hint !== "") {
-      const message = "the paths of a transaction belong to several clusters";
-      return this.#finish(errand, refusalOf("UNSUPPORTED", message));
-    }
-    errand.movedAtMs ??= nowMs;
-    if (nowMs - errand.movedAtMs > movingMaxMs) {
-      return this.#finish(errand, unserved("the zone of the path is still moving"));
-    }
+    const refusal = refuseFollowing(errand, hint !== "" && owners.size > 1);
+    if (refusal !== undefined) return this.#finish(errand, refusal);
     const isMoving = hint === "" && errand.isWrite && !owners.has(undefined);
     errand.cluster = isMoving ? this.#lane.cluster : hint || clusters.anyRegion;
-    if (isMoving || isAgain) this.#pauseMs = retryAfterMs || pauseMs;
+    if (isMoving || errand.movedAtMs !== undefined) this.#pauseMs = retryAfterMs || pauseMs;
+    errand.movedAtMs ??= performance.now();
     if (errand.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, errand.order);
+    this.#return(errand);
+  }
+
+  /** Drops the answer to a read, and the watch that it has set at a stream. */
+  #repeat(errand: Errand, watching: ClusterStream | undefined): void {
+    watching?.submit({ unwatch: { watch: errand.request.id ?? 0 } }, () => undefined);
     this.#return(errand);
   }
 
@@ -233,6 +232,17 @@ export class RequestRouter {
     errand.settle(response);
     if (this.#sent.size === 0 && this.#waiting.length + this.#returned.length > 0) this.flush();
   }
+}
+
+/** Why a request goes no further. `isSplit`: its paths have several owners. */
+function refuseFollowing(errand: Errand, isSplit: boolean): IResponse | undefined {
+  const { movedAtMs } = errand;
+  // Another cluster may mirror all paths of a read.
+  if (isSplit && (errand.isWrite || movedAtMs !== undefined)) {
+    return refusalOf("UNSUPPORTED", "the paths of a transaction belong to several clusters");
+  }
+  const isLate = movedAtMs !== undefined && performance.now() - movedAtMs > movingMaxMs;
+  return isLate ? unserved("the zone of the path is still moving") : undefined;
 }
 
 /** The answer to a request that was not executed, and may succeed later. */

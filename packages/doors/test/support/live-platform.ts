@@ -11,7 +11,7 @@ import { run } from "./live-zookeeper.ts";
 /** The global tier and the regions us and eu in this process, as fast as the real clock. */
 export interface LivePlatform {
   readonly scene: Scene;
-  group(cluster: string): Group;
+  readonly group: (cluster: string) => Group;
   /** What the leader of a cluster holds. */
   tree(cluster: string): Tree;
   /** Opens a door at a member of a cluster, and gives its address. */

@@ -74,12 +74,13 @@ test("all parts of a multi read show one state", async () => {
     for (let count = 0; count < 10; count += 1) {
       const { body } = await readAll(client, opcode.getData, ["/q/a", ...paths, "bad", "/q/z"]);
       let found = 0;
+      const errors: number[] = [];
       for (let part = record.partHeader.read(body); !part.isLast;) {
         if (part.error === 0) found += Number(record.dataAndStat.read(body).stat.czxid > 0);
-        else expect(record.errorOnly.read(body).error).toBe(errorCode.noNode);
+        else errors.push(record.errorOnly.read(body).error);
         part = record.partHeader.read(body);
       }
-      expect(found).toBe(paths.length + 1);
+      expect([found, errors]).toEqual([paths.length + 1, [errorCode.noNode, errorCode.noNode]]);
     }
   });
 });

@@ -310,20 +310,25 @@ export class Reads {
     return isReached ? "yes" : "behind";
   }
 
+  /** The refusal if this node's data is missing, or older than the request allows. */
+  #refuseStale({ maxStalenessMs }: IRequest, { ageOf }: Serve, ageMs: number): Refusal | undefined {
+    const { tree, place } = this.#member;
+    if (ageOf !== place.cluster && !tree.cursors().has(ageOf)) {
+      const message = `${place.node} does not have the data of ${ageOf} yet`;
+      return { code: "STALE", message, hint: ageOf };
+    }
+    if (maxStalenessMs === 0 || ageMs <= maxStalenessMs) return undefined;
+    const found = Number.isFinite(ageMs) ? `${Math.ceil(ageMs)} ms old` : "of unknown age";
+    const asked = `data at most ${maxStalenessMs} ms old was asked for`;
+    return { code: "STALE", message: `${asked}, ${place.node} has data ${found}`, hint: ageOf };
+  }
+
   #answer({ request, reader, respond }: OpenRead, plan: Serve): void {
     const { tree, place } = this.#member;
     const foreign = plan.ageOf !== place.cluster;
     const ageMs = this.#ageMs(plan);
-    if (foreign && !tree.cursors().has(plan.ageOf)) {
-      const message = `${place.node} does not have the data of ${plan.ageOf} yet`;
-      return refuse(request, respond, { code: "STALE", message, hint: plan.ageOf });
-    }
-    if (request.maxStalenessMs > 0 && ageMs > request.maxStalenessMs) {
-      const found = Number.isFinite(ageMs) ? `${Math.ceil(ageMs)} ms old` : "of unknown age";
-      const asked = `data at most ${request.maxStalenessMs} ms old was asked for`;
-      const message = `${asked}, ${place.node} has data ${found}`;
-      return refuse(request, respond, { code: "STALE", message, hint: plan.ageOf });
-    }
+    const stale = this.#refuseStale(request, plan, ageMs);
+    if (stale !== undefined) return refuse(request, respond, stale);
     const path = pathOf(request);
     const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });
     if (hidden) return refuse(request, respond, hidden);
