@@ -63,7 +63,7 @@ test.for(["the door", "etcd 3.6"])(
       .poll(() => page(address, "/version"), { timeout: 60_000 })
       .toEqual(answers["/version"]);
     for (const [path, answer] of Object.entries(answers)) {
-      expect(await page(address, path), path).toEqual(answer);
+      expect(await page(address, path), `GET ${path}`).toEqual(answer);
     }
     const status = await post(address, "maintenance/status");
     expect(status).toMatchObject({ version: "3.6.17", storageVersion: "3.6.0", downgradeInfo: {} });
@@ -92,7 +92,7 @@ test("a member that is cut off is alive, and is not ready until it is back", asy
     .poll(() => page(address, "/health"), patience)
     .toEqual([503, '{"health":"false","reason":"RAFT NO LEADER"}']);
   for (const path of ["/livez", "/readyz?exclude=linearizable_read", "/health?serializable=true"]) {
-    expect((await page(address, path))[0], path).toBe(200);
+    expect((await page(address, path))[0], `GET ${path}`).toBe(200);
   }
   live.scene.heal();
   await expect.poll(() => page(address, "/readyz"), patience).toEqual([200, "ok"]);
