@@ -99,7 +99,7 @@ const rows: Readonly<Record<string, Row>> = {
     request: { get: { path }, ownWork: true },
     may: readers,
   },
-  ...rowsOf("Peer", [], ["Connect", "Pulse", "InstallSnapshot", "Meet", "Refound"]),
+  ...rowsOf("Peer", [], ["Connect", "Pulse", "InstallSnapshot", "Meet", "Refound", "Relay"]),
   ...rowsOf("Admin", members, ["Status", "Topology", "Quotas", "Zones", "Members", "Usage"]),
   ...rowsOf("Admin", admins, [
     "TransferLeadership",
@@ -186,7 +186,8 @@ beforeAll(async () => {
     key: Buffer.from(own.key),
   };
   const { services, end } = await openNode();
-  server = await serve({ ...services, listen: "127.0.0.1:0", tls });
+  const relay = () => ({ onFrame: () => {}, onClose: () => {} });
+  server = await serve({ ...services, relay, listen: "127.0.0.1:0", tls });
   for (const [caller, identity] of Object.entries(callers)) {
     const pair = identity === undefined ? undefined : await issue(identity);
     const options = { ca: authority.certificate, cert: pair?.certificate, key: pair?.key };

@@ -55,7 +55,7 @@ export type {
 } from "./result.ts";
 export type { SeedFilter, SeedRange } from "./remote/seed.ts";
 export type { RememberedAnswer, Session, SessionRecord } from "./sessions/session-table.ts";
-export { guestMarks, isGuest, isSameSecret, secretAbroad } from "./sessions/guests.ts";
+export { guestMarks, isGuest, isLease, isSameSecret, secretAbroad } from "./sessions/guests.ts";
 export type { SnapshotRecord, SnapshotSink, TreeSnapshot } from "./snapshot/snapshot.ts";
 export { type NextIncarnation, nextIncarnation } from "./snapshot/next-incarnation.ts";
 export type { TreeLimits } from "./state.ts";

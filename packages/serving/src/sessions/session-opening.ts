@@ -1,5 +1,5 @@
-import { requestCost } from "@meridian/transport";
-import { type Attached, isSameSecret, type Operation } from "@meridian/tree";
+import { type Caller, requestCost } from "@meridian/transport";
+import { type Attached, isLease, isSameSecret, type Operation } from "@meridian/tree";
 import {
   type Encodable,
   type IHello,
@@ -8,6 +8,7 @@ import {
   type IWelcome,
   Tier,
 } from "@meridian/wire";
+import { mayBringVisitors } from "../access/identities.ts";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { isPassing, noLeader, notAdmitted } from "../redirect.ts";
@@ -88,15 +89,19 @@ export class SessionOpening {
    * Opens sessions of another cluster here, where a zone with their ephemeral nodes moves, or gives
    * them their full timeout again. The clients resume them. Returns a refusal if any is not open.
    */
-  async keep({ sessions, open, closed }: IKeepSessions): Promise<Refusal | undefined> {
+  async keep(
+    { sessions, open, closed }: IKeepSessions,
+    caller: Caller,
+  ): Promise<Refusal | undefined> {
     const count = sessions.length + closed.length;
     if (count > keptMax) {
       const message = `at most ${keptMax} sessions at once, found ${count}`;
       return { code: "BAD_ARGUMENTS", message };
     }
+    const isOpen = ({ sessionId }: IKeptSession): boolean => !this.#isWithheld(sessionId, caller);
     const kept = await Promise.all([
-      ...sessions.map((session) => this.#keep(session, open)),
-      ...closed.map((session) => this.#close(session)),
+      ...sessions.filter(isOpen).map((session) => this.#keep(session, open)),
+      ...closed.filter(isOpen).map((session) => this.#close(session)),
     ]);
     return kept.find((refusal) => refusal !== undefined);
   }
@@ -199,7 +204,16 @@ export class SessionOpening {
     return serving ? undefined : noLeader(this.#member);
   }
 
-  #welcome(stream: SessionStream, { sessionId, awaitsAttachment }: IHello): void {
+  /** A lease's secret proves nothing. Under access rules only the etcd door knows its owner. */
+  #isWithheld(sessionId: number, caller: Partial<Caller>): boolean {
+    const { tree } = this.#member;
+    const session = tree.rules && tree.session(sessionId);
+    return session !== undefined && isLease(session) && !mayBringVisitors(caller);
+  }
+
+  #welcome(stream: SessionStream, hello: IHello): void {
+    const { sessionId, awaitsAttachment } = hello;
+    if (this.#isWithheld(sessionId, stream.peer)) return stream.farewell(wrongSecret(hello));
     const session = this.#member.tree.session(sessionId);
     const welcome = (): void => {
       const { tree } = this.#member;

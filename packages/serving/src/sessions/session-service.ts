@@ -212,7 +212,7 @@ export class SessionService implements StreamHost {
     const response = await new Promise<Executed["response"]>((resolve) => {
       if (refused !== undefined) resolve({ error: encodeRefusal(refused) });
       else if (request.keepSessions !== undefined) {
-        void this.#opening.keep(request.keepSessions).then((refusal) => {
+        void this.#opening.keep(request.keepSessions, caller).then((refusal) => {
           resolve(refusal === undefined ? {} : { error: encodeRefusal(refusal) });
         });
       } else if (operation === undefined) {

@@ -89,7 +89,8 @@ export class SessionStream
   /** host:port of the client. */
   readonly address: string;
   readonly flow: Flow;
-  readonly #caller: Partial<Caller>;
+  /** The other end of the stream, which may act for a client of a door. */
+  readonly peer: Partial<Caller>;
   /** The session was opened for this very stream. */
   isFirst = false;
   readonly #host: StreamHost;
@@ -126,7 +127,7 @@ export class SessionStream
     caller: Partial<Caller>,
   ) {
     const { address = "", identities = [] } = caller;
-    this.#caller = caller;
+    this.peer = caller;
     this.#host = host;
     this.address = address;
     const way = caller.door ?? "session";
@@ -184,7 +185,7 @@ export class SessionStream
     }
     if (this.#hello === undefined) this.#greet(frame.hello);
     if (this.#closed) return;
-    if (frame.visitor !== undefined && mayBringVisitors(this.#caller)) {
+    if (frame.visitor !== undefined && mayBringVisitors(this.peer)) {
       this.#principal = { ...this.#principal, identities: frame.visitor.identities };
     }
     this.#input.add(frame, byteLength);
@@ -199,8 +200,8 @@ export class SessionStream
     }
     this.#hello = hello;
     const { way, identities, address } = this.#principal;
-    const visitor = mayBringVisitors(this.#caller) ? hello.visitor : undefined;
-    const [own, region] = [visitor?.identities ?? identities, regionOf(this.#caller, hello.region)];
+    const visitor = mayBringVisitors(this.peer) ? hello.visitor : undefined;
+    const [own, region] = [visitor?.identities ?? identities, regionOf(this.peer, hello.region)];
     this.#principal = this.#host.pipeline.identify(way, own, address, region);
     const refused = this.#principal.account?.enter(this);
     if (refused === undefined) this.#host.open(this, hello);

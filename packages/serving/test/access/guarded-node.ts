@@ -167,11 +167,15 @@ export class GuardedNode {
   }
 
   /** A request on a session stream. */
-  async stream(caller: Caller, request: Encodable<IRequest>): Promise<Received> {
+  async stream(
+    caller: Caller,
+    request: Encodable<IRequest>,
+    hello: object = {},
+  ): Promise<Received> {
     const received = new Received();
     const sendEncoded = (bytes: Uint8Array): void => {
-      const { responses, events } = ServerFrame.decode(bytes);
-      received.add(bytes, [...responses, ...events].find(({ error }) => error)?.error);
+      const { responses, events, farewell } = ServerFrame.decode(bytes);
+      received.add(bytes, farewell ?? [...responses, ...events].find(({ error }) => error)?.error);
       received.events.push(...events.flatMap((report) => report.events));
     };
     const handler = this.#sessions.accept(
@@ -184,7 +188,7 @@ export class GuardedNode {
       caller,
     );
     const requests = [{ id: 1, consistency: Consistency.EVENTUAL, ...request }];
-    handler.onFrame(ClientFrame.decode(ClientFrame.encode({ hello: {}, requests })));
+    handler.onFrame(ClientFrame.decode(ClientFrame.encode({ hello, requests })));
     await this.settle();
     return received;
   }

@@ -20,6 +20,11 @@ export function isGuest({ secret }: Pick<Session, "secret">): boolean {
   return marks.has(markOf(secret));
 }
 
+/** Whether a session is a lease of etcd. Its secret follows from its id and its time. */
+export function isLease({ secret }: Pick<Session, "secret">): boolean {
+  return markOf(secret) === guestMarks.etcd;
+}
+
 /** Whether a session is that of a client at a door, or its copy in another cluster. */
 export function isGuestOrCopy(session: Pick<Session, "secret">): boolean {
   return isGuest(session) || copyMark.every((byte, place) => session.secret[place] === byte);
