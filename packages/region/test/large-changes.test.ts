@@ -41,3 +41,23 @@ test.each([
     expect(first?.transaction.changes).toHaveLength(count);
   },
 );
+
+test("a zone that merges values takes no more than reaches the other regions", async () => {
+  const { scene, global, home, others } = await startFleet(1, {});
+  const [operator, client] = [await clientOf(scene, global, 3), await clientOf(scene, home, 2)];
+  const { zones = [], version = 0 } = global.members[0]?.tree.zones() ?? {};
+  const merging = { prefix: "/carts", consistency: "eventual", conflict: "siblings" };
+  await scene.answered(operator.set("/meridian/zones", JSON.stringify([...zones, merging])));
+  const trees = [home, ...others].flatMap(({ members }) => members.map(({ tree }) => tree));
+  await scene.until("all know the zone", () =>
+    trees.every((tree) => tree.zones().version > version),
+  );
+  const writes = [1_000_001, 1_000_000].map((bytes) => {
+    return client.write({ create: { path: "/carts/a", data: Buffer.alloc(bytes) } });
+  });
+  await scene.answered(...writes);
+  expect(writes.map(codeOf)).toEqual(["TOO_LARGE", ""]);
+  await scene.until("all have it", () =>
+    trees.every((tree) => tree.stat("/carts/a") !== undefined),
+  );
+});

@@ -4,7 +4,7 @@ import type { Meridian, MeridianError, MultiOperation } from "@meridian/client";
 
 import { inParallel } from "../load/parallel.ts";
 
-/** Operations of a multi: servers take 128. */
+/** Operations of a multi: servers of every release take 128. */
 const portion = 100;
 const portionBytesMax = 512 * 1024;
 /** Portions under way at a time. */

@@ -21,12 +21,15 @@ export interface OrderedWatch {
  */
 export class OpenWatches {
   readonly #byPath = new Map<string, Set<OrderedWatch>>();
+  /** Lengths of the paths that watches have had. No other ancestor is looked up. */
+  readonly #lengths = new Set<number>();
 
   get isEmpty(): boolean {
     return this.#byPath.size === 0;
   }
 
   add(watch: OrderedWatch): void {
+    this.#lengths.add(watch.path.length);
     const known = this.#byPath.get(watch.path);
     if (known === undefined) this.#byPath.set(watch.path, new Set([watch]));
     else known.add(watch);
@@ -47,7 +50,8 @@ export class OpenWatches {
   behind(path: string, shown: Position | undefined): readonly OrderedWatch[] {
     const found: OrderedWatch[] = [];
     for (let place = path, depth = 0; ; place = parentOf(place), depth += 1) {
-      for (const watch of this.#byPath.get(place) ?? []) {
+      const watches = this.#lengths.has(place.length) ? this.#byPath.get(place) : undefined;
+      for (const watch of watches ?? []) {
         // A watch of the parent hears of the children that come and go.
         const isTold = depth <= 1 || watch.isRecursive;
         if (isTold && (shown === undefined || !watch.hasShown(shown))) found.push(watch);

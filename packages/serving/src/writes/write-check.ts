@@ -23,6 +23,12 @@ export interface WriteRefusal extends Refusal {
 /** Pause before a write is tried again in a zone that moves. */
 const movingMs = 50;
 
+/**
+ * Largest data in an eventual zone that merges values. Its change carries the data twice, as shown
+ * and as written, and must fit a log entry of the other regions.
+ */
+const mergedBytesMax = 1_000_000;
+
 /** Pause before a write is repeated whose region copies another one. */
 const returningMs = 500;
 
@@ -62,18 +68,22 @@ export function checkWrite(
 
 /**
  * Refuses data that late writes of cut-off regions could not be merged with. In eventual zones the
- * tree itself does so.
+ * tree itself does so, and only the size is left to check.
  */
 function refuseValue(
-  { prefix, conflict, degraded }: Zone,
+  { prefix, conflict, consistency, degraded }: Zone,
   path: string,
   operation: Operation,
   part: number,
 ): WriteRefusal | undefined {
-  if (degraded !== "provisional") return undefined;
   const whole = operation.kind === "provisional" ? operation.operation : operation;
   const written = whole.kind === "multi" ? whole.operations[part] : whole;
   if (written === undefined || !("data" in written)) return undefined;
+  if (consistency === "eventual" && written.data.byteLength > mergedBytesMax) {
+    const most = `data may have ${mergedBytesMax} bytes in ${prefix}, whose policy is ${conflict}`;
+    return { code: "TOO_LARGE", message: `${most}: found ${written.data.byteLength}` };
+  }
+  if (degraded !== "provisional") return undefined;
   const fault = unfitData(conflict, written.data);
   if (fault === undefined) return undefined;
   const message = `"${path}" lies in ${prefix}, whose policy is ${conflict}: ${fault}`;

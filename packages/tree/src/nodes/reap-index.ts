@@ -4,6 +4,8 @@ import type { Znode } from "./znode.ts";
 
 /** Nodes examined in one call. If there are more, the last ones wait a little longer. */
 const lookedAtMax = 10_000;
+/** Characters of the paths of one round. In UTF-8 they take three times as many bytes at most. */
+const dueLengthMax = 512 * 1024;
 
 /** Container and TTL nodes, so that finding due nodes needs no scan of the whole tree. */
 export class ReapIndex {
@@ -18,7 +20,10 @@ export class ReapIndex {
     else if (mode === "container" || mode.startsWith("ttl")) this.#paths.add(path);
   }
 
-  /** Paths of due nodes, at most `limit`. Each call continues where the previous one stopped. */
+  /**
+   * Paths of due nodes, as many as `limit` and one log entry allow. Each call continues where the
+   * previous one stopped.
+   */
   due(
     nodes: NodeStore,
     nowMs: number,
@@ -27,10 +32,13 @@ export class ReapIndex {
   ): readonly string[] {
     const due: string[] = [];
     const looks = Math.min(lookedAtMax, this.#paths.size);
-    for (let looked = 0; looked < looks && due.length < limit; looked += 1) {
+    let room = dueLengthMax;
+    for (let looked = 0; looked < looks && due.length < limit && room > 0; looked += 1) {
       const path = this.#next();
       const node = path === undefined ? undefined : nodes.get(path);
-      if (node !== undefined && isDue(node, nowMs) && isOurs(node.path)) due.push(node.path);
+      if (node === undefined || !isDue(node, nowMs) || !isOurs(node.path)) continue;
+      due.push(node.path);
+      room -= node.path.length;
     }
     return due;
   }

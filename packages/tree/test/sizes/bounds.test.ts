@@ -113,3 +113,16 @@ test("a write whose ancestors would take more than 64 MiB is refused, and leaves
   expect(codeOf(global.create(deep(16_000), "", { parents: true }))).toBe("TOO_LARGE");
   expect(global.tree.countBelow("/global")).toBe(0);
 });
+
+test("due nodes with long paths are reaped in rounds that fit a log entry", () => {
+  const global = new Cluster("global");
+  for (let at = 0; at < 100; at += 1) {
+    global.create(`/global/${"中".repeat(10_000)}${at}`, "", { mode: "ttl", ttlMs: 1 });
+  }
+  for (const _ of [1, 2]) {
+    const paths = global.tree.dueReaps(global.timeMs + 1, 1_000);
+    expect(Buffer.byteLength(paths.join(""))).toBeLessThan(2 * mebibyte);
+    global.apply({ kind: "reap", paths });
+  }
+  expect(global.tree.countBelow("/global")).toBe(0);
+});

@@ -26,7 +26,7 @@ interface Job {
 
 /** An unused record disappears after this time. */
 const recordTtlMs = 3_600_000;
-/** Maximum number of writes in one multi, which has at most 128 parts. */
+/** Maximum number of writes in one multi. */
 const jobsMax = 60;
 const bytesMax = 256 << 10;
 /** Maximum number and size of the waiting writes. */

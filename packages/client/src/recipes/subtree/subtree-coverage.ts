@@ -55,14 +55,16 @@ export class SubtreeCoverage {
 
   /** The position at which a node was known to exist or not. */
   #asOf(path: string): Position | undefined {
-    if (path === this.#rootPath) return this.#root;
-    const above = parentOf(path);
-    if (above === "") return undefined;
-    const pages = this.#pages.get(above);
-    // If the parent was not listed, it had no children then, or did not exist.
-    if (pages === undefined) return this.#asOf(above);
-    const name = nameOf(path);
-    return pages.find(({ upTo }) => upTo === undefined || name <= upTo)?.position;
+    for (let at = path; at !== this.#rootPath; at = parentOf(at)) {
+      const above = parentOf(at);
+      if (above === "") return undefined;
+      const pages = this.#pages.get(above);
+      // If the parent was not listed, it had no children then, or did not exist.
+      if (pages === undefined) continue;
+      const name = nameOf(at);
+      return pages.find(({ upTo }) => upTo === undefined || name <= upTo)?.position;
+    }
+    return this.#root;
   }
 
   #note(position: Position): void {

@@ -1,0 +1,28 @@
+import { Command } from "@meridian/wire";
+import { expect, test } from "vitest";
+import { decodeCommand, encodeCommand } from "../src/index.ts";
+
+const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
+const check = { path: "/a", version: -1 };
+
+function multiOf(length: number) {
+  const operations = Array.from({ length }, () => ({ kind: "check", ...check }) as const);
+  const earlier = { operations: Array.from({ length }, () => ({ check })) };
+  return {
+    command: { ...issued, operation: { kind: "multi", operations } as const },
+    /** As releases without the ability `sizes` wrote it. */
+    earlier: Command.encode({ ...issued, multi: earlier }),
+  };
+}
+
+test("a command within the first bounds is written as every release reads it", () => {
+  const { command, earlier } = multiOf(128);
+  expect(Buffer.compare(encodeCommand(command), earlier)).toBe(0);
+});
+
+test("a larger command is judged by the bounds of the release that wrote it", () => {
+  const { command, earlier } = multiOf(129);
+  expect(decodeCommand(earlier).hasFirstBounds).toBe(true);
+  expect(decodeCommand(encodeCommand(command)).hasFirstBounds).toBeUndefined();
+  expect(Buffer.compare(encodeCommand(command, new Set(["sizes"])), earlier)).toBe(0);
+});
