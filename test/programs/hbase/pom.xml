@@ -1,0 +1,14 @@
+<!-- HBase and its libraries, for hbase.test.ts. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>meridian.test</groupId>
+  <artifactId>hbase</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.hbase</groupId>
+      <artifactId>hbase-server</artifactId>
+      <version>2.5.10-hadoop3</version>
+    </dependency>
+  </dependencies>
+</project>
