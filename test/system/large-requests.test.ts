@@ -48,7 +48,7 @@ test("etcd takes requests of 1.5 MiB, and refuses larger ones in its own words",
 });
 
 test("etcd keys of 8 KiB are listed in order, and from each of them on", async () => {
-  const sorted = keys.toSorted(Buffer.compare).map((key) => key.toString("base64"));
+  const sorted = keys.toSorted((a, b) => a.compare(b)).map((key) => key.toString("base64"));
   for (const key of sorted)
     expect((await etcd("put", { key, value: "eA==" })).error).toBeUndefined();
   for (const [at, key] of sorted.entries()) {
@@ -80,7 +80,8 @@ test("a multi of 30,000 parts is one transaction for streams, and reaches watche
   await client.create(path);
   await using changes = client.changes({ prefix: path });
   await changes.ready;
-  await using watch = await client.watch(path, { recursive: true });
+  await using watch = client.watch(path, { recursive: true });
+  await watch.ready;
   const paths = Array.from({ length: 30_000 }, (_, at) => `${path}/${at}`);
   await client.multi(paths.map((each) => ({ kind: "create", path: each })));
   for await (const event of changes) {
@@ -97,7 +98,8 @@ test("a transaction beyond any message gives streams a snapshot, and ends watche
   await client.create(`${own}/deep`);
   await using changes = client.changes({ prefix: `${own}/deep` });
   await changes.ready;
-  await using watch = await client.watch(`${own}/deep`, { recursive: true });
+  await using watch = client.watch(`${own}/deep`, { recursive: true });
+  await watch.ready;
   await client.create(deep, "end", { parents: true });
   let count = 0;
   for await (const event of changes) {
