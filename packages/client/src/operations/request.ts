@@ -3,6 +3,7 @@ import {
   type ICreate,
   type IDelete,
   type IMulti,
+  type IMultiOperation,
   type IRequest,
   type ISetData,
 } from "@meridian/wire";
@@ -103,13 +104,15 @@ export function requestBytes(request: IRequest): number {
   if (set !== undefined) return set.path.length + set.data.byteLength + 64;
   if (create !== undefined) return create.path.length + create.data.byteLength + 64;
   if (multi === undefined) return 512;
-  let bytes = 64;
-  for (const part of multi.operations) {
-    const { path = "" } = part.create ?? part.set ?? part.delete ?? part.check ?? {};
-    bytes += 24 + Buffer.byteLength(path) + ((part.create ?? part.set)?.data.byteLength ?? 0);
-    for (const { scheme, id } of part.create?.access?.entries ?? []) {
-      bytes += 16 + scheme.length + Buffer.byteLength(id);
-    }
+  return multi.operations.reduce((bytes, part) => bytes + partBytes(part), 64);
+}
+
+function partBytes({ create, set, delete: removal, check }: IMultiOperation): number {
+  const written = create ?? set;
+  const { path = "" } = written ?? removal ?? check ?? {};
+  let bytes = 24 + Buffer.byteLength(path) + (written?.data.byteLength ?? 0);
+  for (const { scheme, id } of create?.access?.entries ?? []) {
+    bytes += 16 + scheme.length + Buffer.byteLength(id);
   }
   return bytes;
 }

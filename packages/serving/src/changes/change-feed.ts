@@ -8,7 +8,6 @@ import {
   validatePath,
 } from "@meridian/tree";
 import {
-  Consistency,
   type Encodable,
   type IChangeFrame,
   type IFollowFrame,
@@ -30,7 +29,7 @@ import { OversizedChanges } from "./oversized-changes.ts";
 import { Popularity } from "./popularity.ts";
 import { nextOf, seedFrames } from "./seed-frames.ts";
 import { StreamAccess } from "./stream-access.ts";
-import { planRead } from "../reads/read-plan.ts";
+import { outside, sharedIndex, whereElse } from "./stream-opening.ts";
 import type { Refusal } from "../refusal.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import type { TracedChange } from "../traces/traces.ts";
@@ -172,6 +171,15 @@ export class ChangeFeed {
     this.#cancel();
     this.onRestored();
   }
+}
+
+/** The transactions that were read after the index `from`. */
+interface Batch {
+  readonly from: number;
+  readonly indexes: readonly number[];
+  readonly costBytes: number;
+  /** Other consumers with the same filter get the same. */
+  readonly isShared: boolean;
 }
 
 /** Changes for one frame. */
@@ -375,12 +383,16 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const from = open.from?.index ?? 0;
     if (this.#turnsAway(open, position) || !this.#mayEnter(access)) return;
     if (from > 0 && open.from?.incarnation !== incarnation) return this.#fork(open);
-    const isCutOff = this.#feed.oversized.follows({ open, identities: access.identities }, from);
-    const compacted = from === 0 || !tree.reaches(from) || this.#lacks(open, from) || isCutOff;
+    const compacted = this.#needsSnapshot(open, access, from);
     const outcome = compacted ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
     this.#cursor = compacted ? tree.appliedIndex : from;
     this.#stream.send({ opened: { outcome, position, popular: this.#popular(open) } });
     if (compacted) this.#seeds = seedFrames(this.#member, open, access, frameBytesMax);
+  }
+
+  #needsSnapshot(open: IOpenChanges, { identities }: StreamAccess, from: number): boolean {
+    if (from === 0 || !this.#member.tree.reaches(from) || this.#lacks(open, from)) return true;
+    return this.#feed.oversized.follows({ open, identities }, from);
   }
 
   /** Paths are told to nodes of the platform only. */
@@ -548,9 +560,18 @@ class Consumer implements FrameHandler<IFollowFrame> {
     }
     this.#cursor = isAll ? this.#member.tree.appliedIndex : read;
     if (costBytes === 0) return { content: {}, costBytes, traces: [] };
+    return this.#pack(access, transactions, { from, indexes, costBytes, isShared });
+  }
+
+  /** The transactions at `indexes` as the content of a frame; undefined if no frame holds them. */
+  #pack(
+    { identities }: StreamAccess,
+    transactions: readonly Transaction[],
+    { from, indexes, costBytes, isShared }: Batch,
+  ): NextTransactions | undefined {
     const { packer, oversized } = this.#feed;
-    const following = this.#open && { open: this.#open, identities: access.identities };
-    const end = { costBytes, index: indexes.at(-1) ?? read };
+    const following = this.#open && { open: this.#open, identities };
+    const end = { costBytes, index: indexes.at(-1) ?? from };
     if (following && oversized.detect(following, transactions, end)) return undefined;
     const content = isShared
       ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)
@@ -651,28 +672,6 @@ class Consumer implements FrameHandler<IFollowFrame> {
   }
 }
 
-function outside({ node, cluster }: ServingNode["place"]): MeridianError {
-  const message = `${node} takes no part in cluster ${cluster} yet: try another member`;
-  return new MeridianError("NOT_LEADER", message);
-}
-
-/** The cluster to ask instead, "" for any region; undefined if this node can serve the request. */
-function whereElse(member: ServingNode, { from, prefixes }: IOpenChanges): string | undefined {
-  const { place, tree } = member;
-  const isPart = (prefixes.length === 0 ? ["/"] : prefixes).some((path) => {
-    return member.reads?.(path) === false;
-  });
-  if (isPart) return place.cluster;
-  // An index counts only in the history of its own cluster.
-  const wanted = from?.cluster ?? "";
-  if (wanted !== "" && wanted !== place.cluster) return wanted;
-  for (const prefix of prefixes) {
-    const plan = planRead(place, tree.ownership(prefix), Consistency.EVENTUAL);
-    if (plan.kind === "refuse") return plan.refusal.hint ?? "";
-  }
-  return undefined;
-}
-
 /** Whether a multiple of `frameIndexes` lies between two indexes. */
 function isApart(before: number, index: number): boolean {
   return Math.floor(before / frameIndexes) !== Math.floor(index / frameIndexes);
@@ -688,13 +687,4 @@ function costOf(transaction: Transaction): number {
 /** Age of a cluster's data. An unknown age is sent as a very large one. */
 function ageOf(member: ServingNode, cluster: string): number {
   return Math.min(Math.ceil(member.ageMs(cluster)), 2 ** 40);
-}
-
-/**
- * The index up to which a consumer's abandoned history still counts, and from which it may
- * continue; 0 if unknown.
- */
-function sharedIndex({ forkPoint }: ServingNode, { from }: IOpenChanges): number {
-  const { incarnation = 0, index = 0 } = from ?? {};
-  return forkPoint?.incarnation === incarnation ? Math.min(index, forkPoint.index) : 0;
 }

@@ -29,14 +29,10 @@ export function verify(
   passwordOf: (user: string) => string | undefined,
 ): Verdict {
   const told = response.byteLength > responseBytesMax ? undefined : directivesOf(response);
-  const { username = "", cnonce = "", authzid, response: proof = "" } = told ?? {};
-  const isForUs =
-    told?.["nonce"] === nonce &&
-    told["nc"] === "00000001" &&
-    told["realm"] === realm &&
-    told["digest-uri"] === digestUri &&
-    (told["qop"] ?? "auth") === "auth";
-  if (!isForUs || cnonce === "") return refused("its response does not fit the challenge");
+  if (told === undefined || !fits(told, nonce)) {
+    return refused("its response does not fit the challenge");
+  }
+  const { username = "", cnonce, authzid, response: proof = "" } = told;
   const user = Buffer.from(username, "latin1").toString();
   const name = JSON.stringify(user.slice(0, 80));
   if (authzid !== undefined && authzid !== username)
@@ -56,6 +52,14 @@ export function verify(
   return refused(
     password === undefined ? `there is no user ${name}` : `the password of ${name} is wrong`,
   );
+}
+
+/** Whether a response is the first one to this server's challenge with a nonce. */
+function fits(told: Readonly<Record<string, string>>, nonce: string): boolean {
+  const { qop = "auth", cnonce = "" } = told;
+  const isForUs = told["realm"] === realm && told["digest-uri"] === digestUri;
+  const isFresh = told["nonce"] === nonce && told["nc"] === "00000001" && cnonce !== "";
+  return isForUs && isFresh && qop === "auth";
 }
 
 function refused(reason: string): Verdict {

@@ -1,0 +1,38 @@
+import { Consistency, type IOpenChanges, MeridianError } from "@meridian/wire";
+import { planRead } from "../reads/read-plan.ts";
+import type { ServingNode } from "../serving-node.ts";
+
+/** The refusal of a member that is not admitted to its cluster yet. */
+export function outside({ node, cluster }: ServingNode["place"]): MeridianError {
+  const message = `${node} takes no part in cluster ${cluster} yet: try another member`;
+  return new MeridianError("NOT_LEADER", message);
+}
+
+/** The cluster to ask instead, "" for any region; undefined if this node can serve the request. */
+export function whereElse(
+  member: ServingNode,
+  { from, prefixes }: IOpenChanges,
+): string | undefined {
+  const { place, tree } = member;
+  const isPart = (prefixes.length === 0 ? ["/"] : prefixes).some((path) => {
+    return member.reads?.(path) === false;
+  });
+  if (isPart) return place.cluster;
+  // An index counts only in the history of its own cluster.
+  const wanted = from?.cluster ?? "";
+  if (wanted !== "" && wanted !== place.cluster) return wanted;
+  for (const prefix of prefixes) {
+    const plan = planRead(place, tree.ownership(prefix), Consistency.EVENTUAL);
+    if (plan.kind === "refuse") return plan.refusal.hint ?? "";
+  }
+  return undefined;
+}
+
+/**
+ * The index up to which a consumer's abandoned history still counts, and from which it may
+ * continue; 0 if unknown.
+ */
+export function sharedIndex({ forkPoint }: ServingNode, { from }: IOpenChanges): number {
+  const { incarnation = 0, index = 0 } = from ?? {};
+  return forkPoint?.incarnation === incarnation ? Math.min(index, forkPoint.index) : 0;
+}
