@@ -37,7 +37,7 @@ import { fillWide, wide, wideTasks } from "./workloads/wide.ts";
 export interface RunOptions {
   /** Decides the faults and the operations of each client, but not how they interleave. */
   readonly seed: number;
-  /** How long faults begin. One round of all kinds is done in any case. */
+  /** How long faults begin. A run without a plant does one round of all kinds in any case. */
   readonly seconds: number;
   /** A directory of its own for data, logs, histories and the report. */
   readonly scratch: Scratch;
@@ -60,7 +60,7 @@ export interface Report {
 /** Runs all clients at once on a platform of their own under faults, and checks what they saw. */
 export async function run(options: RunOptions): Promise<Report> {
   const { scratch, plant } = options;
-  const programs = await buildPrograms(scratch);
+  const programs = await buildPrograms();
   await using stage = await Stage.start(scratch, twoRegions, plant);
   const operator = await stage.connect({ deadlineMs: withinMs(30_000) });
   const log = new Log(root);
@@ -111,7 +111,7 @@ interface Parts {
 
 /** Runs the workloads under faults. After each fault, every task has to get on. */
 async function work(options: RunOptions, parts: Parts): Promise<void> {
-  const { seed, seconds, scratch, say } = options;
+  const { seed, seconds, scratch, plant, say } = options;
   const { stage, operator, clients, findings } = parts;
   using registers = new Recorder(join(scratch.path, "history.jsonl"));
   using locks = new Recorder(join(scratch.path, "locks.jsonl"));
@@ -141,7 +141,7 @@ async function work(options: RunOptions, parts: Parts): Promise<void> {
   const startedMs = performance.now();
   const elapsed = (): number => (performance.now() - startedMs) / 1_000;
   let isLive = await advance();
-  while (isLive && (elapsed() < seconds || !faults.hasDoneRound)) {
+  while (isLive && (elapsed() < seconds || !(faults.hasDoneRound || plant))) {
     say(`${elapsed().toFixed(1).padStart(6)} s ${await faults.next()}`);
     isLive = await advance();
   }

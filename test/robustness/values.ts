@@ -10,10 +10,10 @@ const largeBytes = [70_000, 70_000, 200_000, 900_000];
 export class Values {
   #count = 0;
 
-  /** A small value or, one time in fifty, a large one. */
+  /** A small value or, one time in a hundred, a large one. */
   next(random: Random): string {
     const small = this.small();
-    return random.chance(0.02) ? small.padEnd(random.pick(largeBytes), small) : small;
+    return random.chance(0.01) ? small.padEnd(random.pick(largeBytes), small) : small;
   }
 
   small(): string {

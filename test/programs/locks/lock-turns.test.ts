@@ -30,7 +30,7 @@ test.for(["kazoo", "go-zookeeper", "clientv3", "sdk"] as const)(
     const install = missingPrograms();
     context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
     await using scratch = new Scratch("lock-turns");
-    const programs = await buildPrograms(scratch);
+    const programs = await buildPrograms();
     await using stage = await Stage.start(scratch, oneRegion);
     await stage.leader();
     using clients = new Clients(stage, programs);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 
 import { pythonWith, succeeds } from "../../system/support/installed.ts";
-import type { Scratch } from "../../system/support/scratch.ts";
+import { root } from "../../system/support/program.ts";
 
 /** The clients that run in processes of their own. */
 export type Library = "clientv3" | "go-zookeeper" | "kazoo";
@@ -17,9 +17,9 @@ export function missingPrograms(): string | undefined {
   return hasAll ? undefined : "apt-get install python3-kazoo golang-go";
 }
 
-/** Builds the Go driver. Go's own cache makes all builds but the first quick. */
-export async function buildPrograms(scratch: Scratch): Promise<Programs> {
-  const go = join(scratch.path, "go-driver");
+/** Builds the Go driver. Go does nothing if the program at that place is up to date. */
+export async function buildPrograms(): Promise<Programs> {
+  const go = join(root, "node_modules/.cache/robustness/go-driver");
   const cwd = join(import.meta.dirname, "go");
   await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", go, "."], { cwd });
   return {

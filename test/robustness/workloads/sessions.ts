@@ -11,6 +11,7 @@ import { areas, fixed, type Scene } from "./scene.ts";
 import { ignoreRace } from "./writes.ts";
 
 const shortSeconds = 2;
+const longSeconds = 600;
 const leasedNames = ["k0", "k1", "k2"];
 
 /** Ephemeral nodes and leased keys live as long as their sessions and leases, and no longer. */
@@ -70,10 +71,11 @@ async function endLease(scene: Scene, random: Random): Promise<void> {
   const { etcd, findings, values } = scene;
   const directory = `${fixed}/leased/${values.small()}`;
   const paths = leasedNames.map((name) => `${directory}/${name}`);
+  const isRevoked = random.chance(0.9);
   const expiresMs = performance.now() + shortSeconds * 1_000;
-  const lease = await etcd.grant(shortSeconds);
+  const lease = await etcd.grant(isRevoked ? longSeconds : shortSeconds);
   await etcd.txn(paths.map((path) => ({ kind: "put", path, data: "", lease })));
-  if (random.chance(0.9)) {
+  if (isRevoked) {
     await etcd.revoke(lease);
     const { count } = await range(scene, directory);
     if (count > 0) findings.note("lease", `${directory} has ${count} keys of a revoked lease`);
