@@ -56,8 +56,9 @@ export class EtcdDoor {
     const door = new EtcdDoor(options);
     const listened = await door.#port.listen(options.host, options.port);
     door.#address = options.advertise ?? `${options.host}:${listened}`;
-    door.#chooseWay();
+    // Before the listener of any service, so that none tells a watch of a turn that ends it.
     options.node.onTurnEnd(() => door.#chooseWay());
+    door.#chooseWay();
     return door;
   }
 

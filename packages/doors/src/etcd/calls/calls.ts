@@ -54,7 +54,8 @@ export class EtcdCalls {
     try {
       if (call.refusal !== undefined) throw errorOfRefusal(call.refusal);
       const isLed = this.#node.leader !== undefined && this.#node.serving;
-      if (!isLed && caller.requiresLeader) throw refusal("noLeader");
+      // As in etcd, a stream that is open takes new watches during an election.
+      if (!isLed && caller.requiresLeader && name !== "Watch/Create") throw refusal("noLeader");
       this.#guard.check(name, message, login);
       result = run(call);
     } catch (error) {

@@ -61,7 +61,7 @@ export class RelayHost {
     frames.send({});
     const stream = new RelayedBytes(frames);
     this.#open.set(stream, opening);
-    stream.on("error", () => stream.destroy()).once("close", () => this.#open.delete(stream));
+    stream.once("close", () => this.#open.delete(stream));
     service.adopt({ stream, isHttp2, client: { address, certified, identities } });
     return stream;
   }

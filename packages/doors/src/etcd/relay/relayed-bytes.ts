@@ -37,6 +37,8 @@ export class RelayedBytes extends Duplex {
       },
     });
     this.#frames = frames;
+    // A write may cross the end that the other side has sent. The connection is over either way.
+    this.on("error", () => this.destroy());
   }
 
   /** Takes a frame of the other side. */
