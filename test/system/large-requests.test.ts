@@ -4,6 +4,7 @@ import type { Meridian } from "@meridian/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster } from "./support/cluster.ts";
+import { meridian } from "./support/program.ts";
 import { claimPorts, Scratch } from "./support/scratch.ts";
 import { ZookeeperFrames, zookeeperRequest } from "./support/zookeeper-frames.ts";
 
@@ -120,7 +121,9 @@ test("all of it outlasts a restart, and comes back from a backup", async () => {
   });
   await client.set(deep, "");
   await client.delete(`${own}/etcd/large`);
-  const restored = await cluster.run(["backup", "restore", "--to", store]);
+  // It restores one level after the other, and there are 4,000.
+  const options = { environment: cluster.environment, deadlineMs: 280_000 };
+  const restored = await meridian(["backup", "restore", "--to", store], options);
   expect(restored).toMatchObject({ code: 0 });
   expect((await client.get(deep)).stat.dataLength).toBe(3);
   expect((await client.get(`${own}/etcd/large`)).stat.dataLength).toBe(valueBytes);
