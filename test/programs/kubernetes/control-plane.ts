@@ -10,10 +10,10 @@ import { ApiClient } from "./api-client.ts";
 
 const installed = join(homedir(), ".cache/meridian-programs/kubernetes-1.34");
 
-/** What to do where Kubernetes is missing; undefined where it is installed. */
+/** Kubernetes with the command that installs it; undefined where it is installed. */
 export const missingKubernetes: string | undefined = existsSync(programOf("kube-apiserver"))
   ? undefined
-  : `needs Kubernetes: micromamba create -y -p ${installed} -c conda-forge kubernetes-server=1.34`;
+  : `Kubernetes: micromamba create -y -p ${installed} -c conda-forge kubernetes-server=1.34`;
 
 function programOf(name: string): string {
   return join(installed, "bin", name);

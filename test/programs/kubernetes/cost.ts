@@ -38,7 +38,7 @@ const missing = missingKubernetes ?? missingStorage("etcd");
 if (values.help) console.log(usage);
 else if (missing === undefined) await compare(Number(values.rounds), Number(values.objects));
 else {
-  console.error(missing);
+  console.error(`needs ${missing}`);
   process.exitCode = 1;
 }
 

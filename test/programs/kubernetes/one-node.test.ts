@@ -51,7 +51,7 @@ function stageOfSuite(kind: StorageKind): () => Stage {
   const missing = missingKubernetes ?? missingStorage(kind);
   const open: AsyncDisposable[] = [];
   let stage: Stage;
-  beforeEach((context) => context.skip(missing !== undefined, missing));
+  beforeEach((context) => context.skip(missing !== undefined, `needs ${missing}`));
   beforeAll(async () => {
     if (missing !== undefined) return;
     const scratch = new Scratch("kubernetes");

@@ -1,11 +1,14 @@
 import { existsSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 
-import { buildControl, control } from "../../../packages/doors/test/etcd/support/real-etcd.ts";
 import { until } from "../../system/support/condition.ts";
 import { program } from "../../system/support/program.ts";
 import { claimPorts, type Scratch } from "../../system/support/scratch.ts";
 import { flagsOf, LoggedProcess } from "../logged-process.ts";
+
+const control = join(homedir(), ".cache/meridian-programs/etcd-3.6/bin/etcd");
+const buildControl = `go build -C packages/doors/test/etcd/support/etcd-server -o ${control}`;
 
 /** What Kubernetes keeps its objects in: the door, or etcd as the control. */
 export const storageKinds = ["Meridian", "etcd"] as const;
@@ -13,9 +16,9 @@ export const storageKinds = ["Meridian", "etcd"] as const;
 /** One of `storageKinds`. */
 export type StorageKind = (typeof storageKinds)[number];
 
-/** What to do where a kind is missing; undefined where it is there. */
+/** What a kind lacks, with the command that installs it; undefined where it is there. */
 export function missingStorage(kind: StorageKind): string | undefined {
-  return kind === "etcd" && !existsSync(control) ? `needs etcd 3.6: ${buildControl}` : undefined;
+  return kind === "etcd" && !existsSync(control) ? `etcd 3.6: ${buildControl}` : undefined;
 }
 
 /** One server with default settings that speaks etcd's protocol. */
