@@ -65,7 +65,7 @@ export async function run(options: RunOptions): Promise<Report> {
   const operator = await stage.connect({ deadlineMs: withinMs(30_000) });
   const log = new Log(root);
   const addresses = stage.nodes.map(({ address }) => address);
-  const start = await createZone(operator);
+  const start = await mark(operator);
   using reader = new HistoryReader(addresses, start, (transaction) => log.add(transaction));
   await createNodes(operator);
   const watched = { path: `${root}${fixed}/busy`, kind: "persistent-recursive" } as const;
@@ -77,7 +77,7 @@ export async function run(options: RunOptions): Promise<Report> {
   await work(options, { stage, operator, clients, findings });
 
   await watch.stop();
-  const { index } = (await operator.set(root, "")).receipt.position;
+  const { index } = await mark(operator);
   await reader.reaches(index);
   findings.settle(log);
   const [breach] = WatchModel.breachesOf(watch.log, reader.history);
@@ -156,16 +156,14 @@ async function deleteWide(scene: Scene): Promise<true> {
   return true;
 }
 
-/** Waits for the platform, and returns the position before the first node of the workloads. */
-async function createZone(operator: Meridian): Promise<Position> {
-  const { receipt } = await until("the doors have made their root", 30_000, () => {
-    return operator.set(root, "");
-  });
-  await operator.zones.put(root + moving, { consistency: "regional", home });
-  return receipt.position;
+/** Writes the root, which the doors create, and returns the position of that write. */
+async function mark(operator: Meridian): Promise<Position> {
+  const written = await until("the root takes a write", 30_000, () => operator.set(root, ""));
+  return written.receipt.position;
 }
 
 async function createNodes(operator: Meridian): Promise<void> {
+  await operator.zones.put(root + moving, { consistency: "regional", home });
   const directories = [...busyDirectories, wide, ...areas.map((area) => `${area}/own`)];
   for (const path of directories) await operator.create(root + path, "", { parents: true });
   for (const path of areas.flatMap((area) => registersOf(area))) {
