@@ -52,7 +52,7 @@ test("a zone that merges values takes no more than reaches the other regions", a
   await scene.until("all know the zone", () =>
     trees.every((tree) => tree.zones().version > version),
   );
-  const writes = [1_000_001, 1_000_000].map((bytes) => {
+  const writes = [1_048_000, 1_047_500].map((bytes) => {
     return client.write({ create: { path: "/carts/a", data: Buffer.alloc(bytes) } });
   });
   await scene.answered(...writes);

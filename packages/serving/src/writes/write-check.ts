@@ -1,3 +1,4 @@
+import { defaultLimits } from "@meridian/consensus";
 import { unfitData } from "@meridian/merge";
 import {
   lackingFor,
@@ -27,7 +28,10 @@ const movingMs = 50;
  * Largest data in an eventual zone that merges values. Its change carries the data twice, as shown
  * and as written, and must fit a log entry of the other regions.
  */
-const mergedBytesMax = 1_000_000;
+function mergedBytesMax(path: string): number {
+  const otherBytes = 2_048 + Buffer.byteLength(path);
+  return Math.floor((defaultLimits.entryBytesMax - otherBytes) / 2);
+}
 
 /** Pause before a write is repeated whose region copies another one. */
 const returningMs = 500;
@@ -79,8 +83,9 @@ function refuseValue(
   const whole = operation.kind === "provisional" ? operation.operation : operation;
   const written = whole.kind === "multi" ? whole.operations[part] : whole;
   if (written === undefined || !("data" in written)) return undefined;
-  if (consistency === "eventual" && written.data.byteLength > mergedBytesMax) {
-    const most = `data may have ${mergedBytesMax} bytes in ${prefix}, whose policy is ${conflict}`;
+  if (consistency === "eventual" && written.data.byteLength > mergedBytesMax(path)) {
+    const place = `${prefix}, whose policy is ${conflict}`;
+    const most = `data may have ${mergedBytesMax(path)} bytes in ${place}`;
     return { code: "TOO_LARGE", message: `${most}: found ${written.data.byteLength}` };
   }
   if (degraded !== "provisional") return undefined;
