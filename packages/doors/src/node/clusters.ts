@@ -13,6 +13,8 @@ export interface PlatformView {
   readonly clusters: readonly string[];
   /** The cluster that takes the writes of a path; undefined if every region does. */
   ownerOf(path: string): string | undefined;
+  /** Index of its home after which a path has been there; 0 if its zone never moved. */
+  arrivalOf(path: string): number;
   /** The members of another cluster, in the order in which to try them. */
   membersOf(cluster: string): readonly Pick<Channel, "session">[];
 }
@@ -25,6 +27,7 @@ const alone: PlatformView = {
   region: "",
   clusters: [],
   ownerOf: () => undefined,
+  arrivalOf: () => 0,
   membersOf: () => [],
 };
 
@@ -80,6 +83,11 @@ export class Clusters {
   /** See `PlatformView`. The door's node may be behind. */
   ownerOf(path: string): string | undefined {
     return this.#platform.ownerOf(path);
+  }
+
+  /** See `PlatformView`. */
+  arrivalOf(path: string): number {
+    return this.#platform.arrivalOf(path);
   }
 
   /** The nodes of a cluster, in the order in which to try them. */

@@ -98,7 +98,8 @@ export class ZookeeperSession {
     this.#link = this.#connect(greeting.hello ?? {});
     const send = (request: Encodable<IRequest>): void => this.#link.submit(request, () => {});
     this.watches = new WatchBook(() => this.#link.nextId(), send);
-    this.#translator = { paths, watches: this.watches, identities };
+    const arrivalOf = (path: string): number => ways.clusters.arrivalOf(path);
+    this.#translator = { paths, watches: this.watches, identities, arrivalOf };
   }
 
   /** The session as granted; undefined until it is open. */

@@ -197,6 +197,24 @@ test("a restored watch on a node of another cluster fires, as its zxids say noth
   expect(client.events).toEqual(["3 /far/a"]);
 });
 
+test("a restored watch fires if its zone came to the session's home meanwhile", async () => {
+  const { platform, client, door, other } = await started("/regions/us", [far]);
+  await client.create("/far/a");
+  const writer = await PlainClient.at(door, timeoutMs);
+  // The zxids of us get ahead of those of eu.
+  for (let step = 0; step < 50; step += 1) await client.create(`/ahead-${step}`);
+  await writer.create("/later");
+  await writer.create("/far/a/child");
+  const [index, since] = [platform.tree("eu").appliedIndex, platform.tree("us").appliedIndex];
+  await platform.setZones({
+    ...near,
+    moved: { from: "eu", incarnation: 1, index, since, fence: 0 },
+  });
+  await client.connect(other);
+  await client.setWatches({ child: ["/far/a"] });
+  expect(client.events).toEqual(["4 /far/a"]);
+});
+
 test("on a strict root, sessions and locks outlast the loss of the global leader", async () => {
   const platform = await livePlatform(3);
   await platform.setZones();

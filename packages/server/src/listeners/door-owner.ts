@@ -45,7 +45,8 @@ export function platformOf(
     return channels;
   };
   const clusters = [...new Set([own, globalCluster, ...Object.keys(regions)])];
-  return { cluster: own, region, clusters, ownerOf, membersOf };
+  const arrivalOf = (path: string): number => member.tree.ownership(path).zone.moved?.since ?? 0;
+  return { cluster: own, region, clusters, ownerOf, arrivalOf, membersOf };
 }
 
 /** Warns that another cluster owns a door's root, and logs the round-trip time to it. */

@@ -51,6 +51,8 @@ export interface Translator {
   readonly paths: RootedPaths;
   readonly watches: WatchBook;
   readonly identities: ClientIdentities;
+  /** See `PlatformView.arrivalOf`. */
+  readonly arrivalOf: (path: string) => number;
 }
 
 /** The node cannot serve a request, so the client must fail over to another node. */

@@ -108,7 +108,7 @@ const portionWatches = 500;
  * changed after the client's last zxid, and a persistent one goes on from now. A refused watch
  * fires too, because the protocol has no error for it: the client reads again, and is refused then.
  */
-function resume({ paths, watches }: Translator, once: Once, lasting: Lasting): Plan {
+function resume({ paths, watches, arrivalOf }: Translator, once: Once, lasting: Lasting): Plan {
   const lists = { ...once, ...lasting };
   const named = (["data", "exist", "child", "persistent", "recursive"] as const).flatMap((list) => {
     return lists[list].map((path): Named => ({ list, path }));
@@ -128,7 +128,9 @@ function resume({ paths, watches }: Translator, once: Once, lasting: Lasting): P
       if (restored === undefined) return;
       const { list, path, keep, drop } = restored;
       const isSet = (codeOfLimit(answer) || codeOf(answer)) === 0;
-      const type = isSet ? missedBy(list, answer, once.relativeZxid) : changeOf(list);
+      // Writes at the zone's former home have that cluster's zxids, which may be lower.
+      const since = once.relativeZxid < arrivalOf(path) ? -1 : once.relativeZxid;
+      const type = isSet ? missedBy(list, answer, since) : changeOf(list);
       if (type !== undefined) missed.push({ type, path });
       if (isSet) (type === undefined ? keep : drop)();
     };
