@@ -6,7 +6,8 @@ type Lookup = (node: string) => string | undefined;
 
 /** Resolves the addresses of a cluster's other members. */
 export class PeerAddresses {
-  readonly #configured: ReadonlyMap<string, string>;
+  readonly #configured: ReadonlyMap<string, Member>;
+  readonly #region: string;
   readonly #noted: Lookup;
   readonly #reported: Lookup;
   /** Number of connection failures per member. */
@@ -21,18 +22,22 @@ export class PeerAddresses {
     noted: Lookup,
     reported: Lookup,
   ) {
-    this.#configured = new Map(cluster.map((peer) => [peer.node, addressFor(peer, region)]));
+    this.#configured = new Map(cluster.map((peer) => [peer.node, peer]));
+    this.#region = region;
     this.#noted = noted;
     this.#reported = reported;
   }
 
   /**
    * Returns the address to try next, alternating between the configured and advertised ones. The
-   * first is stale if the member moved; the second may be unreachable behind a gateway.
+   * first is stale if the member moved; the second may be unreachable behind a gateway. A
+   * member that advertises its configured `address` has not moved, so `addressFrom` still holds.
    */
   of(node: string): string | undefined {
-    const known = this.#configured.get(node) ?? this.#noted(node);
-    const reported = this.#reported(node) ?? known;
+    const member = this.#configured.get(node);
+    const known = member === undefined ? this.#noted(node) : addressFor(member, this.#region);
+    const reported = this.#reported(node);
+    if (reported === undefined || reported === member?.address) return known;
     return (this.#failures.get(node) ?? 0) % 2 === 0 ? known : reported;
   }
 
