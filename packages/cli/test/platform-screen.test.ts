@@ -30,8 +30,16 @@ function readyOf(states: readonly NodeState[]): Extract<DevEvent, { event: "read
   for (const { node } of states) {
     ((endpoints[node.tier] ??= {})[node.region] ??= []).push(node.address);
   }
+  const regions = [...new Set(states.map(({ node }) => node.region))];
+  const strictDoors = regions.map((region, place) => {
+    return [
+      region,
+      { zookeeper: `127.0.0.1:${17_861 + place}`, etcd: `127.0.0.1:${17_868 + place}` },
+    ] as const;
+  });
   return {
     event: "ready",
+    strictDoors: regions.length === 1 ? {} : Object.fromEntries(strictDoors),
     endpoints: endpoints as unknown as Extract<DevEvent, { event: "ready" }>["endpoints"],
     topology: "/srv/meridian/topology.yaml",
     control: "127.0.0.1:17400",
@@ -55,6 +63,14 @@ test.each(["compact", "full", "small"] as const)("the screen of profile %s fits"
   );
   // The cursor stands on a line of its own.
   expect(lines.length).toBeLessThan(24);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+});
+
+test("the doors with a strict root are named, with the live view and without", () => {
+  const ready = readyOf(statesOf("compact"));
+  expect(welcome(ready, true)).toContain("ZooKeeper 17861-17867, etcd 17868-17874");
+  const lines = stripVTControlCharacters(welcome(ready, false)).split("\n");
+  expect(lines).toContainEqual(expect.stringMatching(/^ +eu-central +17862 +17869$/));
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 

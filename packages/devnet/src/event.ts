@@ -54,6 +54,8 @@ export type DevEvent =
       readonly metrics: Readonly<Record<string, string>>;
       /** Where clients of ZooKeeper and etcd connect, by region. */
       readonly doors: Readonly<Record<string, DoorAddresses>>;
+      /** Likewise, for doors whose root is strict. None without a global tier. */
+      readonly strictDoors: Readonly<Record<string, DoorAddresses>>;
       readonly wan: WanDescription;
       readonly elapsedMs: number;
       /** Client certificate files, if the platform uses TLS. */

@@ -9,14 +9,23 @@ import type { DoorAddresses } from "./event.ts";
 import type { PlannedNode } from "./picture.ts";
 import type { PlatformCertificates } from "./platform-certificates.ts";
 
+/** The doors of a node. */
+interface PlacedDoors extends DoorAddresses {
+  /** Whether their roots are `strictRoots`, and not those of the node's region. */
+  readonly isStrict: boolean;
+}
+
+/** Roots of the doors that show the same data in all regions. */
+const strictRoots = { zookeeper: "/global", etcd: "/global/etcd" } as const;
+
 /** A node with its addresses. */
 export interface PlacedNode extends PlannedNode {
   readonly process: string;
   readonly address: string;
   /** host:port of its metrics. */
   readonly metrics?: string;
-  /** Where clients of ZooKeeper and etcd connect; only one node of a region has doors. */
-  readonly doors?: DoorAddresses;
+  /** Where clients of ZooKeeper and etcd connect. */
+  readonly doors?: PlacedDoors;
   /** host:port for callers of the other regions, by region. */
   readonly addressFrom: Readonly<Record<string, string>>;
 }
@@ -163,8 +172,11 @@ export class ConfigWriter {
   }
 }
 
-function doorsOf({ zookeeper, etcd }: DoorAddresses): DoorsConfig {
-  return { zookeeper: { listen: zookeeper }, etcd: { listen: etcd } };
+function doorsOf(doors: PlacedDoors): DoorsConfig {
+  const doorOf = (system: keyof DoorAddresses) => {
+    return { listen: doors[system], ...(doors.isStrict ? { root: strictRoots[system] } : {}) };
+  };
+  return { zookeeper: doorOf("zookeeper"), etcd: doorOf("etcd") };
 }
 
 /** Serializes an object as JSON without the enclosing braces. */

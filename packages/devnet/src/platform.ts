@@ -8,6 +8,7 @@ import type { TierName } from "@meridian/server/topology";
 import type { IInspectResponse } from "@meridian/wire";
 
 import { PlatformDirectory } from "./directory.ts";
+import { doorsOf, placeRegionalDoors, placeStrictDoors } from "./door-places.ts";
 import type { DevEvent, Endpoints, WanDescription } from "./event.ts";
 import { FleetWatch, waitingFor, type NodeState, type StatusSource } from "./fleet-watch.ts";
 import { clearLeftovers } from "./hosts/leftover.ts";
@@ -233,15 +234,10 @@ export class Platform implements ProcessObserver {
       nodes[index] = { ...node, metrics: `${host}:${await metricsPorts.take()}` };
     }
     const doorPorts = new PortBlock(host, Math.max(basePort + doorPortOffset, metricsPorts.next));
-    for (const region of new Set(nodes.map((node) => node.region))) {
-      const index = nodes.findIndex((node) => node.region === region && node.tier === "regional");
-      const node = nodes[index];
-      if (node === undefined) continue;
-      const [zookeeper, etcd] = [await doorPorts.take(), await doorPorts.take()];
-      const doors = { zookeeper: `${host}:${zookeeper}`, etcd: `${host}:${etcd}` };
-      nodes[index] = { ...node, doors };
-    }
-    const dashboardAddress = `${host}:${await doorPorts.take()}`;
+    const takeDoor = async (): Promise<string> => `${host}:${await doorPorts.take()}`;
+    await placeRegionalDoors(nodes, takeDoor);
+    const dashboardAddress = await takeDoor();
+    await placeStrictDoors(nodes, takeDoor);
     const blocks = [ports, wanPorts, metricsPorts, doorPorts];
     const taken = blocks.flatMap((block) => block.taken);
     for (const { from, to, holder } of holdersOf(taken)) {
@@ -315,9 +311,8 @@ export class Platform implements ProcessObserver {
       metrics: Object.fromEntries(
         this.#nodes.map(({ name, metrics = "" }) => [name, `http://${metrics}/metrics`]),
       ),
-      doors: Object.fromEntries(
-        this.#nodes.flatMap(({ region, doors }) => (doors === undefined ? [] : [[region, doors]])),
-      ),
+      doors: doorsOf(this.#nodes, false),
+      strictDoors: doorsOf(this.#nodes, true),
       wan: this.wan,
       elapsedMs: Math.round(elapsedMs),
       tls: this.#options.certificates?.operator,

@@ -8,6 +8,7 @@ import { addressOf, formatTopology, parseTopology, regionsOf } from "@meridian/s
 import { expect, test } from "vitest";
 
 import { PlatformDirectory } from "../src/directory.ts";
+import { doorsOf, placeRegionalDoors, placeStrictDoors } from "../src/door-places.ts";
 import { ConfigWriter, topologyOf, type PlacedNode } from "../src/layout.ts";
 import { pictureOf, plannedNodes, plannedProcesses, regions } from "../src/picture.ts";
 import { nearWitnesses, spreadWitnesses, witnessesIn } from "../src/witnesses.ts";
@@ -67,6 +68,25 @@ test("compact is one process a site or point of presence, full one a node", () =
     expect(new Set(nodes.map((node) => node.region))).toEqual(new Set([region]));
   }
   expect(plannedProcesses(plannedNodes(), "full")).toHaveLength(38);
+});
+
+test("each region has doors with a strict root, at another node than its own doors", async () => {
+  const nodes = [...placedNodes()];
+  let port = 7850;
+  const take = (): Promise<string> => Promise.resolve(`127.0.0.1:${port++}`);
+  await placeRegionalDoors(nodes, take);
+  await placeStrictDoors(nodes, take);
+  expect(Object.keys(doorsOf(nodes, true)).toSorted()).toEqual(regions.toSorted());
+  expect(Object.keys(doorsOf(nodes, false))).toHaveLength(5);
+  const writer = new ConfigWriter(nodes, measuredRoundTripTimes, directory);
+  const [own, strict] = nodes
+    .filter(({ region }) => region === "us-west")
+    .map((node) => parseNodeConfig(directory.config(node.name), writer.textOf(node)).doors);
+  expect(own?.etcd).toEqual({ listen: "127.0.0.1:7851" });
+  expect(strict).toEqual({
+    zookeeper: { listen: "127.0.0.1:7862", root: "/global" },
+    etcd: { listen: "127.0.0.1:7869", root: "/global/etcd" },
+  });
 });
 
 test("every configuration that is written can be read back", () => {

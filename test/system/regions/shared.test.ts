@@ -10,6 +10,7 @@ const topics: Readonly<Record<string, () => Promise<unknown>>> = {
   "region loss": () => import("./shared/region-loss.ts"),
   "home move": () => import("./shared/home-move.ts"),
   "doors of moved homes": () => import("./shared/home-move-doors.ts"),
+  "strict doors": () => import("./shared/strict-doors.ts"),
   residency: () => import("./shared/residency.ts"),
   "edge policy": () => import("./shared/edge-policy.ts"),
 };

@@ -70,6 +70,7 @@ interface Ready {
   readonly endpoints: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
   /** host:port of the doors of each region. */
   readonly doors: Readonly<Record<string, Doors>>;
+  readonly strictDoors: Readonly<Record<string, Doors>>;
   readonly pids: Readonly<Record<string, number>>;
   readonly topology: string;
   /** Files with the certificates of its operator; only with `isSecure`. */
@@ -153,6 +154,12 @@ export class Platform implements AsyncDisposable {
     const doors = this.#ready?.doors[region];
     if (doors === undefined) throw new Error(`${region} has no doors`);
     return doors;
+  }
+
+  /** Where they connect in each region for the same data, under a strict root. */
+  get strictDoors(): Ready["strictDoors"] {
+    if (this.#ready === undefined) throw new Error("the platform does not serve yet");
+    return this.#ready.strictDoors;
   }
 
   /** All processes of the platform, the one that was started among them. */

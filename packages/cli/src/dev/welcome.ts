@@ -23,9 +23,11 @@ export function welcome(ready: Ready, hasView: boolean): string {
   return [
     `${bold(`Meridian is ready after ${seconds} s`)} on 127.0.0.1, ${security}.`,
     ...(wan.emulated ? [yellow(`WAN latency between regions is EMULATED${source}`)] : []),
-    ...(hasView ? [] : ["", ...endpointRows(ready), dim(`control ${control}`)]),
+    ...(hasView
+      ? []
+      : ["", ...endpointRows(ready), ...strictRows(ready), dim(`control ${control}`)]),
     ...(isDefault(topology) ? [dim(`topology ${topology}`)] : []),
-    "",
+    hasView ? strictRanges(ready) : "",
     bold(`Watch it at ${dashboard}, or try in another terminal:`),
     ...suggestions(ready),
     dim("Ctrl-C stops everything; the next start resumes the same data."),
@@ -41,8 +43,6 @@ function endpointRows({ endpoints, doors }: Ready): readonly string[] {
   };
   const tiers = [endpoints.global, endpoints.regional, endpoints.edge];
   const regions = [...new Set(tiers.flatMap((places) => Object.keys(places)))];
-  const row = (cells: readonly string[]): string =>
-    `  ${cells.map((text) => text.padEnd(13)).join(" ")}`.trimEnd();
   return [
     colors.bold(row(["region", "global", "regional", "edge", "zookeeper", "etcd"])),
     ...regions.map((region) =>
@@ -53,6 +53,29 @@ function endpointRows({ endpoints, doors }: Ready): readonly string[] {
       ]),
     ),
   ];
+}
+
+/** Lists the doors with a strict root as a table. */
+function strictRows({ strictDoors }: Ready): readonly string[] {
+  const rows = Object.entries(strictDoors).map(([region, { zookeeper, etcd }]) => {
+    return row([region, ports([zookeeper]), ports([etcd])]);
+  });
+  if (rows.length === 0) return [];
+  const title = "Doors with a strict root have the same data, and outlast the loss of a region:";
+  return ["", title, colors.bold(row(["region", "zookeeper", "etcd"])), ...rows, ""];
+}
+
+/** Lists them in the one line that the live view leaves, whose rows are in the same order. */
+function strictRanges({ strictDoors }: Ready): string {
+  const doors = Object.values(strictDoors);
+  if (doors.length === 0) return "";
+  const range = (system: "zookeeper" | "etcd"): string => ports(doors.map((one) => one[system]));
+  const ranges = `ZooKeeper ${range("zookeeper")}, etcd ${range("etcd")}`;
+  return `Strict doors, one for each row below: ${ranges}`;
+}
+
+function row(cells: readonly string[]): string {
+  return `  ${cells.map((text) => text.padEnd(13)).join(" ")}`.trimEnd();
 }
 
 /** Formats the ports of addresses, merging consecutive ones into ranges: `7401-7405`. */
