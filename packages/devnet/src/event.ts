@@ -54,7 +54,7 @@ export type DevEvent =
       readonly metrics: Readonly<Record<string, string>>;
       /** Where clients of ZooKeeper and etcd connect, by region. */
       readonly doors: Readonly<Record<string, DoorAddresses>>;
-      /** Likewise, for doors whose root is strict. None without a global tier. */
+      /** Doors with a strict root, by region. A platform without a global tier has none. */
       readonly strictDoors: Readonly<Record<string, DoorAddresses>>;
       readonly wan: WanDescription;
       readonly elapsedMs: number;

@@ -5,3 +5,4 @@ export type { NodeState } from "./fleet-watch.ts";
 export { pictureOf, type Profile } from "./picture.ts";
 export { Platform } from "./platform.ts";
 export { runScenario } from "./scenario.ts";
+export { WanNetwork } from "./wan/network.ts";

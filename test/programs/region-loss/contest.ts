@@ -78,7 +78,7 @@ export class Contest implements AsyncDisposable {
   }
 
   async #repeat(step: () => Promise<void>): Promise<void> {
-    // Whoever does not lead, or is in a lost region, refuses: only what succeeds is recorded.
+    // A standby refuses, and so does a site in a lost region. Only successes are recorded.
     while (!this.#isOver)
       await step()
         .catch(() => undefined)

@@ -3,8 +3,8 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, writeFileSync
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-import { isInstalled } from "../../../packages/doors/test/etcd/support/real-etcd.ts";
 import { until } from "../../system/support/condition.ts";
+import { succeeds } from "../../system/support/installed.ts";
 import { claimPorts, type Scratch } from "../../system/support/scratch.ts";
 import { LoggedProcess } from "../logged-process.ts";
 import type { Contender } from "./contest.ts";
@@ -12,12 +12,12 @@ import type { Contender } from "./contest.ts";
 const run = promisify(execFile);
 const versions = "/usr/lib/postgresql";
 
-/** What to do where Patroni cannot run; undefined where it can. */
+/** What Patroni lacks here; undefined where it can run. */
 export function missingPatroni(): string | undefined {
-  if (!existsSync(versions) || !isInstalled("/usr/bin/python3", "-c", "import patroni.dcs.etcd3")) {
-    return "needs Patroni: apt-get install patroni postgresql python3-etcd";
+  if (!existsSync(versions) || !succeeds("/usr/bin/python3", "-c", "import patroni.dcs.etcd3")) {
+    return "Patroni: apt-get install patroni postgresql python3-etcd";
   }
-  return process.getuid?.() === 0 ? undefined : "needs root, to run the database as postgres";
+  return process.getuid?.() === 0 ? undefined : "root, to run the database as postgres";
 }
 
 /** A member of a Patroni cluster with its PostgreSQL, on the door of its region. */

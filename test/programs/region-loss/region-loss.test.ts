@@ -44,7 +44,7 @@ test("a write takes the way to the primary region, and from there to a second on
 });
 
 test("Kubernetes outlasts the loss of a region", async (context) => {
-  context.skip(missingKubernetes !== undefined, missingKubernetes);
+  context.skip(missingKubernetes !== undefined, `needs ${missingKubernetes}`);
   await using scratch = new Scratch("kubernetes");
   await using regions = await Regions.start(scratch);
   await using plane = new ControlPlane(scratch);
@@ -60,7 +60,7 @@ test("Kubernetes outlasts the loss of a region", async (context) => {
 
 test("Patroni outlasts the loss of a region", async (context) => {
   const missing = missingPatroni();
-  context.skip(missing !== undefined, missing);
+  context.skip(missing !== undefined, `needs ${missing}`);
   await using scratch = new Scratch("patroni");
   await using regions = await Regions.start(scratch);
   await using first = await PatroniSite.start(

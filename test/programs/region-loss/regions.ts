@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { WanNetwork } from "@meridian/devnet";
 import { measuredRoundTripTimes } from "@meridian/fleet/wan";
 
-import { WanNetwork } from "../../../packages/devnet/src/wan/network.ts";
 import { until } from "../../system/support/condition.ts";
 import { meridianOk, program } from "../../system/support/program.ts";
 import { claimPorts, type Scratch } from "../../system/support/scratch.ts";
