@@ -138,15 +138,13 @@ export class Contender {
     return `${this.#contention.prefix}${random}-`;
   }
 
-  /**
-   * Finds the node if it was created. The list is read in the same session and therefore after the
-   * create. A node from an earlier session disappears with that session.
-   */
+  /** Finds the node if it was created. A node from an earlier session disappears with it. */
   async #find(mark: string, signal?: AbortSignal): Promise<MadeNode | undefined> {
     const options = { consistency: "strict", signal } as const;
     const backoff = new Backoff(this.#context.runtime);
     for (;;) {
       try {
+        await this.#overtake(mark, signal);
         const { names } = await this.#client.children(this.#queue, options);
         const name = names.find((each) => each.startsWith(mark));
         if (name === undefined) return undefined;
@@ -161,6 +159,19 @@ export class Contender {
         if (!mayPass(error)) throw error;
         await backoff.wait(error, signal);
       }
+    }
+  }
+
+  /**
+   * Makes sure that a create whose outcome is unknown is not applied later. It may still wait at
+   * another node, but a session's write is void once a later one was applied. This one deletes a
+   * name without a number, which does not exist.
+   */
+  async #overtake(mark: string, signal: AbortSignal | undefined): Promise<void> {
+    try {
+      await this.#client.delete(`${this.#queue}/${mark}`, { signal });
+    } catch (error) {
+      if (mayPass(error)) throw error;
     }
   }
 

@@ -376,3 +376,27 @@ test("a wall clock that is set back, or forward by little, takes no lock away", 
   runtime.suspend(1_000);
   expect(lock.isHeld).toBe(true);
 });
+
+test("a create that is still on its way after its deadline leaves no second node", async () => {
+  const scene = await recipeScene(1);
+  const { fleet, path } = scene;
+  const global = fleet.cluster("global");
+  let held: { readonly sequence: number; arrive(): void } | undefined;
+  let hasArrived = false;
+  for (const server of fleet.select(isGlobal)) {
+    server.script = (request) => {
+      const { sequence } = request;
+      if (sequence === 0 || hasArrived) return undefined;
+      held ??= { sequence, arrive: () => void global.apply(server.lastSession, sequence, request) };
+      if (sequence === held.sequence) return "drop";
+      // It is applied at the last moment: just before the session's next write.
+      held.arrive();
+      hasArrived = true;
+      return undefined;
+    };
+  }
+  const acquiring = clientOf(scene, 0).lock(path).acquire();
+  await fleet.runtime.run(60_000);
+  expect(below(scene, path)).toHaveLength(1);
+  expect(below(scene, path)).toEqual([(await fleet.runtime.until(acquiring)).path]);
+});
