@@ -45,7 +45,7 @@ export interface Transaction {
   readonly changes: readonly Change[];
   /**
    * Where versions are kept, the node as it was before each change but a creation, in their order.
-   * It is local to a member, and is not sent to followers.
+   * Records of leases follow. It is local to a member, and is not sent to followers.
    */
   readonly replaced?: readonly Change[];
 }

@@ -73,6 +73,7 @@ export {
   type KeyRange,
   prefixOf,
 } from "./keys/key-range.ts";
+export { leasedIn } from "./values/lease-records.ts";
 export { storeMark } from "./values/versioned-roots.ts";
 export { Siblings } from "./nodes/siblings.ts";
 export { type Census, type Span, type ValueOperation } from "./values/operation.ts";

@@ -14,6 +14,7 @@ import { ProvisionalWrites } from "./provisional/provisional-writes.ts";
 import { ReapIndex } from "./nodes/reap-index.ts";
 import type { Applied, Result } from "./result.ts";
 import { SessionTable } from "./sessions/session-table.ts";
+import { withLeases } from "./values/lease-records.ts";
 import { switchQuotas } from "./quotas/quota-switch.ts";
 import { switchZones } from "./zones/zone-switch.ts";
 import { Admissions } from "./zones/admissions.ts";
@@ -150,7 +151,7 @@ export class State {
     if (draft.absencesChanged) this.absences.read();
     if (changes.length === 0 && source.isKept !== true) return unchanged(index, result);
     const { origin, incarnation, timeMs } = source;
-    const { replaced } = draft;
+    const replaced = this.nodes.versioned.isEmpty ? undefined : this.#versionsOf(draft);
     const made = { index: source.index, origin, incarnation, timeMs, changes };
     const transaction = replaced === undefined ? made : { ...made, replaced };
     this.history.add(historyIndex, transaction);
@@ -174,6 +175,11 @@ export class State {
     const { cluster, incarnation, appliedIndex: index } = this;
     const positions = [{ cluster, incarnation, index }, ...this.cursors.values()];
     this.history.reset(index, positions, earlier);
+  }
+
+  #versionsOf(draft: Draft): Transaction["replaced"] {
+    const sessionOf = (id: number) => draft.ended?.get(id) ?? this.sessions.get(id);
+    return withLeases(draft, (path) => this.nodes.versioned.covers(path), sessionOf);
   }
 
   /** Begins the history after a transaction, so that followers take a new snapshot. */

@@ -103,3 +103,18 @@ test("large events come in fragments where the client wants them", async () => {
   expect(exchange.messages.filter(({ fragment }) => fragment === true)).toHaveLength(1);
   exchange.close();
 });
+
+test("old revisions and events name a lease of 64 bits after it has ended", async () => {
+  const [ID, key] = ["1778540289606526143", base64("/leased")];
+  await client.call("Lease/LeaseGrant", { ID, TTL: 600 });
+  const written = await client.call("KV/Put", { key, lease: ID });
+  const { revision } = (written.ok ? written.message["header"] : {}) as { revision: string };
+  await client.call("Lease/LeaseRevoke", { ID });
+  const read = await client.call("KV/Range", { key, revision });
+  expect(read).toMatchObject({ message: { kvs: [{ lease: ID }] } });
+  const exchange = watch({ key, start_revision: revision, prev_kv: true });
+  await expect.poll(() => eventsOf(exchange)).toEqual(["PUT /leased", "DELETE /leased"]);
+  const events = exchange.messages.flatMap(({ events: some = [] }) => some as object[]);
+  expect(events).toMatchObject([{ kv: { lease: ID } }, { prev_kv: { lease: ID } }]);
+  exchange.close();
+});

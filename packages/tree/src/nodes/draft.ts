@@ -5,6 +5,7 @@ import type { Loss } from "../zones/journal.ts";
 import { type AccessList, restricts } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
 import { quotasPath } from "../quotas/quota-table.ts";
+import type { Session } from "../sessions/session-table.ts";
 import { modeOf } from "../values/value.ts";
 import { nothing, Znode } from "./znode.ts";
 import { zonesPath } from "../zones/zone-table.ts";
@@ -25,6 +26,8 @@ export class Draft {
   readonly timeMs: number;
   /** Sum of the path lengths of the ancestors that the command has created on the way. */
   ancestorBytes = 0;
+  /** Sessions that the command has ended, by their ids. */
+  ended: Map<number, Pick<Session, "secret">> | undefined;
   readonly #nodes: NodeStore;
   readonly #undo: (() => void)[] | undefined;
   #changes: Change[] = noChanges;

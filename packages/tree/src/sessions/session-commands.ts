@@ -76,6 +76,7 @@ export function endSessions(
     if (session === undefined) continue;
     const left = goneMax - draft.changes.length;
     if (endedSessions.length > 0 && state.nodes.ownedBy(id).size > left) continue;
+    (draft.ended ??= new Map()).set(id, session);
     state.sessions.close(id);
     endedSessions.push(id);
     const max = isWhole && isGuestOrCopy(session) ? Infinity : left;

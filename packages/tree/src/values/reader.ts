@@ -2,6 +2,7 @@ import type { Key } from "../keys/key-path.ts";
 import type { KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
 import { joinPath, nameOf } from "../nodes/path.ts";
+import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import type { HistoryPart } from "../history/history.ts";
 import type { Census, Span } from "./operation.ts";
@@ -26,12 +27,12 @@ export class ValueReader {
   /** The value of a path, or undefined if there is none. */
   get(path: string): Value | undefined {
     const node = this.#state.nodes.get(path);
-    return node !== undefined && hasValue(node) ? valueOf(node) : undefined;
+    return node !== undefined && hasValue(node) ? this.#valueOf(node) : undefined;
   }
 
   /** Visits the keys of a range below a root in byte order, until `visit` returns false. */
   visitKeys(root: string, range: KeyRange, visit: (key: Key, value: () => Value) => boolean): void {
-    visitKeys(this.#state.nodes, root, range, (key, node) => visit(key, () => valueOf(node)));
+    visitKeys(this.#state.nodes, root, range, (key, node) => visit(key, () => this.#valueOf(node)));
   }
 
   /** Children of a node from a name on, in the order of code units, at most `limit`. */
@@ -78,5 +79,10 @@ export class ValueReader {
   since(index: number, path: string): HistoryPart | undefined {
     const { history, appliedIndex } = this.#state;
     return history.versionsSince(index, path, appliedIndex);
+  }
+
+  #valueOf(node: Znode): Value {
+    const session = node.owner === undefined ? undefined : this.#state.sessions.get(node.owner);
+    return session === undefined ? valueOf(node) : { ...valueOf(node), secret: session.secret };
   }
 }

@@ -1,5 +1,6 @@
 import type { Change, Transaction } from "../change.ts";
 import { isWithin } from "../nodes/path.ts";
+import { leasedIn } from "./lease-records.ts";
 import { hasValueIn, type Value } from "./value.ts";
 
 /** What one change did to the value of its path. At least one side is defined. */
@@ -15,9 +16,11 @@ export interface ValueChange {
  * node there whose versions were not kept at the time.
  */
 export function valueChangesOf(
-  { changes, replaced = [] }: Transaction,
+  transaction: Transaction,
   within: string,
 ): readonly ValueChange[] | undefined {
+  const { changes, replaced = [] } = transaction;
+  const leased = leasedIn(transaction);
   let next = 0;
   const found: ValueChange[] = [];
   for (const change of changes) {
@@ -26,14 +29,13 @@ export function valueChangesOf(
     if (former !== undefined) next += 1;
     if (!isWithin(path, within)) continue;
     if (kind !== "created" && former === undefined) return undefined;
-    const [before, after] = [valueIn(former), valueIn(change)];
+    const [before, after] = [valueIn(former, leased), valueIn(change, leased)];
     if ((before ?? after) !== undefined) found.push({ path, before, after, change });
   }
   return found;
 }
 
-function valueIn(change: Change | undefined): Value | undefined {
-  return change !== undefined && change.kind !== "deleted" && hasValueIn(change)
-    ? change
-    : undefined;
+function valueIn(change: Change | undefined, leased: (value: Value) => Value): Value | undefined {
+  const isValue = change !== undefined && change.kind !== "deleted" && hasValueIn(change);
+  return isValue ? leased(change) : undefined;
 }

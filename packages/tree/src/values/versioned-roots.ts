@@ -17,6 +17,10 @@ export class VersionedRoots {
   /** The roots, with whether a reader at this node has asked for them. */
   readonly #roots = new Map<string, boolean>();
 
+  get isEmpty(): boolean {
+    return this.#roots.size === 0;
+  }
+
   /** Whether versions are kept anywhere. */
   get isInUse(): boolean {
     return [...this.#roots].some(([root, isAsked]) => isAsked || this.heeds(root));

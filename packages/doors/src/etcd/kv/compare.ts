@@ -1,23 +1,17 @@
 import type { Value } from "@meridian/tree";
 import { bigintOf, numberOf } from "../protocol/integers.ts";
 import type { Compare } from "../protocol/messages.ts";
+import { leaseIdOf } from "../store/lease-id.ts";
 
 /** Enum values of etcd's compare results and targets. */
 const [equal, greater, less, notEqual] = [0, 1, 2, 3];
 const [version, created, modified, data, lease] = [0, 1, 2, 3, 4];
 
-/**
- * Evaluates a compare against `value`, which is undefined if the key does not exist. `leaseOf`
- * returns a value's lease ID.
- */
-export function holds(
-  compare: Compare,
-  value: Value | undefined,
-  leaseOf: (value: Value) => bigint,
-): boolean {
+/** Evaluates a compare against `value`, which is undefined if the key does not exist. */
+export function holds(compare: Compare, value: Value | undefined): boolean {
   // For a missing key, a value compare always fails and the numeric targets are 0.
   if (value === undefined && compare.target === data) return false;
-  const order = orderOf(compare, value, leaseOf);
+  const order = orderOf(compare, value);
   switch (compare.result) {
     case equal:
       return order === 0;
@@ -41,11 +35,7 @@ export function isOrdered({ result, target, ...compare }: Compare): boolean {
   return (result === greater && bound > 0) || (result === less && bound > 1);
 }
 
-function orderOf(
-  compare: Compare,
-  value: Value | undefined,
-  leaseOf: (value: Value) => bigint,
-): number {
+function orderOf(compare: Compare, value: Value | undefined): number {
   const stat = value?.stat;
   switch (compare.target) {
     case version:
@@ -57,7 +47,7 @@ function orderOf(
     case data:
       return Buffer.compare(value?.data ?? new Uint8Array(0), compare.value ?? new Uint8Array(0));
     case lease: {
-      const difference = (value === undefined ? 0n : leaseOf(value)) - bigintOf(compare.lease);
+      const difference = (value === undefined ? 0n : leaseIdOf(value)) - bigintOf(compare.lease);
       return difference === 0n ? 0 : difference > 0n ? 1 : -1;
     }
     default:

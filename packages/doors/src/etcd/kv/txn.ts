@@ -1,9 +1,8 @@
-import { hasKey, type Key, type KeyRange, type Value, type ValueOperation } from "@meridian/tree";
+import { hasKey, type Key, type KeyRange, type ValueOperation } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { Compare, PutRequest, RequestOperation, TxnRequest } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
-import { leaseOf } from "../store/lease-id.ts";
 import { readNow } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
 import { holds, isOrdered } from "./compare.ts";
@@ -87,14 +86,8 @@ export class TxnDraft {
     if (isOrdered(compare)) this.#store.moved.zones.refuseOrder(range);
     this.#pin(range);
     const entries = readNow(this.#store, range);
-    const lease = ({ stat }: Value): bigint => this.#leaseOf(stat.ephemeralOwner);
-    if (entries.length === 0) return holds(compare, undefined, lease);
-    return entries.every(({ value }) => holds(compare, value, lease));
-  }
-
-  #leaseOf(owner: number): bigint {
-    const session = this.#store.tree.session(owner);
-    return (session && leaseOf(session)?.id) ?? BigInt(owner);
+    if (entries.length === 0) return holds(compare, undefined);
+    return entries.every(({ value }) => holds(compare, value));
   }
 
   #add({ request_range: read, request_put: put, request_delete_range: remove }: RequestOperation) {

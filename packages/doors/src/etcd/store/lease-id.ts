@@ -1,5 +1,4 @@
-import { guestMarks, type Session } from "@meridian/tree";
-import { bitsOf, type LongBits } from "../protocol/integers.ts";
+import { guestMarks, type Session, type Value } from "@meridian/tree";
 
 /** First bytes of the secret of a session that is a lease; the lease's id and time follow. */
 const mark = Buffer.from(guestMarks.etcd);
@@ -35,21 +34,7 @@ export function leaseOf({ secret }: Pick<Session, "secret">): Lease | undefined 
   return { id: bytes.readBigInt64BE(4), ttlSeconds: bytes.readUInt32BE(12) };
 }
 
-/** Ids that no session can have, and that are remembered after their lease has ended. */
-const rememberedMax = 10_000;
-
-/** The leases of values as clients are told of them. */
-export class LeaseNumbers {
-  readonly #long = new Map<number, LongBits>();
-
-  /** Id of the lease that a value belongs to; sessions of other clients go by their own number. */
-  bitsOf(session: Session | undefined, owner: number): LongBits | number {
-    if (session === undefined) return this.#long.get(owner) ?? owner;
-    const lease = leaseOf(session);
-    if (lease === undefined || lease.id === BigInt(owner)) return owner;
-    const known = this.#long.get(owner) ?? bitsOf(lease.id);
-    if (this.#long.size >= rememberedMax) this.#long.clear();
-    this.#long.set(owner, known);
-    return known;
-  }
+/** Id of the lease that a value belongs to; sessions of other clients go by their own number. */
+export function leaseIdOf({ stat, secret }: Value): bigint {
+  return (secret && leaseOf({ secret })?.id) ?? BigInt(stat.ephemeralOwner);
 }

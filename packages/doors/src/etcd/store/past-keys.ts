@@ -4,6 +4,7 @@ import {
   isOneKey,
   type Key,
   type KeyRange,
+  leasedIn,
   pathOf,
   Siblings,
   type Transaction,
@@ -192,12 +193,13 @@ export class PastKeys {
 }
 
 /** Gives entries, by their paths, the values that a transaction has replaced, and forgets them. */
-function fill(lacking: Map<string, Found> | undefined, { replaced = [] }: Transaction): void {
+function fill(lacking: Map<string, Found> | undefined, transaction: Transaction): void {
   if (lacking === undefined) return;
-  for (const former of replaced) {
+  const leased = leasedIn(transaction);
+  for (const former of transaction.replaced ?? []) {
     const entry = lacking.get(former.path);
     // A copy does not keep the whole page of the history in memory.
-    if (entry !== undefined) entry.value = { ...former, data: Buffer.from(former.data) };
+    if (entry !== undefined) entry.value = leased({ ...former, data: Buffer.from(former.data) });
     lacking.delete(former.path);
   }
 }

@@ -30,7 +30,7 @@ import { MovedKeys } from "../moved/moved-keys.ts";
 import { Conditions } from "./conditions.ts";
 import { identifierOf } from "./identifier.ts";
 import type { KeyChange } from "./key-changes.ts";
-import { type Lease, LeaseNumbers, leaseOf, sessionOf } from "./lease-id.ts";
+import { type Lease, leaseIdOf, leaseOf, sessionOf } from "./lease-id.ts";
 import { Revisions } from "./revisions.ts";
 
 /** What the door needs besides the node. */
@@ -62,7 +62,6 @@ export class Store {
   readonly #options: StoreOptions;
   readonly #clusterId: LongBits;
   readonly #memberId: LongBits;
-  readonly #leases = new LeaseNumbers();
   #tree: Tree;
 
   constructor(options: StoreOptions) {
@@ -118,16 +117,16 @@ export class Store {
   }
 
   /** A value as clients get it. @throws {EtcdError} if its ACL hides it. */
-  keyValue(key: Key, { data, stat, acl }: Value, isKeyOnly = false): KeyValue {
+  keyValue(key: Key, value: Value, isKeyOnly = false): KeyValue {
+    const { data, stat, acl } = value;
     if (isHidden(acl)) throw refusal("permissionDenied");
-    const { ephemeralOwner: owner } = stat;
     return {
       key: bytesOf(key),
       create_revision: stat.czxid,
       mod_revision: stat.mzxid,
       version: stat.version + 1,
       value: isKeyOnly ? nothing : data,
-      lease: owner === 0 ? 0 : this.#leases.bitsOf(this.tree.session(owner), owner),
+      lease: stat.ephemeralOwner === 0 ? 0 : bitsOf(leaseIdOf(value)),
     };
   }
 

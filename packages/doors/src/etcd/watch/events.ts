@@ -75,7 +75,7 @@ function eventOf(
  * after that of its last event.
  */
 function writtenAt(value: Value, revision: number, isNew: boolean): Value {
-  const { data, stat } = value;
+  const { stat } = value;
   if (stat.mzxid === revision) return value;
-  return { data, stat: { ...stat, mzxid: revision, ...(isNew && { czxid: revision }) } };
+  return { ...value, stat: { ...stat, mzxid: revision, ...(isNew && { czxid: revision }) } };
 }

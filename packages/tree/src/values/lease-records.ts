@@ -1,0 +1,45 @@
+import type { Change, Transaction } from "../change.ts";
+import type { Draft } from "../nodes/draft.ts";
+import { Znode } from "../nodes/znode.ts";
+import { isLease } from "../sessions/guests.ts";
+import type { Session } from "../sessions/session-table.ts";
+import type { Value } from "./value.ts";
+
+/** Begins the path of a record. No node has such a path. */
+const mark = "lease ";
+
+/**
+ * The replaced nodes of a draft, and behind them a record of each lease that its versions name. A
+ * lease's id is in the secret of its session, which old versions outlive.
+ */
+export function withLeases(
+  { changes, replaced }: Draft,
+  isVersioned: (path: string) => boolean,
+  sessionOf: (id: number) => Pick<Session, "secret"> | undefined,
+): readonly Change[] | undefined {
+  let owners: Set<number> | undefined;
+  const note = ({ path, stat: { ephemeralOwner } }: Change): void => {
+    if (ephemeralOwner !== 0 && isVersioned(path)) (owners ??= new Set()).add(ephemeralOwner);
+  };
+  changes.forEach(note);
+  replaced?.forEach(note);
+  if (owners === undefined) return replaced;
+  const records = [...owners].flatMap((id) => {
+    const session = sessionOf(id);
+    if (session === undefined || !isLease(session)) return [];
+    return [{ ...Znode.blank(mark + id).change("changed"), data: session.secret }];
+  });
+  return records.length === 0 ? replaced : (replaced ?? []).concat(records);
+}
+
+/** Returns a function that gives a version of a transaction the secret of its lease. */
+export function leasedIn({ replaced = [] }: Transaction): (value: Value) => Value {
+  const first = replaced.findLastIndex(({ path }) => !path.startsWith(mark)) + 1;
+  if (first === replaced.length) return (value) => value;
+  const secrets = new Map(replaced.slice(first).map(({ path, data }) => [path, data]));
+  return (value) => {
+    const { data, stat, acl } = value;
+    const secret = secrets.get(mark + stat.ephemeralOwner);
+    return secret === undefined ? value : { data, stat, acl, secret };
+  };
+}
