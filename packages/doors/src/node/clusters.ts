@@ -13,6 +13,8 @@ export interface PlatformView {
   readonly clusters: readonly string[];
   /** The cluster that takes the writes of a path; undefined if every region does. */
   ownerOf(path: string): string | undefined;
+  /** Whether the node has a path in its own tree. */
+  has(path: string): boolean;
   /** Index of its home after which a path has been there; 0 if its zone never moved. */
   arrivalOf(path: string): number;
   /** The members of another cluster, in the order in which to try them. */
@@ -27,6 +29,7 @@ const alone: PlatformView = {
   region: "",
   clusters: [],
   ownerOf: () => undefined,
+  has: () => true,
   arrivalOf: () => 0,
   membersOf: () => [],
 };
@@ -38,6 +41,8 @@ const alone: PlatformView = {
  */
 export class Clusters {
   readonly root: string;
+  /** A session has created the root, or found it. The door's node need not mirror it. */
+  isRootMade = false;
   readonly #own: SessionNode;
   readonly #platform: PlatformView;
 
@@ -46,6 +51,11 @@ export class Clusters {
     this.root = root;
     this.#own = own;
     this.#platform = platform;
+  }
+
+  /** Whether the root may not exist. */
+  get lacksRoot(): boolean {
+    return !this.isRootMade && !this.#platform.has(this.root);
   }
 
   /** Cluster of the door's node. */

@@ -133,7 +133,17 @@ export class SessionLink {
     if (welcome === undefined || this.#open?.branches.isWhole !== true) return;
     this.#isWelcomed = true;
     this.#ways.absent.forget(welcome.sessionId);
+    if (welcome.sessionId !== 0 && this.#ways.clusters.lacksRoot) this.#makeRoot();
     this.#events.welcome(welcome);
+    this.flush();
+  }
+
+  /** A client's "/" always exists. If this is refused, its requests fail, and the next one tries. */
+  #makeRoot(): void {
+    const { clusters } = this.#ways;
+    this.submit({ create: { path: clusters.root, parents: true } }, ({ error }) => {
+      clusters.isRootMade ||= error === undefined || nameOf(error) === "NODE_EXISTS";
+    });
   }
 
   /** Adds the ephemeral nodes of the branches to those of the home. */

@@ -215,6 +215,11 @@ test("a restored watch fires if its zone came to the session's home meanwhile", 
   expect(client.events).toEqual(["4 /far/a"]);
 });
 
+test("a door makes its root if that does not exist", async () => {
+  const { client } = await started("/global/new/app", []);
+  expect(await client.create("/a")).toBe(0);
+});
+
 test("on a strict root, sessions and locks outlast the loss of the global leader", async () => {
   const platform = await livePlatform(3);
   await platform.setZones();

@@ -46,7 +46,8 @@ export function platformOf(
   };
   const clusters = [...new Set([own, globalCluster, ...Object.keys(regions)])];
   const arrivalOf = (path: string): number => member.tree.ownership(path).zone.moved?.since ?? 0;
-  return { cluster: own, region, clusters, ownerOf, arrivalOf, membersOf };
+  const has = (path: string): boolean => member.tree.stat(path) !== undefined;
+  return { cluster: own, region, clusters, ownerOf, has, arrivalOf, membersOf };
 }
 
 /** Warns that another cluster owns a door's root, and logs the round-trip time to it. */
