@@ -162,7 +162,7 @@ export class RequestRouter {
     }
     if (hasWatch && !isHome) this.#watched.add(cluster);
     if (isPart) return settle(response);
-    if (error !== undefined && nameOf(error) === "MOVED") return this.#follow(errand, error);
+    if (error !== undefined && pointsElsewhere(error, cluster)) return this.#follow(errand, error);
     if (isHome) this.#finish(errand, response);
     else this.#comeHome(errand, cluster, response);
   }
@@ -232,6 +232,12 @@ export class RequestRouter {
     errand.settle(response);
     if (this.#sent.size === 0 && this.#waiting.length + this.#returned.length > 0) this.flush();
   }
+}
+
+/** After a move, a mirror is stale until it has copied the new home, which can serve the read. */
+function pointsElsewhere(error: IError, cluster: string): boolean {
+  const code = nameOf(error);
+  return code === "MOVED" || (code === "STALE" && error.hint !== "" && error.hint !== cluster);
 }
 
 /** Why a request goes no further. `isSplit`: its paths have several owners. */

@@ -39,6 +39,8 @@ export class SessionLink {
   readonly #stream: ClusterStream;
   /** Undefined until the home has answered. */
   #open: { readonly branches: Branches; readonly router: RequestRouter } | undefined;
+  /** Work that waits for the branches to be open. */
+  readonly #awaitingWhole: (() => void)[] = [];
   #isWelcomed = false;
   #lastId = 0;
   #isOver = false;
@@ -67,7 +69,7 @@ export class SessionLink {
     if (this.#open === undefined || this.#isOver) return;
     const { branches, router } = this.#open;
     if (request.ephemerals !== undefined) {
-      router.submit(request, (own) => this.#gather(request, own, settle));
+      router.submit(request, (own) => this.#whenWhole(() => this.#gather(request, own, settle)));
     } else if (request.ping !== undefined) branches.ping(settle);
     else if (request.unwatch === undefined) router.submit(request, settle);
     else for (const stream of [this.#stream, ...branches.streams()]) stream.submit(request, settle);
@@ -129,6 +131,8 @@ export class SessionLink {
 
   #goOn(): void {
     const { welcome } = this.#stream;
+    if (this.#open?.branches.isWhole === true)
+      for (const work of this.#awaitingWhole.splice(0)) work();
     if (this.#isWelcomed) return this.flush();
     if (welcome === undefined || this.#open?.branches.isWhole !== true) return;
     this.#isWelcomed = true;
@@ -144,6 +148,15 @@ export class SessionLink {
     this.submit({ create: { path: clusters.root, parents: true } }, ({ error }) => {
       clusters.isRootMade ||= error === undefined || nameOf(error) === "NODE_EXISTS";
     });
+  }
+
+  /** Runs work when all branches are open, those included that a move has just brought. */
+  #whenWhole(work: () => void): void {
+    this.#open?.branches.ping(() => {
+      this.#awaitingWhole.push(work);
+      this.#goOn();
+    });
+    this.#stream.flush();
   }
 
   /** Adds the ephemeral nodes of the branches to those of the home. */

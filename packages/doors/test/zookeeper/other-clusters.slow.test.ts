@@ -215,6 +215,26 @@ test("a restored watch fires if its zone came to the session's home meanwhile", 
   expect(client.events).toEqual(["4 /far/a"]);
 });
 
+test("reads go on while a zone moves, and its ephemeral nodes stay listed", async () => {
+  const { platform, door } = await started("/regions/us", [near]);
+  const [client, reader] = [await PlainClient.at(door, 60_000), await PlainClient.at(door, 60_000)];
+  await client.create("/far/lock", ephemeral);
+  const answers = new Set<string | number>();
+  const moving = { isOver: false };
+  const reading = (async () => {
+    while (!moving.isOver) answers.add(await reader.get("/far/lock"));
+  })();
+  await move(platform, near);
+  await pause(1_000);
+  moving.isOver = true;
+  await reading;
+  expect([...answers]).toEqual([""]);
+  const { body } = await client.ask(opcode.getEphemerals, (to) =>
+    pathOnly.write(to, { path: "/" }),
+  );
+  expect(names.read(body).names).toEqual(["/far/lock"]);
+});
+
 test("a door makes its root if that does not exist", async () => {
   const { client } = await started("/global/new/app", []);
   expect(await client.create("/a")).toBe(0);
