@@ -107,6 +107,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       sentAtMs: index,
       applied: index,
       wallMs: index,
+      asked: fc.array(index),
       abilities: fc.array(fc.string({ unit: "grapheme-ascii" })),
     }),
     {
@@ -120,6 +121,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       partitionState: fc.nat(3),
       safeIndex: index,
       wallMs: index,
+      silences: fc.array(fc.record({ session: index, ms: index })),
       taken: fc.array(fc.record({ cluster: id, incarnation: index, index })),
     }),
     { nil: undefined },

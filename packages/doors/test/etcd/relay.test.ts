@@ -55,14 +55,23 @@ async function relayed(certified = "") {
       .catch(() => undefined);
     return answer?.ok === true ? "" : (answer?.text ?? "closed");
   };
+  await expect.poll(refusal, soon).toBe("");
   return { live, servers, number, connect, refusal };
+}
+
+/** Puts the keys /k/0 and so on. On a busy machine a put may time out. */
+async function putAll(client: RawClient, count: number, value: string): Promise<void> {
+  for (let at = 0; at < count; at += 1) {
+    const put = () => client.call("KV/Put", { key: base64(`/k/${at}`), value });
+    await expect.poll(put, soon).toMatchObject({ ok: true });
+  }
 }
 
 test("a relayed client has the cluster's revisions, members, and the door's progress", async () => {
   const { live, connect, number } = await relayed();
   const client = connect();
   const value = base64("v".repeat(1_400_000));
-  for (let at = 0; at < 8; at += 1) await client.call("KV/Put", { key: base64(`/k/${at}`), value });
+  await putAll(client, 8, value);
   const range = { key: base64("/k/"), range_end: base64("/k0") };
   const direct = new RawClient(live.doors[1]?.address ?? "");
   const answers = await Promise.all([client, direct].map((each) => each.call("KV/Range", range)));
@@ -95,8 +104,7 @@ test("a client that does not read holds the member up, and later gets everything
   const { connect, number } = await relayed();
   const value = base64("v".repeat(1_000_000));
   const client = connect();
-  for (let at = 0; at < 20; at += 1)
-    await client.call("KV/Put", { key: base64(`/k/${at}`), value });
+  await putAll(client, 20, value);
   const body = JSON.stringify({ key: base64("/k/"), range_end: base64("/k0") });
   const socket = net.connect(number, "127.0.0.1").pause();
   const head = `host: x\r\nconnection: close\r\ncontent-length: ${body.length}`;

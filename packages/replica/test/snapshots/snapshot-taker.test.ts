@@ -136,7 +136,8 @@ function lostTree(nodeCount = 1, appliedIndex = 10): Tree {
     },
     release(): void {},
   };
-  return { appliedIndex, nodeCount, dataBytes: 0, snapshot: () => snapshot } as unknown as Tree;
+  const methods = { snapshot: () => snapshot, sealHistory: () => undefined };
+  return { appliedIndex, nodeCount, dataBytes: 0, ...methods } as unknown as Tree;
 }
 
 function options(): ConstructorParameters<typeof SnapshotTaker>[0] {
