@@ -142,7 +142,7 @@ export class SessionLink {
     this.flush();
   }
 
-  /** A client's "/" always exists. If this is refused, its requests fail, and the next one tries. */
+  /** A client's "/" always exists. If this is refused, the next session tries again. */
   #makeRoot(): void {
     const { clusters } = this.#ways;
     this.submit({ create: { path: clusters.root, parents: true } }, ({ error }) => {
