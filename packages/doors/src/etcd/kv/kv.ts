@@ -55,6 +55,11 @@ export class KeyValueService {
     checkPut(request);
     const lease = bigintOf(request.lease);
     if (lease !== 0n) await this.#leases.check([lease], call.request.caller);
+    if (request.prev_kv === true && !this.#store.moved.zones.isEmpty) {
+      const success = [{ request_put: request }];
+      const { header, responses } = await this.#txn({ compare: [], success, failure: [] }, call);
+      return { ...responses[0]?.response_put, header };
+    }
     const applied = await this.#store.write([putOf(this.#store, request)], call);
     refuse(applied);
     const header = this.#store.header(applied.index);
@@ -149,7 +154,7 @@ export class KeyValueService {
     const outcome = {
       before: isPinned ? seen : after - 1,
       after,
-      changes: changesBy(store, applied),
+      changes: applied.transactions.length > 0 ? changesBy(store, applied) : draft.foreseen,
     };
     try {
       return await inTurns(caller, new TxnAnswer(store, outcome).build(branch));

@@ -9,8 +9,9 @@ import type {
   ResponseOperation,
   TxnResponse,
 } from "../protocol/messages.ts";
+import { refusal } from "../protocol/status.ts";
 import type { Steps } from "../server/turns.ts";
-import type { KeyChange } from "../store/key-changes.ts";
+import type { KeyVersions } from "../store/key-changes.ts";
 import { PastKeys } from "../store/past-keys.ts";
 import type { Store } from "../store/store.ts";
 import { AnswerSize, rangeOfRequest, readRange } from "./range.ts";
@@ -23,7 +24,7 @@ export interface TxnOutcome {
   /** The revision after it; the same if it only read. */
   readonly after: number;
   /** What it did to keys, in their order. */
-  readonly changes: readonly KeyChange[];
+  readonly changes: readonly KeyVersions[];
 }
 
 /** The response to a transaction. It is made from what the tree has done, and from its history. */
@@ -31,9 +32,11 @@ export class TxnAnswer {
   readonly #store: Store;
   readonly #outcome: TxnOutcome;
   /** The changes of each key that the operations so far do not account for, oldest first. */
-  readonly #ahead = new Map<Key, KeyChange[]>();
+  readonly #ahead = new Map<Key, KeyVersions[]>();
   /** The keys that they have written. Undefined marks a deleted one. */
   readonly #written = new Map<Key, Value | undefined>();
+  /** Keys that were put in another cluster, whose values have not come back one by one. */
+  readonly #unknown: Key[] = [];
   readonly #size = new AnswerSize();
 
   constructor(store: Store, outcome: TxnOutcome) {
@@ -73,6 +76,7 @@ export class TxnAnswer {
       at > 0 ? at : this.#outcome.before,
       rangeOfRequest(request),
     );
+    if (this.#unknown.some((key) => hasKey(keys.range, key))) throw refusal("timeout");
     if (at <= 0) for (const [key, value] of this.#written) keys.overlay(key, value);
     const found = yield* readRange(this.#store, request, keys, this.#size);
     if (found.count > 1) yield;
@@ -83,13 +87,14 @@ export class TxnAnswer {
     const key = keyOf(bytes);
     const { before, after } = this.#ahead.get(key)?.shift() ?? {};
     this.#written.set(key, after);
+    if (after === undefined) this.#unknown.push(key);
     const prev_kv = wantsBefore === true ? this.#store.formerValue(key, before) : undefined;
     return { response_put: { header: this.#header, prev_kv } };
   }
 
   #remove(request: DeleteRangeRequest): ResponseOperation {
     const range = rangeOfRequest(request);
-    const deleted: KeyChange[] = [];
+    const deleted: KeyVersions[] = [];
     for (const key of isOneKey(range) ? [range.from] : this.#ahead.keys()) {
       const changes = this.#ahead.get(key) ?? [];
       const [next] = changes;

@@ -3,6 +3,7 @@ import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { Compare, PutRequest, RequestOperation, TxnRequest } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
+import type { KeyVersions } from "../store/key-changes.ts";
 import { readNow } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
 import { holds, isOrdered } from "./compare.ts";
@@ -34,6 +35,8 @@ export class TxnDraft {
    * revision of this cluster lies just before the commit.
    */
   readonly isPinned: boolean;
+  /** What a pinned transaction does to keys. A mirror that is copied anew does not tell. */
+  readonly foreseen: KeyVersions[] = [];
   readonly #store: Store;
   /** Ranges that must not change before the commit. */
   readonly #read = new Map<string, KeyRange>();
@@ -93,6 +96,7 @@ export class TxnDraft {
   #add({ request_range: read, request_put: put, request_delete_range: remove }: RequestOperation) {
     const store = this.#store;
     if (put) {
+      if (this.isPinned) this.#foresee(put);
       this.#put.push(keyOf(put.key));
       this.#writes.push([putOf(store, put)]);
     } else if (remove) this.#remove(rangeOfRequest(remove));
@@ -108,7 +112,10 @@ export class TxnDraft {
     const entries = readNow(store, range, this.isPinned ? Infinity : 1);
     if (this.isPinned || entries.length === 0) {
       this.#pin(range);
-      for (const { key } of entries) this.#writes.push(deletionOf(store, onlyKey(key)).writes);
+      for (const { key, value: before } of entries) {
+        this.#writes.push(deletionOf(store, onlyKey(key)).writes);
+        this.foreseen.push({ key, before, after: undefined });
+      }
     } else {
       const { expected, writes } = deletionOf(store, range);
       this.#expected.push(expected);
@@ -118,6 +125,14 @@ export class TxnDraft {
     for (const key of this.#put) {
       if (hasKey(range, key)) this.#writes.push(deletionOf(store, onlyKey(key)).writes);
     }
+  }
+
+  /** The value after it stays unknown: only its home knows the revision. */
+  #foresee(put: PutRequest): void {
+    const key = keyOf(put.key);
+    if (put.prev_kv === true) this.#pin(onlyKey(key));
+    const before = this.#store.tree.values.get(this.#store.pathOf(key));
+    this.foreseen.push({ key, before, after: undefined });
   }
 
   #pin(range: KeyRange): void {

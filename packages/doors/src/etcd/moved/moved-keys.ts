@@ -13,7 +13,7 @@ import type { Conditions } from "../store/conditions.ts";
 import type { KeyPlace } from "../store/present-keys.ts";
 import { ForeignZones } from "./foreign-zones.ts";
 import type { HomeAnswer, HomeCalls } from "./home-calls.ts";
-import { planOf } from "./node-plan.ts";
+import { type NodePlan, planOf } from "./node-plan.ts";
 
 /** The door's view of its local node. */
 export interface OwnCopy extends KeyPlace {
@@ -115,7 +115,7 @@ export class MovedKeys {
       const answer = await (session === undefined
         ? this.#calls.execute(cluster, request)
         : this.#calls.executeAs(session, cluster, request));
-      const index = writtenAt(answer);
+      const index = writtenAt(answer, plan.operations);
       await this.#copied(cluster, answer, index);
       return this.#done(this.#entryOf(cluster, index, since));
     } catch (error) {
@@ -179,9 +179,10 @@ export class MovedKeys {
 }
 
 /** Index of a write in the log of its home, or a later one where the write only deleted. */
-function writtenAt({ response }: HomeAnswer): number {
-  const indexes = (response.multi?.parts ?? []).map(({ node }) => node?.stat?.mzxid ?? 0);
-  return Math.max(0, ...indexes) || response.index;
+function writtenAt({ response }: HomeAnswer, operations: NodePlan["operations"]): number {
+  // A part that only checks or deletes may show an index of the key's former home.
+  const written = operations.findIndex(({ create, set }) => (create ?? set) !== undefined);
+  return response.multi?.parts[written]?.node?.stat?.mzxid ?? response.index;
 }
 
 function awayFrom(cluster: string, cause: unknown): EtcdError {

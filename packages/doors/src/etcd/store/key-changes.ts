@@ -11,6 +11,9 @@ export interface KeyChange extends ValueChange {
   readonly key: Key;
 }
 
+/** The same, as far as an answer needs it. */
+export type KeyVersions = Pick<KeyChange, "key" | "before" | "after">;
+
 /**
  * What a transaction did to the keys at or below `within`. Undefined if the values before it are
  * not known, because it is older than the first door at `root`.

@@ -29,7 +29,7 @@ import { type ConnectNode, HomeCalls } from "../moved/home-calls.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
 import { Conditions } from "./conditions.ts";
 import { identifierOf } from "./identifier.ts";
-import type { KeyChange } from "./key-changes.ts";
+import type { KeyVersions } from "./key-changes.ts";
 import { type Lease, leaseIdOf, leaseOf, sessionOf } from "./lease-id.ts";
 import { Revisions } from "./revisions.ts";
 
@@ -136,7 +136,7 @@ export class Store {
   }
 
   /** The values that some changes have replaced. */
-  formerValues(changes: readonly KeyChange[]): KeyValue[] {
+  formerValues(changes: readonly KeyVersions[]): KeyValue[] {
     return changes.flatMap(({ key, before }) => this.formerValue(key, before) ?? []);
   }
 

@@ -16,7 +16,7 @@ export interface KeyEvent {
 }
 
 /**
- * What a transaction did to the keys at or below a path, in its order; undefined if the values
+ * What a transaction did to the keys at or below a path, in its order; undefined if that or the values
  * before it are not known. Keys that an ACL hides go to `hidden` instead.
  */
 export function eventsOf(
@@ -27,6 +27,8 @@ export function eventsOf(
 ): readonly KeyEvent[] | undefined {
   const changes = keyChangesOf(store.root, transaction, within);
   if (changes === undefined) return undefined;
+  if (transaction.origin !== store.node.place.cluster && changes.some(skipsWrites))
+    return undefined;
   const events: KeyEvent[] = [];
   // As in etcd, `prev_kv` is of the revision before, also if a transaction changes its key twice.
   const formers = new Map(changes.toReversed().map(({ key, before }) => [key, before]));
@@ -38,6 +40,14 @@ export function eventsOf(
   // One request may delete many: etcd tells of them in the order of their keys.
   if (!events.every(({ isDeletion }) => isDeletion)) return events;
   return events.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** A mirror that is copied anew gets only the last of the writes that it has missed. */
+function skipsWrites({ before, after, change }: KeyChange): boolean {
+  // In an eventual zone versions are not counted in one place.
+  if (after === undefined || change.stamp !== undefined) return false;
+  if (before === undefined) return after.stat.version > 0;
+  return after.stat.czxid !== before.stat.czxid || after.stat.version > before.stat.version + 1;
 }
 
 /** A node also changes when it gets another ACL, or is copied again from its home. */
