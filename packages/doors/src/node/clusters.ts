@@ -13,6 +13,8 @@ export interface PlatformView {
   readonly clusters: readonly string[];
   /** The cluster that takes the writes of a path; undefined if every region does. */
   ownerOf(path: string): string | undefined;
+  /** Another value whenever the zones have changed. */
+  zones(): unknown;
   /** Whether the node has a path in its own tree. */
   has(path: string): boolean;
   /** Index of its home after which a path has been there; 0 if its zone never moved. */
@@ -29,6 +31,7 @@ const alone: PlatformView = {
   region: "",
   clusters: [],
   ownerOf: () => undefined,
+  zones: () => undefined,
   has: () => true,
   arrivalOf: () => 0,
   membersOf: () => [],

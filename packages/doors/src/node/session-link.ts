@@ -81,6 +81,13 @@ export class SessionLink {
     this.#open?.router.flush();
   }
 
+  /** The zones have changed, and may have taken ephemeral nodes of the session elsewhere. */
+  onZonesChanged(): void {
+    if (this.#isOver) return;
+    this.#open?.branches.ping(() => undefined);
+    this.#stream.flush();
+  }
+
   /** The client has taken everything that was sent to it. */
   drained(): void {
     this.#stream.drained();

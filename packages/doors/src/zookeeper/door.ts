@@ -67,6 +67,8 @@ export interface ZookeeperDoorOptions {
   readonly security?: Omit<SocketServerOptions, "onSocket"> | undefined;
 }
 
+const zoneCheckMs = 100;
+
 /** Lets unmodified ZooKeeper clients work on a node. */
 export class ZookeeperDoor {
   readonly #server: Server;
@@ -78,6 +80,8 @@ export class ZookeeperDoor {
   readonly #pages: AdminPages;
   readonly #input: InputBudget;
   readonly #connections = new Set<ZookeeperConnection>();
+  #zones: unknown;
+  readonly #zoneCheck = setInterval(() => this.#checkZones(), zoneCheckMs).unref();
 
   private constructor(options: ZookeeperDoorOptions) {
     this.#options = options;
@@ -130,8 +134,17 @@ export class ZookeeperDoor {
   async close(): Promise<void> {
     const closed = new Promise((resolve) => void this.#server.close(resolve));
     for (const connection of this.#connections) connection.end("this node is stopping");
+    clearInterval(this.#zoneCheck);
     this.#pages.close();
     await closed;
+  }
+
+  /** A session must know its lock's new home before that can be lost, not at its next ping. */
+  #checkZones(): void {
+    const zones = this.#options.platform?.zones();
+    if (zones === this.#zones) return;
+    this.#zones = zones;
+    for (const { session } of this.#connections) session?.onZonesChanged();
   }
 
   #accept(socket: ConstructorParameters<typeof ZookeeperConnection>[0]): void {

@@ -140,6 +140,10 @@ export class ZookeeperSession {
     this.#link.flush(true);
   }
 
+  onZonesChanged(): void {
+    this.#link.onZonesChanged();
+  }
+
   drained(): void {
     this.#link.drained();
   }

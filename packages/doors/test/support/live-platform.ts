@@ -103,6 +103,7 @@ function viewOf(scene: Scene, member: GroupMember, groups: Map<string, Group>): 
     region: own,
     clusters: [...groups.keys()],
     ownerOf: (path) => member.tree.ownership(path).cluster,
+    zones: () => member.tree.zonesInForce,
     has: (path) => member.tree.stat(path) !== undefined,
     arrivalOf: (path) => member.tree.ownership(path).zone.moved?.since ?? 0,
     membersOf: (other) => {

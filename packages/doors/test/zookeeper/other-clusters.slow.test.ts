@@ -235,6 +235,17 @@ test("reads go on while a zone moves, and its ephemeral nodes stay listed", asyn
   expect(names.read(body).names).toEqual(["/far/lock"]);
 });
 
+test("the session of an idle holder follows its lock at once", async () => {
+  const { platform, door } = await started("/regions/us", [near]);
+  const holder = await PlainClient.at(door, 120_000);
+  await holder.create("/far/lock", ephemeral);
+  await move(platform, near);
+  await pause(1_000);
+  expect(
+    platform.tree("us").session(platform.tree("eu").stat(lock)?.ephemeralOwner ?? 0)?.branches,
+  ).toEqual(["eu"]);
+});
+
 test("a door makes its root if that does not exist", async () => {
   const { client } = await started("/global/new/app", []);
   expect(await client.create("/a")).toBe(0);

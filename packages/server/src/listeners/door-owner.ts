@@ -47,7 +47,8 @@ export function platformOf(
   const clusters = [...new Set([own, globalCluster, ...Object.keys(regions)])];
   const arrivalOf = (path: string): number => member.tree.ownership(path).zone.moved?.since ?? 0;
   const has = (path: string): boolean => member.tree.stat(path) !== undefined;
-  return { cluster: own, region, clusters, ownerOf, has, arrivalOf, membersOf };
+  const zones = (): unknown => member.tree.zonesInForce;
+  return { cluster: own, region, clusters, zones, ownerOf, has, arrivalOf, membersOf };
 }
 
 /** Warns that another cluster owns a door's root, and logs the round-trip time to it. */
