@@ -52,7 +52,7 @@ test("a comparison without peers has figures of Meridian alone, and leaves nothi
   const environment = { MERIDIAN_BENCH_CRASHES: "1" };
   const text = await meridianOk(args, { environment, deadlineMs: comparisonMsMax });
   const report = JSON.parse(text) as Report;
-  expect(report.versions).toMatchObject({ meridian: "0.1.0" });
+  expect(report.versions).toMatchObject({ meridian: "0.2.0" });
   expect(report.versions["etcd"]).toContain("not asked for");
   const names = report.rows.map(({ name }) => name);
   const loads = ["write-1000x1", "latency-p50", "latency-p99"];
