@@ -277,3 +277,20 @@ function start(...args: readonly string[]): RunningCommand {
 function eventsOf(command: RunningCommand): readonly EventLine[] {
   return command.lines.map((line) => JSON.parse(line) as EventLine);
 }
+
+test("a queue that is restored, also twice, gives out no number again", async () => {
+  const [queue, to] = [`${own}/restored-queue`, ["--to", join(scratch.path, "queue-backup")]];
+  const next = async (): Promise<number> => {
+    const { stdout } = await run("create", `${queue}/job-`, "--sequential");
+    return Number(stdout.trim().slice(-10));
+  };
+  await run("create", queue, "--parents");
+  await run("backup", "create", "--path", queue, ...to);
+  const numbers = [await next()];
+  for (let round = 0; round < 2; round += 1) {
+    await run("rm", "-r", queue);
+    expect(await run("backup", "restore", ...to)).toMatchObject({ code: 0 });
+    numbers.push(await next());
+  }
+  expect(numbers).toEqual([0, 10_000_000, 20_000_000]);
+});

@@ -57,7 +57,7 @@ test("without TLS a backup has a node with an ACL, and watch and changes do not"
   expect((await cluster.run(["get", `${home}/own`])).code).toBe(6);
 });
 
-test("with certificates a backup is whole, or refused with the remedy", async () => {
+test("with certificates a backup is whole, or names the remedy", async () => {
   await using scratch = new Scratch("whole");
   const file = (name: string): string => join(scratch.path, name);
   const certs = (...args: string[]) => meridianOk(["certs", ...args, "--dir", scratch.path]);
@@ -100,8 +100,10 @@ test("with certificates a backup is whole, or refused with the remedy", async ()
     code: 0,
   });
   const lacking = await backup("roaming");
-  expect(lacking.code).toBe(6);
-  expect(lacking.stderr).toMatch(/would lack \/patients.*--region local/);
+  expect(lacking.code).toBe(8);
+  expect(lacking.stderr).toMatch(/lacks \/patients.*--region local/);
+  const ofAll = ["backup", "create", "--to", file("{region}-part"), "--region-context", "root"];
+  expect(await run("roaming", ...ofAll)).toMatchObject({ code: 0 });
   expect((await backup("root")).code).toBe(0);
   await client.delete(`${home}/own`);
   await run("root", "backup", "restore", "--to", file("root-backup"), "--path", home);

@@ -18,7 +18,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   security: ["input", "transport"],
   replica: ["consensus", "serving", "storage", "transport", "tree", "wire"],
   admin: ["client", "tree", "wire"],
-  backup: ["client"],
+  backup: ["client", "input", "tree", "wire"],
   bench: ["client", "transport", "tree", "wire"],
   metrics: ["serving", "wire"],
   global: ["consensus", "replica", "serving", "storage", "transport", "wire"],

@@ -1,6 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import type { Manifest } from "./archive/format.ts";
-import { Recording, type RecordingOptions } from "./recording.ts";
+import { BehindError, Recording, type RecordingOptions } from "./recording.ts";
 import type { BackupStore } from "./store/store.ts";
 
 /** Options for `createBackup`. */
@@ -11,6 +11,8 @@ export interface CreateOptions extends RecordingOptions {
   readonly renewMs?: number;
   /** Called when a renewal fails. The old backup continues, and the renewal is retried. */
   readonly onRenewalFailed?: (error: Error) => void;
+  /** Called when a backup cannot go on, and a new one begins after a gap. */
+  readonly onGap?: (error: Error) => void;
 }
 
 /**
@@ -20,6 +22,8 @@ export interface CreateOptions extends RecordingOptions {
 const overlapMs = 10_000;
 /** Delay before a failed renewal is retried, capped at `renewMs`. */
 const retryMs = 600_000;
+/** Without `follow`, a snapshot is begun at most so often. */
+const attemptsMax = 3;
 
 /**
  * Backs up a subtree as one region sees it, including its mirrors of other clusters. Returns the
@@ -31,24 +35,46 @@ export async function createBackup(
   store: BackupStore,
   options: CreateOptions,
 ): Promise<Manifest> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await record(meridian, store, options);
+    } catch (error) {
+      const isLast = !options.follow && attempt === attemptsMax;
+      if (!(error instanceof BehindError) || isLast) throw error;
+      options.onGap?.(error);
+    }
+  }
+}
+
+/** Records one backup, or with `follow` a series of them without a gap. */
+async function record(
+  meridian: Pick<Meridian, "changes">,
+  store: BackupStore,
+  options: CreateOptions,
+): Promise<Manifest> {
   const { follow, renewMs = Infinity, nowMs } = options;
   const begin = (incarnations = options.incarnations): Recording =>
     new Recording(meridian, store, { ...options, incarnations });
   let current = begin();
   let dueMs = follow ? nowMs() + renewMs : -Infinity;
-  const isDue = (): boolean => current.wholeMs < Infinity && nowMs() >= dueMs;
+  let hasFailed = false;
+  const isDue = (): boolean =>
+    current.wholeMs < Infinity && (nowMs() >= dueMs || (current.isImprovable && !hasFailed));
   try {
     while ((await current.until(isDue)) && follow) {
       const next = begin(current.manifest.incarnations);
       const hasSucceeded = await succeed(current, next, options);
       if (hasSucceeded) current = next;
+      hasFailed = !hasSucceeded;
       dueMs = nowMs() + (hasSucceeded ? renewMs : Math.min(renewMs, retryMs));
     }
     return await current.finish();
   } catch (error) {
     // The part before the first hidden node is of no use, and a scheduler would add one each time.
     const isDenied = (error as { readonly code?: string }).code === "PERMISSION_DENIED";
-    if (isDenied && !current.manifest.isWhole) await current.discard();
+    const isBehind = error instanceof BehindError;
+    if ((isDenied || isBehind) && !current.manifest.isWhole) await current.discard();
+    else if (isBehind) await current.finish();
     throw error;
   } finally {
     await current.close();
@@ -75,7 +101,7 @@ async function succeed(
     current.until(() => isReady && current.hasReached(next)),
   ]);
   if (continued.status === "rejected") {
-    await next.close();
+    await (next.wholeMs < Infinity ? next.finish() : next.close());
     throw continued.reason;
   }
   if (prepared.status === "fulfilled" && next.wholeMs < Infinity) {

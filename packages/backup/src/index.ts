@@ -1,6 +1,6 @@
 export { backupFor } from "./archive/choice.ts";
 export { deleteBackup } from "./archive/deletion.ts";
-export type { Manifest, NodeRecord, Segment, Transaction } from "./archive/format.ts";
+export type { Lack, Manifest, NodeRecord, Segment, Transaction } from "./archive/format.ts";
 export {
   beginsMs,
   type Damage,
@@ -15,7 +15,9 @@ export {
 } from "./archive/reader.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
 export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
-export { prunable, type PruneRules } from "./prune.ts";
+export { isHomeOf, lackInWords, lacksOf, uncovered } from "./lacks.ts";
+export { planPrune, prunable, type PruneRules } from "./prune.ts";
+export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";
 export { restoreNodes, type RestoreResult, type RestoringClient } from "./restore.ts";
 export { openStore } from "./store/open-store.ts";
 export { type NamedKey, newKey, parseKey, parseKeys } from "./store/keys.ts";

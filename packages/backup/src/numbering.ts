@@ -1,4 +1,5 @@
 import type { Meridian, MultiOperation, Stat } from "@meridian/client";
+import { Change } from "@meridian/wire";
 
 import type { NodeRecord } from "./archive/format.ts";
 
@@ -41,6 +42,26 @@ export async function numberAbove(
     if (reason !== undefined) failures.push([parent, reason]);
   }
   return failures;
+}
+
+/**
+ * Advances a new node's sequence counter to `next`.
+ * @throws {Error} if the counter stays below it.
+ */
+export async function skipTo(meridian: NumberingClient, path: string, next: number): Promise<void> {
+  const reason =
+    next > passedMax ? "they are too many" : await passOver(meridian, path, [next - 1]);
+  if (reason === undefined) return;
+  throw new Error(
+    `it was created, but cannot skip the ${next} sequence numbers it used: ${reason}`,
+  );
+}
+
+/** The next sequence number of a node in a backup; undefined if it has none or none is known. */
+export function nextNumberOf({ exact = "" }: NodeRecord): number | undefined {
+  const { stat, stamp } = Change.decode(Buffer.from(exact, "base64"));
+  // Only nodes of eventual zones have a stamp.
+  return stat === undefined || stamp !== undefined ? undefined : Math.ceil(nextNumber(stat));
 }
 
 /** Advances the parent's sequence counter past `numbers`. Returns an error message on failure. */

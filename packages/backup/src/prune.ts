@@ -1,5 +1,8 @@
 import { latestOf, seriesOf } from "./archive/choice.ts";
 import type { Manifest } from "./archive/format.ts";
+import { type Damage, verifyBackup } from "./archive/reader.ts";
+import { uncovered } from "./lacks.ts";
+import type { BackupStore } from "./store/store.ts";
 
 /** Retention rules. If both are set, a backup is pruned only when both allow it. */
 export interface PruneRules {
@@ -10,9 +13,43 @@ export interface PruneRules {
   readonly nowMs: number;
 }
 
+/** What a prune would do. */
+export interface PrunePlan {
+  /** The backups to delete, oldest first. */
+  readonly going: readonly Manifest[];
+  /** Damaged files of backups that would otherwise have counted among those to keep. */
+  readonly damages: readonly Damage[];
+}
+
+/**
+ * Chooses the backups to delete, after reading back those that stay in their place. A damaged one
+ * counts as incomplete, so an earlier one stays for it.
+ */
+export async function planPrune(
+  store: BackupStore,
+  manifests: readonly Manifest[],
+  rules: PruneRules,
+): Promise<PrunePlan> {
+  const found = new Map<string, readonly Damage[]>();
+  for (;;) {
+    const judged = manifests.map((each) => {
+      return (found.get(each.id)?.length ?? 0) > 0 ? { ...each, isWhole: false } : each;
+    });
+    const going = prunable(judged, rules);
+    const shrinking = new Set(going.filter(({ isDeleted }) => isDeleted !== true).map(seriesOf));
+    const unread = judged.filter((each) => {
+      const isKept = each.isWhole && !going.includes(each);
+      return isKept && shrinking.has(seriesOf(each)) && !found.has(each.id);
+    });
+    if (unread.length === 0) return { going, damages: [...found.values()].flat() };
+    for (const each of unread) found.set(each.id, await verifyBackup(store, each));
+  }
+}
+
 /**
  * Lists the backups that can be deleted, oldest first. These are always kept:
  * - the latest complete backup of each path and region, and all later ones, complete or not;
+ * - the latest one that has all zones that its region may hold;
  * - backups in progress;
  * - backups whose manifest is lost, because their path is unknown;
  * - the last backup that records a cluster's highest incarnation, since a restore must start a
@@ -57,10 +94,18 @@ function expendable(
       .slice(0, Math.max(keep, 1) - 1)
       .map(({ id }) => id),
   );
+  const full = latestOf(manifests.filter((each) => isWhole(each) && !lacksPermitted(each)));
+  if (full !== undefined) kept.add(full.id);
   return earlier.filter((each) => {
     const isOpen = (each.openUntilMs ?? 0) > nowMs;
     return !kept.has(each.id) && !isOpen && each.lost === undefined && endMs(each) < endedBeforeMs;
   });
+}
+
+/** Whether a backup lacks a zone that another one of its series could have. */
+function lacksPermitted(manifest: Manifest): boolean {
+  const lacks = uncovered(manifest, manifest.lacks ?? []);
+  return lacks.some(({ cause }) => cause === "caller" || cause === "uncopied");
 }
 
 /** The time up to which a backup was written. */

@@ -1,32 +1,39 @@
 import {
   type ChangesEvent,
+  type Inventory,
   type Meridian,
   type NodeChange,
   nullData,
   type Position,
 } from "@meridian/client";
+import { OperatorError } from "@meridian/input";
+import { Loss } from "@meridian/wire";
 import { deleteBackup } from "./archive/deletion.ts";
 import type { Manifest, NodeRecord } from "./archive/format.ts";
-import { BackupWriter } from "./archive/writer.ts";
+import { BackupWriter, type WriterOptions } from "./archive/writer.ts";
 import type { BackupStore } from "./store/store.ts";
 
 /** Options for `Recording`. */
-export interface RecordingOptions {
-  /** Root of the subtree to back up. */
-  readonly path: string;
-  /** Region that the changes come from. */
-  readonly region?: string | undefined;
-  /** Incarnation of each cluster. A restored platform starts higher ones. */
-  readonly incarnations?: Readonly<Record<string, number>> | undefined;
+export interface RecordingOptions extends WriterOptions {
+  /** The cluster to copy. Default: the caller's region, or the home of a path that is not there. */
+  readonly cluster?: string | undefined;
   /** Stops the recording. Changes received so far are kept. */
   readonly signal?: AbortSignal;
-  readonly nowMs: () => number;
   /** Called after each periodic flush and after the final one. */
   readonly onProgress?: (manifest: Manifest) => void;
 }
 
 /** Flush interval, which bounds how much a continuous backup can lose. */
 const flushPeriodMs = 2_000;
+
+/** The stream begins again with a snapshot, so the recording cannot go on. */
+export class BehindError extends OperatorError {
+  override readonly name = "BehindError";
+
+  constructor() {
+    super("COMPACTED", "the platform cannot continue the changes where the backup ends");
+  }
+}
 
 /** A backup in progress, fed by its own change stream. */
 export class Recording {
@@ -39,16 +46,26 @@ export class Recording {
   #wholeMs = Infinity;
   /** Last position received from the followed cluster. */
   #place: Position | undefined;
+  #hasBegun = false;
+  /** What the node has stated since the last event. */
+  readonly #inventories: Inventory[] = [];
+  /** What the node leaves out now. */
+  #withheld: Inventory["withheld"] = [];
+  /** Time of the last transaction or part of the snapshot. */
+  #lastMs: number;
 
   constructor(meridian: Pick<Meridian, "changes">, store: BackupStore, options: RecordingOptions) {
-    const { path, signal, nowMs } = options;
+    const { path, cluster, signal } = options;
     this.#options = options;
     this.#store = store;
     this.#writer = new BackupWriter(store, options);
-    this.#flushedMs = nowMs();
+    this.#flushedMs = this.manifest.startedMs;
+    this.#lastMs = this.manifest.startedMs;
     this.#stream = meridian.changes({
       from: "start",
       complete: true,
+      cluster,
+      onInventory: (inventory) => this.#inventories.push(inventory),
       ...(path === "/" ? {} : { prefix: path }),
       ...(signal === undefined ? {} : { signal }),
     });
@@ -62,6 +79,12 @@ export class Recording {
   /** When the snapshot completed, or Infinity if it has not yet. */
   get wholeMs(): number {
     return this.#wholeMs;
+  }
+
+  /** Whether a new snapshot would have a zone that this one lacks. */
+  get isImprovable(): boolean {
+    const { lacks = [] } = this.manifest;
+    return lacks.some((lack) => !this.#withheld.some(({ path }) => path === lack.path));
   }
 
   /** Whether this recording has caught up with the stream position of `other`. */
@@ -79,6 +102,7 @@ export class Recording {
       for (;;) {
         const { done, value } = await this.#events.next();
         if (done === true) return false;
+        await this.#takeInventories();
         await this.#take(value);
         if (isEnough()) return true;
         if (nowMs() - this.#flushedMs >= flushPeriodMs) await this.#flush();
@@ -93,6 +117,7 @@ export class Recording {
   /** Flushes pending changes and finishes the backup. */
   async finish(): Promise<Manifest> {
     await this.close();
+    await this.#takeInventories();
     await this.#flush();
     await this.#writer.finish();
     return this.manifest;
@@ -115,14 +140,30 @@ export class Recording {
     this.#options.onProgress?.(this.manifest);
   }
 
+  async #takeInventories(): Promise<void> {
+    for (const { withheld, reached, losses } of this.#inventories.splice(0)) {
+      this.#withheld = withheld;
+      for (const position of reached) this.#writer.reach(position);
+      // A mirror that is copied anew after the snapshot arrives as changes.
+      const { isWhole } = this.manifest;
+      await this.#writer.lack(withheld.filter(({ cause }) => !isWhole || cause !== "uncopied"));
+      if (losses.length === 0) continue;
+      const encoded = losses.map((loss) => Buffer.from(Loss.encode(loss)).toString("base64"));
+      await this.#writer.add({ timeMs: this.#lastMs, position: "", nodes: [], losses: encoded });
+    }
+  }
+
   async #take(event: ChangesEvent): Promise<void> {
     const nowMs = this.#options.nowMs();
     this.#place = event.resumeFrom[0] ?? this.#place;
     switch (event.kind) {
       case "snapshot":
-        if (event.reason === "start") return;
-        throw new Error("the backup was too slow for the platform's history; begin a new one");
+        // A second snapshot does not mention the nodes of the first that are gone.
+        if (this.#hasBegun) throw new BehindError();
+        this.#hasBegun = true;
+        return;
       case "snapshot-part":
+        this.#lastMs = nowMs;
         return this.#writer.add({ timeMs: nowMs, position: "", nodes: event.nodes.map(recordOf) });
       case "snapshot-end":
         await this.#writer.endSnapshot();
@@ -131,6 +172,7 @@ export class Recording {
       case "transaction": {
         const { cluster, incarnation, index } = event.position;
         const place = { position: `${cluster}@${index}`, incarnation };
+        this.#lastMs = event.timeMs;
         const nodes = event.changes.map(recordOf);
         return this.#writer.add({ timeMs: event.timeMs, ...place, nodes });
       }

@@ -1,6 +1,8 @@
-import { type Meridian, nullData } from "@meridian/client";
+import { type CreateOptions, type Meridian, nullData } from "@meridian/client";
+import { hasCode } from "@meridian/input";
+import { sequenceGap } from "@meridian/tree";
 import type { NodeRecord } from "./archive/format.ts";
-import { numberAbove, type NumberingClient } from "./numbering.ts";
+import { nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
 
 /** Operations of a client that a restore needs. */
 export type RestoringClient = NumberingClient & Pick<Meridian, "create" | "get" | "set">;
@@ -25,18 +27,20 @@ const openMax = 256;
 
 /**
  * Writes nodes into a running platform, parents first. Existing nodes are overwritten, and nodes
- * not in the backup are left alone. Sequence counters are advanced past the restored nodes.
+ * not in the backup are left alone. Sequence counters are advanced past the restored nodes. A node
+ * that is created again skips `gaps` times `sequenceGap` numbers after those that the backup knows.
  */
 export async function restoreNodes(
   meridian: RestoringClient,
   nodes: Iterable<NodeRecord>,
   onProgress: (done: number) => void = () => {},
+  gaps: number = 0,
 ): Promise<RestoreResult> {
   const counts = { created: 0, changed: 0, unchanged: 0, skipped: 0 };
   const refused: { path: string; reason: string }[] = [];
   const restore = async (node: NodeRecord): Promise<void> => {
     try {
-      counts[node.ephemeral === true ? "skipped" : await put(meridian, node)] += 1;
+      counts[node.ephemeral === true ? "skipped" : await put(meridian, node, gaps)] += 1;
     } catch (error) {
       const { code = "", message } = error as Error & { readonly code?: string };
       if (fatal.includes(code) || refused.length >= refusedMax) throw error;
@@ -63,13 +67,19 @@ export async function restoreNodes(
 
 async function put(
   meridian: RestoringClient,
-  { path, data = "", null: isNull, container, ttlMs, access }: NodeRecord,
+  node: NodeRecord,
+  gaps: number,
 ): Promise<"created" | "changed" | "unchanged"> {
+  const { path, data = "", null: isNull, container, ttlMs, access } = node;
   const bytes = isNull === true ? nullData : Buffer.from(data, "base64");
   try {
     const kind = container === true ? { mode: "container" as const } : {};
     const life = ttlMs === undefined ? kind : { mode: "ttl" as const, ttlMs };
-    await meridian.create(path, bytes, { ...life, access, parents: true });
+    const options = { ...life, access, parents: true };
+    // A container counts from 0 each time that it comes back.
+    const next = gaps === 0 || container === true ? undefined : nextNumberOf(node);
+    if (next === undefined) await meridian.create(path, bytes, options);
+    else await createCounting(meridian, { path, bytes, options }, next, gaps * sequenceGap);
     return "created";
   } catch (error) {
     if ((error as { readonly code?: string }).code !== "NODE_EXISTS") throw error;
@@ -79,6 +89,31 @@ async function put(
   if (isSameKind && Buffer.compare(now.data, bytes) === 0) return "unchanged";
   await meridian.set(path, bytes);
   return "changed";
+}
+
+interface Creation {
+  readonly path: string;
+  readonly bytes: Uint8Array;
+  readonly options: CreateOptions;
+}
+
+/**
+ * Creates a node whose sequence numbers go on `gap` after `next`. Where members of an earlier
+ * release cannot do that, they go on at `next`.
+ */
+async function createCounting(
+  meridian: RestoringClient,
+  { path, bytes, options }: Creation,
+  next: number,
+  gap: number,
+): Promise<void> {
+  const { stat } = await meridian
+    .create(path, bytes, { ...options, sequenceStart: Math.min(next + gap, 2 ** 31) })
+    .catch((error: unknown) => {
+      if (!hasCode(error, "UNSUPPORTED")) throw error;
+      return meridian.create(path, bytes, options);
+    });
+  if (stat.cversion === 0 && next > 0) await skipTo(meridian, path, next);
 }
 
 /** Groups nodes by depth, so that parents are created before their children. */

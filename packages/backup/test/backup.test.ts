@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nullData } from "@meridian/client";
+import { Change } from "@meridian/wire";
 import S3rver from "s3rver";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
@@ -259,4 +260,16 @@ test("a write outlives a restart of the S3-compatible server", async () => {
     await second.server.close();
   }
   await expect(s3Store(first.port).list()).rejects.toThrow("does not answer");
+});
+
+test("without a first number, a restored node passes those it used, or says so", async () => {
+  const nodeAt = (path: string, next: number) => {
+    const exact = Change.encode({ stat: { cversion: 2 * next } });
+    return { path, data: "", exact: Buffer.from(exact).toString("base64") };
+  };
+  const meridian = platform(new Map());
+  const nodes = [nodeAt("/few", 70), nodeAt("/many", 10_000_000)];
+  const { refused } = await restoreNodes(meridian, nodes, undefined, 1);
+  expect((await meridian.exists("/few")).stat?.cversion).toBe(140);
+  expect(refused).toEqual([{ path: "/many", reason: expect.stringContaining("cannot skip") }]);
 });

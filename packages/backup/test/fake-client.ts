@@ -1,10 +1,20 @@
-import type { ChangesEvent, Meridian } from "@meridian/client";
+import type { ChangesEvent, ChangesOptions, Inventory, Meridian } from "@meridian/client";
 import type { RestoringClient } from "../src/index.ts";
 
-/** A stream of changes that was written down beforehand. */
-export function clientWith(events: readonly object[]): Pick<Meridian, "changes"> {
-  const changes = () => {
-    const list = events.map((event) => ({ resumeFrom: [], ...event })).values();
+/** A stream of changes that was written down beforehand. Further streams get the `later` lists. */
+export function clientWith(
+  events: readonly object[],
+  ...later: readonly (readonly object[])[]
+): Pick<Meridian, "changes"> {
+  const streams = [events, ...later];
+  const changes = ({ onInventory }: ChangesOptions) => {
+    function* played(): Generator<object, undefined> {
+      for (const event of (streams.length > 1 ? streams.shift() : streams[0]) ?? []) {
+        if ("withheld" in event) onInventory?.({ reached: [], losses: [], ...event } as Inventory);
+        else yield { resumeFrom: [], ...event };
+      }
+    }
+    const list = played();
     return {
       [Symbol.asyncIterator]: () => ({ next: () => Promise.resolve(list.next()) }),
       [Symbol.asyncDispose]: () => Promise.resolve(),
@@ -40,7 +50,7 @@ export function platform(
       nodes.set(path, Buffer.from(data).toString());
       if (options.access !== undefined) lists.set(path, options.access);
       count(created, path);
-      return Promise.resolve({ path });
+      return Promise.resolve({ path, stat: { cversion: 0 } });
     },
     get: (path: string) => Promise.resolve({ data: Buffer.from(nodes.get(path) ?? "") }),
     set(path: string, data: Uint8Array) {

@@ -8,7 +8,7 @@ export {
   TransactionEvent,
   type ChangesEvent,
 } from "./changes/change-event.ts";
-export { Changes, type ChangesOptions } from "./changes/changes.ts";
+export { Changes, type ChangesOptions, type Inventory } from "./changes/changes.ts";
 export { Meridian } from "./client.ts";
 export { connect } from "./connect.ts";
 export { Barrier } from "./recipes/barriers/barrier.ts";

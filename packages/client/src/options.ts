@@ -165,6 +165,11 @@ export interface CreateTraits {
   readonly sequential?: boolean | undefined;
   /** The node is deleted after this time without changes and children. */
   readonly ttlMs?: number | undefined;
+  /**
+   * Number of the node's first sequential child, below 2^30; default 0. Containers and eventual
+   * zones refuse it with UNSUPPORTED. Nodes of earlier releases ignore it: `cversion` stays 0.
+   */
+  readonly sequenceStart?: number | undefined;
   /** Creates missing ancestors in the same transaction, persistent and empty. */
   readonly parents?: boolean | undefined;
   /** Access control list of the node. Default: every client may do everything. */

@@ -47,11 +47,12 @@ export async function importSource(
     return { ...node, ...flags, data: Buffer.from(data).toString("base64") };
   });
   let deleted = 0;
-  const copied = await restoreGuarded(meridian, records, options.onWritten, async () => {
+  const more = async (): Promise<void> => {
     if (source.kind !== "zookeeper") await keepEmptyKeys(meridian, nodes);
     const start = startOf(source, to);
     if (options.delete === true) deleted = await deleteOthers(meridian, to, start, nodes);
-  });
+  };
+  const copied = await restoreGuarded(meridian, records, options.onWritten, { more });
   return { from: address, to, ...copied, deleted };
 }
 

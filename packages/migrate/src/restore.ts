@@ -8,6 +8,14 @@ const openMax = 256;
 /** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;
 
+/** Options for `restoreGuarded`. */
+export interface GuardedOptions {
+  /** Further writes, before the parents are guarded. */
+  readonly more?: () => Promise<void>;
+  /** See `restoreNodes`. */
+  readonly gaps?: number;
+}
+
 /**
  * Writes nodes into a running platform. The access control lists of parent nodes are set last,
  * after `more`, because they may prevent this client from writing the children.
@@ -16,12 +24,12 @@ export async function restoreGuarded(
   meridian: RestoringClient & GuardingClient,
   nodes: readonly NodeRecord[],
   onProgress: (done: number) => void,
-  more: () => Promise<void> = () => Promise.resolve(),
+  { more, gaps }: GuardedOptions = {},
 ): Promise<RestoreResult> {
   const { restoreNodes } = await import("@meridian/backup");
   const open = withoutParentLists(nodes);
-  const result = await restoreNodes(seeingNodes(meridian), open.nodes, onProgress);
-  await more();
+  const result = await restoreNodes(seeingNodes(meridian), open.nodes, onProgress, gaps);
+  await more?.();
   const refused = await setParentLists(meridian, open.lists);
   return { ...result, refused: [...result.refused, ...refused] };
 }

@@ -1,4 +1,4 @@
-export type { RestoreSource } from "./data/restored-data.ts";
-export { restoreConfigured, startConfigured } from "./node/configured-node.ts";
+export type { RestoreRequest } from "./node/restored-node.ts";
+export { startConfigured, startRestored } from "./node/configured-node.ts";
 export { StartError } from "./node/start-failure.ts";
 export { type RunningNode, startNode } from "./node/start-node.ts";

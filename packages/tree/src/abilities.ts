@@ -25,6 +25,7 @@ export const abilities = [
   "policies",
   "provisional",
   "quotas",
+  "sequence-start",
   "sizes",
   "values",
   "whole-deletes",
@@ -107,10 +108,13 @@ function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
     return ["values", "whole-deletes"];
   }
   const meaning = "path" in operation ? tables.get(operation.path) : undefined;
-  if (meaning !== undefined) return [meaning];
+  if (meaning !== undefined)
+    return "sequenceStart" in operation ? [meaning, "sequence-start"] : [meaning];
   if (operation.kind === "create") {
-    const forList: readonly Ability[] = operation.acl === undefined ? [] : ["access"];
-    return operation.mode === "value" ? ["values", ...forList] : forList;
+    const needed: Ability[] = operation.mode === "value" ? ["values"] : [];
+    if (operation.acl !== undefined) needed.push("access");
+    if (operation.sequenceStart !== undefined) needed.push("sequence-start");
+    return needed;
   }
   if (operation.kind === "set" && operation.path === zonesPath) {
     return neededByZones(operation.data);

@@ -44,6 +44,8 @@ export type NodeOperation =
       readonly parents: boolean;
       /** Access control list of the new node. Absent: every client may do everything. */
       readonly acl?: AccessList;
+      /** Number of the node's first sequential child. Absent: 0. */
+      readonly sequenceStart?: number;
       readonly writtenMs?: number;
     }
   | {

@@ -17,6 +17,8 @@ import type { Platform } from "./platform.ts";
 
 /** A running platform with an administrator's client in each region. */
 export interface Scene {
+  /** Flags that the program needs beside `--restore`. */
+  readonly restoreFlags?: readonly string[];
   readonly platform: Platform;
   readonly west: Meridian;
   readonly east: Meridian;
@@ -105,7 +107,7 @@ async function readMetrics({ platform }: Scene): Promise<object> {
 }
 
 /** Replaces the platform with the one that the fleet file describes, on empty data directories. */
-async function restoreFleet({ platform }: Scene): Promise<object> {
+async function restoreFleet({ platform, restoreFlags = [] }: Scene): Promise<object> {
   await platform.stop();
   await platform.run("fleet render fleet.yaml --to rendered --format config");
   const folder = join(platform.folder, "rendered/config");
@@ -115,11 +117,17 @@ async function restoreFleet({ platform }: Scene): Promise<object> {
   for (const path of paths) {
     writeFileSync(path, readFileSync(path, "utf8").replaceAll("0.0.0.0", "127.0.0.1"));
   }
-  platform.start(paths, ["--restore", "backups/all"]);
+  platform.start(paths, ["--restore", "backups/all", ...restoreFlags]);
   const west = await platform.connect("us-west");
   await platform.connect("eu-west");
   await until("copies of the other clusters", 20_000, () =>
     Promise.all(["/global/motto", "/orders/1"].map((path) => west.get(path))),
   );
-  return { files, nodes: await readTree(west) };
+  return { files, nodes: withoutGap(await readTree(west)) };
+}
+
+/** A restore skips ten million sequence numbers, and `cversion` counts each of them twice. */
+function withoutGap(nodes: Record<string, unknown>): unknown {
+  const text = JSON.stringify(nodes);
+  return JSON.parse(text, (key, value: number) => (key === "cversion" ? value % 2e7 : value));
 }

@@ -30,7 +30,17 @@ beforeAll(async () => {
   execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
   record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as FixtureRecord;
   platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"));
-  scene = await openScene(platform, record.tokens);
+  // The release called its backup of us-west sound, although it lacks two zones of eu-west.
+  const restoreFlags = ["--without", "/invoices", "--without", "/patients"];
+  for (const observed of Object.values(record.observed)) {
+    const verify = "backup verify --to backups/all";
+    if (verify in observed) Object.assign(observed[verify] as object, { code: 8 });
+  }
+  // It also left out their roots.
+  const restored = record.observed["the nodes of the fleet file start from the backup"];
+  (restored as { nodes: { "/": { stat: { numChildren: number } } } }).nodes["/"].stat.numChildren +=
+    2;
+  scene = { ...(await openScene(platform, record.tokens)), restoreFlags };
 });
 
 afterAll(async () => {

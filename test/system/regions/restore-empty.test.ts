@@ -10,7 +10,7 @@ import { expect, test } from "vitest";
 import { readEverything } from "../../compatibility/contents.ts";
 import { endpointsOf, writeConfigs } from "../../compatibility/nodes.ts";
 import { until } from "../support/condition.ts";
-import { cleanEnvironment, meridianOk, program } from "../support/program.ts";
+import { cleanEnvironment, meridian, meridianOk, program } from "../support/program.ts";
 import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
@@ -27,6 +27,13 @@ test("all is there as it was at a moment, in the next incarnation", async () => 
   const first = started(flags);
   const before = await clientIn("us-west", port);
   await writeSome(before);
+  await until("a copy of eu-west", 30_000, async () => {
+    const { stdout } = await meridian(
+      ["backup", "create", "--to", `${backups}-trial`, "-o", "json"],
+      { environment },
+    );
+    return stdout.includes("uncopied") ? undefined : true;
+  });
   const follow = ["backup", "create", "--follow", "--to", backups];
   const copying = new RunningCommand(follow, environment);
   await until("the backup follows", 30_000, () => copying.stderr.includes("is whole") || undefined);
@@ -55,7 +62,10 @@ test("all is there as it was at a moment, in the next incarnation", async () => 
   for (const node of stored) {
     // Sessions are gone, with their nodes.
     if (node.path === `${home}/own` || node.path === home) continue;
-    expect(found.get(node.path)).toMatchObject(node);
+    const { cversion = 0 } = found.get(node.path)?.stat ?? {};
+    expect(found.get(node.path)).toMatchObject({ ...node, stat: { ...node.stat, cversion } });
+    // Each sequence number that is skipped counts twice.
+    expect(cversion % 20_000_000).toBe(node.stat.cversion);
   }
   expect(found.has(`${home}/own`)).toBe(false);
   expect(await after.get(`${home}/jobs`)).toMatchObject({ text: "" });
@@ -63,7 +73,7 @@ test("all is there as it was at a moment, in the next incarnation", async () => 
   const next = await after.set("/global/flags/dark", "off", { version: good.stat.version });
   expect(next.stat.mzxid).toBeGreaterThan(2 ** 30);
   const job = await after.create(`${home}/jobs/job-`, "", { sequential: true });
-  expect(job.path).toBe(`${home}/jobs/job-0000000001`);
+  expect(job.path).toBe(`${home}/jobs/job-0010000001`);
   // Clients that saw the lost history are told.
   await using witness = await connect({ region: "us-west", endpoints, token });
   await expect(witness.get(home)).rejects.toMatchObject({ code: "CAUSALITY_LOST" });

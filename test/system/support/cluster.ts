@@ -137,11 +137,11 @@ export class Server {
     return readFileSync(this.#log, "utf8");
   }
 
-  start(): void {
+  start(flags: readonly string[] = []): void {
     const output = openSync(this.#log, "a");
     const { launcher = [], environmentOf, programOf } = this.#surroundings;
     const file = programOf?.(this.name) ?? program;
-    const server = [process.execPath, file, "server", "--config", this.config];
+    const server = [process.execPath, file, "server", "--config", this.config, ...flags];
     const [command = "", ...args] = [...launcher, ...server];
     const child = spawn(command, args, {
       env: { ...cleanEnvironment(), ...environmentOf?.(this.name) },

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 
-import type { AccessEntry } from "@meridian/client";
+import type { AccessEntry, Inventory } from "@meridian/client";
 
 /** The state of one node after a change. */
 export interface NodeRecord {
@@ -24,12 +24,17 @@ export interface NodeRecord {
 export interface Transaction {
   /** Time of the transaction or snapshot part, in milliseconds since 1970. */
   readonly timeMs: number;
-  /** `CLUSTER@INDEX`; "" for parts of the snapshot. */
+  /** `CLUSTER@INDEX`; "" for parts of the snapshot and of the journal. */
   readonly position: string;
   /** Incarnation of that cluster. */
   readonly incarnation?: number;
   readonly nodes: readonly NodeRecord[];
+  /** Entries of the conflict journal, as the platform encodes them. Base64. */
+  readonly losses?: readonly string[];
 }
+
+/** A zone that a backup lacks, as the node stated it. */
+export type Lack = Inventory["withheld"][number];
 
 /** A file of a backup. */
 export interface Segment {
@@ -54,6 +59,14 @@ export interface Manifest {
   readonly startedMs: number;
   /** Incarnation of each cluster, as far as known. */
   readonly incarnations?: Readonly<Record<string, number>>;
+  /** Highest known index of each cluster. Absent in old backups. */
+  readonly indexes?: Readonly<Record<string, number>>;
+  /** Zones that were left out at any time. Absent if no node stated them: see `lacksOf`. */
+  readonly lacks?: readonly Lack[];
+  /** One of the backups that were made of all clusters together; `region` names its cluster. */
+  readonly isPart?: true | undefined;
+  /** The cluster had no leader, so the node may have lacked the last acknowledged writes. */
+  readonly isLeaderless?: true | undefined;
   /** Whether the snapshot is complete. If not, a restore is partial. */
   readonly isWhole: boolean;
   /** Latest time that the backup covers. */

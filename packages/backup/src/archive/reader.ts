@@ -64,7 +64,11 @@ export async function verifyBackup(
   store: BackupStore,
   manifest: Manifest,
 ): Promise<readonly Damage[]> {
-  return (await stateAt(store, manifest, Infinity)).damages;
+  const damages = lostManifest(manifest);
+  for await (const { damage } of replay(store, manifest, Infinity)) {
+    if (damage !== undefined) damages.push(damage);
+  }
+  return damages;
 }
 
 /** The transactions of one segment, up to the restore point. */
@@ -125,8 +129,7 @@ export async function stateAt(
   moment: Moment,
 ): Promise<RestoredState> {
   const nodes = new Map<string, NodeRecord>();
-  const { id, lost } = manifest;
-  const damages: Damage[] = lost ? [{ file: `${id}/manifest.json`, reason: lost }] : [];
+  const damages = lostManifest(manifest);
   let atMs = manifest.startedMs;
   for await (const { transactions, damage } of replay(store, manifest, moment)) {
     if (damage !== undefined) damages.push(damage);
@@ -139,6 +142,10 @@ export async function stateAt(
     }
   }
   return { nodes, damages, atMs };
+}
+
+function lostManifest({ id, lost }: Manifest): Damage[] {
+  return lost ? [{ file: `${id}/manifest.json`, reason: lost }] : [];
 }
 
 async function read(

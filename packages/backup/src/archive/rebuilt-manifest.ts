@@ -35,7 +35,7 @@ function describe(name: string, content: Buffer): Segment | undefined {
     return {
       name,
       sha256: digestOf(content),
-      kind: first.position === "" ? "snapshot" : "changes",
+      kind: transactions.every(({ position }) => position === "") ? "snapshot" : "changes",
       transactions: transactions.length,
       fromMs: first.timeMs,
       toMs: last.timeMs,

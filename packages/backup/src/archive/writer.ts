@@ -1,5 +1,13 @@
+import type { Position } from "@meridian/client";
 import type { BackupStore } from "../store/store.ts";
-import { digestOf, type Manifest, packed, type Segment, type Transaction } from "./format.ts";
+import {
+  digestOf,
+  type Lack,
+  type Manifest,
+  packed,
+  type Segment,
+  type Transaction,
+} from "./format.ts";
 
 /** Approximate uncompressed size at which pending transactions are flushed. */
 const segmentBytesMax = 8 * 1024 * 1024;
@@ -11,9 +19,11 @@ const openMs = 300_000;
 const signMs = 60_000;
 
 /** Options for `BackupWriter`. */
-export interface WriterOptions {
-  readonly path: string;
-  readonly region?: string | undefined;
+export interface WriterOptions extends Pick<
+  Manifest,
+  "path" | "region" | "isPart" | "isLeaderless"
+> {
+  /** Incarnation of each cluster. A restored platform starts higher ones. */
   readonly incarnations?: Manifest["incarnations"] | undefined;
   readonly nowMs: () => number;
 }
@@ -28,13 +38,15 @@ export class BackupWriter {
   /** The last segment, if it can still be appended to. */
   #open: { readonly segment: Segment; readonly content: Buffer } | undefined;
 
-  constructor(store: BackupStore, { path, region, incarnations = {}, nowMs }: WriterOptions) {
+  constructor(store: BackupStore, options: WriterOptions) {
+    const { path, region, isPart, isLeaderless, incarnations = {}, nowMs } = options;
     this.#store = store;
     this.#nowMs = nowMs;
     const startedMs = nowMs();
     const id = new Date(startedMs).toISOString().replace(/[:.]/g, "-");
     const state = { isWhole: false, untilMs: startedMs, segments: [] };
-    this.#manifest = { format: 1, id, path, region, startedMs, incarnations, ...state };
+    const source = { path, region, isPart, isLeaderless, incarnations };
+    this.#manifest = { format: 1, id, startedMs, ...source, ...state };
   }
 
   get manifest(): Manifest {
@@ -44,11 +56,32 @@ export class BackupWriter {
   /** Buffers a transaction, and flushes when the buffer is full. */
   async add(transaction: Transaction): Promise<void> {
     this.#waiting.push(transaction);
-    this.#note(transaction);
+    const { position, incarnation = 0, losses = [] } = transaction;
+    const [cluster = "", index] = position.split("@");
+    if (position !== "") this.reach({ cluster, incarnation, index: Number(index) });
+    for (const loss of losses) this.#waitingBytes += loss.length;
     for (const { path, data = "" } of transaction.nodes) {
       this.#waitingBytes += path.length + data.length;
     }
     if (this.#waitingBytes >= segmentBytesMax) await this.flush();
+  }
+
+  /** Notes how far a cluster's history is known to go. A restore must begin beyond it. */
+  reach({ cluster, incarnation, index }: Position): void {
+    const { incarnations = {}, indexes = {} } = this.#manifest;
+    this.#manifest = {
+      ...this.#manifest,
+      incarnations: raised(incarnations, cluster, incarnation),
+      indexes: raised(indexes, cluster, index),
+    };
+  }
+
+  /** Notes zones that are left out. The stored manifest names them before any later change. */
+  async lack(zones: readonly Lack[]): Promise<void> {
+    const { lacks = [], segments } = this.#manifest;
+    const added = zones.filter((zone) => !lacks.some(({ path }) => path === zone.path));
+    this.#manifest = { ...this.#manifest, lacks: [...lacks, ...added] };
+    if (added.length > 0 && segments.length > 0) await this.#describe({});
   }
 
   /** Flushes and marks the snapshot as complete. Later transactions are changes. */
@@ -96,21 +129,16 @@ export class BackupWriter {
     if (this.#nowMs() >= openUntilMs - openMs + signMs) await this.#describe({});
   }
 
-  /** Tracks each cluster's highest incarnation, which may change during the backup. */
-  #note({ position, incarnation = 0 }: Transaction): void {
-    const [cluster = ""] = position.split("@");
-    const { incarnations = {} } = this.#manifest;
-    if (incarnation <= (incarnations[cluster] ?? 0)) return;
-    this.#manifest = {
-      ...this.#manifest,
-      incarnations: { ...incarnations, [cluster]: incarnation },
-    };
-  }
-
   async #describe(change: Partial<Manifest>): Promise<void> {
     const openUntilMs = this.#nowMs() + openMs;
     this.#manifest = { ...this.#manifest, openUntilMs, ...change };
     const text = `${JSON.stringify(this.#manifest, undefined, 2)}\n`;
     await this.#store.write(`${this.#manifest.id}/manifest.json`, Buffer.from(text));
   }
+}
+
+type Numbers = Readonly<Record<string, number>>;
+
+function raised(numbers: Numbers, name: string, value: number): Numbers {
+  return value > (numbers[name] ?? 0) ? { ...numbers, [name]: value } : numbers;
 }

@@ -2,7 +2,7 @@ import { mkdir, open, readdir, readFile, rename, rm, rmdir } from "node:fs/promi
 import { dirname, join, resolve, sep } from "node:path";
 import type { BackupStore } from "./store.ts";
 
-/** Backups in a directory. A file is durable before `write` resolves. */
+/** Backups in a directory. Only its owner can read a file, which is durable once written. */
 export class DirectoryStore implements BackupStore {
   readonly location: string;
 
@@ -12,8 +12,8 @@ export class DirectoryStore implements BackupStore {
 
   async write(name: string, content: Buffer): Promise<void> {
     const path = join(this.location, name);
-    const made = await mkdir(dirname(path), { recursive: true });
-    const file = await open(`${path}.part`, "w");
+    const made = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    const file = await open(`${path}.part`, "w", 0o600);
     try {
       await file.writeFile(content);
       await file.sync();

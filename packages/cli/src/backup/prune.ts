@@ -3,7 +3,7 @@ import { counted } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { print, printJson } from "../output/print.ts";
+import { note, print, printJson } from "../output/print.ts";
 import { jsonOf, type StoreChoice } from "./backup.ts";
 import { backupsIn, openLocation } from "./source.ts";
 
@@ -16,15 +16,16 @@ export interface PruneChoice extends StoreChoice {
   readonly yes?: true;
 }
 
-/** `meridian backup prune`: deletes old backups, oldest first. */
+/** `meridian backup prune`: deletes old backups, oldest first. Exits with 8 if it finds damage. */
 export async function prune(choice: PruneChoice): Promise<ExitCode> {
   const { to, key, dryRun = false, yes = false, output } = choice;
   const rules = rulesOf(choice);
-  const { deleteBackup, prunable } = await import("@meridian/backup");
+  const { deleteBackup, planPrune } = await import("@meridian/backup");
   const store = await openLocation(to, key);
   const all = await backupsIn(store, true);
   if (all.length === 0) throw usageError(`${store.location} holds no backup`);
-  const going = prunable(all, rules);
+  const { going, damages } = await planPrune(store, all, rules);
+  for (const { file, reason } of damages) note(`${file} is ${reason}: its backup does not count`);
   if (going.length > 0 && !dryRun && !yes) {
     const what = `${counted(going.length, "backup")} would be deleted`;
     throw usageError(`${what}, which --dry-run shows; to agree, say --yes`);
@@ -34,9 +35,9 @@ export async function prune(choice: PruneChoice): Promise<ExitCode> {
     if (!dryRun) await deleteBackup(store, manifest);
     if (output === "text") await print(`${verb} ${inWords(manifest)}\n`);
   }
-  if (output === "json") await printJson({ dryRun, deleted: going.map(jsonOf) });
+  if (output === "json") await printJson({ dryRun, deleted: going.map(jsonOf), damages });
   else if (going.length === 0) await print("nothing to delete\n");
-  return exitCodes.ok;
+  return damages.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
 function rulesOf({ keep, olderThan }: PruneChoice): PruneRules {

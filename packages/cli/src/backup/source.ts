@@ -2,31 +2,48 @@ import { readFileSync } from "node:fs";
 
 import type { BackupStore, Manifest, Moment } from "@meridian/backup";
 import { decodeText, timeOf } from "@meridian/input";
-import type { RestoreSource } from "@meridian/server";
+import type { RestoreRequest } from "@meridian/server";
 
 import { usageError } from "../failure/command-error.ts";
 
 /** Options that select the backup a server restores at startup. */
 export interface RestoreOptions {
-  /** A directory, or `s3://BUCKET/FOLDER`. */
+  /** A directory, or `s3://BUCKET/FOLDER`. It may contain `regionMark`. */
   readonly restore: string;
   readonly at?: string | undefined;
   readonly incarnation?: number | undefined;
   /** File with the key of encrypted backups. */
   readonly key?: string | undefined;
+  /** Zones that may begin empty. */
+  readonly without?: readonly string[] | undefined;
 }
 
-/** Selects the backup to restore at startup: the best match for `at`, by default the newest. */
-export async function restoreSource(options: RestoreOptions): Promise<RestoreSource> {
-  const store = await openLocation(options.restore, options.key);
+/** In a location, this stands for the name of each cluster: a region, or "global". */
+export const regionMark = "{region}";
+
+/** How a node without data finds its backup: the best match for `at`, by default the newest. */
+export function restoreRequest(options: RestoreOptions): RestoreRequest {
+  const { restore, key, incarnation, without = [] } = options;
   const moment = momentOf(options.at);
-  const manifest = await findBackup(store, undefined, moment);
-  if (!manifest.isWhole) throw usageError(`${manifest.id} is not whole: it was interrupted`);
-  if (manifest.lost !== undefined) {
-    const advice = "start empty and use `meridian backup restore --partial`";
-    throw usageError(`${manifest.id}/manifest.json is ${manifest.lost}: ${advice}`);
-  }
-  return { store, manifest, moment, incarnation: options.incarnation };
+  return {
+    openStore: (cluster) =>
+      openLocation(restore.replaceAll(regionMark, cluster), key?.replaceAll(regionMark, cluster)),
+    async choose(store) {
+      const all = await backupsIn(store);
+      const ofAll = all.filter(({ path }) => path === "/");
+      if (all.length > 0 && ofAll.length === 0) {
+        const advice = "start empty and use `meridian backup restore`";
+        throw usageError(`${store.location} holds backups of subtrees only: ${advice}`);
+      }
+      const manifest = await chooseBackup(store, ofAll, undefined, moment);
+      if (!manifest.isWhole) throw usageError(`${manifest.id} is not whole: it was interrupted`);
+      if (manifest.lost !== undefined) {
+        const advice = "start empty and use `meridian backup restore --partial`";
+        throw usageError(`${manifest.id}/manifest.json is ${manifest.lost}: ${advice}`);
+      }
+      return { store, manifest, moment, incarnation, without };
+    },
+  };
 }
 
 /**
@@ -34,6 +51,9 @@ export async function restoreSource(options: RestoreOptions): Promise<RestoreSou
  * @throws {CommandError} usage, if the location or the key is invalid.
  */
 export async function openLocation(location: string, keyFile?: string): Promise<BackupStore> {
+  if (location.includes(regionMark)) {
+    throw usageError(`this command takes one place: put a region or "global" for ${regionMark}`);
+  }
   const { openStore, parseKey, sealedStore } = await import("@meridian/backup");
   try {
     const key = keyFile === undefined ? undefined : parseKey(decodeText(readFileSync(keyFile)));
@@ -69,8 +89,16 @@ export async function findBackup(
   id: string | undefined,
   moment: Moment = Infinity,
 ): Promise<Manifest> {
+  return await chooseBackup(store, await backupsIn(store), id, moment);
+}
+
+async function chooseBackup(
+  store: BackupStore,
+  all: readonly Manifest[],
+  id: string | undefined,
+  moment: Moment,
+): Promise<Manifest> {
   const { backupFor, beginsMs } = await import("@meridian/backup");
-  const all = await backupsIn(store);
   const named = id === undefined ? all : all.filter((each) => each.id === id);
   const found = await backupFor(store, named, moment);
   if (found !== undefined) return found;

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 
-import type { CreateChoice, RestoreChoice, StoreChoice } from "../backup/backup.ts";
+import type { RestoreChoice, StoreChoice } from "../backup/backup.ts";
+import type { CreateChoice } from "../backup/create.ts";
 import { dataCommand } from "./data-command.ts";
 import type { PruneChoice } from "../backup/prune.ts";
 import { duration, outputOption, wholeNumber } from "./options.ts";
@@ -19,6 +20,7 @@ export function addBackupCommands(program: Command): void {
       `
 A backup lies in a directory, or in an S3-compatible store as s3://BUCKET/FOLDER with
 AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
+With {region} in the location, create backs up every cluster, each to its own place.
 
 Examples:
   $ meridian backup create --to backups
@@ -35,22 +37,7 @@ Examples:
     .action(async (file: string) => {
       process.exitCode = await (await load()).key(file);
     });
-  placed(
-    dataCommand(backup, "create", "copy everything, or a subtree", [
-      "backup create",
-      "backup create --follow --renew 12h",
-    ]),
-  )
-    .option("--path <path>", "with all below it", "/")
-    .option("--follow", "go on with every change until interrupted")
-    .option(
-      "--renew <time>",
-      "with --follow: begin a new snapshot after this long (default: 24h)",
-      duration(1_000, yearMs),
-    )
-    .action(async (options: CreateChoice) => {
-      process.exitCode = await (await load()).create(options);
-    });
+  addCreateCommand(backup);
   outputOption(placed(backup.command("ls").description("the backups of a place"))).action(
     async (options: StoreChoice) => {
       process.exitCode = await (await load()).list(options);
@@ -78,6 +65,28 @@ Examples:
     });
 }
 
+function addCreateCommand(backup: Command): void {
+  placed(
+    dataCommand(backup, "create", "copy everything, or a subtree", [
+      "backup create",
+      "backup create --follow --renew 12h",
+      "backup create --to 's3://backups-{region}/prod' --region-context 'backup-{region}'",
+    ]),
+  )
+    .option("--path <path>", "with all below it", "/")
+    .option("--follow", "go on with every change until interrupted")
+    .option(
+      "--renew <time>",
+      "with --follow: begin a new snapshot after this long (default: 24h)",
+      duration(1_000, yearMs),
+    )
+    .option("--region-context <name>", "with {region} in --to: the certificate for each region")
+    .action(async (options: CreateChoice) => {
+      const { create } = await import("../backup/create.ts");
+      process.exitCode = await create(options);
+    });
+}
+
 function addPruneCommand(backup: Command): void {
   outputOption(placed(backup.command("prune").description("delete old backups")))
     .option("--keep <number>", "whole backups of each path that stay", wholeNumber(1, 1_000_000))
@@ -91,7 +100,8 @@ function addPruneCommand(backup: Command): void {
     .addHelpText(
       "after",
       `
-The latest whole backup always stays, and so does one that is being written.
+The latest sound backup always stays, and so does one that is being written. What stays is read
+back first.
 
 Examples:
   $ meridian backup prune --keep 7 --dry-run

@@ -94,9 +94,10 @@ function addServer(program: Command): void {
     .option("--at <moment>", "with --restore: state at a time or a position (default: the latest)")
     .option(
       "--incarnation <n>",
-      "with --restore: the one that begins (default: the next that no backup knows)",
-      wholeNumber(2, 2 ** 40),
+      "with --restore: the one that begins (default: the next unused one)",
+      wholeNumber(2, 2 ** 10),
     )
+    .option("--without <zone>", "with --restore: a zone that the backup may lack", collect)
     .addHelpText(
       "after",
       `
@@ -107,13 +108,17 @@ Examples:
   $ meridian server --config node-1.yaml --config node-2.yaml
   $ meridian server --fleet /etc/meridian/fleet.yaml --node eu-west-1
   $ meridian server --fleet deploy/examples/patterns/active-active.yaml --region eu-west
-  $ meridian server --fleet fleet.yaml --node eu-west-1 --restore s3://backups/prod`,
+  $ meridian server --fleet fleet.yaml --node eu-west-1 --restore 's3://backups-{region}/prod'`,
     )
-    .action(async ({ config, fleet, restore, at, incarnation, key, ...single }: ServerOptions) => {
+    .action(async ({ config, fleet, restore, ...others }: ServerOptions) => {
+      const { at, incarnation, key, without, ...single } = others;
       if (restore === undefined && (at ?? incarnation ?? key) !== undefined) {
         throw usageError("--at, --incarnation and --key are about --restore: give that as well");
       }
-      const source = restore === undefined ? undefined : { restore, at, incarnation, key };
+      if (restore === undefined && without !== undefined) {
+        throw usageError("--without is about --restore: give that as well");
+      }
+      const source = restore === undefined ? undefined : { restore, at, incarnation, key, without };
       if (fleet !== undefined) {
         if (single.node === undefined && single.region === undefined) {
           throw usageError("--fleet needs --node NAME or --region REGION as well");

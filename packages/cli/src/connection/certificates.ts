@@ -20,21 +20,27 @@ export type CallerFiles = Pick<TlsFiles, "authority"> & Partial<TlsFiles>;
  * @throws {CommandError} usage, when a file cannot be read.
  */
 export function chooseCertificates(files: CallerFiles | undefined): void {
-  chosen =
-    files === undefined
-      ? undefined
-      : {
-          authority: readPem(files.authority),
-          ...(files.certificate === undefined ? {} : { certificate: readPem(files.certificate) }),
-          ...(files.key === undefined ? {} : { key: readPem(files.key) }),
-        };
-  checkPair(files, chosen);
+  chosen = files && readCertificates(files);
+}
+
+/**
+ * Reads a caller's certificates.
+ * @throws {CommandError} usage, when a file cannot be read.
+ */
+export function readCertificates(files: CallerFiles): ClientTls {
+  const tls = {
+    authority: readPem(files.authority),
+    ...(files.certificate === undefined ? {} : { certificate: readPem(files.certificate) }),
+    ...(files.key === undefined ? {} : { key: readPem(files.key) }),
+  };
+  checkPair(files, tls);
+  return tls;
 }
 
 /** Checks that the key matches the certificate. A mismatch makes connections fail obscurely. */
-function checkPair(files: CallerFiles | undefined, tls: ClientTls | undefined): void {
-  if (tls?.certificate === undefined || tls.key === undefined) return;
-  const { certificate = "", key = "" } = files ?? {};
+function checkPair(files: CallerFiles, tls: ClientTls): void {
+  if (tls.certificate === undefined || tls.key === undefined) return;
+  const { certificate = "", key = "" } = files;
   let isPair: boolean;
   try {
     isPair = new X509Certificate(tls.certificate).checkPrivateKey(createPrivateKey(tls.key));

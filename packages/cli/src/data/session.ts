@@ -1,5 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import { hasCode } from "@meridian/input";
+import type { ClientTls } from "@meridian/transport";
 
 import { commandCredentials } from "../connection/certificates.ts";
 import { livingPlace } from "../connection/living-region.ts";
@@ -20,12 +21,17 @@ const noticeDelayMs = 2_000;
  */
 const refusedMsMax = 5_000;
 
-/**
- * Connects, runs `work` and closes the client. `sessionTimeoutMs` sets how soon other clients may
- * take over what the session holds if this process or its region fails.
- */
+/** Options of a command's client. */
+export interface SessionOptions extends DataOptions {
+  /** How soon other clients may take over what the session holds after a failure. */
+  readonly sessionTimeoutMs?: number;
+  /** Certificates in place of the command's own. */
+  readonly tls?: ClientTls;
+}
+
+/** Connects, runs `work` and closes the client. */
 export async function withMeridian<T>(
-  options: DataOptions & { readonly sessionTimeoutMs?: number },
+  options: SessionOptions,
   work: (meridian: Meridian) => Promise<T>,
 ): Promise<T> {
   const { region, endpoints } = await livingPlace(findPlatform(options));
@@ -45,6 +51,7 @@ export async function withMeridian<T>(
     sessionTimeoutMs: options.sessionTimeoutMs,
     signal: hopeless.signal,
     ...commandCredentials(),
+    ...(options.tls && { tls: options.tls }),
   }).finally(() => {
     clearTimeout(noticeTimer);
     clearTimeout(check);

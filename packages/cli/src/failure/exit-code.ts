@@ -95,5 +95,6 @@ const libraryExitCodes: Readonly<Record<string, Readonly<Record<string, ExitCode
 /** Maps an error that comes from neither the platform nor the command itself to an exit code. */
 export function libraryExitCode(name: string, code: string): ExitCode {
   if (code === "BAD_ARGUMENTS") return exitCodes.usage;
+  if (code === "INCOMPLETE") return exitCodes.partial;
   return libraryExitCodes[name]?.[code] ?? exitCodes.failure;
 }

@@ -2,7 +2,7 @@ import { existsSync, rmdirSync } from "node:fs";
 
 import { nodeConfig, readFleet } from "@meridian/fleet/file";
 import { defaultAddress, makeDirectory } from "@meridian/input";
-import { restoreConfigured, type RunningNode, startConfigured } from "@meridian/server";
+import { type RunningNode, startConfigured, startRestored } from "@meridian/server";
 import {
   type NodeConfig,
   readNodeConfig,
@@ -11,7 +11,7 @@ import {
 } from "@meridian/server/config";
 import type { ServerReport } from "@meridian/server/process";
 
-import { type RestoreOptions, restoreSource } from "../backup/source.ts";
+import { type RestoreOptions, restoreRequest } from "../backup/source.ts";
 import { usageError } from "../failure/command-error.ts";
 import type { ExitCode } from "../failure/exit-code.ts";
 import { failureOf, reportFailure } from "../failure/report.ts";
@@ -82,15 +82,14 @@ async function runNodes(
   { restore, onStarted = () => {} }: RunOptions,
 ): Promise<number> {
   refuseDoubles(configs);
+  const request = restore && restoreRequest(restore);
   const directories = configs.flatMap(({ data }) => data ?? []);
   const missing = directories.filter((each) => !existsSync(each));
   for (const each of directories) makeDirectory(each);
   const stopped = stopRequest();
-  const source = restore && (await restoreSource(restore));
-  const starting = configs.map(async (config) => {
-    if (source !== undefined) await restoreConfigured(config, source);
-    return await startConfigured(config);
-  });
+  const starting = configs.map((config) =>
+    request === undefined ? startConfigured(config) : startRestored(config, request),
+  );
   try {
     await Promise.all(starting);
   } catch (error) {

@@ -1,4 +1,10 @@
-import { type IBookmark, type ISeedRemote, type ITransaction, MeridianError } from "@meridian/wire";
+import {
+  type IBookmark,
+  type IInventory,
+  type ISeedRemote,
+  type ITransaction,
+  MeridianError,
+} from "@meridian/wire";
 import type { Position, PositionMap } from "../causality/position.ts";
 import { decodeStreamToken, encodeStreamToken, type StreamPlace } from "../causality/token.ts";
 import type { ChannelPool } from "../connection/channel.ts";
@@ -18,6 +24,9 @@ import {
 } from "./change-event.ts";
 import { Follower, type Opening } from "./follower.ts";
 import { Progress } from "./progress.ts";
+
+/** What a backup needs besides the changes: see `ChangesOptions.onInventory`. */
+export type Inventory = IInventory;
 
 /** Options of a change stream. */
 export interface ChangesOptions {
@@ -46,6 +55,12 @@ export interface ChangesOptions {
    * out. An admin gets such nodes, as does every caller without TLS. Default false.
    */
   readonly complete?: boolean | undefined;
+  /**
+   * For backups: receives the zones that the stream leaves out, and the conflict journal. It is
+   * called before the first change, and whenever there is news, ahead of unread events. Nodes of
+   * earlier releases never cause a call.
+   */
+  readonly onInventory?: ((inventory: Inventory) => void) | undefined;
   /** Time between two bookmarks. Default 1,000. */
   readonly bookmarkMs?: number | undefined;
   /** Approximate number of unread bytes. The last transaction may exceed it. Default 4 MiB. */
@@ -218,6 +233,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
         onSeed: (seed, costBytes) => this.#onSeed(seed, costBytes),
         onTransactions: (list, costBytes) => this.#onTransactions(list, costBytes),
         onBookmark: (bookmark) => this.#onBookmark(bookmark),
+        onInventory: this.#options.onInventory,
         onRefused: (error) => this.#end(error),
       },
     });

@@ -4,6 +4,7 @@ import {
   type IBookmark,
   type IChangeFrame,
   type IFollowFrame,
+  type IInventory,
   type IOpened,
   type ISeedRemote,
   type ITransaction,
@@ -42,6 +43,8 @@ interface FollowerEvents {
    * asked.
    */
   onBookmark(bookmark: IBookmark, askedAtMs: number): void;
+  /** If present, the member is asked for its inventory. */
+  readonly onInventory?: ((inventory: IInventory) => void) | undefined;
   /** Every member would refuse this stream. */
   onRefused(error: MeridianError): void;
 }
@@ -162,8 +165,9 @@ export class Follower {
     });
     if (this.#connection !== connection) return;
     connection.stream = stream;
+    const takesInventory = events.onInventory !== undefined;
     stream.send({
-      open: { consumer, region, from, ownOnly, prefixes, skipsHidden },
+      open: { consumer, region, from, ownOnly, prefixes, skipsHidden, takesInventory },
       // Without credit the member sends only its position.
       creditBytes: wanted === undefined ? 0 : Math.max(0, windowBytes - this.#heldBytes),
       sentAtMs: stamp(nowMs),
@@ -177,7 +181,8 @@ export class Follower {
     if (frame.opened !== undefined) this.#onOpened(connection, frame.opened);
     if (this.#connection !== connection) return;
     const { events } = this.#options;
-    const { seed, transactions, bookmark, costBytes } = frame;
+    const { seed, transactions, bookmark, costBytes, inventory } = frame;
+    if (inventory !== undefined) events.onInventory?.(inventory);
     this.#heldBytes += costBytes;
     if (seed !== undefined) events.onSeed(seed, costBytes);
     else if (transactions.length > 0) events.onTransactions(transactions, costBytes);

@@ -56,14 +56,18 @@ export function createBody(
     throw invalidArgument(`mode is one of ${Object.keys(modes).join(", ")}`, name);
   }
   const mode = modes[name];
-  const { ttlMs = 0, parents = false, access } = traits;
+  const { ttlMs = 0, parents = false, access, sequenceStart = 0 } = traits;
   const hasTtl = mode === CreateMode.TTL || mode === CreateMode.TTL_SEQUENTIAL;
   if (hasTtl !== ttlMs > 0)
     throw badArguments("ttlMs requires a ttl mode, and the other way round");
   if (!Number.isSafeInteger(ttlMs)) throw badArguments("ttlMs must be an integer");
   const bytes = data === undefined ? empty : dataBytes(data);
   const isNull = bytes === nullData;
-  return { path, data: bytes, isNull, mode, ttlMs, parents, access: access && { entries: access } };
+  if (sequenceStart !== sequenceStart >>> 0) {
+    throw invalidArgument("sequenceStart is a whole number below 2^30", sequenceStart);
+  }
+  const list = access && { entries: access };
+  return { path, data: bytes, isNull, mode, ttlMs, parents, access: list, sequenceStart };
 }
 
 /** The body of a request that replaces data. */

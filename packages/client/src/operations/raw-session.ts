@@ -43,7 +43,16 @@ export class RawSession {
 
   /** Creates a node. See `submit`. */
   create(path: string, data: Uint8Array, mode: number, settle: Settle): void {
-    const create = { path, data, isNull: false, mode, ttlMs: 0, parents: false, access: undefined };
+    const create = {
+      path,
+      data,
+      isNull: false,
+      mode,
+      ttlMs: 0,
+      parents: false,
+      access: undefined,
+      sequenceStart: 0,
+    };
     this.submit(createRequest(create), settle);
   }
 

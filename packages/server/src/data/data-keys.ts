@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 
 import { decodeText, InputError } from "@meridian/input";
 import { Cipher } from "@meridian/storage";
+import type { Services } from "@meridian/transport";
 
 import type { NodeConfig } from "../config/node-config.ts";
 
@@ -19,4 +20,14 @@ export async function cipherOf({ node, encryption }: NodeConfig): Promise<Cipher
     const what = `encryption.keys: ${encryption.keys}: ${(error as Error).message}`;
     throw new InputError(`${node}: ${what}; ${advice}`);
   }
+}
+
+/** Adds to a node's status whether it encrypts its data. */
+export function withEncryption(services: Services, { encryption }: NodeConfig): Services {
+  const { admin } = services;
+  if (admin === undefined || encryption === undefined) return services;
+  const status: typeof admin.status = async (caller) => {
+    return { ...(await admin.status(caller)), encrypted: true };
+  };
+  return { ...services, admin: { ...admin, status } };
 }

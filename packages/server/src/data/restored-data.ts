@@ -1,19 +1,32 @@
 import { createHash } from "node:crypto";
 
-import type { BackupStore, Manifest, Moment, NodeRecord } from "@meridian/backup";
-import { InputError } from "@meridian/input";
+import {
+  type BackupStore,
+  isHomeOf,
+  lackInWords,
+  lacksOf,
+  listBackups,
+  type Manifest,
+  type Moment,
+  type NodeRecord,
+  replay,
+  Restores,
+} from "@meridian/backup";
+import { InputError, OperatorError } from "@meridian/input";
 import { configurationCodec, writeFirstSnapshot } from "@meridian/replica";
-import { decodeChange } from "@meridian/serving";
+import { decodeChange, decodeLoss } from "@meridian/serving";
 import { levelIdentity, openLevelStorage, retireLevelStorage } from "@meridian/storage";
 import {
   type Change,
+  type Loss,
   nextIncarnation,
   quotasPath,
+  sequenceGap,
   type SnapshotRecord,
   Tree,
   zonesPath,
 } from "@meridian/tree";
-import { Change as ChangeMessage } from "@meridian/wire";
+import { Change as ChangeMessage, Loss as LossMessage } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Log } from "../observability/log.ts";
@@ -26,62 +39,107 @@ export interface RestoreSource {
   readonly moment: Moment;
   /** The new incarnation. Default: one more than the highest in the store. */
   readonly incarnation: number | undefined;
+  /** Roots of the zones that may begin empty if the backup lacks them. */
+  readonly without: readonly string[];
+}
+
+/** The state with which a cluster begins again. All members arrive at the same. */
+export interface Restoration {
+  readonly copy: Copy;
+  readonly incarnation: number;
+  /** Beyond all indexes of the lost histories. */
+  readonly index: number;
+  /** Sequence numbers that each node skips. */
+  readonly sequenceGap: number;
 }
 
 /**
- * Number of indexes skipped on restore. The lost cluster may have advanced after the backup ended,
- * and its indexes must never be reused.
+ * Number of indexes skipped for each lost history. The cluster may have advanced after the backup
+ * ended, and its indexes must never be reused.
  */
 const indexGap = 2 ** 30;
 /** Upper bound on the log size of a node that is still waiting for its cluster to bootstrap. */
 const waitingBytesMax = 1024 * 1024;
 
 /**
- * Fills the empty directory of a node from a backup, so that its cluster goes on in the next
- * incarnation. All members read the same backup, so they begin with the same state. Does nothing if
- * the node has data.
+ * Reads a backup, and chooses numbers beyond those of all backups and restores in its store.
+ * @throws {OperatorError} if it is damaged, or lacks a zone of the cluster.
  */
-export async function restoreData(
-  config: NodeConfig,
-  place: MemberPlace,
+export async function readRestoration(
+  cluster: string,
   source: RestoreSource,
   log: Log,
+): Promise<Restoration> {
+  const { store, manifest } = source;
+  const copy = await copyOf(cluster, source);
+  await checkZones(cluster, copy.tree, source, log);
+  const restores = new Restores(await store.list());
+  const histories = (await listBackups(store)).map(({ incarnations, indexes }) => {
+    return { incarnation: incarnations?.[cluster] || 1, index: indexes?.[cluster] ?? 0 };
+  });
+  const begun = restores.incarnations.get(cluster) ?? 1;
+  const used = Math.max(begun, ...histories.map((each) => each.incarnation));
+  const { incarnation = used + 1 } = source;
+  if (incarnation <= used) log.warn({ incarnation, used }, "numbers may be given out again");
+  // Each incarnation in between may have begun from any of the backups.
+  const gapsAfter = (earlier: number): number => Math.max(1, incarnation - earlier);
+  const ends = [...histories, { incarnation: copy.incarnation, index: copy.indexMax }];
+  const index = Math.max(...ends.map((end) => end.index + indexGap * gapsAfter(end.incarnation)));
+  const gaps = gapsAfter(copy.incarnation) + restores.writtenSince(manifest);
+  return { copy, incarnation, index, sequenceGap: gaps * sequenceGap };
+}
+
+/** Fills the empty directory of a node, so that its cluster goes on in the next incarnation. */
+export async function restoreData(
+  config: NodeConfig,
+  { cluster, regions, configuration }: MemberPlace,
+  { copy, ...numbers }: Restoration,
+  log: Log,
 ): Promise<void> {
-  const { data } = config;
-  if (data === undefined) return;
-  if (await hasData(config, data, log)) {
-    log.info({ data }, "the node has data already: nothing is restored");
-    return;
-  }
-  const startedMs = performance.now();
-  const copy = await copyOf(source);
-  const { cluster, regions, configuration } = place;
+  const { incarnation, index } = numbers;
   const zones = copy.tree.get(zonesPath)?.data ?? new Uint8Array(0);
-  const incarnation = await incarnationOf(cluster, source);
-  const index = copy.indexMax + indexGap;
   const clock = { ms: copy.atMs, counter: 0 };
   const founding = { kind: "bootstrap", cluster, regions, zones } as const;
   const quotas = copy.tree.get(quotasPath)?.data ?? new Uint8Array(0);
-  const next = { founding, quotas, incarnation, index, clock };
+  const next = { founding, quotas, clock, ...numbers };
   const isWitness = config.role === "witness";
   const identity = { cluster, node: config.node, incarnation };
   const storage = await openLevelStorage(await storageOptions(config, identity, log));
   try {
-    const records = isWitness ? undefined : nextIncarnation(recordsOf(copy.tree), next);
+    const records = isWitness ? undefined : nextIncarnation(recordsOf(copy), next);
     await writeFirstSnapshot(storage, { configuration, index, term: copy.term }, records);
   } finally {
     await storage.close();
   }
-  const at = new Date(copy.atMs).toISOString();
-  const ms = Math.round(performance.now() - startedMs);
-  log.warn({ backup: source.manifest.id, at, incarnation, ms }, "restored from a backup");
+}
+
+/** Refuses a backup without a zone that the cluster is home to: the zone would begin empty. */
+async function checkZones(
+  cluster: string,
+  tree: Tree,
+  { store, manifest, without }: RestoreSource,
+  log: Log,
+): Promise<void> {
+  const own = (await lacksOf(store, manifest)).filter(({ path }) => {
+    // The zone may have moved since the backup began.
+    const { cluster: home = "", residency = [] } = tree.ownership(path);
+    return isHomeOf(cluster, { path, home, residency });
+  });
+  const refused = own.filter(({ path }) => !without.includes(path));
+  if (refused.length > 0) {
+    const lacks = refused.map((lack) => lackInWords(lack, manifest.region)).join("; and ");
+    const flags = refused.map(({ path }) => `--without ${path}`).join(" ");
+    const advice = `Restore ${cluster} from a backup that has all its zones, or add ${flags}`;
+    throw new OperatorError("INCOMPLETE", `${manifest.id} lacks ${lacks}. ${advice}`);
+  }
+  for (const { path } of own) log.warn({ zone: path }, "the backup lacks a zone of this cluster");
 }
 
 /**
  * Whether the node has taken part in a cluster. A node that waited for its cluster to be founded
  * has only entries without a command; they are set aside.
  */
-async function hasData(config: NodeConfig, data: string, log: Log): Promise<boolean> {
+export async function hasData(config: NodeConfig, data: string, log: Log): Promise<boolean> {
   const identity = await levelIdentity(data, configurationCodec);
   if (identity === undefined) return false;
   const options = await storageOptions(config, identity, log);
@@ -102,6 +160,10 @@ async function hasData(config: NodeConfig, data: string, log: Log): Promise<bool
 /** What a backup holds, as an edge would see it. */
 interface Copy {
   readonly tree: Tree;
+  /** The conflict journal by id, oldest first. */
+  readonly losses: ReadonlyMap<string, Loss>;
+  /** Incarnation of the restored cluster at the restored moment. */
+  readonly incarnation: number;
   /** Highest index in the backup, across all clusters. */
   readonly indexMax: number;
   readonly atMs: number;
@@ -109,8 +171,9 @@ interface Copy {
   readonly term: number;
 }
 
-async function copyOf({ store, manifest, moment }: RestoreSource): Promise<Copy> {
-  const { replay } = await import("@meridian/backup");
+async function copyOf(cluster: string, { store, manifest, moment }: RestoreSource): Promise<Copy> {
+  const losses = new Map<string, Loss>();
+  let own = manifest.incarnations?.[cluster] || 1;
   const tree = Tree.mirrorOf("", 1);
   const digest = createHash("sha256").update(manifest.id);
   let indexMax = 0;
@@ -123,19 +186,25 @@ async function copyOf({ store, manifest, moment }: RestoreSource): Promise<Copy>
       throw new InputError(`${manifest.id} is not whole: ${what}. To get the rest, ${advice}`);
     }
     digest.update(`${sha256} ${transactions.length}`);
-    for (const { position, incarnation = 1, timeMs, nodes } of transactions) {
+    for (const { position, incarnation = 1, timeMs, nodes, losses: lost = [] } of transactions) {
+      for (const encoded of lost) {
+        const loss = decodeLoss(LossMessage.decode(Buffer.from(encoded, "base64")));
+        losses.set(loss.id, loss);
+      }
       const changes = nodes.map((node) => changeOf(node));
       for (const { stat } of changes) indexMax = Math.max(indexMax, stat.mzxid, stat.pzxid);
       atMs = Math.max(atMs, timeMs);
       const [origin = "", index = ""] = position.split("@");
       indexMax = Math.max(indexMax, Number(index));
+      if (origin === cluster) own = incarnation;
       if (position === "") tree.mirrorSeed(changes);
       else tree.mirror({ origin, incarnation, index: Number(index), timeMs, changes });
     }
     progress += 1;
     tree.mirrorProgress(progress, []);
   }
-  return { tree, indexMax, atMs, term: 1 + (digest.digest().readUInt32BE() >>> 2) };
+  const term = 1 + (digest.digest().readUInt32BE() >>> 2);
+  return { tree, losses, incarnation: own, indexMax, atMs, term };
 }
 
 function changeOf({ path, data = "", exact }: NodeRecord): Change {
@@ -147,17 +216,8 @@ function changeOf({ path, data = "", exact }: NodeRecord): Change {
   return decodeChange({ ...message, path, data: Buffer.from(data, "base64") });
 }
 
-async function incarnationOf(
-  cluster: string,
-  { store, incarnation }: RestoreSource,
-): Promise<number> {
-  if (incarnation !== undefined) return incarnation;
-  const { listBackups } = await import("@meridian/backup");
-  const known = (await listBackups(store)).map(({ incarnations }) => incarnations?.[cluster] ?? 1);
-  return Math.max(1, ...known) + 1;
-}
-
-function* recordsOf(tree: Tree): Generator<SnapshotRecord, undefined> {
+function* recordsOf({ tree, losses }: Copy): Generator<SnapshotRecord, undefined> {
+  for (const loss of losses.values()) yield { kind: "loss", loss };
   const snapshot = tree.snapshot();
   let slice: SnapshotRecord[] = [];
   const sink = { add: (record: SnapshotRecord) => slice.push(record), addPlain: () => false };

@@ -1,16 +1,18 @@
 import type { NodeConfig } from "../config/node-config.ts";
-import type { RestoreSource } from "../data/restored-data.ts";
-import { openLog } from "../observability/log.ts";
+import { type Log, openLog } from "../observability/log.ts";
+import type { RestoreRequest } from "./restored-node.ts";
 import { startReturning } from "./returning-node.ts";
 import { startFailure } from "./start-failure.ts";
 import { type RunningNode, startNode } from "./start-node.ts";
-import { placeOf } from "./tier-options.ts";
 
-/** Fills the directory of a node without data from a backup: see `restoreData`. */
-export async function restoreConfigured(config: NodeConfig, source: RestoreSource): Promise<void> {
-  const { restoreData } = await import("../data/restored-data.ts");
+/** Like `startConfigured`, but a node without data begins with a backup. */
+export async function startRestored(
+  config: NodeConfig,
+  request: RestoreRequest,
+): Promise<RunningNode> {
+  const { startRestoring } = await import("./restored-node.ts");
   const log = openLog(config.log.level, { node: config.node });
-  await restoreData(config, placeOf(config), source, log);
+  return await startRestoring(config, request, log, (joined) => startLogged(config, log, joined));
 }
 
 /**
@@ -18,11 +20,18 @@ export async function restoreConfigured(config: NodeConfig, source: RestoreSourc
  * include advice for the operator.
  */
 export async function startConfigured(config: NodeConfig, logFile?: string): Promise<RunningNode> {
-  const { node, role, dataLoss } = config;
+  return await startLogged(config, openLog(config.log.level, { node: config.node }, logFile));
+}
+
+async function startLogged(
+  config: NodeConfig,
+  log: Log,
+  incarnation?: number,
+): Promise<RunningNode> {
+  const { role, dataLoss } = config;
   const start = dataLoss === "rejoin" ? startReturning : startNode;
-  const log = openLog(config.log.level, { node }, logFile);
   try {
-    const running = await start(config, { log });
+    const running = await start(config, { log, incarnation });
     log.info({ role, listen: config.listen, advertise: config.advertise }, "started");
     const failed = running.failed.catch((error: unknown) => {
       throw startFailure(config, error);

@@ -2,7 +2,6 @@ import { setTimeout as pause } from "node:timers/promises";
 
 import { GroupOperator } from "@meridian/admin";
 import { configurationCodec } from "@meridian/replica";
-import { addressFor } from "@meridian/serving";
 import { levelIdentity, retireLevelStorage } from "@meridian/storage";
 import { openChannel, type RenewedTls } from "@meridian/transport";
 import { type IMembership, MeridianError } from "@meridian/wire";
@@ -12,6 +11,7 @@ import { baseName, nextName, withName } from "../config/successor-name.ts";
 import { storageOptions } from "../data/member-data.ts";
 import { certificatesOf } from "../listeners/certificates.ts";
 import type { Log } from "../observability/log.ts";
+import { addressesOfOthers, statusOfOthers } from "./other-members.ts";
 import { type RunningNode, startNode } from "./start-node.ts";
 import { placeOf } from "./tier-options.ts";
 
@@ -19,8 +19,6 @@ const changeMs = 30_000;
 const retryMs = 1_000;
 /** A member that is still active after this time is another process under the same name. */
 const silenceMs = 15_000;
-/** Timeout for asking other members for their cluster's incarnation. */
-const askMs = 2_000;
 
 /**
  * Like `startNode`, but a member that has lost its data rejoins automatically. It must not reuse
@@ -35,6 +33,7 @@ export async function startReturning(
   await member.start();
   return {
     failed: member.failed,
+    hasLeader: () => member.hasLeader(),
     retire: (leaving) => member.retire(leaving),
     close: () => member.close(),
   };
@@ -65,6 +64,10 @@ class ReturningMember {
     const incarnation = stored === undefined ? await this.#incarnation() : undefined;
     await this.#run(name, incarnation);
     if (name !== node) this.#turn = this.#takeOver(name).catch(this.#fail);
+  }
+
+  hasLeader(): boolean {
+    return this.#node?.hasLeader() === true;
   }
 
   async retire(leaving: readonly string[]): Promise<void> {
@@ -182,7 +185,7 @@ class ReturningMember {
     const { region } = this.#config;
     return new GroupOperator({
       cluster: placeOf(this.#config).cluster,
-      seeds: this.#others(),
+      seeds: addressesOfOthers(this.#config),
       openChannel: (address) => openChannel(address, { tls }),
       region,
       deadlineMs: changeMs,
@@ -192,26 +195,10 @@ class ReturningMember {
     });
   }
 
-  #others(): readonly string[] {
-    const { cluster, node, region } = this.#config;
-    return cluster.filter((peer) => peer.node !== node).map((peer) => addressFor(peer, region));
-  }
-
   /** The incarnation that the other members are in; undefined if none of them answers. */
   async #incarnation(): Promise<number | undefined> {
-    const tls = await certificatesOf(this.#config, this.#log);
-    const answers = this.#others().map(async (address) => {
-      const channel = openChannel(address, { tls, connectMs: askMs });
-      try {
-        return (await channel.status({ deadlineMs: askMs })).incarnation;
-      } catch {
-        return 0;
-      } finally {
-        channel.close();
-      }
-    });
-    const found = Math.max(0, ...(await Promise.all(answers)));
-    tls?.close();
+    const others = await statusOfOthers(this.#config, this.#log);
+    const found = Math.max(0, ...others.map(({ incarnation }) => incarnation));
     return found === 0 ? undefined : found;
   }
 }

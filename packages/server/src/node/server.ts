@@ -5,6 +5,7 @@ import { InputBudget, serve, type Services } from "@meridian/transport";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
+import { withEncryption } from "../data/data-keys.ts";
 import { openData } from "../data/member-data.ts";
 import { Doors, withDoors } from "../listeners/doors.ts";
 import { openMetrics } from "../listeners/metrics.ts";
@@ -21,6 +22,8 @@ import { startEdge, startMember, type Tier, type TierContext } from "./tier.ts";
 export interface Server {
   /** Undefined for an edge. */
   readonly storage: MemberData["storage"] | undefined;
+  /** Whether the node knows a leader of its cluster. */
+  hasLeader(): boolean;
   /** Reports the node as not serving and hands leadership to a node that is not `leaving`. */
   retire(leaving: readonly string[]): Promise<void>;
   /** Stops the listeners and the tier. The storage stays open. */
@@ -86,6 +89,7 @@ export async function startServer(
   return {
     storage: data?.storage,
     stop,
+    hasLeader: () => member?.leader !== undefined,
     async retire(leaving) {
       isRetired = true;
       grpc.setServing(false);
@@ -104,6 +108,7 @@ function servicesOf(
   const { member } = tier;
   let services = withZones(tier.services(), { region: config.region, channelTo: channels.to });
   services = withDoors(services, doors);
+  services = withEncryption(services, config);
   services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });
   services = withEvents(services, journal, elections);
   services = withAudit(services, audit, config);

@@ -13,6 +13,8 @@ import { startServer } from "./server.ts";
 export interface RunningNode {
   /** Rejects when the node must not go on, for a reason that its operator has to know. */
   readonly failed: Promise<never>;
+  /** Whether the node knows a leader of its cluster. */
+  hasLeader(): boolean;
   /**
    * Sends new clients elsewhere and hands leadership over, so that closing interrupts no client.
    * `leaving` names the nodes that close at the same time.
@@ -79,6 +81,7 @@ async function start(
 
   return {
     failed,
+    hasLeader: () => server.hasLeader(),
     async retire(leaving) {
       await restarts;
       await server.retire(leaving);

@@ -25,6 +25,8 @@ import { ChangePacker, type FrameContent } from "./change-packer.ts";
 import { type Clock, inStep, inTurn } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { edgeOf, withinEdge } from "./edge-filter.ts";
+import { costOf, isApart } from "./frame-sizes.ts";
+import { Inventory } from "./inventory.ts";
 import { OversizedChanges } from "./oversized-changes.ts";
 import { Popularity } from "./popularity.ts";
 import { nextOf, seedFrames } from "./seed-frames.ts";
@@ -44,12 +46,11 @@ const briefMs = 50;
 const frameBytesMax = 64 * 1024;
 /**
  * While another region is more indexes than this behind, its frames of at least `frameBytesMin` end
- * where the index passes a multiple of `frameIndexes`. So regions that continue from different
+ * where the index passes a round number (`isApart`). So regions that continue from different
  * indexes soon get the same frames, and these are encoded once.
  */
 const backlogIndexes = 256;
 const frameBytesMin = 16 * 1024;
-const frameIndexes = 64;
 /**
  * For so long after the stream of another region begins, the node rests after each frame of a
  * backlog, for several times as long as the frame took. The region merges it no faster, and clients
@@ -207,6 +208,8 @@ class Consumer implements FrameHandler<IFollowFrame> {
   /** Undefined if the consumer is no edge. */
   #edge: EdgeConsumer | undefined;
   #access: StreamAccess | undefined;
+  /** Undefined if the consumer makes no backup. */
+  #inventory: Inventory | undefined;
   /** Everything of the local history up to this index was sent or filtered out. */
   #cursor = 0;
   #credit = 0;
@@ -257,6 +260,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
       this.#access = new StreamAccess(this.#caller, frame.open);
       this.#open = { ...frame.open, region: this.#access.region };
       this.#edge = edgeOf(this.#open);
+      if (frame.open.takesInventory) this.#inventory = new Inventory(this.#member, this.#access);
       this.#begin(this.#open, this.#access);
     }
     // The next periodic bookmark answers the question with its echo.
@@ -290,7 +294,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const access = this.#access;
     if (this.#open === undefined || access === undefined) return this.#awaitOpen();
     if (!this.#isPermitted(access) || !this.#goesOn(this.#open)) return;
-    const sent = !this.#isScheduled && this.#sendNext(access);
+    const sent = !this.#isScheduled && this.#sendNext(access, bookmark);
     if (this.#ended) return;
     this.#feed.block(this, this.#roomBytes <= 0);
     // For a consumer that does not read, bookmarks would only pile up.
@@ -308,11 +312,21 @@ class Consumer implements FrameHandler<IFollowFrame> {
   }
 
   /** Sends a frame of the snapshot or of the changes. False if there was none to send. */
-  #sendNext(access: StreamAccess): boolean {
+  #sendNext(access: StreamAccess, isPeriodic: boolean): boolean {
     const startedMs = this.#clock.nowMs();
-    const sent = this.#seeds === undefined ? this.#sendTransactions(access) : this.#sendSeed();
+    const sent =
+      this.#sendInventory(isPeriodic) ||
+      (this.#seeds === undefined ? this.#sendTransactions(access) : this.#sendSeed());
     if (!this.#ended && this.#mayGoOn && this.#hasMore) this.#goOnLater(startedMs);
     return sent;
+  }
+
+  /** Sends news of the inventory. True if more of it must go before the next change. */
+  #sendInventory(isPeriodic: boolean): boolean {
+    if (!this.#mayGoOn || !(this.#inventory?.isDue === true || isPeriodic)) return false;
+    const inventory = this.#inventory?.next();
+    if (inventory !== undefined) this.#stream.send({ inventory });
+    return this.#inventory?.isDue === true;
   }
 
   #goOnLater(startedMs: number): void {
@@ -670,18 +684,6 @@ class Consumer implements FrameHandler<IFollowFrame> {
       return { ...cursor, index: this.#member.reach(cursor) };
     });
   }
-}
-
-/** Whether a multiple of `frameIndexes` lies between two indexes. */
-function isApart(before: number, index: number): boolean {
-  return Math.floor(before / frameIndexes) !== Math.floor(index / frameIndexes);
-}
-
-/** Approximate size of a transaction on the wire; the exact one would cost a second encoding. */
-function costOf(transaction: Transaction): number {
-  let bytes = 32;
-  for (const { path, data } of transaction.changes) bytes += 128 + path.length + data.byteLength;
-  return bytes;
 }
 
 /** Age of a cluster's data. An unknown age is sent as a very large one. */

@@ -243,8 +243,9 @@ function setOf(set: ISetData): Extract<NodeOperation, { kind: "set" }> {
 function createOf(create: ICreate): Extract<NodeOperation, { kind: "create" }> | undefined {
   const mode = modeOf(create.mode);
   if (mode === undefined) return undefined;
-  const { path, ttlMs, parents, access } = create;
-  const known = { kind: "create", path, data: dataOf(create), mode, ttlMs, parents } as const;
+  const { path, ttlMs, parents, access, sequenceStart } = create;
+  const usual = { kind: "create", path, data: dataOf(create), mode, ttlMs, parents } as const;
+  const known = sequenceStart > 0 ? { ...usual, sequenceStart } : usual;
   return access === undefined ? known : { ...known, acl: access.entries };
 }
 

@@ -21,6 +21,7 @@ import type { Moving } from "../zones/home-move.ts";
 import type { Ownership, Zone } from "../zones/zone.ts";
 import { faultOfAcks } from "../zones/acks.ts";
 import { isUncovered, parseZones, type ZoneTable, zonesPath } from "../zones/zone-table.ts";
+import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
 
 /**
@@ -203,6 +204,10 @@ function create(
   node.ttlMs = ttlMs;
   if (mode.startsWith("ephemeral")) node.owner = issuer.session;
   node.acl = operation.acl;
+  if (operation.sequenceStart !== undefined) {
+    node.nextSequence = operation.sequenceStart;
+    node.cversion = cversionAfter(0, operation.sequenceStart);
+  }
   return insert(state, draft, parent, node, shared) ?? { path, stat: lastStat(draft) };
 }
 
@@ -290,7 +295,7 @@ export function createAncestors(
 }
 
 function refuseCreate(
-  { path, mode, ttlMs, acl }: Create,
+  { path, mode, ttlMs, acl, sequenceStart }: Create,
   session: number,
   isEventual: boolean,
 ): Failure | undefined {
@@ -304,6 +309,14 @@ function refuseCreate(
   }
   if ((path === quotasPath || path === accessPath) && mode !== "persistent") {
     return { code: "BAD_ARGUMENTS", message: `${quote(path)} must be a persistent node` };
+  }
+  if (sequenceStart !== undefined) {
+    // A container that seems to have had children would be deleted at once.
+    if (isEventual || mode === "container" || sequenceStart >= sequenceStartLimit) {
+      const message =
+        "a first sequence number is below 2^30, and not for containers or eventual zones";
+      return { code: "UNSUPPORTED", message };
+    }
   }
   if (mode.startsWith("ttl") !== ttlMs > 0) {
     const message = `a time to live above 0 goes with ttl nodes only: found ${mode}, ${ttlMs} ms`;

@@ -1,6 +1,8 @@
 import { type HybridTime, utf8Text } from "@meridian/merge";
 import type { Founding } from "../command.ts";
 import type { NodeRecord } from "../nodes/node-view.ts";
+import { comparePaths } from "../nodes/path.ts";
+import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
 import { globalCluster, isUncovered, parseZones, ZoneTable } from "../zones/zone-table.ts";
@@ -18,25 +20,28 @@ export interface NextIncarnation {
   /** Beyond every index that was ever used, so that no index means two things. */
   readonly index: number;
   readonly clock: HybridTime;
+  /** Sequence numbers that each node of this cluster skips. Default: none. */
+  readonly sequenceGap?: number;
 }
 
 /**
  * Turns the snapshot of a copy, such as an edge has, into the first snapshot of the cluster's next
- * incarnation. Nodes keep their data and their Stat. Sessions are gone, and their nodes with them.
+ * incarnation. Nodes keep their data and their Stat, apart from the gap in `cversion`. The
+ * conflict journal stays. Sessions are gone, and their nodes with them.
  * A region does not get what it may not hold, even if the copy has it.
  * Other clusters are taken over anew.
  */
 export function* nextIncarnation(
   copy: Iterable<SnapshotRecord>,
-  { founding, quotas, ...header }: NextIncarnation,
+  { founding, quotas, sequenceGap = 0, ...header }: NextIncarnation,
 ): Generator<SnapshotRecord, undefined> {
   const table = parseZones(utf8Text(founding.zones));
   const zones = typeof table === "string" ? new ZoneTable([]) : table;
   const roots = new Set(zones.roots(founding.regions));
   yield { kind: "header", founding, ...header };
   yield* quotaRecords(quotas);
-  for (const record of copy) {
-    if (record.kind === "tombstone" && founding.cluster !== globalCluster) yield record;
+  for (const record of withRoots(copy, roots)) {
+    if (isKeptBesideNodes(record, founding.cluster, zones)) yield record;
     if (record.kind !== "node" || record.change.stat.ephemeralOwner !== 0) continue;
     const { path } = record.change;
     const ownership = zones.ownership(path);
@@ -44,10 +49,46 @@ export function* nextIncarnation(
       founding.cluster === globalCluster
         ? ownership.cluster === globalCluster || isUncovered(ownership)
         : mayHold(ownership, founding.cluster);
-    if (isHeld) yield record;
+    const isOwn = ownership.cluster === founding.cluster && !isUncovered(ownership);
+    if (isHeld) yield isOwn ? skipping(record, sequenceGap) : record;
     else if (roots.has(path)) yield blank(path);
   }
   return undefined;
+}
+
+/** Whether a record is a deletion or a lost value that the cluster keeps. */
+function isKeptBesideNodes(record: SnapshotRecord, cluster: string, zones: ZoneTable): boolean {
+  if (cluster === globalCluster) return false;
+  if (record.kind === "loss") return mayHold(zones.ownership(record.loss.path), cluster);
+  return record.kind === "tombstone";
+}
+
+/** The records with a blank node for each root that they lack, such as that of a withheld zone. */
+function* withRoots(
+  records: Iterable<SnapshotRecord>,
+  roots: ReadonlySet<string>,
+): Generator<SnapshotRecord, undefined> {
+  // The next one in tree order is the last.
+  const awaited = [...roots].sort((a, b) => comparePaths(b, a));
+  for (const record of records) {
+    for (let root = awaited.at(-1); root !== undefined; root = awaited.at(-1)) {
+      if (record.kind !== "node" || comparePaths(root, record.change.path) > 0) break;
+      awaited.pop();
+      if (root !== record.change.path) yield blank(root);
+    }
+    yield record;
+  }
+  yield* awaited.reverse().map(blank);
+  return undefined;
+}
+
+/** A node that skips sequence numbers. Even a node without children may have had some since. */
+function skipping(record: NodeRecord, gap: number): NodeRecord {
+  const { change, nextSequence } = record;
+  // A container that seems to have had children would be deleted at once.
+  if (gap === 0 || (change.mode === "container" && change.stat.cversion === 0)) return record;
+  const stat = { ...change.stat, cversion: cversionAfter(change.stat.cversion, gap) };
+  return { kind: "node", change: { ...change, stat }, nextSequence: nextSequence + gap };
 }
 
 /** The quotas. Nodes are counted while they are restored. */

@@ -33,13 +33,14 @@ function history(seed: number) {
 }
 
 /** A cluster as it begins again from the edge's copy. */
-function again(cluster: string, { edge }: ReturnType<typeof history>) {
+function again(cluster: string, { edge }: ReturnType<typeof history>, sequenceGap = 0) {
   const zones = edge.tree.get(zonesPath)?.data ?? bytes("");
   const quotas = edge.tree.get(quotasPath)?.data ?? bytes("");
   const founding = { kind: "bootstrap", cluster, regions, zones } as const;
   const header = {
     founding,
     quotas,
+    sequenceGap,
     incarnation: 2,
     index: 5_000_000,
     clock: { ms: 9, counter: 0 },
@@ -106,4 +107,19 @@ test("a region does not get what it may not hold", () => {
   before.edge.follow();
   expect(again("eu", before).get("/regions/eu/private/a")).toBeDefined();
   expect(again("us", before).get("/regions/eu/private/a")).toBeUndefined();
+});
+
+test("a home skips sequence numbers in a way that its copies take over", () => {
+  const before = history(6);
+  before.eu.create("/regions/eu/empty");
+  before.eu.create("/regions/eu/box", "", { mode: "container" });
+  before.edge.follow();
+  const [eu, us] = [again("eu", before, 1_000), again("us", before, 1_000)];
+  expect(eu.stat("/regions/eu/empty")?.cversion).toBe(2_000);
+  expect(us.stat("/regions/eu/empty")?.cversion).toBe(0);
+  expect(eu.dueReaps(0, 1_000)).not.toContain("/regions/eu/box");
+  const job = create("/regions/eu/empty/", "", { mode: "persistent-sequential" });
+  const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation: job };
+  const { result } = eu.apply(eu.appliedIndex + 1, 1, command);
+  expect(result).toMatchObject({ path: "/regions/eu/empty/0000001000" });
 });

@@ -105,6 +105,8 @@ export interface IStatusResponse {
   readonly backends: readonly IBackendStatus[];
   /** Edges with a limit only: the parts of the tree that they have. */
   readonly parts: readonly string[];
+  /** The node encrypts its data on disk. */
+  readonly encrypted: boolean;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -238,6 +240,9 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
     for (const item of m.parts) {
       w.uint32(514).string(item);
     }
+  if (m.encrypted !== undefined && m.encrypted !== false) {
+    w.uint32(640).bool(m.encrypted);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -278,6 +283,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let residueValue = false;
   const backendsValue: IBackendStatus[] = [];
   const partsValue: string[] = [];
+  let encryptedValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -392,6 +398,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 514:
         partsValue.push(readString(r));
         break;
+      case 640:
+        encryptedValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -434,6 +443,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     residue: residueValue,
     backends: backendsValue,
     parts: partsValue,
+    encrypted: encryptedValue,
   };
 }
 

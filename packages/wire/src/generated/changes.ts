@@ -7,10 +7,13 @@ import type { Codec, Encodable, Method } from "../codec.ts";
 import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
 import { readPosition, type IPosition, writePosition } from "./common.ts";
 import {
+  readLoss,
   readSeedRemote,
   readTransaction,
+  type ILoss,
   type ISeedRemote,
   type ITransaction,
+  writeLoss,
   writeSeedRemote,
   writeTransaction,
 } from "./log.ts";
@@ -164,6 +167,8 @@ export interface IOpenChanges {
    * nodes and admins get such nodes, and the stream of another caller ends with PERMISSION_DENIED at the first one.
    */
   readonly skipsHidden: boolean;
+  /** The consumer makes a backup, and reads `inventory`. */
+  readonly takesInventory: boolean;
 }
 /** Codec of OpenChanges. */
 export const OpenChanges: Codec<IOpenChanges> = codec(
@@ -205,6 +210,9 @@ export function writeOpenChanges(m: Encodable<IOpenChanges>, w: Writer): void {
   if (m.skipsHidden !== undefined && m.skipsHidden !== false) {
     w.uint32(72).bool(m.skipsHidden);
   }
+  if (m.takesInventory !== undefined && m.takesInventory !== false) {
+    w.uint32(80).bool(m.takesInventory);
+  }
 }
 
 export function readOpenChanges(r: Reader): IOpenChanges {
@@ -217,6 +225,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
   let choosesValue = false;
   let edgeValue: IEdgeParts | undefined;
   let skipsHiddenValue = false;
+  let takesInventoryValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -247,6 +256,9 @@ export function readOpenChanges(r: Reader): IOpenChanges {
       case 72:
         skipsHiddenValue = r.uint32() !== 0;
         break;
+      case 80:
+        takesInventoryValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -261,6 +273,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
     chooses: choosesValue,
     edge: edgeValue,
     skipsHidden: skipsHiddenValue,
+    takesInventory: takesInventoryValue,
   };
 }
 
@@ -310,6 +323,8 @@ export interface IChangeFrame {
   readonly packed: Uint8Array;
   /** Of the changes up to the bookmark: those that belong to recorded traces. */
   readonly traces: readonly ITracedChange[];
+  /** Only if asked for: before the first change, and whenever it has news. */
+  readonly inventory: IInventory | undefined;
 }
 /** Codec of ChangeFrame. */
 export const ChangeFrame: Codec<IChangeFrame> = codec(
@@ -352,6 +367,11 @@ export function writeChangeFrame(m: Encodable<IChangeFrame>, w: Writer): void {
       writeTracedChange(item, w);
       w.ldelim();
     }
+  if (m.inventory !== undefined) {
+    w.uint32(66).fork();
+    writeInventory(m.inventory, w);
+    w.ldelim();
+  }
 }
 
 export function readChangeFrame(r: Reader): IChangeFrame {
@@ -362,6 +382,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
   let costBytesValue = 0;
   let packedValue: Uint8Array = EMPTY;
   const tracesValue: ITracedChange[] = [];
+  let inventoryValue: IInventory | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -386,6 +407,9 @@ export function readChangeFrame(r: Reader): IChangeFrame {
       case 58:
         tracesValue.push(readNested(r, readTracedChange));
         break;
+      case 66:
+        inventoryValue = readNested(r, readInventory);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -398,7 +422,124 @@ export function readChangeFrame(r: Reader): IChangeFrame {
     costBytes: costBytesValue,
     packed: packedValue,
     traces: tracesValue,
+    inventory: inventoryValue,
   };
+}
+
+/** What a backup needs besides the changes. */
+export interface IInventory {
+  /** All parts of the followed paths that the stream leaves out now. */
+  readonly withheld: readonly IWithheld[];
+  /** How far the producer has its own history, and that of each cluster that it mirrors. */
+  readonly reached: readonly IPosition[];
+  /** Entries of the conflict journal that this stream has not sent yet, oldest first. */
+  readonly losses: readonly ILoss[];
+}
+/** Codec of Inventory. */
+export const Inventory: Codec<IInventory> = codec("Inventory", writeInventory, readInventory);
+
+export function writeInventory(m: Encodable<IInventory>, w: Writer): void {
+  if (m.withheld !== undefined)
+    for (const item of m.withheld) {
+      w.uint32(10).fork();
+      writeWithheld(item, w);
+      w.ldelim();
+    }
+  if (m.reached !== undefined)
+    for (const item of m.reached) {
+      w.uint32(18).fork();
+      writePosition(item, w);
+      w.ldelim();
+    }
+  if (m.losses !== undefined)
+    for (const item of m.losses) {
+      w.uint32(26).fork();
+      writeLoss(item, w);
+      w.ldelim();
+    }
+}
+
+export function readInventory(r: Reader): IInventory {
+  const withheldValue: IWithheld[] = [];
+  const reachedValue: IPosition[] = [];
+  const lossesValue: ILoss[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        withheldValue.push(readNested(r, readWithheld));
+        break;
+      case 18:
+        reachedValue.push(readNested(r, readPosition));
+        break;
+      case 26:
+        lossesValue.push(readNested(r, readLoss));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { withheld: withheldValue, reached: reachedValue, losses: lossesValue };
+}
+
+/** A zone that a stream leaves out. */
+export interface IWithheld {
+  /** Root of the zone, or the followed path if that lies within it. */
+  readonly path: string;
+  /**
+   * "residency": the producer's region may not hold it. "caller": the caller's region may not.
+   * "tier": the global tier has strict zones only. "uncopied": the producer has no copy of its home yet.
+   */
+  readonly cause: string;
+  /** Cluster that owns the zone; empty for an eventual zone. */
+  readonly home: string;
+  /** Regions that may hold it; empty: all. */
+  readonly residency: readonly string[];
+}
+/** Codec of Withheld. */
+export const Withheld: Codec<IWithheld> = codec("Withheld", writeWithheld, readWithheld);
+
+export function writeWithheld(m: Encodable<IWithheld>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.uint32(10).string(m.path);
+  }
+  if (m.cause !== undefined && m.cause !== "") {
+    w.uint32(18).string(m.cause);
+  }
+  if (m.home !== undefined && m.home !== "") {
+    w.uint32(26).string(m.home);
+  }
+  if (m.residency !== undefined)
+    for (const item of m.residency) {
+      w.uint32(34).string(item);
+    }
+}
+
+export function readWithheld(r: Reader): IWithheld {
+  let pathValue = "";
+  let causeValue = "";
+  let homeValue = "";
+  const residencyValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 18:
+        causeValue = readString(r);
+        break;
+      case 26:
+        homeValue = readString(r);
+        break;
+      case 34:
+        residencyValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, cause: causeValue, home: homeValue, residency: residencyValue };
 }
 
 /** A change that belongs to a recorded trace. */

@@ -1207,6 +1207,8 @@ export interface ICreate {
   readonly access: IAccessList | undefined;
   /** With empty `data`: the node has null data, which ZooKeeper's clients tell from empty data. */
   readonly isNull: boolean;
+  /** Number of its first sequential child, below 2^30. Not for containers, nor in eventual zones. */
+  readonly sequenceStart: number;
 }
 /** Codec of Create. */
 export const Create: Codec<ICreate> = codec("Create", writeCreate, readCreate);
@@ -1235,6 +1237,9 @@ export function writeCreate(m: Encodable<ICreate>, w: Writer): void {
   if (m.isNull !== undefined && m.isNull !== false) {
     w.uint32(56).bool(m.isNull);
   }
+  if (m.sequenceStart !== undefined && m.sequenceStart !== 0) {
+    writeUint32(w.uint32(64), m.sequenceStart);
+  }
 }
 
 export function readCreate(r: Reader): ICreate {
@@ -1245,6 +1250,7 @@ export function readCreate(r: Reader): ICreate {
   let parentsValue = false;
   let accessValue: IAccessList | undefined;
   let isNullValue = false;
+  let sequenceStartValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1269,6 +1275,9 @@ export function readCreate(r: Reader): ICreate {
       case 56:
         isNullValue = r.uint32() !== 0;
         break;
+      case 64:
+        sequenceStartValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1281,6 +1290,7 @@ export function readCreate(r: Reader): ICreate {
     parents: parentsValue,
     access: accessValue,
     isNull: isNullValue,
+    sequenceStart: sequenceStartValue,
   };
 }
 

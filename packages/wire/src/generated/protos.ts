@@ -95,6 +95,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 residue: { type: "bool", id: 62 },
                 backends: { rule: "repeated", type: "BackendStatus", id: 63 },
                 parts: { rule: "repeated", type: "string", id: 64 },
+                encrypted: { type: "bool", id: 80 },
               },
             },
             BackendStatus: {
@@ -578,6 +579,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 chooses: { type: "bool", id: 7 },
                 edge: { type: "EdgeParts", id: 8 },
                 skipsHidden: { type: "bool", id: 9, protoName: "skips_hidden" },
+                takesInventory: { type: "bool", id: 10, protoName: "takes_inventory" },
               },
             },
             EdgeParts: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -600,6 +602,22 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 costBytes: { type: "uint64", id: 5, protoName: "cost_bytes" },
                 packed: { type: "bytes", id: 6 },
                 traces: { rule: "repeated", type: "TracedChange", id: 7 },
+                inventory: { type: "Inventory", id: 8 },
+              },
+            },
+            Inventory: {
+              fields: {
+                withheld: { rule: "repeated", type: "Withheld", id: 1 },
+                reached: { rule: "repeated", type: "Position", id: 2 },
+                losses: { rule: "repeated", type: "Loss", id: 3 },
+              },
+            },
+            Withheld: {
+              fields: {
+                path: { type: "string", id: 1 },
+                cause: { type: "string", id: 2 },
+                home: { type: "string", id: 3 },
+                residency: { rule: "repeated", type: "string", id: 4 },
               },
             },
             TracedChange: {
@@ -1209,6 +1227,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 parents: { type: "bool", id: 5 },
                 access: { type: "AccessList", id: 6 },
                 isNull: { type: "bool", id: 7, protoName: "is_null" },
+                sequenceStart: { type: "uint32", id: 8, protoName: "sequence_start" },
               },
             },
             SetAccess: {

@@ -70,7 +70,7 @@ test("nothing that other regions say of themselves has restricted names or value
   }
   expect(told.filter((text) => text.includes(secret))).toEqual([]);
   const { code } = await platform().run("backup", "create", "--to", copies, "--region", "apac");
-  expect([0, 8]).toContain(code);
+  expect(code).toBe(8);
   expect(found(plain, copies).length).toBeGreaterThan(0);
   expect(found(secret, copies)).toEqual([]);
 });

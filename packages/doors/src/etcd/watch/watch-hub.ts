@@ -142,6 +142,8 @@ export class WatchHub implements WatchFeed {
    */
   #isQuiet(watch: OpenWatch): boolean {
     const { tree, root, moved } = this.#store;
+    // The client may have seen changes of a lost history, which have left no trace in the tree.
+    if (tree.incarnation > 1) return false;
     // What another cluster wrote has its own numbers.
     if (moved.zones.meeting(watch).length > 0) return false;
     const only = isOneKey(watch) ? tree.values.get(this.#store.pathOf(watch.from)) : undefined;

@@ -1,0 +1,56 @@
+import { globalCluster, mayHold, parseZones, zonesPath } from "@meridian/tree";
+import type { Lack, Manifest } from "./archive/format.ts";
+import { stateAt } from "./archive/reader.ts";
+import type { BackupStore } from "./store/store.ts";
+
+/**
+ * The zones that a backup lacks. Earlier releases do not state them. Their backups of "/" still
+ * show it: a restricted zone is in the zone table, but its root is not among the nodes.
+ */
+export async function lacksOf(store: BackupStore, manifest: Manifest): Promise<readonly Lack[]> {
+  const { lacks, path, region = "", incarnations = {}, isWhole } = manifest;
+  if (lacks !== undefined || path !== "/" || !isWhole) return lacks ?? [];
+  const { nodes, damages } = await stateAt(store, manifest, Infinity);
+  const table = parseZones(Buffer.from(nodes.get(zonesPath)?.data ?? "", "base64").toString());
+  if (typeof table === "string" || damages.length > 0) return [];
+  const regions = Object.keys(incarnations).filter((name) => name !== globalCluster);
+  return table.roots(regions).flatMap((root) => {
+    const ownership = table.ownership(root);
+    const { cluster: home = "", residency } = ownership;
+    if (residency === undefined || nodes.has(root)) return [];
+    const cause = mayHold(ownership, region) ? "caller" : "residency";
+    return [{ path: root, cause, home, residency }];
+  });
+}
+
+/** Whether a cluster takes the writes of a zone, so that it cannot get the zone from its home. */
+export function isHomeOf(cluster: string, { home, residency }: Omit<Lack, "cause">): boolean {
+  if (home !== "") return home === cluster;
+  return cluster !== globalCluster && (residency.length === 0 || residency.includes(cluster));
+}
+
+/** Selects the lacking zones that no other part of a platform's backup has. */
+export function uncovered(
+  { isPart, region = "" }: Manifest,
+  lacks: readonly Lack[],
+): readonly Lack[] {
+  return isPart === true ? lacks.filter((lack) => isHomeOf(region, lack)) : lacks;
+}
+
+/** Says why a backup that was made in `region` lacks a zone, and how to get one that has it. */
+export function lackInWords({ path, cause, home, residency }: Lack, region = "its region"): string {
+  const permitted = residency.join(", ");
+  switch (cause) {
+    case "residency":
+      return `${path}, which may be in ${permitted} only; back it up there`;
+    case "caller":
+      return (
+        `${path}, which may be in ${permitted} only; use a certificate from ` +
+        `\`meridian certs issue NAME --role admin --region ${region}\``
+      );
+    case "uncopied":
+      return `${path}: ${region} has no whole copy of ${home} yet; back it up there, or later`;
+    default:
+      return `${path}, which ${region} does not hold; back it up in ${home || "a region"}`;
+  }
+}

@@ -1,0 +1,66 @@
+import type { Manifest } from "./archive/format.ts";
+import type { BackupStore } from "./store/store.ts";
+
+/** Names of the records. They are empty files, so that a listing has all there is to know. */
+const begun = /^restores\/([^/]+)\/(\d+)\.[^/]+\.begun$/;
+const written = /^restores\/(\d+)\.written$/;
+
+/** A member of a cluster that begins an incarnation from a backup. */
+export interface Beginning {
+  readonly cluster: string;
+  readonly node: string;
+  readonly incarnation: number;
+}
+
+/**
+ * The restores that a store has served. Each skips the numbers that the earlier ones may have given
+ * out, even if no backup was made in between.
+ */
+export class Restores {
+  readonly #names: readonly string[];
+
+  /** `names` are those of all files in the store. */
+  constructor(names: readonly string[]) {
+    this.#names = names.filter((name) => name.startsWith("restores/"));
+  }
+
+  /** The highest incarnation that a restore of each cluster has begun. */
+  get incarnations(): ReadonlyMap<string, number> {
+    const highest = new Map<string, number>();
+    for (const name of this.#names) {
+      const [, cluster, number] = begun.exec(name) ?? [];
+      if (cluster === undefined) continue;
+      highest.set(cluster, Math.max(Number(number), highest.get(cluster) ?? 0));
+    }
+    return highest;
+  }
+
+  /** Number of restores into a running platform since a backup began. */
+  writtenSince({ startedMs }: Manifest): number {
+    return this.#names.filter((name) => Number(written.exec(name)?.[1]) >= startedMs).length;
+  }
+
+  /** Number of restores of either kind that a backup knows nothing of. */
+  since(manifest: Manifest): number {
+    const known = (cluster: string): number => manifest.incarnations?.[cluster] || 1;
+    const steps = [...this.incarnations].map(([cluster, highest]) => highest - known(cluster));
+    return Math.max(0, ...steps) + this.writtenSince(manifest);
+  }
+}
+
+/**
+ * Records that a member is `preparing` an incarnation, or that its cluster has `begun` it. Only the
+ * second counts: until then, all members must arrive at the same number.
+ */
+export function recordBeginning(
+  store: BackupStore,
+  { cluster, node, incarnation }: Beginning,
+  stage: "preparing" | "begun",
+): Promise<void> {
+  return store.write(`restores/${cluster}/${incarnation}.${node}.${stage}`, Buffer.alloc(0));
+}
+
+/** Records a restore into a running platform. */
+export function recordWriting(store: BackupStore, nowMs: number): Promise<void> {
+  return store.write(`restores/${nowMs}.written`, Buffer.alloc(0));
+}

@@ -1,0 +1,111 @@
+import { expect, test } from "vitest";
+import {
+  createBackup,
+  lacksOf,
+  listBackups,
+  type Manifest,
+  planPrune,
+  recordBeginning,
+  recordWriting,
+  Restores,
+  stateAt,
+} from "../src/index.ts";
+import { change, clientWith } from "./fake-client.ts";
+import { MemoryStore } from "./memory-store.ts";
+
+const vault = { path: "/vault", cause: "caller", home: "eu", residency: ["eu"] };
+const start = { kind: "snapshot", reason: "start" };
+const part = (...paths: string[]) => ({
+  kind: "snapshot-part",
+  nodes: paths.map((path) => change(path, "")),
+});
+const snapshot = (...paths: string[]) => [start, part(...paths), { kind: "snapshot-end" }];
+
+function options(follow = false) {
+  let nowMs = 0;
+  return { path: "/", region: "eu", follow, nowMs: () => (nowMs += 1) };
+}
+
+test("the stored manifest names a zone that was withheld only after the snapshot", async () => {
+  const store = new MemoryStore();
+  const uncopied = { ...vault, path: "/far", cause: "uncopied" };
+  const later = [{ withheld: [vault, uncopied] }, { kind: "bookmark" }];
+  await createBackup(
+    clientWith([{ withheld: [] }, ...snapshot("/a"), ...later]),
+    store,
+    options(true),
+  );
+  expect(await listBackups(store)).toMatchObject([{ isWhole: true, lacks: [vault] }]);
+});
+
+test("a continuous backup begins anew as soon as it can have what it lacks", async () => {
+  const store = new MemoryStore();
+  const first = [{ withheld: [vault] }, ...snapshot("/a"), { withheld: [] }, { kind: "bookmark" }];
+  const second = [{ withheld: [] }, ...snapshot("/a", "/vault")];
+  await createBackup(clientWith(first, second), store, options(true));
+  expect(await listBackups(store)).toMatchObject([{ lacks: [vault] }, { lacks: [] }]);
+});
+
+test("a backup of an earlier release shows what it lacks by its zone table", async () => {
+  const store = new MemoryStore();
+  const zones = ["/vault", "/kept"].map((prefix) => {
+    return { prefix, consistency: "regional", home: "eu", residency: ["eu"] };
+  });
+  const nodes = [change("/meridian/zones", JSON.stringify(zones)), change("/kept", "")];
+  const events = [start, { kind: "snapshot-part", nodes }, { kind: "snapshot-end" }];
+  const manifest = await createBackup(clientWith(events), store, options());
+  expect(await lacksOf(store, manifest)).toEqual([vault]);
+});
+
+test("a snapshot that begins again keeps nothing of its first attempt", async () => {
+  const store = new MemoryStore();
+  const client = clientWith([start, part("/gone"), ...snapshot("/a")], snapshot("/a"));
+  const manifest = await createBackup(client, store, options());
+  expect([...(await stateAt(store, manifest, Infinity)).nodes.keys()]).toEqual(["/a"]);
+  const hopeless = clientWith([start, start]);
+  await expect(createBackup(hopeless, store, options())).rejects.toThrow("cannot continue");
+});
+
+test("a continuous backup that falls behind the history is followed by a new one", async () => {
+  const store = new MemoryStore();
+  const behind = [...snapshot("/a"), { kind: "snapshot", reason: "compacted" }];
+  const gaps: Error[] = [];
+  const onGap = (error: Error) => gaps.push(error);
+  await createBackup(clientWith(behind, snapshot("/b")), store, { ...options(true), onGap });
+  expect(await listBackups(store)).toMatchObject([{ isWhole: true }, { isWhole: true }]);
+  expect(gaps).toHaveLength(1);
+});
+
+test("prune keeps an earlier backup in place of one that is damaged or lacks a zone", async () => {
+  const store = new MemoryStore();
+  const common = options();
+  const made: Manifest[] = [];
+  for (const withheld of [[], [], [vault], [vault], []]) {
+    made.push(await createBackup(clientWith([{ withheld }, ...snapshot("/a")]), store, common));
+  }
+  const plan = async () => {
+    const { going, damages } = await planPrune(store, made, { keep: 1, nowMs: 1e9 });
+    return [going.map(({ id }) => made.findIndex((each) => each.id === id)), damages.length];
+  };
+  expect(await plan()).toEqual([[0, 1, 2, 3], 0]);
+  await store.write(`${made[4]?.id}/000001.jsonl.gz`, Buffer.from("rubbish"));
+  expect(await plan()).toEqual([[0, 2], 1]);
+  await store.delete(`${made[1]?.id}/000001.jsonl.gz`);
+  expect(await plan()).toEqual([[1, 2], 2]);
+});
+
+test("only restores that took place, and that a backup does not know, count for it", async () => {
+  const store = new MemoryStore();
+  const manifest = await createBackup(clientWith(snapshot("/a")), store, {
+    ...options(),
+    incarnations: { eu: 2 },
+  });
+  const since = async () => new Restores(await store.list()).since(manifest);
+  await recordWriting(store, manifest.startedMs - 1);
+  await recordBeginning(store, { cluster: "eu", node: "eu-1", incarnation: 2 }, "begun");
+  await recordBeginning(store, { cluster: "eu", node: "eu-1", incarnation: 3 }, "preparing");
+  expect(await since()).toBe(0);
+  await recordBeginning(store, { cluster: "eu", node: "eu-2.2", incarnation: 3 }, "begun");
+  await recordWriting(store, manifest.startedMs + 1);
+  expect(await since()).toBe(2);
+});

@@ -1,0 +1,210 @@
+import type { FleetStatus } from "@meridian/admin";
+import type { Lack, Manifest } from "@meridian/backup";
+import type { Meridian } from "@meridian/client";
+import { makeDirectory } from "@meridian/input";
+
+import { readCertificates } from "../connection/certificates.ts";
+import { findContext, readContexts } from "../context/contexts.ts";
+import type { DataOptions } from "../data/options.ts";
+import { type SessionOptions, withMeridian } from "../data/session.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
+import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { failureOf } from "../failure/report.ts";
+import { lookAtFleet } from "../fleet/fleet.ts";
+import { note, print, printJson } from "../output/print.ts";
+import { jsonOf, noteLeaderless } from "./backup.ts";
+import { openLocation, regionMark } from "./source.ts";
+
+/** Options of `backup create`. */
+export interface CreateChoice extends DataOptions {
+  /** With `regionMark`, each cluster is backed up to a place of its own. */
+  readonly to: string;
+  /** File with the backup encryption key. It may contain `regionMark` if `to` does. */
+  readonly key?: string | undefined;
+  readonly path: string;
+  readonly follow?: true;
+  /** With `follow`, the interval between snapshots in milliseconds. */
+  readonly renew?: number;
+  /** Name of the context whose certificate is shown to each region, with `regionMark`. */
+  readonly regionContext?: string;
+}
+
+/** What all backups of one command share. */
+interface Run {
+  readonly fleet: FleetStatus;
+  readonly signal: AbortSignal;
+}
+
+/** A finished backup, and the zones that it should have and has not. */
+interface Made {
+  readonly manifest: Manifest;
+  readonly lacks: readonly Lack[];
+}
+
+/** Default interval between the snapshots of a continuous backup. */
+const renewMsDefault = 86_400_000;
+
+/**
+ * `meridian backup create`: a snapshot, and with `--follow` every change after it. Exits with 8 if
+ * anything is missing from it.
+ */
+export async function create(choice: CreateChoice): Promise<ExitCode> {
+  const { to, key, path, follow, renew, regionContext, output } = choice;
+  const isOfAll = to.includes(regionMark);
+  if (renew !== undefined && follow !== true) throw usageError("--renew goes with --follow");
+  if (isOfAll && path !== "/")
+    throw usageError(`--path goes with one place, without ${regionMark}`);
+  if (!isOfAll && regionContext !== undefined) {
+    throw usageError(`--region-context goes with ${regionMark} in --to`);
+  }
+  const controller = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    process.once(signal, () => controller.abort());
+  }
+  const run = { fleet: await lookAtFleet(choice), signal: controller.signal };
+  if (key === undefined && run.fleet.nodes.some(({ status }) => status?.encrypted === true)) {
+    note("the nodes encrypt their data, but this backup is NOT encrypted: give --key FILE");
+  }
+  if (isOfAll) return await createAll(choice, run);
+  const made = await createOne(choice, run);
+  if (output === "json") await printJson(madeJson(made));
+  else await print(`${made.manifest.id}\n`);
+  return isComplete(made) ? exitCodes.ok : exitCodes.partial;
+}
+
+/** Backs up every cluster to its own place. A part that fails does not stop the others. */
+async function createAll(choice: CreateChoice, run: Run): Promise<ExitCode> {
+  const members = run.fleet.nodes.filter(({ role }) => role !== "edge");
+  const parts = [...new Set(members.map(({ cluster }) => cluster))].map((cluster) => {
+    return { cluster, own: partChoice(choice, run.fleet, cluster) };
+  });
+  const results = await Promise.all(
+    parts.map(async ({ cluster, own }) => {
+      try {
+        if (choice.follow !== true) checkAnswers(run.fleet, cluster);
+        return { cluster, to: own.to, made: await createOne(own, run, cluster) };
+      } catch (error) {
+        const { message } = failureOf(error);
+        note(`the backup lacks ${cluster}: ${message}`);
+        return { cluster, to: own.to, error: message };
+      }
+    }),
+  );
+  if (choice.output === "json") {
+    const backups = results.map(({ made, ...rest }) => ({ ...rest, ...(made && madeJson(made)) }));
+    await printJson({ backups });
+  } else {
+    for (const { to, made } of results) if (made) await print(`${to} ${made.manifest.id}\n`);
+  }
+  return results.every(({ made }) => made && isComplete(made)) ? exitCodes.ok : exitCodes.partial;
+}
+
+/** The options for one cluster's part, whose caller is in a region that may hold its zones. */
+function partChoice(
+  choice: CreateChoice,
+  { nodes }: FleetStatus,
+  cluster: string,
+): CreateChoice & SessionOptions {
+  const voter = nodes.find((node) => node.cluster === cluster && node.role === "global-voter");
+  const region = voter?.region ?? cluster;
+  const named = (text: string): string => text.replaceAll(regionMark, cluster);
+  const own = { ...choice, region, to: named(choice.to), key: choice.key && named(choice.key) };
+  if (choice.regionContext === undefined) return own;
+  const name = choice.regionContext.replaceAll(regionMark, region);
+  const { tls } = findContext(readContexts(), name);
+  if (tls?.certificate === undefined) throw usageError(`the context ${name} has no certificate`);
+  return { ...own, tls: readCertificates(tls) };
+}
+
+/** @throws {CommandError} unavailable, if no member of the cluster answers. */
+function checkAnswers({ nodes }: FleetStatus, cluster: string): void {
+  const holders = nodes.filter(({ role }) => role !== "edge" && role !== "witness");
+  if (holders.some((node) => node.cluster === cluster && node.status !== undefined)) return;
+  throw new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", "none of its nodes answers");
+}
+
+/** Makes the backup of the caller's region, or the part of one cluster, and says what it lacks. */
+async function createOne(
+  choice: CreateChoice & SessionOptions,
+  { fleet: { clusters }, signal }: Run,
+  cluster?: string,
+): Promise<Made> {
+  const { to, path, follow = false, renew: renewMs = renewMsDefault } = choice;
+  const { createBackup, lackInWords, lacksOf, uncovered } = await import("@meridian/backup");
+  const store = await openLocation(to, choice.key);
+  const say = onceEach(cluster === undefined ? "" : `${cluster}: `);
+  const sayLacks = (manifest: Manifest, all: readonly Lack[]): readonly Lack[] => {
+    const lacks = uncovered(manifest, all);
+    const region = choice.region ?? manifest.region;
+    for (const lack of lacks) say(`${manifest.id} lacks ${lackInWords(lack, region)}`);
+    return lacks;
+  };
+  const manifest = await withMeridian(choice, async (meridian) => {
+    await checkThere(meridian, choice);
+    if (!to.startsWith("s3://")) makeDirectory(to);
+    const region = cluster ?? meridian.region;
+    return await createBackup(meridian, store, {
+      path,
+      region,
+      cluster,
+      isPart: cluster === undefined ? undefined : true,
+      // A continuous backup gets what the node lacks once there is a leader.
+      isLeaderless: !follow && clusters[region]?.leader === "" ? true : undefined,
+      incarnations: Object.fromEntries(
+        Object.values(clusters).map(({ name, incarnation }) => [name, incarnation]),
+      ),
+      follow,
+      renewMs,
+      signal,
+      nowMs: () => Date.now(),
+      onProgress: (made) => {
+        if (!made.isWhole || !follow) return;
+        const state = sayLacks(made, made.lacks ?? []).length === 0 ? "is whole" : "has the rest";
+        say(`${made.id} ${state}; every change is added until this command is interrupted`);
+      },
+      onRenewalFailed: ({ message }) => note(`no new snapshot, the old one goes on: ${message}`),
+      onGap: ({ message }) => note(`${message}; a new backup begins`),
+    });
+  });
+  noteLeaderless(manifest);
+  if (!manifest.isWhole) say("interrupted before the snapshot was whole: it holds a part only");
+  else if (manifest.lacks === undefined && path !== "/") {
+    say("the node runs an earlier release, which does not say whether it left a zone out");
+  }
+  return { manifest, lacks: sayLacks(manifest, await lacksOf(store, manifest)) };
+}
+
+/** Returns a function that prints a note, unless it is among the last thousand. */
+function onceEach(prefix: string): (text: string) => void {
+  const said = new Set<string>();
+  return (text) => {
+    if (!said.has(text)) note(prefix + text);
+    if (said.size >= 1_000) said.clear();
+    said.add(text);
+  };
+}
+
+/**
+ * Checks that the path exists, since a typo would produce an empty backup. With `--follow` it only
+ * warns, because the node may be created later.
+ * @throws {CommandError} NO_NODE.
+ */
+async function checkThere(
+  meridian: Pick<Meridian, "exists">,
+  { path, follow }: CreateChoice,
+): Promise<void> {
+  // The first read needs no leader.
+  if (path === "/" || (await meridian.exists(path, { consistency: "eventual" })).exists) return;
+  if ((await meridian.exists(path)).exists) return;
+  const message = `there is no node ${path}`;
+  if (follow !== true) throw new CommandError(exitCodes.noNode, "NO_NODE", message);
+  note(`${message} yet`);
+}
+
+function isComplete({ manifest, lacks }: Made): boolean {
+  return manifest.isWhole && lacks.length === 0;
+}
+
+function madeJson({ manifest, lacks }: Made): object {
+  return { ...jsonOf(manifest), lacks, leftOut: lacks.map(({ path }) => path) };
+}

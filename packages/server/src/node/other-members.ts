@@ -1,0 +1,36 @@
+import { addressFor } from "@meridian/serving";
+import { openChannel } from "@meridian/transport";
+import type { IStatusResponse } from "@meridian/wire";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { certificatesOf } from "../listeners/certificates.ts";
+import type { Log } from "../observability/log.ts";
+
+/** Time for another member to answer. */
+const askMs = 2_000;
+
+/** Addresses of the other members of a node's cluster, as its configuration names them. */
+export function addressesOfOthers({ cluster, node, region }: NodeConfig): readonly string[] {
+  return cluster.filter((peer) => peer.node !== node).map((peer) => addressFor(peer, region));
+}
+
+/** The status of each other member of a node's cluster that answers. */
+export async function statusOfOthers(
+  config: NodeConfig,
+  log: Log,
+): Promise<readonly IStatusResponse[]> {
+  const tls = await certificatesOf(config, log);
+  const answers = addressesOfOthers(config).map(async (address) => {
+    const channel = openChannel(address, { tls, connectMs: askMs });
+    try {
+      return [await channel.status({ deadlineMs: askMs })];
+    } catch {
+      return [];
+    } finally {
+      channel.close();
+    }
+  });
+  const found = await Promise.all(answers);
+  tls?.close();
+  return found.flat();
+}

@@ -1,0 +1,154 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+
+import { type BackupStore, type Beginning, recordBeginning } from "@meridian/backup";
+import { diagnose, OperatorError } from "@meridian/input";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
+import {
+  hasData,
+  readRestoration,
+  restoreData,
+  type RestoreSource,
+} from "../data/restored-data.ts";
+import type { Log } from "../observability/log.ts";
+import { statusOfOthers } from "./other-members.ts";
+import type { RunningNode } from "./start-node.ts";
+import { placeOf } from "./tier-options.ts";
+
+/** Where a node without data finds its backup. A node with data starts without calling either. */
+export interface RestoreRequest {
+  /** Opens the store with the backups of a cluster. */
+  openStore(cluster: string): Promise<BackupStore>;
+  /** Chooses among the backups of a store. */
+  choose(store: BackupStore): Promise<RestoreSource>;
+}
+
+/** Holds the restored incarnation in the data directory, until the store has it as begun. */
+const unrecordedFile = "restore-unrecorded";
+const leaderPollMs = 20;
+const retryMs = 10_000;
+
+/**
+ * Starts a node, from a backup if it has no data and its cluster is not running. `start` gets the
+ * incarnation of a running cluster that the node has to join.
+ */
+export async function startRestoring(
+  config: NodeConfig,
+  request: RestoreRequest,
+  log: Log,
+  start: (incarnation?: number) => Promise<RunningNode>,
+): Promise<RunningNode> {
+  const { data } = config;
+  if (data === undefined) return await start();
+  const isKept = await hasData(config, data, log);
+  if (isKept) log.info({ data }, "the node has data already: nothing is restored");
+  const running = isKept ? undefined : await restore(config, request, log);
+  if (running !== undefined) log.warn({ data }, "the cluster is running: nothing is restored");
+  const node = await start(running);
+  if (!existsSync(join(data, unrecordedFile))) return node;
+  const closing = new AbortController();
+  void recordOnceBegun(config, { node, request, log, signal: closing.signal });
+  return {
+    ...node,
+    close() {
+      closing.abort();
+      return node.close();
+    },
+  };
+}
+
+/** Restores the node's data, or returns the incarnation in which its cluster is running. */
+async function restore(
+  config: NodeConfig,
+  request: RestoreRequest,
+  log: Log,
+): Promise<number | undefined> {
+  const before = await runningIncarnation(config, log);
+  if (before !== undefined) return before;
+  const startedMs = performance.now();
+  const { node, data = "" } = config;
+  const place = placeOf(config);
+  const { cluster } = place;
+  const source = await request.choose(await request.openStore(cluster));
+  const restoration = await readRestoration(cluster, source, log);
+  // The others may have begun meanwhile. Their record would have led to the next incarnation.
+  const since = await runningIncarnation(config, log);
+  if (since !== undefined) return since;
+  const { incarnation, copy } = restoration;
+  const stage = config.cluster.length === 1 ? "begun" : "preparing";
+  const isWritable = await announce(source, { cluster, node, incarnation }, stage, log);
+  if (isWritable && stage === "preparing") {
+    writeFileSync(join(data, unrecordedFile), String(incarnation), { flush: true });
+  }
+  await restoreData(config, place, restoration, log);
+  const at = new Date(copy.atMs).toISOString();
+  const ms = Math.round(performance.now() - startedMs);
+  log.warn({ backup: source.manifest.id, at, incarnation, ms }, "restored from a backup");
+  return undefined;
+}
+
+/** The incarnation in which the other members have a leader and a tree, if they do. */
+async function runningIncarnation(config: NodeConfig, log: Log): Promise<number | undefined> {
+  const others = await statusOfOthers(config, log);
+  return others.find(({ leader, znodes }) => leader !== "" && znodes > 1)?.incarnation;
+}
+
+/**
+ * Records the restore in the store. Returns false if that fails and the operator has chosen the
+ * incarnation.
+ * @throws {OperatorError} if it fails otherwise: the next restore would take the same numbers.
+ */
+async function announce(
+  { store, incarnation: chosen }: RestoreSource,
+  beginning: Beginning,
+  stage: "preparing" | "begun",
+  log: Log,
+): Promise<boolean> {
+  try {
+    await recordBeginning(store, beginning, stage);
+    return true;
+  } catch (cause) {
+    const what = `the restore cannot be recorded in ${store.location}: ${diagnose(cause).message}`;
+    if (chosen === undefined) {
+      const flag = `--incarnation ${beginning.incarnation}`;
+      const advice = `Permit writing there, or give all nodes ${flag}, and a higher one next time`;
+      throw new OperatorError("IO", `${what}. ${advice}`, { cause });
+    }
+    log.warn({ error: what }, "the next restore needs a higher --incarnation");
+    return false;
+  }
+}
+
+interface Started {
+  readonly node: RunningNode;
+  readonly request: RestoreRequest;
+  readonly log: Log;
+  /** Aborts when the node closes. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Records the incarnation as used once the cluster has a leader. Before that, members that are
+ * still to be restored must find it unused.
+ */
+async function recordOnceBegun(config: NodeConfig, started: Started): Promise<void> {
+  const { node, request, log, signal } = started;
+  const cluster = clusterOf(config);
+  const file = join(config.data ?? "", unrecordedFile);
+  const rest = (forMs: number) => pause(forMs, undefined, { ref: false });
+  while (!node.hasLeader() && !signal.aborted) await rest(leaderPollMs);
+  while (!signal.aborted) {
+    try {
+      const incarnation = Number(readFileSync(file, "utf8"));
+      const beginning = { cluster, node: config.node, incarnation };
+      await recordBeginning(await request.openStore(cluster), beginning, "begun");
+      return rmSync(file, { force: true });
+    } catch (error) {
+      log.warn({ error: diagnose(error).message }, "the restore is not recorded in its store yet");
+      await rest(retryMs);
+    }
+  }
+}

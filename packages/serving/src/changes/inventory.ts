@@ -1,0 +1,100 @@
+import { globalCluster, isWithin, type Loss, mayHold, type Zone, ZoneTable } from "@meridian/tree";
+import type { Encodable, IInventory, IWithheld } from "@meridian/wire";
+import { hiddenBy } from "../access/visibility.ts";
+import { isHeldAt } from "../residency.ts";
+import { positionOf, type ServingNode } from "../serving-node.ts";
+import type { StreamAccess } from "./stream-access.ts";
+
+/** Approximate size of the journal entries in one frame. */
+const lossBytesMax = 64 * 1024;
+/** Approximate size of a journal entry without its path and data. */
+const entryBytes = 128;
+
+/** Tells a backup what its stream leaves out, and the entries of the conflict journal. */
+export class Inventory {
+  readonly #member: ServingNode;
+  readonly #access: StreamAccess;
+  /** The zones that `#roots` was made of. */
+  #zones: readonly Zone[] | undefined;
+  #roots: readonly string[] = [];
+  /** What the consumer knows to be withheld, and the incarnations, as JSON. */
+  #told = "";
+  /** Id of the last journal entry that was sent or skipped. */
+  #lastLoss: string | undefined;
+  #hasMore = false;
+
+  constructor(member: ServingNode, access: StreamAccess) {
+    this.#member = member;
+    this.#access = access;
+  }
+
+  /** Whether `next` must be asked before any further change is sent. */
+  get isDue(): boolean {
+    return this.#hasMore || this.#zones !== this.#member.tree.zonesInForce;
+  }
+
+  /** The content of the next frame; undefined if the consumer knows everything. */
+  next(): Encodable<IInventory> | undefined {
+    const withheld = this.#withheld();
+    const losses = this.#nextLosses();
+    const reached = [positionOf(this.#member), ...this.#member.tree.cursors().values()];
+    const told = JSON.stringify([withheld, reached.map(({ incarnation }) => incarnation)]);
+    if (told === this.#told && losses.length === 0) return undefined;
+    this.#told = told;
+    return { withheld, reached, losses };
+  }
+
+  #withheld(): readonly IWithheld[] {
+    const { tree } = this.#member;
+    const { roots: followed } = this.#access;
+    if (this.#zones !== tree.zonesInForce) {
+      this.#zones = tree.zonesInForce;
+      const below = new ZoneTable(this.#zones).roots(tree.regions).filter((root) => {
+        const { prefix } = tree.ownership(root).zone;
+        const isRoot = prefix.split("/").length === root.split("/").length && prefix !== "/";
+        return isRoot && followed.some((path) => isWithin(root, path));
+      });
+      this.#roots = [...new Set([...followed, ...below])];
+    }
+    return this.#roots.flatMap((path) => {
+      const cause = this.#causeAt(path);
+      const { cluster: home = "", residency = [] } = tree.ownership(path);
+      return cause === undefined ? [] : [{ path, cause, home, residency }];
+    });
+  }
+
+  #causeAt(path: string): string | undefined {
+    const { tree, place } = this.#member;
+    const ownership = tree.ownership(path);
+    const { cluster: home } = ownership;
+    if (place.tier === "global" && home !== globalCluster) return "tier";
+    if (!isHeldAt(place, ownership)) return "residency";
+    if (!mayHold(ownership, this.#access.region)) return "caller";
+    if (home === undefined || home === place.cluster) return undefined;
+    const exists = home === globalCluster || tree.regions.includes(home);
+    if (!exists) return undefined;
+    const cursor = tree.cursors().get(home);
+    // At index 0 the zone table demands a new snapshot of the home.
+    if (cursor === undefined || cursor.index === 0) return "uncopied";
+    // No reader can resume while such a snapshot has arrived only in part.
+    return tree.outcomeAt(new Map([[home, cursor]])) === "continue" ? undefined : "uncopied";
+  }
+
+  #nextLosses(): readonly Loss[] {
+    const { tree } = this.#member;
+    const all = [...tree.losses()];
+    const losses: Loss[] = [];
+    let bytes = 0;
+    // If the journal has dropped the last one, all that it has now are newer or are sent again.
+    for (const loss of all.slice(all.findLastIndex(({ id }) => id === this.#lastLoss) + 1)) {
+      if (bytes >= lossBytesMax) break;
+      this.#lastLoss = loss.id;
+      if (!this.#access.roots.some((root) => isWithin(loss.path, root))) continue;
+      if (hiddenBy(tree, this.#access, "record", loss) !== undefined) continue;
+      losses.push(loss);
+      bytes += entryBytes + loss.path.length + loss.data.byteLength;
+    }
+    this.#hasMore = bytes >= lossBytesMax;
+    return losses;
+  }
+}
