@@ -30,6 +30,16 @@ export interface Change {
   readonly merged?: ReplicatedValue;
   /** Access control list of the node. Absent: every client may do everything. */
   readonly acl?: AccessList;
+  /**
+   * A mirror that was copied anew has skipped earlier writes of the node. Only the member's live
+   * watches see this: it is not kept in the history, nor sent to followers.
+   */
+  readonly skipsWrites?: true;
+}
+
+/** Whether a node was created anew, or written more than once, between two of its states. */
+export function skipsWrites(before: Stat, after: Stat): boolean {
+  return after.czxid !== before.czxid || after.version > before.version + 1;
 }
 
 /**

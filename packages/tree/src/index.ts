@@ -22,6 +22,7 @@ export {
 } from "./nodes/access-list.ts";
 export { nullData } from "@meridian/merge";
 export type { Change, Position, Stamp, Transaction } from "./change.ts";
+export { skipsWrites } from "./change.ts";
 export type {
   Command,
   Founding,
@@ -75,6 +76,7 @@ export {
   prefixOf,
 } from "./keys/key-range.ts";
 export { leasedIn } from "./values/lease-records.ts";
+export { revisionsOf } from "./values/revisions.ts";
 export { storeMark } from "./values/versioned-roots.ts";
 export { Siblings } from "./nodes/siblings.ts";
 export { type Census, type Span, type ValueOperation } from "./values/operation.ts";

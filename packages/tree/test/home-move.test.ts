@@ -1,6 +1,14 @@
 import { expect, test } from "vitest";
-import { guestMarks, isGuest, isSameSecret, parseZones, secretAbroad } from "../src/index.ts";
-import { Cluster, codeOf, type ZoneDraft, zones } from "./support/cluster.ts";
+import {
+  guestMarks,
+  isGuest,
+  isSameSecret,
+  parseZones,
+  revisionsOf,
+  secretAbroad,
+  storeMark,
+} from "../src/index.ts";
+import { Cluster, codeOf, recordsOf, restored, type ZoneDraft, zones } from "./support/cluster.ts";
 
 const home = { prefix: "/carts", consistency: "regional", home: "eu" } as const;
 const moving = { to: "us", id: "1" };
@@ -204,4 +212,20 @@ test("the secret of any other session stays as it is, and proves nothing else", 
   expect(isSameSecret(secret, secretOf("abce"))).toBe(false);
   expect(isSameSecret(secret, secretOf(guestMarks.etcd))).toBe(false);
   expect(isSameSecret(secret, secret.subarray(1))).toBe(false);
+});
+
+test("keys keep the revisions at which they arrived, in snapshots and in the history", () => {
+  const { eu, us } = platform();
+  eu.create(`/carts/${storeMark}`);
+  eu.create("/carts/a", "1");
+  us.pull(eu);
+  const created = us.tree.appliedIndex;
+  eu.set("/carts/a", "2");
+  us.pull(eu);
+  const revisions = { created, modified: us.tree.appliedIndex };
+  expect(revisionsOf(us.tree.stat("/carts/a")!)).toEqual(revisions);
+  expect(restored(recordsOf(us.tree)).stat("/carts/a")?.revisions).toEqual(revisions);
+  const [entry] = us.tree.values.since(created, "/carts")?.entries ?? [];
+  expect(entry?.transaction.changes[0]?.stat.revisions).toEqual(revisions);
+  expect(eu.tree.stat("/carts/a")?.revisions).toBeUndefined();
 });

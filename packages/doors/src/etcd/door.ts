@@ -20,6 +20,8 @@ export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "r
   readonly security?: PortSecurity | undefined;
   /** Counts unfinished requests together with other servers. Default: those of this door alone. */
   readonly input?: InputBudget | undefined;
+  /** Connects to a node of another cluster. Default: over gRPC, with the door's certificates. */
+  readonly connect?: EtcdNode["connect"] | undefined;
   /** Hears why connections cannot be relayed to the global tier. */
   readonly onRelayFailure?: RelayOptions["onFailure"] | undefined;
 }
@@ -46,7 +48,7 @@ export class EtcdDoor {
     const { root, progressMs = 10 * 60_000, input = new InputBudget(), security } = options;
     const connect = (address: string) => openChannel(address, { tls: security?.tls, isFar: true });
     this.#options = options;
-    this.#node = { ...options, input, connect };
+    this.#node = { ...options, input, connect: options.connect ?? connect };
     this.#settings = { root, progressMs };
     this.#port = new Port((connection) => this.#adopt(connection), security);
   }

@@ -1,11 +1,14 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { RegionalMember } from "@meridian/region";
 import type { GroupMember } from "@meridian/replica";
 import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
 import { type Tree, zonesPath } from "@meridian/tree";
 import { expect, onTestFinished } from "vitest";
+import { EtcdDoor } from "../../src/etcd/door.ts";
 import type { PlatformView } from "../../src/node/clusters.ts";
 import { OwnNode } from "../../src/node/own-node.ts";
 import { ZookeeperDoor } from "../../src/zookeeper/door.ts";
+import { nodeOf } from "../etcd/support/door-node.ts";
 import { run } from "./live-zookeeper.ts";
 
 /** The global tier and the regions us and eu in this process, as fast as the real clock. */
@@ -16,6 +19,8 @@ export interface LivePlatform {
   tree(cluster: string): Tree;
   /** Opens a door at a member of a cluster, and gives its address. */
   door(cluster: string, root: string, place?: number): Promise<string>;
+  /** The same with an etcd door. */
+  etcdDoor(cluster: string, root: string): Promise<string>;
   /** Puts zones in force beside the usual ones. */
   setZones(...zones: readonly object[]): Promise<void>;
 }
@@ -25,6 +30,21 @@ const usualZones = [
   { prefix: "/meridian", consistency: "strict" },
   { prefix: "/regions/{region}", consistency: "regional", home: "{region}" },
 ];
+
+/** Moves a zone. `whileSealed` runs while neither home takes its writes. */
+export async function move(
+  platform: LivePlatform,
+  zone: { readonly home: string },
+  whileSealed = (): void => {},
+): Promise<void> {
+  const [from, to] = zone.home === "us" ? ["us", "eu"] : ["eu", "us"];
+  await platform.setZones({ ...zone, moving: { to, id: "1" } });
+  whileSealed();
+  await pause(1_000);
+  const [index, since] = [platform.tree(from).appliedIndex, platform.tree(to).appliedIndex];
+  const moved = { from, incarnation: 1, index, since, fence: index };
+  await platform.setZones({ ...zone, home: to, moved });
+}
 
 /** Waits for a condition in real time. */
 export function eventually(holds: () => unknown): Promise<void> {
@@ -46,7 +66,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
   for (const one of groups.values()) await one.led();
   let isOpen = true;
   const running = run(scene, () => isOpen);
-  const [doors, faults]: [ZookeeperDoor[], object[]] = [[], []];
+  const [doors, faults]: [(ZookeeperDoor | EtcdDoor)[], object[]] = [[], []];
   onTestFinished(async () => {
     await Promise.all(doors.map((door) => door.close()));
     isOpen = false;
@@ -75,6 +95,11 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       doors.push(door);
       return door.address;
     },
+    async etcdDoor(cluster, root) {
+      const door = await openEtcdDoor(scene, groups, cluster, root);
+      doors.push(door);
+      return door.address;
+    },
     async setZones(...zones) {
       const data = Buffer.from(JSON.stringify([...usualZones, ...zones]));
       const keeper = new OwnNode(group("global").leader!.sessions.handlers());
@@ -83,6 +108,31 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       await eventually(() => ["us", "eu"].every((name) => tree(name).zones().version === version));
     },
   };
+}
+
+function openEtcdDoor(scene: Scene, groups: Map<string, Group>, cluster: string, root: string) {
+  const member = groups.get(cluster)!.members[0]!;
+  const { node } = member.place;
+  const topology = [...groups].map(([name, { names }]) => {
+    return {
+      cluster: name,
+      region: name,
+      address: names[0],
+      addressFrom: {},
+      role: "regional-voter",
+    };
+  });
+  const own = nodeOf(member);
+  return EtcdDoor.open({
+    ...own,
+    node: Object.create(own.node, { topology: { value: topology } }),
+    connect: (address) => scene.network.openChannel(node, address),
+    root,
+    host: "127.0.0.1",
+    port: 0,
+    random: Math.random,
+    clock: groups.get(cluster)!.life(node).clock,
+  });
 }
 
 function region(scene: Scene): Partial<GroupOptions> {

@@ -9,7 +9,7 @@ import {
   pathOnly,
   pathVersion,
 } from "../../src/zookeeper/protocol/record.ts";
-import { eventually, type LivePlatform, livePlatform } from "../support/live-platform.ts";
+import { eventually, type LivePlatform, livePlatform, move } from "../support/live-platform.ts";
 import { PlainClient } from "../support/plain-client.ts";
 
 const timeoutMs = 4_000;
@@ -29,16 +29,6 @@ async function started(root: string, zones: readonly object[], cluster = "us") {
 
 function cut({ scene, group }: LivePlatform, isCut = true): void {
   scene.link(group("us").names, group("eu").names, { cut: isCut });
-}
-
-/** Moves a zone from us to eu. `whileSealed` runs while neither takes its writes. */
-async function move(platform: LivePlatform, zone: typeof near, whileSealed = (): void => {}) {
-  await platform.setZones({ ...zone, moving: { to: "eu", id: "1" } });
-  whileSealed();
-  await pause(1_000);
-  const [index, since] = [platform.tree("us").appliedIndex, platform.tree("eu").appliedIndex];
-  const moved = { from: "us", incarnation: 1, index, since, fence: index };
-  await platform.setZones({ ...zone, home: "eu", moved });
 }
 
 /** Reconnects until a door gives an answer. */

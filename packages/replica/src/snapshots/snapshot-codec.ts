@@ -65,7 +65,10 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
     }
     case "node": {
       const { change, nextSequence } = record;
-      return { node: { change: encodeChange(change), nextSequence } };
+      const { created: createdRevision, modified: modifiedRevision } = change.stat.revisions ?? {};
+      return {
+        node: { change: encodeChange(change), nextSequence, createdRevision, modifiedRevision },
+      };
     }
     case "quota":
       return { quota: encodeQuota(record.quota) };
@@ -104,9 +107,13 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
   };
 }
 
-function decodeNode({ change, nextSequence }: ISnapshotNode): SnapshotRecord {
+function decodeNode(node: ISnapshotNode): SnapshotRecord {
+  const { change, nextSequence, createdRevision: created, modifiedRevision: modified } = node;
   if (change === undefined) throw new Error("the snapshot holds a node without its state");
-  return { kind: "node", change: decodeChange(change), nextSequence };
+  const known = decodeChange(change);
+  if (modified === 0) return { kind: "node", change: known, nextSequence };
+  const stat = { ...known.stat, revisions: { created, modified } };
+  return { kind: "node", change: { ...known, stat }, nextSequence };
 }
 
 function encodeQuota(record: QuotaRecord): Encodable<ISnapshotQuota> {

@@ -4,10 +4,19 @@ import { decodeRecord, encodeRecord } from "../../src/snapshots/snapshot-codec.t
 
 const path = "/global/a";
 
+const zxids = { czxid: 900, mzxid: 901, pzxid: 900, ctimeMs: 1, mtimeMs: 2 };
+const counts = { version: 1, cversion: 0, aversion: 0, dataLength: 1, numChildren: 0 };
+const stat = { ...zxids, ...counts, ephemeralOwner: 0, revisions: { created: 7, modified: 8 } };
+
 const records: readonly SnapshotRecord[] = [
   { kind: "quota", quota: { path, nodesMax: 7, bytesMax: undefined, countedTo: undefined } },
   { kind: "quota", quota: { path, nodesMax: undefined, bytesMax: 2 ** 53 - 1, countedTo: "" } },
   { kind: "quota", quota: { path: "/", nodesMax: 1, bytesMax: 1, countedTo: "/global/a/ü" } },
+  {
+    kind: "node",
+    nextSequence: 0,
+    change: { kind: "created", path, data: Buffer.from("a"), mode: "persistent", ttlMs: 0, stat },
+  },
   { kind: "ending", session: 2 ** 52 },
   { kind: "cursor", position: { cluster: "global", incarnation: 2, index: 2 ** 33 } },
   {

@@ -68,6 +68,11 @@ export class WatchRegistry {
     let isOpen: boolean | undefined;
     const { changes } = transaction;
     for (const [group, places] of this.#concerned(changes)) {
+      if (!isOnce(group.kind) && places.some((at) => changes[at]?.skipsWrites)) {
+        const refusal = lost(group.path, "compacted");
+        for (const watch of group.watches.slice()) watch.sink.fail(watch, refusal);
+        continue;
+      }
       isOpen ??= isOpenToAll(tree, changes);
       const shared = reportOf(group, transaction, tree, { places });
       if (shared === undefined && isOpen) continue;

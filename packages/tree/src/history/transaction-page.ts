@@ -4,7 +4,7 @@ import type { Change, Position, Stamp, Transaction } from "../change.ts";
 import type { ArchivedPage, PageArchive } from "./page-archive.ts";
 import { PathFilter } from "../nodes/path-filter.ts";
 import type { AccessList } from "../nodes/access-list.ts";
-import type { CreateMode, Stat } from "../nodes/stat.ts";
+import type { CreateMode, Revisions, Stat } from "../nodes/stat.ts";
 
 /** Size of a page. A larger transaction gets a page of its own. */
 export const pageBytes: number = 256 * 1024;
@@ -29,7 +29,7 @@ const modes: readonly CreateMode[] = [
 
 /**
  * Traits that few changes have: those of eventual zones, of nodes with an access control list, and
- * of ephemeral nodes that have moved.
+ * of ephemeral nodes and keys that have moved.
  */
 interface MergeTraits {
   readonly stamp: Stamp | undefined;
@@ -38,6 +38,7 @@ interface MergeTraits {
   readonly merged: ReplicatedValue | undefined;
   readonly acl: AccessList | undefined;
   readonly fencingToken: number | undefined;
+  readonly revisions: Revisions | undefined;
 }
 
 /** Added to the first number of a change with null data. */
@@ -56,7 +57,8 @@ type TraitsText = readonly [
   (readonly [string, number])[] | null,
   (ArchivedValue | null)?,
   (AccessList | null)?,
-  number?,
+  (number | null)?,
+  Revisions?,
 ];
 
 /** A transaction with its index in the local history. */
@@ -119,14 +121,15 @@ export class TransactionPage {
     const page = new TransactionPage(bytes);
     const [texts, traits] = JSON.parse(text) as [string[], TraitsText[]];
     for (const one of texts) page.#texts.push(one);
-    for (const [stamp, origin, vector, merged, acl, fencingToken] of traits) {
+    for (const [stamp, origin, vector, merged, acl, fencingToken, revisions] of traits) {
       page.#traits.push({
         stamp: stamp ?? undefined,
         origin: origin ?? undefined,
         vector: vector === null ? undefined : new Map(vector),
         merged: merged === undefined || merged === null ? undefined : restoredValue(merged),
         acl: acl ?? undefined,
-        fencingToken,
+        fencingToken: fencingToken ?? undefined,
+        revisions,
       });
     }
     page.#findStarts();
@@ -150,10 +153,11 @@ export class TransactionPage {
   /** Stores the whole page in an archive and returns the number that the archive gave it. */
   archive(archive: PageArchive, isDear: boolean): number {
     const traits = this.#traits.map((trait): TraitsText => {
-      const { stamp, origin, vector, merged, acl, fencingToken } = trait;
+      const { stamp, origin, vector, merged, acl, fencingToken, revisions } = trait;
       const seen = vector === undefined ? null : [...vector];
       const known = [stamp ?? null, origin ?? null, seen] as const;
       const value = merged === undefined ? null : archivedValue(merged);
+      if (revisions) return [...known, value, acl ?? null, fencingToken ?? null, revisions];
       if (fencingToken !== undefined) return [...known, value, acl ?? null, fencingToken];
       if (acl !== undefined) return [...known, value, acl];
       return value === null ? known : [...known, value];
@@ -201,11 +205,12 @@ export class TransactionPage {
   #addChange(change: Change, at: number, kind: number): void {
     const { path, data, stat, mode, ttlMs, stamp, merged, acl } = change;
     const numbers = this.#numbers;
-    const { origin, vector, fencingToken } = stat;
+    const { origin, vector, fencingToken, revisions } = stat;
     const isMerged = stamp !== undefined || origin !== undefined || vector !== undefined;
-    const hasTraits = isMerged || acl !== undefined || fencingToken !== undefined;
+    const hasTraits = isMerged || (acl ?? fencingToken ?? revisions) !== undefined;
     this.#texts.push(path);
-    if (hasTraits) this.#traits.push({ stamp, origin, vector, merged, acl, fencingToken });
+    if (hasTraits)
+      this.#traits.push({ stamp, origin, vector, merged, acl, fencingToken, revisions });
     this.#bytesStart -= data.byteLength;
     if (data.byteLength > 0) this.#bytes.set(data, this.#bytesStart);
     numbers[at] = (modes.indexOf(mode) * 4 + kind) * 2 + (hasTraits ? 1 : 0);
@@ -369,7 +374,7 @@ export class TransactionPage {
   }
 
   #stat(at: number, traits: MergeTraits | undefined): Stat {
-    const { origin, vector, fencingToken } = traits ?? noTraits;
+    const { origin, vector, fencingToken, revisions } = traits ?? noTraits;
     if (origin !== undefined && vector !== undefined && fencingToken === undefined) {
       return {
         czxid: this.#number(at + 1),
@@ -404,6 +409,7 @@ export class TransactionPage {
     return {
       ...stat,
       ...(fencingToken === undefined ? {} : { fencingToken }),
+      ...(revisions === undefined ? {} : { revisions }),
       ...(origin === undefined ? {} : { origin }),
       ...(vector === undefined ? {} : { vector }),
     };

@@ -144,7 +144,8 @@ export class Draft {
     this.#remember(node);
     this.#touch(node);
     this.#nodes.take(node, change);
-    this.#record(node.change("changed"));
+    const taken = node.change("changed");
+    this.#record(change.skipsWrites === true ? { ...taken, skipsWrites: true } : taken);
   }
 
   /** Writes a value. With `isNew`, the node had no value and counts as created now. */
@@ -286,7 +287,7 @@ export class Draft {
   #wayBack(node: Znode): () => void {
     const { data, pzxid, mzxid, mtimeMs, version, cversion, nextSequence, stamp, vector } = node;
     const { czxid, ctimeMs, owner, mode, ttlMs } = node;
-    const { merged, acl, aversion, fencingToken } = node;
+    const { merged, acl, aversion, fencingToken, revisions } = node;
     return () => {
       this.#nodes.touch(node);
       if (node.data !== data) {
@@ -310,6 +311,7 @@ export class Draft {
       node.acl = acl;
       node.aversion = aversion;
       node.fencingToken = fencingToken;
+      node.revisions = revisions;
     };
   }
 }

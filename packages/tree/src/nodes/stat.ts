@@ -21,10 +21,21 @@ export interface Stat {
    * follows from `czxid`.
    */
   readonly fencingToken?: number;
+  /**
+   * For a key of a key-value store that another cluster has written. Its zxids are indexes of that
+   * one's log, and may repeat when its zone moves. Local to a cluster, and not sent to followers.
+   */
+  readonly revisions?: Revisions | undefined;
   /** Region that wrote the current value. Eventual zones only. */
   readonly origin?: string;
   /** Number of the last write of each region that the value includes. Eventual zones only. */
   readonly vector?: ReadonlyMap<string, number>;
+}
+
+/** Indexes of the local log at which a node was created and last written, or these changes came. */
+export interface Revisions {
+  readonly created: number;
+  readonly modified: number;
 }
 
 /**

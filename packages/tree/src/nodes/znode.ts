@@ -3,7 +3,7 @@ import type { Change, Stamp } from "../change.ts";
 import type { AccessList } from "./access-list.ts";
 import type { Slab } from "./data-slabs.ts";
 import type { Siblings } from "./siblings.ts";
-import type { CreateMode, Stat } from "./stat.ts";
+import type { CreateMode, Revisions, Stat } from "./stat.ts";
 
 /** Empty data, shared by all nodes without data. */
 export const nothing: Uint8Array = new Uint8Array(0);
@@ -23,6 +23,8 @@ export interface Traits {
   readonly owner: number | undefined;
   /** See `Stat`. */
   readonly fencingToken: number | undefined;
+  /** See `Stat`. */
+  readonly revisions: Revisions | undefined;
   readonly stamp: Stamp | undefined;
   readonly vector: ReadonlyMap<string, number> | undefined;
   readonly merged: ReplicatedValue | undefined;
@@ -35,6 +37,7 @@ const plain: Traits = {
   acl: undefined,
   owner: undefined,
   fencingToken: undefined,
+  revisions: undefined,
   stamp: undefined,
   vector: undefined,
   merged: undefined,
@@ -182,9 +185,9 @@ export class Znode {
 
   /** Whether the node meets the conditions of `PlainNode`, apart from those on the path. */
   get isPlain(): boolean {
-    const { mode, ttlMs, owner, stamp, vector, acl } = this.#traits;
+    const { mode, ttlMs, owner, stamp, vector, acl, revisions } = this.#traits;
     const isOwned = owner !== undefined || stamp !== undefined || vector !== undefined;
-    const isUsual = acl === undefined && this.#held !== nullData;
+    const isUsual = acl === undefined && revisions === undefined && this.#held !== nullData;
     return !isOwned && isUsual && mode === "persistent" && ttlMs === 0;
   }
 
@@ -249,6 +252,15 @@ export class Znode {
     }
   }
 
+  /** See `Stat`. */
+  get revisions(): Revisions | undefined {
+    return this.#traits.revisions;
+  }
+
+  set revisions(revisions: Revisions | undefined) {
+    if (revisions !== this.#traits.revisions) this.#traits = { ...this.#traits, revisions };
+  }
+
   /** Stamp of the value in an eventual zone. Undefined if the node exists only for its children. */
   get stamp(): Stamp | undefined {
     return this.#traits.stamp;
@@ -281,7 +293,7 @@ export class Znode {
   mark(stamp: Stamp, vector: ReadonlyMap<string, number>): void {
     // One step, because every write of such a zone calls this.
     const { mode, ttlMs, aversion, acl, owner, fencingToken } = this.#traits;
-    const kept = { mode, ttlMs, aversion, acl, owner, fencingToken };
+    const kept = { mode, ttlMs, aversion, acl, owner, fencingToken, revisions: undefined };
     this.#traits = { ...kept, stamp, vector, merged: undefined };
   }
 
@@ -324,11 +336,14 @@ export class Znode {
     this.version = this.version === versionMax ? 0 : this.version + 1;
     this.mzxid = zxid;
     this.mtimeMs = timeMs;
+    const { revisions } = this.#traits;
+    if (revisions !== undefined) this.revisions = { created: revisions.created, modified: zxid };
   }
 
   /** Makes the node count as created at an index, whatever is below it. */
   begin(zxid: number, timeMs: number): void {
     this.fencingToken = undefined;
+    this.revisions = undefined;
     this.czxid = zxid;
     this.mzxid = zxid;
     this.ctimeMs = timeMs;
@@ -344,7 +359,7 @@ export class Znode {
 
   // This reads the fields directly, because every write and every read calls it.
   stat(mzxid: number = this.mzxid): Stat {
-    const { stamp, aversion, owner, fencingToken } = this.#traits;
+    const { stamp, aversion, owner, fencingToken, revisions } = this.#traits;
     if (stamp !== undefined) return eventualStatOf(this, mzxid, stamp);
     const held = this.#held;
     const stat = {
@@ -360,7 +375,8 @@ export class Znode {
       dataLength: held instanceof Uint8Array ? held.byteLength : this.#place & lengthMask,
       numChildren: this.#offspring?.children?.size ?? 0,
     };
-    return fencingToken === undefined ? stat : { ...stat, fencingToken };
+    const fenced = fencingToken === undefined ? stat : { ...stat, fencingToken };
+    return revisions === undefined ? fenced : { ...fenced, revisions };
   }
 
   /**
@@ -370,13 +386,13 @@ export class Znode {
   take(change: Change): void {
     const { stat, mode, ttlMs, stamp, merged, acl } = change;
     const { cversion, numChildren } = stat;
-    const { aversion, vector, fencingToken } = stat;
+    const { aversion, vector, fencingToken, revisions } = stat;
     const { owner } = this.#traits;
     const isPlain = mode === "persistent" && ttlMs === 0 && aversion === 0 && owner === undefined;
     this.#traits =
-      isPlain && stamp === undefined && vector === undefined && acl === undefined
+      isPlain && (stamp ?? vector ?? acl ?? revisions) === undefined
         ? plain
-        : { mode, ttlMs, aversion, acl, owner, fencingToken, stamp, vector, merged };
+        : { mode, ttlMs, aversion, acl, owner, fencingToken, revisions, stamp, vector, merged };
     this.czxid = stat.czxid;
     this.mzxid = stat.mzxid;
     this.pzxid = stat.pzxid;

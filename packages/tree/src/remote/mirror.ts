@@ -1,9 +1,10 @@
-import type { Change, Transaction } from "../change.ts";
+import { type Change, skipsWrites, type Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { comparePaths } from "../nodes/path.ts";
 import type { State } from "../state.ts";
+import { arrivedAt } from "../values/revisions.ts";
 import { mayHold } from "../zones/residency.ts";
 import type { Ownership } from "../zones/zone.ts";
 import { globalCluster, isUncovered } from "../zones/zone-table.ts";
@@ -66,11 +67,11 @@ export function mirrorChange(state: State, draft: Draft, change: Change): void {
   if (node !== undefined) {
     // A blank root, new at the origin, must not overwrite a node that is already in use here.
     const isBlank = change.kind === "created" && change.stat.czxid === 0;
-    if (!isBlank) draft.take(node, lasting(state, change));
+    if (!isBlank) draft.take(node, arrived(state, draft, lasting(state, change), node));
     return;
   }
   implyParents(state, draft, change.path);
-  draft.create(nodeOf(change));
+  draft.create(nodeOf(arrived(state, draft, change)));
 }
 
 /**
@@ -81,11 +82,14 @@ export function placeChange(state: State, draft: Draft, change: Change): Znode |
   const node = state.nodes.get(change.path);
   if (node !== undefined) {
     const wanted = lasting(state, change);
-    if (!isAlready(node, wanted)) draft.take(node, wanted);
+    if (isAlready(node, wanted)) return undefined;
+    const taken = arrived(state, draft, wanted, node);
+    const isGap = continues(state, node, change) && skipsWrites(node.stat(), change.stat);
+    draft.take(node, isGap ? { ...taken, skipsWrites: true } : taken);
     return undefined;
   }
   implyParents(state, draft, change.path);
-  const made = nodeOf(change);
+  const made = nodeOf(arrived(state, draft, change));
   draft.place(made);
   return made.parent;
 }
@@ -168,6 +172,18 @@ function absentFrom(
 function lasting(state: State, change: Change): Change {
   if (change.mode === "persistent" || !state.fixed.has(change.path)) return change;
   return { ...change, mode: "persistent", ttlMs: 0, stat: { ...change.stat, ephemeralOwner: 0 } };
+}
+
+/** Whether a change has the history of a node, not that of a namesake at a zone's new owner. */
+function continues(state: State, node: Znode, { stat }: Change): boolean {
+  if (node.mzxid === 0) return false;
+  return node.czxid === stat.czxid || state.zones.ownership(node.path).zone.moved !== undefined;
+}
+
+/** Gives a key its local revisions. An edge has no log of its own, and serves no keys. */
+function arrived(state: State, draft: Draft, change: Change, node?: Znode): Change {
+  const isKey = state.edgeRegion === undefined && state.nodes.versioned.isInStore(change.path);
+  return isKey ? arrivedAt(draft.index, change, node?.stat()) : change;
 }
 
 function nodeOf(change: Change): Znode {

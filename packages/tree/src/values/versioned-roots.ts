@@ -38,6 +38,13 @@ export class VersionedRoots {
     if (!this.#roots.has(root)) this.#roots.set(root, false);
   }
 
+  /** Whether a path lies in a key-value store, whichever cluster owns that. */
+  isInStore(path: string): boolean {
+    if (this.#roots.size === 0) return false;
+    for (const root of this.#roots.keys()) if (isWithin(path, root)) return true;
+    return false;
+  }
+
   covers(path: string): boolean {
     if (this.#roots.size === 0) return false;
     for (const [root, isAsked] of this.#roots) {

@@ -2742,6 +2742,10 @@ export interface ISnapshotNode {
   readonly nextSequence: number;
   /** Cluster that owns it. */
   readonly origin: string;
+  /** For a key that another cluster has written, the local index at which its creation came. */
+  readonly createdRevision: number;
+  /** The same for its last write. 0: the zxids of its Stat are local indexes. */
+  readonly modifiedRevision: number;
 }
 /** Codec of SnapshotNode. */
 export const SnapshotNode: Codec<ISnapshotNode> = codec(
@@ -2762,12 +2766,20 @@ export function writeSnapshotNode(m: Encodable<ISnapshotNode>, w: Writer): void 
   if (m.origin !== undefined && m.origin !== "") {
     w.uint32(26).string(m.origin);
   }
+  if (m.createdRevision !== undefined && m.createdRevision !== 0) {
+    writeUint64(w.uint32(32), m.createdRevision);
+  }
+  if (m.modifiedRevision !== undefined && m.modifiedRevision !== 0) {
+    writeUint64(w.uint32(40), m.modifiedRevision);
+  }
 }
 
 export function readSnapshotNode(r: Reader): ISnapshotNode {
   let changeValue: IChange | undefined;
   let nextSequenceValue = 0;
   let originValue = "";
+  let createdRevisionValue = 0;
+  let modifiedRevisionValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2780,11 +2792,23 @@ export function readSnapshotNode(r: Reader): ISnapshotNode {
       case 26:
         originValue = readString(r);
         break;
+      case 32:
+        createdRevisionValue = readUint64(r);
+        break;
+      case 40:
+        modifiedRevisionValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { change: changeValue, nextSequence: nextSequenceValue, origin: originValue };
+  return {
+    change: changeValue,
+    nextSequence: nextSequenceValue,
+    origin: originValue,
+    createdRevision: createdRevisionValue,
+    modifiedRevision: modifiedRevisionValue,
+  };
 }
 
 /** A quota, and how far the nodes that were there before it are counted. */

@@ -1017,6 +1017,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 change: { type: "Change", id: 1 },
                 nextSequence: { type: "uint64", id: 2, protoName: "next_sequence" },
                 origin: { type: "string", id: 3 },
+                createdRevision: { type: "uint64", id: 4, protoName: "created_revision" },
+                modifiedRevision: { type: "uint64", id: 5, protoName: "modified_revision" },
               },
             },
             SnapshotQuota: {

@@ -1,4 +1,4 @@
-import type { Value } from "@meridian/tree";
+import { revisionsOf, type Value } from "@meridian/tree";
 import { bigintOf, numberOf } from "../protocol/integers.ts";
 import type { Compare } from "../protocol/messages.ts";
 import { leaseIdOf } from "../store/lease-id.ts";
@@ -37,13 +37,14 @@ export function isOrdered({ result, target, ...compare }: Compare): boolean {
 
 function orderOf(compare: Compare, value: Value | undefined): number {
   const stat = value?.stat;
+  const revisions = stat && revisionsOf(stat);
   switch (compare.target) {
     case version:
       return (stat === undefined ? 0 : stat.version + 1) - numberOf(compare.version);
     case created:
-      return (stat?.czxid ?? 0) - numberOf(compare.create_revision);
+      return (revisions?.created ?? 0) - numberOf(compare.create_revision);
     case modified:
-      return (stat?.mzxid ?? 0) - numberOf(compare.mod_revision);
+      return (revisions?.modified ?? 0) - numberOf(compare.mod_revision);
     case data:
       return Buffer.compare(value?.data ?? new Uint8Array(0), compare.value ?? new Uint8Array(0));
     case lease: {

@@ -2,6 +2,7 @@ import {
   type Applied,
   coverOf,
   isOneKey,
+  type Key,
   type KeyRange,
   type ValueOperation,
 } from "@meridian/tree";
@@ -16,15 +17,19 @@ export interface WriteSteps {
   readonly writes: readonly ValueOperation[];
 }
 
-/** The step that fails if a key of the range has changed since now. */
-export function expectationOf(store: Store, range: KeyRange): ValueOperation {
+/** The steps that fail if a key of the range has changed since now. */
+export function expectationsOf(store: Store, range: KeyRange): readonly ValueOperation[] {
   const { values } = store.tree;
-  if (isOneKey(range)) {
-    const path = store.pathOf(range.from);
+  const ofKey = (key: Key): ValueOperation => {
+    const path = store.pathOf(key);
     return { kind: "expect", path, mzxid: values.get(path)?.stat.mzxid ?? 0 };
-  }
+  };
+  if (isOneKey(range)) return [ofKey(range.from)];
   const spans = coverOf(store.root, range);
-  return { kind: "expect-spans", spans, census: values.census(spans) };
+  const census = values.census(spans);
+  // A high index of a former home hides later writes from the census.
+  const hidden = census.newest > store.tree.appliedIndex ? readNow(store, range) : [];
+  return [{ kind: "expect-spans", spans, census }, ...hidden.map(({ key }) => ofKey(key))];
 }
 
 /** The steps that delete all keys of a range that this cluster owns, at one revision. */
@@ -39,7 +44,7 @@ export function deletionOf(store: Store, range: KeyRange): WriteSteps {
   const paths = readNow(store, range).map(({ key }) => store.pathOf(key));
   const own = paths.filter((path) => store.moved.zones.clusterOf(path) === undefined);
   return {
-    expected: [expectationOf(store, range)],
+    expected: expectationsOf(store, range),
     writes: own.map((path) => ({ kind: "clear", path })),
   };
 }

@@ -1,4 +1,4 @@
-import type { Key, KeyRange, Value } from "@meridian/tree";
+import { type Key, type KeyRange, revisionsOf, type Value } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { KeyValue, RangeRequest } from "../protocol/messages.ts";
@@ -126,10 +126,10 @@ function testsOf(request: RangeRequest): ((value: Value) => boolean)[] {
     numberOf,
   );
   const tests: ((value: Value) => boolean)[] = [];
-  if (maxMod) tests.push(({ stat }) => stat.mzxid <= maxMod);
-  if (minMod) tests.push(({ stat }) => stat.mzxid >= minMod);
-  if (maxMade) tests.push(({ stat }) => stat.czxid <= maxMade);
-  if (minMade) tests.push(({ stat }) => stat.czxid >= minMade);
+  if (maxMod) tests.push((value) => modified(value) <= maxMod);
+  if (minMod) tests.push((value) => modified(value) >= minMod);
+  if (maxMade) tests.push((value) => created(value) <= maxMade);
+  if (minMade) tests.push((value) => created(value) >= minMade);
   return tests;
 }
 
@@ -139,13 +139,15 @@ function comparison(target: number, isDescending: boolean): (a: Entry, b: Entry)
   return (a, b) => sign * compare(a, b);
 }
 
+const created = ({ stat }: Value): number => revisionsOf(stat).created;
+const modified = ({ stat }: Value): number => revisionsOf(stat).modified;
 const byKey = (a: Entry, b: Entry): number => (a.key < b.key ? -1 : Number(a.key > b.key));
 
 /** Comparators, indexed by etcd's sort target. */
 const comparisons = [
   byKey,
   (a: Entry, b: Entry): number => a.value.stat.version - b.value.stat.version,
-  (a: Entry, b: Entry): number => a.value.stat.czxid - b.value.stat.czxid,
-  (a: Entry, b: Entry): number => a.value.stat.mzxid - b.value.stat.mzxid,
+  (a: Entry, b: Entry): number => created(a.value) - created(b.value),
+  (a: Entry, b: Entry): number => modified(a.value) - modified(b.value),
   (a: Entry, b: Entry): number => Buffer.compare(a.value.data, b.value.data),
 ];

@@ -7,7 +7,7 @@ import type { KeyVersions } from "../store/key-changes.ts";
 import { readNow } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
 import { holds, isOrdered } from "./compare.ts";
-import { deletionOf, expectationOf } from "./deletion.ts";
+import { deletionOf, expectationsOf } from "./deletion.ts";
 import { checkOrder, onlyKey, rangeOfRequest } from "./range.ts";
 import { putOf } from "./request.ts";
 
@@ -64,7 +64,7 @@ export class TxnDraft {
 
   /** The command. Ask for it in the turn in which the draft was made. */
   get operations(): readonly ValueOperation[] {
-    const read = [...this.#read.values()].map((range) => expectationOf(this.#store, range));
+    const read = [...this.#read.values()].flatMap((range) => expectationsOf(this.#store, range));
     return [read, ...this.#expected, ...this.#writes].flat();
   }
 

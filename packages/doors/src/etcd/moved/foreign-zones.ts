@@ -28,6 +28,14 @@ export class ForeignZones {
     return this.#all().length === 0;
   }
 
+  /** Whether nodes below the root may have zxids of another cluster, also of an earlier home. */
+  get hasForeignIndexes(): boolean {
+    const { tree, root } = this.#place;
+    const hasMoved = ({ moved, fence }: Zone): boolean => (moved ?? fence) !== undefined;
+    if (!this.isEmpty || hasMoved(tree.ownership(root).zone)) return true;
+    return tree.zonesInForce.some((zone) => hasMoved(zone) && isWithin(zone.prefix, root));
+  }
+
   /** The cluster that owns a path, or undefined if it is this one or there is no single owner. */
   clusterOf(path: string): string | undefined {
     if (this.isEmpty) return undefined;
@@ -44,8 +52,8 @@ export class ForeignZones {
   }
 
   /**
-   * Rejects ordering by revision if keys in the range have moved. Their revisions may come from
-   * either home's log, so a lock that relies on the order could have two holders.
+   * Rejects ordering by revision if keys in the range have moved. Keys that are copied anew from
+   * their home share a revision, so a lock that relies on the order could have two holders.
    * @throws {EtcdError} if any key of the range has moved.
    */
   refuseOrder(range: KeyRange): void {

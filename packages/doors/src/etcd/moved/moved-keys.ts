@@ -7,7 +7,7 @@ import {
   type Session,
   type ValueOperation,
 } from "@meridian/tree";
-import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { CreateMode, MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Conditions } from "../store/conditions.ts";
 import type { KeyPlace } from "../store/present-keys.ts";
@@ -117,7 +117,8 @@ export class MovedKeys {
         : this.#calls.executeAs(session, cluster, request));
       const index = writtenAt(answer, plan.operations);
       await this.#copied(cluster, answer, index);
-      return this.#done(this.#entryOf(cluster, index, since));
+      const entry = this.#entryOf(cluster, index, since);
+      return this.#done(entry && shows(entry, plan.operations) ? entry : undefined);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       if (unclear.has(error.code)) throw refusal("timeout");
@@ -183,6 +184,17 @@ function writtenAt({ response }: HomeAnswer, operations: NodePlan["operations"])
   // A part that only checks or deletes may show an index of the key's former home.
   const written = operations.findIndex(({ create, set }) => (create ?? set) !== undefined);
   return response.multi?.parts[written]?.node?.stat?.mzxid ?? response.index;
+}
+
+/** The end of a snapshot of the home may have the index of a write, and lack its changes. */
+function shows({ transaction }: HistoryEntry, operations: NodePlan["operations"]): boolean {
+  const changed = new Set(transaction.changes.map(({ path }) => path));
+  return operations.every(({ create, set, delete: remove }) => {
+    // The name of a sequential node is that of the deletion which follows.
+    const put = (create?.mode === CreateMode.PERSISTENT_SEQUENTIAL ? undefined : create) ?? set;
+    const written = (put ?? remove)?.path;
+    return written === undefined || changed.has(written);
+  });
 }
 
 function awayFrom(cluster: string, cause: unknown): EtcdError {

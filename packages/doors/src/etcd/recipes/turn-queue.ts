@@ -1,4 +1,4 @@
-import type { KeyRange } from "@meridian/tree";
+import { type KeyRange, revisionsOf } from "@meridian/tree";
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { type Entry, readNow } from "../store/present-keys.ts";
@@ -88,7 +88,7 @@ export class TurnQueue {
   /** The entry at the head of the queue. */
   first(): Entry | undefined {
     const entries = readNow(this.#store, this.#range);
-    return entries.toSorted((a, b) => a.value.stat.czxid - b.value.stat.czxid)[0];
+    return entries.toSorted((a, b) => createdOf(a) - createdOf(b))[0];
   }
 
   /**
@@ -99,7 +99,7 @@ export class TurnQueue {
     const { signal } = this.#call.request.caller;
     const key = this.keyFor(lease);
     const session = sessionOf(bigintOf(lease));
-    const isFirst = (): boolean => (this.first()?.value.stat.czxid ?? Infinity) >= created;
+    const isFirst = (): boolean => createdOf(this.first()) >= created;
     const isOver = (): boolean => this.#store.tree.session(session) === undefined;
     try {
       await this.#store.conditions.until(() => isFirst() || isOver(), signal);
@@ -108,4 +108,8 @@ export class TurnQueue {
       throw error;
     }
   }
+}
+
+function createdOf(entry: Entry | undefined): number {
+  return entry === undefined ? Infinity : revisionsOf(entry.value.stat).created;
 }

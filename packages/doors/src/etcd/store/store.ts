@@ -8,6 +8,7 @@ import {
   type Operation,
   pathOf,
   type Refused,
+  revisionsOf,
   type Session,
   type Tree,
   type Value,
@@ -120,10 +121,11 @@ export class Store {
   keyValue(key: Key, value: Value, isKeyOnly = false): KeyValue {
     const { data, stat, acl } = value;
     if (isHidden(acl)) throw refusal("permissionDenied");
+    const { created, modified } = revisionsOf(stat);
     return {
       key: bytesOf(key),
-      create_revision: stat.czxid,
-      mod_revision: stat.mzxid,
+      create_revision: created,
+      mod_revision: modified,
       version: stat.version + 1,
       value: isKeyOnly ? nothing : data,
       lease: stat.ephemeralOwner === 0 ? 0 : bitsOf(leaseIdOf(value)),

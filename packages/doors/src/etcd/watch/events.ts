@@ -1,5 +1,12 @@
 import { aclPermits } from "@meridian/serving";
-import { type HistoryEntry, type Key, permission, type Value } from "@meridian/tree";
+import {
+  type HistoryEntry,
+  type Key,
+  permission,
+  revisionsOf,
+  skipsWrites,
+  type Value,
+} from "@meridian/tree";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
 import { type KeyChange, keyChangesOf } from "../store/key-changes.ts";
@@ -16,8 +23,8 @@ export interface KeyEvent {
 }
 
 /**
- * What a transaction did to the keys at or below a path, in its order; undefined if that or the values
- * before it are not known. Keys that an ACL hides go to `hidden` instead.
+ * What a transaction did to the keys at or below a path, in its order; undefined if that is not
+ * known, or what they were before. Keys that an ACL hides go to `hidden` instead.
  */
 export function eventsOf(
   store: Store,
@@ -27,8 +34,7 @@ export function eventsOf(
 ): readonly KeyEvent[] | undefined {
   const changes = keyChangesOf(store.root, transaction, within);
   if (changes === undefined) return undefined;
-  if (transaction.origin !== store.node.place.cluster && changes.some(skipsWrites))
-    return undefined;
+  if (transaction.origin !== store.node.place.cluster && changes.some(isGap)) return undefined;
   const events: KeyEvent[] = [];
   // As in etcd, `prev_kv` is of the revision before, also if a transaction changes its key twice.
   const formers = new Map(changes.toReversed().map(({ key, before }) => [key, before]));
@@ -43,11 +49,10 @@ export function eventsOf(
 }
 
 /** A mirror that is copied anew gets only the last of the writes that it has missed. */
-function skipsWrites({ before, after, change }: KeyChange): boolean {
+function isGap({ before, after, change }: KeyChange): boolean {
   // In an eventual zone versions are not counted in one place.
   if (after === undefined || change.stamp !== undefined) return false;
-  if (before === undefined) return after.stat.version > 0;
-  return after.stat.czxid !== before.stat.czxid || after.stat.version > before.stat.version + 1;
+  return before === undefined ? after.stat.version > 0 : skipsWrites(before.stat, after.stat);
 }
 
 /** A node also changes when it gets another ACL, or is copied again from its home. */
@@ -81,11 +86,12 @@ function eventOf(
 }
 
 /**
- * A value of another cluster gets the revision at which it came here, because a client resumes
- * after that of its last event.
+ * A client resumes after the revision of its last event, so a value of an eventual zone gets that
+ * at which it came here.
  */
 function writtenAt(value: Value, revision: number, isNew: boolean): Value {
-  const { stat } = value;
-  if (stat.mzxid === revision) return value;
-  return { ...value, stat: { ...stat, mzxid: revision, ...(isNew && { czxid: revision }) } };
+  const { created, modified } = revisionsOf(value.stat);
+  if (modified === revision) return value;
+  const revisions = { created: isNew ? revision : created, modified: revision };
+  return { ...value, stat: { ...value.stat, revisions } };
 }

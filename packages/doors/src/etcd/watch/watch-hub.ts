@@ -1,4 +1,4 @@
-import { coverOf, directoryOf, isOneKey, type Key } from "@meridian/tree";
+import { coverOf, directoryOf, isOneKey, type Key, revisionsOf } from "@meridian/tree";
 import type { EtcdCalls } from "../calls/calls.ts";
 import type { WatchRequest, WatchResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
@@ -142,12 +142,14 @@ export class WatchHub implements WatchFeed {
    */
   #isQuiet(watch: OpenWatch): boolean {
     const { tree, root, moved } = this.#store;
-    // The client may have seen changes of a lost history, which have left no trace in the tree.
+    // A restore has left out changes that the watcher may have seen.
     if (tree.incarnation > 1) return false;
-    // What another cluster wrote has its own numbers.
-    if (moved.zones.meeting(watch).length > 0) return false;
     const only = isOneKey(watch) ? tree.values.get(this.#store.pathOf(watch.from)) : undefined;
-    if (only !== undefined) return only.stat.mzxid < watch.next;
+    if (only !== undefined && only.stat.origin === undefined) {
+      return revisionsOf(only.stat).modified < watch.next;
+    }
+    // A deletion in another cluster leaves only an index of that one's log.
+    if (moved.zones.hasForeignIndexes) return false;
     return tree.values.lastChange(coverOf(root, watch)) < watch.next;
   }
 

@@ -1,0 +1,105 @@
+import { expect, onTestFinished, test } from "vitest";
+import { OwnNode } from "../../src/node/own-node.ts";
+import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
+import { addWatchRequest } from "../../src/zookeeper/protocol/record.ts";
+import { eventually, type LivePlatform, livePlatform, move } from "../support/live-platform.ts";
+import { PlainClient } from "../support/plain-client.ts";
+import { RawClient } from "./support/client.ts";
+
+const root = "/regions/us/etcd";
+const zone = { prefix: `${root}/z`, consistency: "regional", home: "us" };
+const base64 = (text: string): string => Buffer.from(text).toString("base64");
+const key = base64("/z/k");
+
+/** Writes in a cluster until its log is `ahead` of the other's. */
+async function outrun(platform: LivePlatform, cluster: string, ahead: number): Promise<void> {
+  const own = new OwnNode(platform.group(cluster).leader!.sessions.handlers());
+  // No region may copy these, or its log would grow along.
+  const remove = { delete: { path: `/regions/${cluster}/none`, version: -1 } };
+  const last = platform.tree(cluster === "us" ? "eu" : "us").appliedIndex + ahead;
+  const count = Math.max(0, last - platform.tree(cluster).appliedIndex);
+  await Promise.allSettled(Array.from({ length: count }, () => own.execute(remove)));
+}
+
+async function started() {
+  const platform = await livePlatform();
+  await platform.setZones(zone);
+  const client = new RawClient(await platform.etcdDoor("us", root));
+  onTestFinished(() => client.close());
+  const call = async (name: string, request: object): Promise<any> => {
+    const answer = await client.call(`KV/${name}`, request);
+    if (!answer.ok) throw new Error(answer.text);
+    return answer.message;
+  };
+  const put = async (value: string): Promise<string> => {
+    return (await call("Put", { key, value: base64(value) })).header.revision;
+  };
+  const get = async (revision = "0") => (await call("Range", { key, revision })).kvs[0];
+  const swap = async (mod_revision: string): Promise<boolean> => {
+    const compare = [{ key, target: "MOD", result: "EQUAL", mod_revision }];
+    const success = [{ request_put: { key, value: base64("swapped") } }];
+    return (await call("Txn", { compare, success })).succeeded === true;
+  };
+  return { platform, client, call, put, get, swap };
+}
+
+test.each(["us", "eu"])(
+  "revisions grow through moves when %s has the longer log",
+  async (ahead) => {
+    const { platform, client, call, put, get, swap } = await started();
+    await outrun(platform, ahead, 300);
+    const created = await put("first");
+    await call("Put", { key: base64("/z/untouched") });
+    await move(platform, zone);
+    expect((await call("DeleteRange", { key: base64("/z/untouched") })).deleted).toBe("1");
+    const away = await put("away");
+    expect(await get()).toMatchObject({ create_revision: created, mod_revision: away });
+    const later = await put("later");
+    expect(await get(away)).toMatchObject({ mod_revision: away, value: base64("away") });
+    expect([await swap(created), await swap(away), await swap(later)]).toEqual([
+      false,
+      false,
+      true,
+    ]);
+    const { mod_revision: swapped } = await get();
+
+    await move(platform, { ...zone, home: "eu" });
+    expect(await get()).toMatchObject({ create_revision: created, mod_revision: swapped });
+    expect([await swap(later), await swap(swapped)]).toEqual([false, true]);
+    const { mod_revision: back, create_revision: stillCreated } = await get();
+    const watch = client.exchange("Watch/Watch");
+    watch.send({ create_request: { key, start_revision: created } });
+    const told = () => watch.messages.flatMap(({ events = [] }) => events as any[]);
+    await eventually(() => told().length === 5);
+    const revisions = told().map(({ kv }) => kv.mod_revision);
+    expect([stillCreated, ...revisions]).toEqual([created, created, away, later, swapped, back]);
+  },
+);
+
+test("watches of both doors end where a copy of the home skips writes", async () => {
+  const { platform, client, put } = await started();
+  await put("0");
+  await move(platform, zone);
+  await put("1");
+  const watch = client.exchange("Watch/Watch");
+  watch.send({ create_request: { key } });
+  const watcher = await PlainClient.at(await platform.door("us", root));
+  await watcher.code(opcode.addWatch, addWatchRequest, { path: "/z/k", mode: 0 });
+  await eventually(() => watch.messages.length > 0);
+
+  const [near, home] = [platform.group("us").names, platform.group("eu").names];
+  platform.scene.link(near, home, { cut: true });
+  const own = new OwnNode(platform.group("eu").leader!.sessions.handlers());
+  const set = { set: { path: `${zone.prefix}/k`, data: Buffer.from("x"), version: -1 } };
+  await Promise.all([own.execute(set), own.execute(set)]);
+  // Its changes are too large for one entry of the mirror's log.
+  const operations = Array.from({ length: 12_000 }, (_, at) => {
+    return { create: { path: `/regions/eu/${String(at).padStart(130, "0")}` } };
+  });
+  await own.execute({ multi: { operations } });
+  await Promise.all([own.execute(set), own.execute(set)]);
+  platform.scene.link(near, home, { cut: false });
+
+  await eventually(() => watch.messages.at(-1)?.compact_revision !== undefined);
+  await eventually(() => !watcher.isConnected);
+});
