@@ -49,7 +49,10 @@ test("a path that only a shell could fill in makes no directory of that name", (
   expect(problem("./data", "./~/data")).toBe("");
   expect(problem("/var/lib/meridian/{node}", "~/{node}", fleet)).toMatch("3:7: data: ~ stands");
   expect(problem("{node}\nregions", "{name}\nregions", fleet)).toMatch("only {node}, {set} and");
-  expect(problem("regions:", "certificates: no\nregions:", fleet)).toMatch("expected off, or");
+  for (const word of ["no", "on", "Yes"]) {
+    const text = `certificates: ${word}\nregions:`;
+    expect(problem("regions:", text, fleet)).toMatch("expected off, or");
+  }
 });
 
 test("a whole number with a point between its thousands is not read as one of a thousandth", () => {

@@ -2,6 +2,7 @@ import type { Document, Node, Pair } from "yaml";
 import type { $ZodIssue, $ZodIssueInvalidType, $ZodType } from "zod/v4/core";
 import { safeParse } from "zod/v4/core";
 
+import { ambiguousNumber } from "./text/integer.ts";
 import { nearest } from "./text/nearest.ts";
 import { numberAdvice } from "./documents/number-advice.ts";
 import { plainValue } from "./documents/plain.ts";
@@ -9,15 +10,12 @@ import { ConfigError, type Problem } from "./documents/problem.ts";
 import { parseYaml } from "./documents/yaml-source.ts";
 import { yaml } from "./documents/yaml.ts";
 
-/** A number such as `1.000`: one in YAML, a thousand for many people. */
-const shrunk = /(?<![\w.])\d{1,3}\.000(?![\w.])/;
-
 /**
  * Reads YAML against a schema. `file` names it in messages.
  * @throws {ConfigError} with every problem found, each with its line and column.
  */
 export function readDocument<T>(file: string, text: string, schema: $ZodType<T>): T {
-  const plain = shrunk.test(text) ? undefined : plainValue(text);
+  const plain = ambiguousNumber.test(text) ? undefined : plainValue(text);
   const known = plain === undefined ? undefined : safeParse(schema, plain);
   if (known?.success === true) return known.data;
   const { document, value, place } = parseYaml(file, text);
@@ -131,7 +129,7 @@ function shrunkNumbers(document: Document, schema: $ZodType): readonly Finding[]
   const found: Finding[] = [];
   yaml().visit(document, {
     Scalar: (key, { source = "", value }, ancestors) => {
-      if (key === "key" || typeof value !== "number" || !shrunk.test(source)) return;
+      if (key === "key" || typeof value !== "number" || !ambiguousNumber.test(source)) return;
       const path = pathTo(key, ancestors);
       const { type, format } = definitionAt(schema, path) ?? {};
       if (type === "number" && format === undefined) return;

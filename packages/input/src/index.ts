@@ -25,6 +25,7 @@ export { decodeBase64 } from "./text/base64.ts";
 export { counted } from "./text/counted.ts";
 export { durationForm, durationText, limitText, millisecondsOf } from "./text/duration.ts";
 export { decodedLines, decodeText, EncodingError } from "./text/encoding.ts";
+export { integerOf } from "./text/integer.ts";
 export { parseJson } from "./text/json.ts";
 export { listOf } from "./text/list.ts";
 export { nearest } from "./text/nearest.ts";

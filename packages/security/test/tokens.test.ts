@@ -66,6 +66,8 @@ test("a file of tokens whose dates or groups cannot be read is refused", async (
   };
   await expect(open({ expires: "31.12.2030" })).rejects.toThrow("ci: expires is a time such as");
   await expect(open({ expires: undefined })).rejects.toThrow("token 1: ci: expires");
+  await expect(open({ expires: "2030-02-30" })).rejects.toThrow("ci: expires is a time such as");
+  await expect(open({ revoked: true })).rejects.toThrow('ci: unknown key "revoked"');
   await expect(open({ groups: "ops" })).rejects.toThrow("ci: groups is a list of names");
   await expect(open({ expires: "2030-12-31" })).resolves.toBeDefined();
 });

@@ -1,11 +1,11 @@
-import { limitText, millisecondsOf } from "@meridian/input";
+import { integerOf, limitText, millisecondsOf } from "@meridian/input";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
 /** Returns a parser for an integer option from `min` to `max` inclusive. */
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
-    const value = Number(text);
-    if (text.trim() === "" || !Number.isSafeInteger(value) || value < min || value > max) {
+    const value = integerOf(text);
+    if (value === undefined || value < min || value > max) {
       throw new InvalidArgumentError(`It is a whole number from ${min} to ${max}.`);
     }
     return value;

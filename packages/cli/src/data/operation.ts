@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 
 import type { CreateTraits, MultiOperation } from "@meridian/client";
-import { durationForm, millisecondsOf, nearest } from "@meridian/input";
+import { durationForm, integerOf, millisecondsOf, nearest } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
 
@@ -145,7 +145,7 @@ function timeToLiveOf(line: string, text: string): number {
 }
 
 function wholeOf(line: string, what: string, text: string, min: number): number {
-  const value = Number(text);
-  if (text !== "" && Number.isInteger(value) && value >= min && value < 2 ** 31) return value;
+  const value = integerOf(text);
+  if (value !== undefined && value >= min && value < 2 ** 31) return value;
   throw usageError(`${what} is a whole number from ${min}; found "${text}" in: ${line}`);
 }

@@ -7,6 +7,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { knownNodes } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import { noteWildcard } from "../output/wildcard.ts";
 import type { DataOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";
 
@@ -42,6 +43,7 @@ export async function put(
   if (nodesMax === undefined && bytesMax === undefined) {
     throw usageError("a quota bounds something: --nodes N, --bytes N, or both");
   }
+  noteWildcard(path);
   const { putQuota } = await import("@meridian/admin");
   await withMeridian(options, async (meridian) => {
     const quotas = await putQuota(meridian, { path, nodesMax, bytesMax });

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 
 import { momentOf } from "../../src/backup/source.ts";
 import { checkOptionPaths } from "../../src/command/option-paths.ts";
+import { wholeNumber } from "../../src/command/options.ts";
 import { checkPath } from "../../src/command/path-check.ts";
 import { endpointsOf } from "../../src/connection/whereabouts.ts";
 
@@ -29,7 +30,7 @@ test("a backup is restored to a time that can mean only one", () => {
 test("times have the units that people and other programs write", () => {
   const times = { "2h30m": 9_000_000, "5 s": 5_000, "10 minutes": 600_000, "1.001s": 1_001 };
   for (const [text, ms] of Object.entries(times)) expect(millisecondsOf(text)).toBe(ms);
-  for (const wrong of ["1,000", "5S", "m", "5s5", "1 2", "-", ""]) {
+  for (const wrong of ["1,000", "10.000", "5S", "m", "5s5", "1 2", "-", ""]) {
     expect(millisecondsOf(wrong)).toBe(undefined);
   }
 });
@@ -37,8 +38,13 @@ test("times have the units that people and other programs write", () => {
 test("sizes are powers of 1,000 or 1,024 by their unit; 1G may be either, and is none", () => {
   const sizes = { "64": 64, "1 GB": 1e9, "64MiB": 2 ** 26, "64Mi": 2 ** 26, "1.5kb": 1_500 };
   for (const [text, bytes] of Object.entries(sizes)) expect(bytesOf(text)).toBe(bytes);
-  for (const wrong of ["1G", "64M", "1,000", "1iB", "GB", ""])
+  for (const wrong of ["1G", "64M", "1,000", "10.000", "1iB", "GB", ""])
     expect(bytesOf(wrong)).toBe(undefined);
+});
+
+test("a count with a point between its thousands is refused", () => {
+  expect(wholeNumber(1, 1e9)("10000")).toBe(10_000);
+  expect(() => wholeNumber(1, 1e9)("10.000")).toThrow("whole number");
 });
 
 test("spaces behind the commas of a list are no part of its items", () => {

@@ -73,7 +73,8 @@ const namesForm = "a path in which only {node}, {set} and {region} are filled in
 const hasKnownNames = (text: string): boolean => !/\{(?!(?:node|set|region)\})/.test(text);
 const certificatesForm = "off, or the directory of the certificates";
 const isNoWord = (text: string): boolean =>
-  text === "off" || !/^(?:off|no|none|false)$/i.test(text);
+  text === "off" ||
+  !/^(?:off|no|none|false|disabled|on|yes|true|enabled|required|auto)$/i.test(text);
 const template = z
   .string()
   .refine(

@@ -1,3 +1,5 @@
+import { integerOf } from "./integer.ts";
+
 /** Milliseconds per supported time unit. */
 const units: Readonly<Record<string, number>> = {
   ms: 1,
@@ -28,8 +30,9 @@ export function millisecondsOf(text: string): number | undefined {
   const sum = parts.reduce((ms, [, number, unit = ""]) => {
     return ms + Number(number) * (units[unit === "ms" ? unit : unit.charAt(0)] ?? Number.NaN);
   }, 0);
+  if (!isWhole) return integerOf(time);
   // 1.001 * 1000 is a little less than 1001.
-  const ms = isWhole ? Number(sum.toFixed(6)) : Number(time === "" ? Number.NaN : time);
+  const ms = Number(sum.toFixed(6));
   return Number.isSafeInteger(ms) ? ms : undefined;
 }
 

@@ -1,3 +1,5 @@
+import { integerOf } from "./integer.ts";
+
 /** Size prefixes, indexed by exponent. */
 const letters = ["", "k", "m", "g", "t"];
 
@@ -12,6 +14,7 @@ export function bytesOf(text: string): number | undefined {
   const [, digits, letter = "", binary] =
     /^(\d+(?:\.\d+)?) ?(?:([kmgt])?(?:(i)b?|b))?$/i.exec(text.trim()) ?? [];
   if (digits === undefined || (binary !== undefined && letter === "")) return undefined;
+  if (letter === "") return integerOf(digits);
   const base = binary === undefined ? 1_000 : 1_024;
   const bytes = Number(digits) * base ** letters.indexOf(letter.toLowerCase());
   return Number.isSafeInteger(bytes) ? bytes : undefined;

@@ -1,4 +1,5 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
+import { timeOf } from "@meridian/input";
 
 /** The stored form of a static token, with a hash instead of the secret. */
 export interface SecretToken {
@@ -26,6 +27,7 @@ export interface TokenOwner {
   readonly days: number;
 }
 
+const tokenKeys = ["name", "groups", "salt", "hash", "created", "expires"];
 const dayMs = 86_400_000;
 const secretBytes = 32;
 const form = /^mrd_(.+)_([0-9a-f]{64})$/;
@@ -57,11 +59,16 @@ export function faultOfSecretToken(token: Partial<SecretToken> | null): string |
   if ([name, salt, hash].some((text) => typeof text !== "string" || text === "")) {
     return "name, salt and hash are text";
   }
+  // A key such as `revoked` would have no effect, and its writer would believe otherwise.
+  const unknown = Object.keys(token ?? {}).find((key) => !tokenKeys.includes(key));
+  if (unknown !== undefined) {
+    return `${name}: unknown key "${unknown}"; expected one of ${tokenKeys.join(", ")}`;
+  }
   if (!Array.isArray(groups) || groups.some((group) => typeof group !== "string")) {
     return `${name}: groups is a list of names`;
   }
   const isTime = typeof expires === "string" && /^\d{4}-\d\d-\d\d(?:$|[T ])/.test(expires);
-  if (isTime && !Number.isNaN(Date.parse(expires))) return undefined;
+  if (isTime && timeOf(expires) !== undefined) return undefined;
   const found = JSON.stringify(expires);
   return `${name}: expires is a time such as 2030-01-31T12:00:00Z; found ${found}`;
 }

@@ -118,6 +118,8 @@ export function readSecretTokens(path: string): SecretTokens {
   try {
     const value = JSON.parse(readTextFile(path)) as Partial<SecretTokens> | null;
     if (Array.isArray(value?.tokens)) {
+      const unknown = Object.keys(value).find((key) => key !== "tokens");
+      if (unknown !== undefined) throw new Error(`unknown key "${unknown}"; expected tokens`);
       for (const [index, token] of value.tokens.entries()) {
         const fault = faultOfSecretToken(token);
         if (fault !== undefined) throw new Error(`token ${index + 1}: ${fault}`);
