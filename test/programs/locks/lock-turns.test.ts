@@ -1,6 +1,6 @@
 /**
  * Contenders take turns at the lock of each client, on three nodes and without faults.
- * `MERIDIAN_LOCK_TURNS=100000` is the whole of it.
+ * `MERIDIAN_LOCK_TURNS=100000` is the whole of it; `MERIDIAN_LOCK_NODES=1` takes one node.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,6 +20,7 @@ import { printFigure } from "../../system/support/figures.ts";
 import { Scratch } from "../../system/support/scratch.ts";
 
 const turns = Number(process.env["MERIDIAN_LOCK_TURNS"] ?? 3_000);
+const nodes = oneRegion.slice(0, Number(process.env["MERIDIAN_LOCK_NODES"] ?? 3));
 const contenders = 4;
 
 test.for(["kazoo", "go-zookeeper", "clientv3", "sdk"] as const)(
@@ -31,7 +32,7 @@ test.for(["kazoo", "go-zookeeper", "clientv3", "sdk"] as const)(
     context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
     await using scratch = new Scratch("lock-turns");
     const programs = await buildPrograms();
-    await using stage = await Stage.start(scratch, oneRegion);
+    await using stage = await Stage.start(scratch, nodes);
     await stage.leader();
     using clients = new Clients(stage, programs);
     using recorder = new Recorder(join(scratch.path, "locks.jsonl"));
