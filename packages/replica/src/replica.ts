@@ -122,6 +122,7 @@ export class Replica implements PeerHandler {
       clock,
       tree: () => this.#tree,
       liveness: this.contact.liveness,
+      lacking: () => this.lacking(),
       term: () => (this.isLeader && !this.#restoring && !this.#idle ? this.#soft.term : undefined),
       propose: (command) => this.#expire(command),
     });
@@ -625,7 +626,8 @@ export class Replica implements PeerHandler {
   #sweep(): void {
     if (this.#idle) return;
     const nowMs = this.#options.clock.nowMs();
-    if (this.isLeader && nowMs - this.#sweptAtMs > stallMs) this.contact.liveness.lead(nowMs);
+    const pauseMs = nowMs - this.#sweptAtMs;
+    if (pauseMs > stallMs) this.contact.liveness.paused(pauseMs, nowMs);
     this.#sweptAtMs = nowMs;
     this.#queue.expire(nowMs);
     this.#barriers.expire(nowMs);

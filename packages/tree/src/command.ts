@@ -150,6 +150,11 @@ export type Operation =
       /** As in `close-session`. */
       readonly isWhole?: boolean;
     }
+  /** Notes for how long leases have not been renewed: see `Session.silentMs`. */
+  | {
+      readonly kind: "checkpoint-leases";
+      readonly leases: readonly { readonly session: number; readonly silentMs: number }[];
+    }
   /** Deletes the listed containers without children and TTL nodes if they are due by `timeMs`. */
   | { readonly kind: "reap"; readonly paths: readonly string[] }
   /** Founds the cluster. The first command of its log; later ones are void. */

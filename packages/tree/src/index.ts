@@ -56,7 +56,14 @@ export type {
 } from "./result.ts";
 export type { SeedFilter, SeedRange } from "./remote/seed.ts";
 export type { RememberedAnswer, Session, SessionRecord } from "./sessions/session-table.ts";
-export { guestMarks, isGuest, isLease, isSameSecret, secretAbroad } from "./sessions/guests.ts";
+export {
+  checkpointIntervalMs,
+  guestMarks,
+  isGuest,
+  isLease,
+  isSameSecret,
+  secretAbroad,
+} from "./sessions/guests.ts";
 export type { SnapshotRecord, SnapshotSink, TreeSnapshot } from "./snapshot/snapshot.ts";
 export { sequenceGap } from "./nodes/sequence-numbers.ts";
 export { type NextIncarnation, nextIncarnation } from "./snapshot/next-incarnation.ts";

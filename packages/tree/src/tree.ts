@@ -679,6 +679,9 @@ export class Tree {
         // A leader of another term does not know which sessions have been active since.
         if (operation.term !== term) return unchanged(index);
         return endSessions(state, index, timeMs, operation.sessions, operation.isWhole);
+      case "checkpoint-leases":
+        for (const lease of operation.leases) state.sessions.checkpoint(lease);
+        return unchanged(index);
       case "reap":
         return reap(state, index, timeMs, operation.paths);
       case "apply-remote":

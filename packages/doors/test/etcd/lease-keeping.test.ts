@@ -151,3 +151,60 @@ test("every member tells the time left of a lease, also just after a renewal", a
   while (renewals.answers.length === 0) await scene.run(1);
   for (const answer of await left()) expect((answer as { TTL: number }).TTL).toBeGreaterThan(58);
 });
+
+/** A cluster with a lease, and the time at which the lease was granted. */
+async function granted(TTL: number, voters: number) {
+  const own = { ...plan, voters };
+  const scene = new Scene(14, [own]);
+  const group = await scene.group(own);
+  const granting = leasesAt(group, await group.led()).grant({ TTL, ID: 0 }, callAs([]));
+  const { ID } = await scene.clock.settled(granting);
+  const restartLeader = async (): Promise<void> => {
+    const { node } = (await group.led()).place;
+    group.crash(node);
+    await group.boot(node);
+    await group.led();
+    await scene.run(500);
+  };
+  const lives = (): boolean => group.members.some(({ tree }) => tree.sessionCount > 0);
+  return { scene, group, ID, restartLeader, lives };
+}
+
+test("pauses of the leader add only themselves to a lease", async () => {
+  const { scene, lives } = await granted(15, 1);
+  const lived: boolean[] = [];
+  for (let round = 0; round < 3; round += 1) {
+    await scene.run(7_000);
+    lived.push(lives());
+    scene.clock.jump(5_000);
+  }
+  expect(lived).toEqual([true, true, false]);
+});
+
+test.each([1, 3])(
+  "a long lease ends although leaders of %i voters keep changing",
+  async (voters) => {
+    const { scene, restartLeader, lives } = await granted(60, voters);
+    const lived: boolean[] = [];
+    for (let round = 0; round < 3; round += 1) {
+      await scene.run(27_000);
+      lived.push(lives());
+      await restartLeader();
+    }
+    expect(lived).toEqual([true, true, false]);
+  },
+);
+
+test.each([24_000, 24_100, 24_200, 24_300, 50_000])(
+  "a renewal after %i ms holds in full at the next leader",
+  async (silentMs) => {
+    const { scene, group, ID, restartLeader, lives } = await granted(60, 3);
+    await scene.run(silentMs);
+    const renewals = new Renewals(group, group.followers[0]!, ID);
+    renewals.send();
+    await scene.until("the renewal is answered", () => renewals.answers.length > 0);
+    await restartLeader();
+    await scene.run(57_000);
+    expect([renewals.answers[0]?.TTL, lives()]).toEqual([60, true]);
+  },
+);

@@ -1,4 +1,4 @@
-import type { Command, Operation, Session, Tree } from "@meridian/tree";
+import type { Command, Lacking, Operation, Session, Tree } from "@meridian/tree";
 import type { Clock } from "@meridian/serving";
 import { sameMs } from "../leader-contact/cluster-time.ts";
 import type { SessionLiveness } from "./session-liveness.ts";
@@ -16,7 +16,9 @@ const lookedAtMax = 10_000;
 /** What the proposer needs of its member. */
 export interface ExpiryProposerOptions {
   readonly tree: () => Tree;
-  readonly liveness: Pick<SessionLiveness, "overdue">;
+  readonly liveness: Pick<SessionLiveness, "overdue" | "checkpoints">;
+  /** Abilities that some member does not have. Default: none. */
+  readonly lacking?: () => Lacking;
   readonly clock: Clock;
   /** The term in which this member leads and may propose; undefined if it may not now. */
   readonly term: () => number | undefined;
@@ -68,8 +70,12 @@ export class ExpiryProposer {
   }
 
   #due(tree: Tree, term: number, timeMs: number): readonly Operation[] {
-    const { liveness, clock } = this.#options;
-    const sessions = liveness.overdue(this.#some(tree), clock.nowMs(), expiredMax);
+    const { liveness, clock, lacking } = this.#options;
+    const some = [...this.#some(tree)];
+    const sessions = liveness.overdue(some, clock.nowMs(), expiredMax);
+    const noted = lacking?.().has("lease-checkpoints") === true ? [] : some;
+    const checkpoints = liveness.checkpoints(noted, clock.nowMs(), lookedAtMax);
+    const leases = [...checkpoints].map(([session, silentMs]) => ({ session, silentMs }));
     // Another member, whose clock may be behind, has noted when a node was changed.
     const paths = tree.dueReaps(timeMs - sameMs, reapsMax);
     const reaps = paths.length > 0 || tree.isBehind;
@@ -78,6 +84,7 @@ export class ExpiryProposer {
       ...(sessions.length > 0
         ? [{ kind: "expire-sessions", sessions, term, isWhole: true } as const]
         : []),
+      ...(leases.length > 0 ? [{ kind: "checkpoint-leases", leases } as const] : []),
       ...(reaps ? [{ kind: "reap", paths } as const] : []),
     ];
   }

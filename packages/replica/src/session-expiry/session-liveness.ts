@@ -1,4 +1,5 @@
 import { invariant } from "@meridian/serving";
+import { checkpointIntervalMs, type Session } from "@meridian/tree";
 
 /** Maximum number of signs of life that wait for the next report to the leader. */
 const touchedMax = 50_000;
@@ -14,12 +15,14 @@ const reportMaxMs = 600;
 interface Timed {
   readonly id: number;
   readonly timeoutMs: number;
+  /** Silence at its last checkpoint. Absent: none. */
+  readonly silentMs?: number;
 }
 
 /**
  * Tracks which sessions are alive. Every member notes signs of life from its own clients and
  * reports them to the leader. Only the leader proposes expiry, by its monotonic clock. As in
- * ZooKeeper, a new leader gives every session its full timeout again.
+ * ZooKeeper, a new leader gives every session its full timeout again, less its checkpoint.
  *
  * A client counts its session's timeout from the last answer of a member. The leader may learn of
  * that answer late or never: the member's link may break while it still answers for up to
@@ -36,6 +39,8 @@ export class SessionLiveness {
   readonly #reports = new Map<string, number>();
   /** Signs of life that no leader has confirmed yet, with their times. */
   readonly #touched = new Map<number, number>();
+  /** Checkpoints that this leader has proposed last, which may not be applied yet. */
+  readonly #proposed = new Map<number, number>();
   #leadsSinceMs: number | undefined;
 
   /** `leaseMs` is how long a leader may continue to lead without answers. */
@@ -71,9 +76,30 @@ export class SessionLiveness {
     }
   }
 
-  /** On the leader: time since a session was last heard, or since this member became leader. */
+  /**
+   * On the leader: time since a session was last heard, or since this member became leader. A
+   * checkpoint that is on its way counts too, so that a renewal knows that it must clear it.
+   */
   silenceMs(session: number, nowMs: number): number {
-    return nowMs - (this.#heard.get(session) ?? this.#leadsSinceMs ?? nowMs);
+    const heardAtMs = this.#heard.get(session) ?? this.#leadsSinceMs ?? nowMs;
+    return Math.max(nowMs - heardAtMs, this.#proposed.get(session) ?? 0);
+  }
+
+  /** On the leader, once the last ones are applied: the checkpoints to propose now. */
+  checkpoints(
+    sessions: Iterable<Session>,
+    nowMs: number,
+    max: number,
+  ): ReadonlyMap<number, number> {
+    this.#proposed.clear();
+    for (const session of sessions) {
+      const intervalMs = checkpointIntervalMs(session);
+      if (intervalMs === Infinity) continue;
+      const silentMs = Math.floor(nowMs - (this.#heard.get(session.id) ?? nowMs));
+      const isDue = silentMs - session.silentMs >= intervalMs && silentMs < session.timeoutMs;
+      if (isDue && this.#proposed.set(session.id, silentMs).size >= max) break;
+    }
+    return this.#proposed;
   }
 
   /** Sessions to report to the leader. */
@@ -88,7 +114,16 @@ export class SessionLiveness {
     }
   }
 
-  /** This member has become leader, or was paused itself: all timeouts start from now. */
+  /** This leader has stood still for a time, in which it could hear nothing. */
+  paused(pauseMs: number, nowMs: number): void {
+    if (this.#leadsSinceMs === undefined) return;
+    this.#leadsSinceMs = Math.min(this.#leadsSinceMs + pauseMs, nowMs);
+    for (const [session, atMs] of this.#heard) {
+      this.#heard.set(session, Math.min(atMs + pauseMs, nowMs));
+    }
+  }
+
+  /** This member has become leader: all timeouts start from now. */
   lead(nowMs: number): void {
     this.#leadsSinceMs = nowMs;
     this.#heard.clear();
@@ -99,6 +134,7 @@ export class SessionLiveness {
   /** This member no longer leads. */
   follow(): void {
     this.#leadsSinceMs = undefined;
+    this.#proposed.clear();
     this.#heard.clear();
     this.#reports.clear();
   }
@@ -115,10 +151,12 @@ export class SessionLiveness {
     const overdue: number[] = [];
     const vouchedUntilMs = this.#vouchedUntilMs(nowMs);
     const lagMs = this.#reports.size > 0 ? reportMaxMs : 0;
-    for (const { id, timeoutMs } of sessions) {
+    for (const { id, timeoutMs, silentMs = 0 } of sessions) {
       const heardAtMs = this.#heard.get(id);
-      if (heardAtMs === undefined) this.#heard.set(id, nowMs);
-      else if (nowMs - Math.max(heardAtMs + lagMs, vouchedUntilMs) > timeoutMs) overdue.push(id);
+      // No member confirms the renewal of a session with a checkpoint on its own.
+      const aliveAtMs = vouchedUntilMs - silentMs;
+      if (heardAtMs === undefined) this.#heard.set(id, nowMs - silentMs);
+      else if (nowMs - Math.max(heardAtMs + lagMs, aliveAtMs) > timeoutMs) overdue.push(id);
       if (overdue.length >= max) break;
     }
     return overdue;

@@ -153,7 +153,8 @@ function decodeSession(session: ISnapshotSession): SessionRecord {
   }));
   const { session: id, secret, timeoutMs, appliedSequence, attachment, branches } = session;
   const record = { session: id, secret, timeoutMs, appliedSequence, attachment, answers };
-  return branches.length === 0 ? record : { ...record, branches };
+  const { silentMs } = session;
+  return { ...record, ...(branches.length > 0 && { branches }), ...(silentMs > 0 && { silentMs }) };
 }
 
 function decodeResult(response: IResponse | undefined): Result {

@@ -137,6 +137,8 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
       return { closeSession: operation };
     case "expire-sessions":
       return { expireSessions: operation };
+    case "checkpoint-leases":
+      return { checkpointLeases: operation };
     case "reap":
       return { reap: operation };
     case "bootstrap":
@@ -190,7 +192,8 @@ function decodeOperation(message: ICommand): Operation | undefined {
 }
 
 function decodeSessionOperation(message: ICommand): Operation | undefined {
-  const { openSession, attachSession, closeSession, expireSessions } = message;
+  const { openSession, attachSession, closeSession, expireSessions, checkpointLeases } = message;
+  if (checkpointLeases !== undefined) return { kind: "checkpoint-leases", ...checkpointLeases };
   if (openSession !== undefined) return { kind: "open-session", ...openSession };
   if (attachSession !== undefined) return { kind: "attach-session", ...attachSession };
   if (closeSession !== undefined) return { kind: "close-session", ...closeSession };

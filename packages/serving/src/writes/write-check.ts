@@ -181,6 +181,7 @@ export function writtenPaths(operation: Operation): readonly string[] {
     case "attach-session":
     case "close-session":
     case "expire-sessions":
+    case "checkpoint-leases":
     case "reap":
     case "bootstrap":
     case "apply-remote":

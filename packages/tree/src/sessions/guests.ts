@@ -12,6 +12,8 @@ export const guestMarks = { etcd: "etcd", zookeeper: "zook" } as const;
  * would go on with each other's copies after the client has died.
  */
 const copyMark = [0x6b, 0x65, 0x70, 0x74]; // "kept"
+const longLeaseMs = 30_000;
+const checkpointIntervalMsMax = 60_000;
 const markLength = copyMark.length;
 const marks = new Set<string>(Object.values(guestMarks));
 
@@ -23,6 +25,15 @@ export function isGuest({ secret }: Pick<Session, "secret">): boolean {
 /** Whether a session is a lease of etcd. Its secret follows from its id and its time. */
 export function isLease({ secret }: Pick<Session, "secret">): boolean {
   return markOf(secret) === guestMarks.etcd;
+}
+
+/**
+ * Silence after which a session gets its next checkpoint; Infinity unless it is a long lease.
+ * Clients renew after a third of the timeout, so a lease of a few minutes that is in use gets none.
+ */
+export function checkpointIntervalMs(session: Pick<Session, "secret" | "timeoutMs">): number {
+  if (session.timeoutMs < longLeaseMs || !isLease(session)) return Infinity;
+  return Math.min(0.4 * session.timeoutMs, checkpointIntervalMsMax);
 }
 
 /** Whether a session is that of a client at a door, or its copy in another cluster. */

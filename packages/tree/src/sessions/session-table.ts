@@ -29,6 +29,11 @@ export interface Session {
   readonly attachment: number;
   /** Other clusters at which a session with the same id may own ephemeral nodes. */
   readonly branches: readonly string[];
+  /**
+   * For how long a lease had not been renewed at its last checkpoint, or 0. A renewal is confirmed
+   * only once this is 0 again, so a new leader may take it off the timeout.
+   */
+  readonly silentMs: number;
   /** Paths of the session's ephemeral nodes at the time of the call. */
   readonly ephemerals: ReadonlySet<string>;
 }
@@ -43,6 +48,8 @@ export interface SessionRecord {
   readonly answers: readonly NumberedAnswer[];
   /** Absent: none. */
   readonly branches?: readonly string[];
+  /** Absent: 0. */
+  readonly silentMs?: number;
 }
 
 /** An answer with the number of its write in the session. */
@@ -140,6 +147,14 @@ export class SessionTable {
     return true;
   }
 
+  /** Records for how long a session has been silent. */
+  checkpoint({ session, silentMs }: { readonly session: number; readonly silentMs: number }): void {
+    const entry = this.#sessions.get(session);
+    if (entry === undefined) return;
+    this.#change(entry);
+    entry.silentMs = silentMs;
+  }
+
   /** Records that a session has a branch at another cluster. */
   addBranch(id: number, cluster: string): void {
     const entry = this.#sessions.get(id);
@@ -187,7 +202,12 @@ export class SessionTable {
       const { id: session, secret, timeoutMs, appliedSequence, attachment, branches } = entry;
       const answers = entry.answers();
       const record = { session, secret, timeoutMs, appliedSequence, attachment, answers };
-      return branches.length === 0 ? record : { ...record, branches };
+      const { silentMs } = entry;
+      return {
+        ...record,
+        ...(branches.length > 0 && { branches }),
+        ...(silentMs > 0 && { silentMs }),
+      };
     });
   }
 
@@ -198,6 +218,7 @@ export class SessionTable {
     entry.appliedSequence = record.appliedSequence;
     entry.attachment = record.attachment;
     entry.branches = record.branches ?? noBranches;
+    entry.silentMs = record.silentMs ?? 0;
     this.#add(entry);
   }
 
@@ -240,6 +261,7 @@ class Entry implements Session {
   readonly timeoutMs: number;
   appliedSequence = 0;
   attachment = 0;
+  silentMs = 0;
   branches: readonly string[] = noBranches;
   /** Whether the entry is missing from the table's sum. */
   isUnhashed = false;
@@ -321,6 +343,7 @@ class Entry implements Session {
     hashNumber(hash, this.appliedSequence);
     hashNumber(hash, this.#digestOfAnswers());
     hashNumber(hash, this.attachment);
+    if (this.silentMs !== 0) hashNumber(hash, this.silentMs);
     for (const cluster of this.branches) hashText(hash, cluster);
     finishHash(hash);
     return hash;

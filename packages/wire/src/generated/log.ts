@@ -335,6 +335,8 @@ export interface ICommand {
   readonly attachSession: IAttachSession | undefined;
   /** A key-value write. */
   readonly writeValues: IWriteValues | undefined;
+  /** Notes for how long leases have not been renewed. */
+  readonly checkpointLeases: ICheckpointLeases | undefined;
   /** Takes a write for a path of another cluster, which cannot be reached. */
   readonly provisional: IMultiOperation | undefined;
   /** Says what became of such writes. */
@@ -440,6 +442,11 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   if (m.writeValues !== undefined) {
     w.uint32(178).fork();
     writeWriteValues(m.writeValues, w);
+    w.ldelim();
+  }
+  if (m.checkpointLeases !== undefined) {
+    w.uint32(186).fork();
+    writeCheckpointLeases(m.checkpointLeases, w);
     w.ldelim();
   }
   if (m.provisional !== undefined) {
@@ -564,6 +571,10 @@ export function readCommand(r: Reader): ICommand {
         operation = readNested(r, readWriteValues);
         operationIs = 22;
         break;
+      case 186:
+        operation = readNested(r, readCheckpointLeases);
+        operationIs = 23;
+        break;
       case 322:
         operation = readNested(r, readMultiOperation);
         operationIs = 40;
@@ -627,6 +638,7 @@ export function readCommand(r: Reader): ICommand {
       reap: operationIs === 20 ? (operation as IReap) : undefined,
       attachSession: operationIs === 21 ? (operation as IAttachSession) : undefined,
       writeValues: operationIs === 22 ? (operation as IWriteValues) : undefined,
+      checkpointLeases: operationIs === 23 ? (operation as ICheckpointLeases) : undefined,
     } as Partial<ICommand> as ICommand;
   return {
     session: sessionValue,
@@ -650,6 +662,7 @@ export function readCommand(r: Reader): ICommand {
     reap: operationIs === 20 ? (operation as IReap) : undefined,
     attachSession: operationIs === 21 ? (operation as IAttachSession) : undefined,
     writeValues: operationIs === 22 ? (operation as IWriteValues) : undefined,
+    checkpointLeases: operationIs === 23 ? (operation as ICheckpointLeases) : undefined,
     provisional: operationIs === 40 ? (operation as IMultiOperation) : undefined,
     settle: operationIs === 41 ? (operation as ISettleWrites) : undefined,
     setAccess: operationIs === 50 ? (operation as ISetAccess) : undefined,
@@ -1672,6 +1685,84 @@ export function readExpireSessions(r: Reader): IExpireSessions {
     }
   }
   return { sessions: sessionsValue, term: termValue, isWhole: isWholeValue };
+}
+
+/** Notes for how long leases have not been renewed, so that the next leader goes on from there. */
+export interface ICheckpointLeases {
+  /** One for each lease. */
+  readonly leases: readonly ILeaseCheckpoint[];
+}
+/** Codec of CheckpointLeases. */
+export const CheckpointLeases: Codec<ICheckpointLeases> = codec(
+  "CheckpointLeases",
+  writeCheckpointLeases,
+  readCheckpointLeases,
+);
+
+export function writeCheckpointLeases(m: Encodable<ICheckpointLeases>, w: Writer): void {
+  if (m.leases !== undefined)
+    for (const item of m.leases) {
+      w.uint32(10).fork();
+      writeLeaseCheckpoint(item, w);
+      w.ldelim();
+    }
+}
+
+export function readCheckpointLeases(r: Reader): ICheckpointLeases {
+  const leasesValue: ILeaseCheckpoint[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        leasesValue.push(readNested(r, readLeaseCheckpoint));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { leases: leasesValue };
+}
+
+/** For how long one lease has not been renewed. */
+export interface ILeaseCheckpoint {
+  /** Its session. */
+  readonly session: number;
+  /** 0: it has just been renewed. */
+  readonly silentMs: number;
+}
+/** Codec of LeaseCheckpoint. */
+export const LeaseCheckpoint: Codec<ILeaseCheckpoint> = codec(
+  "LeaseCheckpoint",
+  writeLeaseCheckpoint,
+  readLeaseCheckpoint,
+);
+
+export function writeLeaseCheckpoint(m: Encodable<ILeaseCheckpoint>, w: Writer): void {
+  if (m.session !== undefined && m.session !== 0) {
+    writeUint64(w.uint32(8), m.session);
+  }
+  if (m.silentMs !== undefined && m.silentMs !== 0) {
+    writeUint32(w.uint32(16), m.silentMs);
+  }
+}
+
+export function readLeaseCheckpoint(r: Reader): ILeaseCheckpoint {
+  let sessionValue = 0;
+  let silentMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        sessionValue = readUint64(r);
+        break;
+      case 16:
+        silentMsValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { session: sessionValue, silentMs: silentMsValue };
 }
 
 /** Reaps nodes that are due; each only if still unchanged and childless. */
@@ -2904,6 +2995,8 @@ export interface ISnapshotSession {
   readonly attachment: number;
   /** Clusters at which it has branches. */
   readonly branches: readonly string[];
+  /** As in LeaseCheckpoint. */
+  readonly silentMs: number;
 }
 /** Codec of SnapshotSession. */
 export const SnapshotSession: Codec<ISnapshotSession> = codec(
@@ -2941,6 +3034,9 @@ export function writeSnapshotSession(m: Encodable<ISnapshotSession>, w: Writer):
     for (const item of m.branches) {
       w.uint32(162).string(item);
     }
+  if (m.silentMs !== undefined && m.silentMs !== 0) {
+    writeUint32(w.uint32(168), m.silentMs);
+  }
 }
 
 export function readSnapshotSession(r: Reader): ISnapshotSession {
@@ -2952,6 +3048,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
   let endedValue = false;
   let attachmentValue = 0;
   const branchesValue: string[] = [];
+  let silentMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2979,6 +3076,9 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
       case 162:
         branchesValue.push(readString(r));
         break;
+      case 168:
+        silentMsValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2992,6 +3092,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
     ended: endedValue,
     attachment: attachmentValue,
     branches: branchesValue,
+    silentMs: silentMsValue,
   };
 }
 

@@ -705,6 +705,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "reap",
                     "attachSession",
                     "writeValues",
+                    "checkpointLeases",
                     "provisional",
                     "settle",
                     "setAccess",
@@ -736,6 +737,11 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 reap: { type: "Reap", id: 20 },
                 attachSession: { type: "AttachSession", id: 21, protoName: "attach_session" },
                 writeValues: { type: "WriteValues", id: 22, protoName: "write_values" },
+                checkpointLeases: {
+                  type: "CheckpointLeases",
+                  id: 23,
+                  protoName: "checkpoint_leases",
+                },
                 provisional: { type: "MultiOperation", id: 40 },
                 settle: { type: "SettleWrites", id: 41 },
                 setAccess: { type: "SetAccess", id: 50, protoName: "set_access" },
@@ -866,6 +872,15 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sessions: { rule: "repeated", type: "uint64", id: 1 },
                 term: { type: "uint64", id: 2 },
                 isWhole: { type: "bool", id: 3, protoName: "is_whole" },
+              },
+            },
+            CheckpointLeases: {
+              fields: { leases: { rule: "repeated", type: "LeaseCheckpoint", id: 1 } },
+            },
+            LeaseCheckpoint: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                silentMs: { type: "uint32", id: 2, protoName: "silent_ms" },
               },
             },
             Reap: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -1040,6 +1055,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ended: { type: "bool", id: 6 },
                 attachment: { type: "uint64", id: 7 },
                 branches: { rule: "repeated", type: "string", id: 20 },
+                silentMs: { type: "uint32", id: 21, protoName: "silent_ms" },
               },
             },
             SnapshotAnswer: {

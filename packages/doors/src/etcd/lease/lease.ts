@@ -1,3 +1,4 @@
+import { checkpointIntervalMs, type Session } from "@meridian/tree";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import type { Caller, StreamCall } from "../server/call.ts";
@@ -8,9 +9,9 @@ import type {
   LeaseRequest,
   LeaseTimeToLiveRequest,
 } from "../protocol/messages.ts";
-import { meridianCodeOf, refusal } from "../protocol/status.ts";
+import { EtcdError, meridianCodeOf, refusal } from "../protocol/status.ts";
 import { leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
-import type { Store } from "../store/store.ts";
+import { refuse, type Store } from "../store/store.ts";
 import type { LeaseAccess } from "./lease-access.ts";
 
 /** The response to `LeaseGrant`. */
@@ -32,6 +33,8 @@ const ttlSecondsMin = 2;
 const renewalMs = 1_000;
 /** How long the answer to a renewal waits until the leader has heard of it. */
 const reportMs = 250;
+/** How long the renewal of a long lease waits for each answer of the leader. */
+const clearingMs = 3_000;
 
 /** etcd's service `Lease`: a lease is a session of the cluster. */
 export class LeaseService {
@@ -126,7 +129,7 @@ export class LeaseService {
     const { session, lease } = found;
     const keys = request.keys === true ? this.#access.keysOf(session) : [];
     this.#guard.checkKeys("read", keys, call.request.caller);
-    const leftMs = session.timeoutMs - silenceMs;
+    const leftMs = session.timeoutMs - Math.max(silenceMs, session.silentMs);
     return {
       header,
       ID: bitsOf(id),
@@ -157,11 +160,30 @@ export class LeaseService {
     const found = this.#store.lease(id);
     if (found !== undefined) {
       node.touch(found.session.id);
+      if (checkpointIntervalMs(found.session) < Infinity)
+        await this.#clearCheckpoint(found.session);
       // The renewal holds without this. With it, every member tells the new time left at once.
-      await this.#store.silenceMs(found.session.id, reportMs);
+      else await this.#store.silenceMs(found.session.id, reportMs);
     }
-    const TTL = found?.lease.ttlSeconds ?? 0;
+    const TTL = this.#store.lease(id)?.lease.ttlSeconds ?? 0;
     return { header: this.#store.header(), ID: bitsOf(id), TTL };
+  }
+
+  /** Makes sure that no checkpoint from before a renewal shortens its lease at the next leader. */
+  async #clearCheckpoint(session: Session): Promise<void> {
+    const store = this.#store;
+    try {
+      // A leader that has heard of the renewal proposes no more, and tells of one under way.
+      const silenceMs = await store.silenceMs(session.id, clearingMs);
+      if (silenceMs === undefined) throw refusal("timeout");
+      await store.catchUp(clearingMs);
+      const isNoted = (store.tree.session(session.id)?.silentMs ?? 0) > 0;
+      if (!isNoted && silenceMs < Math.floor(checkpointIntervalMs(session))) return;
+      const leases = [{ session: session.id, silentMs: 0 }];
+      refuse(await store.submit({ kind: "checkpoint-leases", leases }));
+    } catch (error) {
+      throw error instanceof EtcdError ? refusal("leaderFailed") : error;
+    }
   }
 
   /** Finds a lease and its session. On a miss, catches up and retries: the lease may be new. */
