@@ -14,6 +14,7 @@ import {
   lackingFor,
   type Position,
   type Tree,
+  zonesAdopted,
   zonesPath,
 } from "@meridian/tree";
 import { Command } from "@meridian/wire";
@@ -89,6 +90,7 @@ export class RegionalMember {
   #sessions: SessionMover | undefined;
   #guests: GuestKeeper | undefined;
   #handover: TableHandover | undefined;
+  #isAdopting = false;
   /** The cluster that kept the tables when this node began to pull. */
   #keeper: string | undefined;
 
@@ -199,6 +201,7 @@ export class RegionalMember {
     this.#sessions = undefined;
     this.#guests = undefined;
     this.#handover = undefined;
+    this.#isAdopting = false;
     this.#pullers = new Map();
     this.#taken = new TakenPositions();
     this.#pulling = new Map();
@@ -226,6 +229,21 @@ export class RegionalMember {
     this.#forgotten = String(seen.map(({ index }) => index));
     const timeMs = Math.floor(this.#options.clock.wallMs());
     replica.proposeBytes(Command.encode({ timeMs, forget: { seen, without } }));
+  }
+
+  /** A lone region of the first release has strict zones, and no global tier to own them. */
+  #adoptStrictZones(): void {
+    if (!this.#isPulling || this.#keeper !== globalCluster || this.#isAdopting) return;
+    const { replica, tree, lacking } = this.member;
+    const { place, topology, clock, log } = this.#options;
+    const isAlone = topology.every(({ cluster }) => cluster === place.cluster);
+    if (!isAlone || tree.cursors().size > 0 || lacking.has("adoption")) return;
+    const { version, zones: strict } = tree.zones();
+    const zones = Buffer.from(zonesAdopted({ zones: strict }, place.region));
+    const command = { timeMs: Math.floor(clock.wallMs()), grow: { regions: [], zones, version } };
+    this.#isAdopting = replica.proposeBytes(Command.encode(command)) !== undefined;
+    if (this.#isAdopting)
+      log.info({}, "there is no global tier: this region takes the strict zones");
   }
 
   /** Tells all members how far other regions have this one on disk, where zones ask for it. */
@@ -395,7 +413,7 @@ export class RegionalMember {
     const nowMs = clock.nowMs();
     if (replica.isLeader) this.#forgetDeletions(nowMs);
     // Without a global tier there is nothing to be cut off from.
-    if (!this.#hasGlobalTier) return;
+    if (!this.#hasGlobalTier) return this.#adoptStrictZones();
     if (!replica.isLeader) {
       this.#monitor.adopt(partitionStates[replica.contact.partitionState] ?? "CONNECTED", nowMs);
       return;

@@ -13,7 +13,7 @@ const alone = [
 ];
 
 /** A region that begins without a global tier and hears of one when its members start again. */
-async function startAlone(seed: number) {
+async function startAlone(seed: number, founding: readonly object[] = alone) {
   const scene = new Scene(seed, [globalPlan, homePlan]);
   let hasGlobal = false;
   const operate = (node: string) => (address: string) => scene.network.openChannel(node, address);
@@ -22,7 +22,7 @@ async function startAlone(seed: number) {
     const topology = options.topology.filter(
       ({ cluster }) => hasGlobal || cluster !== globalCluster,
     );
-    const zones = Buffer.from(JSON.stringify(alone));
+    const zones = Buffer.from(JSON.stringify(founding));
     const region = new RegionalMember({
       ...options,
       topology,
@@ -83,3 +83,23 @@ for (const seed of [1, 2, 3, 4, 5, 6]) {
     expect((await global.led()).tree.ownership("/services").cluster).toBe("eu-west");
   });
 }
+
+test("a lone region that was founded with strict zones takes their writes", async () => {
+  const strict = ["/", "/global", "/meridian"].map((prefix) => ({ prefix, consistency: "strict" }));
+  const { scene, home, grow } = await startAlone(7, [...strict, ...alone.slice(1)]);
+  const ownerOf = (path: string) => home.leader?.tree.ownership(path).cluster;
+  await scene.until("the region owns /", () => ownerOf("/") === "eu-west");
+  const client = new SessionClient(scene, "client", 7, 60_000);
+  await client.open((await home.led()).place.node);
+  const writes = ["/services", "/global/a"].map((path) => client.create(path));
+  await scene.answered(...writes);
+  expect(writes.map((write) => codeOf(write))).toEqual(["", ""]);
+  await grow();
+  for (const name of home.names) {
+    await home.stop(name);
+    await home.boot(name);
+    await home.led();
+  }
+  await scene.until("the tables go to a later global tier", () => ownerOf(zonesPath) === "global");
+  expect(home.leader?.tree.stat("/global/a")).toBeDefined();
+});

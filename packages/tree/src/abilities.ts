@@ -19,6 +19,7 @@ import { withoutNull } from "./nodes/without-null.ts";
  */
 export const abilities = [
   "access",
+  "adoption",
   "branches",
   "growth",
   "lease-checkpoints",

@@ -89,7 +89,7 @@ export { Siblings } from "./nodes/siblings.ts";
 export { type Census, type Span, type ValueOperation } from "./values/operation.ts";
 export { hasValueIn, type Value } from "./values/value.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./zones/edge-policy.ts";
-export { tablesPath, zonesHandedOver } from "./zones/growth.ts";
+export { tablesPath, zonesAdopted, zonesHandedOver } from "./zones/growth.ts";
 export { mayHold, type ResidencyPolicy } from "./zones/residency.ts";
 export { otherHolders } from "./zones/acks.ts";
 export type { Moved, Moving } from "./zones/home-move.ts";

@@ -22,8 +22,21 @@ export function zonesHandedOver({ zones }: Pick<ZoneTable, "zones">): string {
 }
 
 /**
+ * The zone table with which a region takes over the paths of a global tier that never existed. The
+ * first release founded every cluster with strict zones, also a region that was alone.
+ */
+export function zonesAdopted({ zones }: Pick<ZoneTable, "zones">, home: string): string {
+  const others = zones.filter(({ prefix }) => prefix !== tablesPath);
+  const adopted = others.map((zone) => {
+    return zone.consistency === "strict" ? { ...zone, consistency: "regional", home } : zone;
+  });
+  return JSON.stringify(adopted);
+}
+
+/**
  * Adds regions that joined after the founding, and hands the zone table to the global tier if the
- * command says so. Sessions and data stay, because no other path gets another owner.
+ * command says so, or takes it from one that was never heard of. Sessions and data stay, because no
+ * path with data gets another owner.
  */
 export function grow(state: State, index: number, timeMs: number, growth: Growth): Applied {
   const { founding } = state;
@@ -34,11 +47,12 @@ export function grow(state: State, index: number, timeMs: number, growth: Growth
   const { zones, version } = growth;
   const node = state.nodes.get(zonesPath);
   if (zones.byteLength > 0) {
-    const isPresent = state.owns(zonesPath) && node?.version === version;
+    const isAdopted = !state.owns(zonesPath) && isUnheard(state);
+    const isPresent = (isAdopted || state.owns(zonesPath)) && node?.version === version;
     if (!isPresent) return refused(index, `the zone table is not at version ${version} here`);
     const table = parseZones(utf8Text(zones));
     if (typeof table === "string") return refused(index, table);
-    if (table.ownership(zonesPath).cluster !== globalCluster) {
+    if (table.ownership(zonesPath).cluster !== (isAdopted ? state.cluster : globalCluster)) {
       return refused(index, "only the global tier can take over the zone table");
     }
   }
@@ -49,4 +63,9 @@ export function grow(state: State, index: number, timeMs: number, growth: Growth
   }
   ensureRoots(state, draft);
   return state.finishOwn(draft);
+}
+
+/** Whether the global tier owns the zone table, and no other cluster has ever been copied here. */
+function isUnheard({ zones, cursors }: State): boolean {
+  return zones.ownership(zonesPath).cluster === globalCluster && cursors.size === 0;
 }
