@@ -218,6 +218,9 @@ export class GroupMember implements ServingNode {
     this.faultOfZones = (table) => zones.faultOf(table);
     this.#membership = new Membership(this.replica, { ...options, leader: this.leaderHeard });
     this.#abilities = new ClusterAbilities(this.replica, options.configuration);
+    this.replica.isFounded = () => {
+      return this.tree.cluster !== "" || this.#foundedTerm === this.replica.soft.term;
+    };
     this.#transfer = new LeadershipTransfer(this.replica, this.#membership, options);
     this.#admission = new Admission({
       ...options,

@@ -92,6 +92,8 @@ export class Replica implements PeerHandler {
   readonly contact: LeaderContact;
   /** What some member may be unable to read in the log. */
   lacking: () => Lacking = () => new Set();
+  /** Whether the founding of the cluster is in the log. Writes wait for that. */
+  isFounded: () => boolean = () => true;
   #tree: Tree;
   #soft: SoftState;
   #sweptAtMs: number;
@@ -488,6 +490,7 @@ export class Replica implements PeerHandler {
   }
 
   #intake(commands: readonly Uint8Array[], traceparents?: readonly string[]): Intake {
+    if (!this.isFounded()) return "overloaded";
     // A leader accepts no more than it can store itself.
     if (this.#persister.stalled) return "overloaded";
     const outcome = this.#raft.propose(commands);

@@ -1,5 +1,6 @@
 import { Consistency, CreateMode } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { GroupMember } from "../../src/group-member.ts";
 import { codeOf, type Pending, Scene, SessionClient, textOf } from "../harness/index.ts";
 
 const plan = { cluster: "us-west", voters: 3 };
@@ -20,6 +21,30 @@ function pathsOf(writes: readonly Pending[]): readonly (string | undefined)[] {
 function suffixes(count: number): readonly string[] {
   return Array.from({ length: count }, (_, at) => `${root}/q/n${String(at).padStart(10, "0")}`);
 }
+
+test("a session and its write wait until the leader may found the cluster", async () => {
+  const scene = new Scene(2, [plan]);
+  let mayFound = false;
+  const group = await scene.group(plan, {
+    make: ({ bootstrap: founding, ...options }) => {
+      const bootstrap = () => (mayFound ? founding : undefined);
+      const member = new GroupMember({ ...options, bootstrap } as never);
+      return { member, services: () => member.services(), stop: () => member.stop() };
+    },
+  });
+  await scene.until("one leads", () => group.members.some(({ replica }) => replica.isSettled));
+  const clients = group.names.map((name, at) => {
+    const client = new SessionClient(scene, `client-${at}`, 7 + at, 60_000);
+    client.connect(name);
+    return client;
+  });
+  await scene.run(500);
+  mayFound = true;
+  await scene.until("all are welcome", () => clients.every(({ isOpen }) => isOpen));
+  const writes = clients.map((client, at) => client.create(`${root}/${at}`));
+  await scene.answered(...writes);
+  expect(writes.map((write) => codeOf(write))).toEqual(["", "", ""]);
+});
 
 test("a new group elects, founds itself, takes writes and answers strict reads", async () => {
   const scene = new Scene(1, [plan]);
