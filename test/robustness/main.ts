@@ -2,15 +2,17 @@ import { parseArgs } from "node:util";
 
 import { Scratch } from "../system/support/scratch.ts";
 import { missingPrograms } from "./clients/programs.ts";
+import { plants } from "./plants.ts";
 import { type Report, run, type RunOptions } from "./run.ts";
 
 const usage = `Runs real clients of ZooKeeper, etcd and Meridian on the same data under faults, and
 checks what they saw.
 
-  npm run robustness -- [--seconds N] [--seed N] [--keep]
+  npm run robustness -- [--seconds N] [--seed N] [--plant NAME] [--keep]
 
   --seconds  how long faults begin, 120 by default
   --seed     decides faults and operations; by default another one each time
+  --plant    runs the servers with a bug: ${plants.map(({ name }) => name).join(", ")}
   --keep     keeps data, logs and histories; after a finding they are kept in any case
 
 Exit code: 0 no finding, 1 findings, 2 wrong arguments or missing clients.`;
@@ -58,17 +60,20 @@ function optionsOf(): Options | string {
       options: {
         seconds: { type: "string", default: "120" },
         seed: { type: "string", default: String(Date.now() % 1_000_000) },
+        plant: { type: "string" },
         keep: { type: "boolean", default: false },
         help: { type: "boolean", short: "h", default: false },
       },
     });
     if (values.help) return usage;
     const [seconds, seed] = [Number(values.seconds), Number(values.seed)];
+    const plant = plants.find(({ name }) => name === values.plant);
     if (!(seconds > 0)) throw new Error(`--seconds ${values.seconds}: expected a number above 0`);
     if (!Number.isSafeInteger(seed)) throw new Error(`--seed ${values.seed}: expected an integer`);
+    if (plant?.name !== values.plant) throw new Error(`--plant ${values.plant}: no such bug`);
     const install = missingPrograms();
     if (install !== undefined) return `kazoo or Go is missing: ${install}`;
-    return { seconds, seed, keep: values.keep };
+    return { seconds, seed, plant, keep: values.keep };
   } catch (error) {
     return `${(error as Error).message}\n\n${usage}`;
   }

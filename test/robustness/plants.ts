@@ -1,0 +1,55 @@
+import type { SourceChange } from "../simulator/plant.ts";
+import type { Check } from "./findings.ts";
+
+/** A bug of a door that the suite has to see. */
+export interface DoorPlant extends SourceChange {
+  readonly name: string;
+  /** The check that reports it. */
+  readonly check: Check;
+  /** What a finding of that check says. */
+  readonly sign: RegExp;
+}
+
+/** Each bug shows only with some data or some timing, as those of real doors do. */
+export const plants: readonly DoorPlant[] = [
+  {
+    // A watch on a node without data, such as that of a lock, is answered with OK, and is not set.
+    name: "lost-watch",
+    file: "packages/doors/src/zookeeper/translation/read.ts",
+    find: "if (answer?.error === undefined) keep();",
+    replace: "if (answer?.error === undefined && answer?.node?.data.byteLength !== 0) keep();",
+    check: "lock",
+    sign: /kazoo at the lock .* hangs/,
+  },
+  {
+    // A long list of children is read in pages, each of its own moment.
+    name: "torn-list",
+    file: "packages/serving/src/reads/read-children.ts",
+    find: "partsOf(visibleNames(tree, reader, path), stat)",
+    replace: `partsOf((function* () {
+      for (let page = { names: [""], more: true }; page.more; yield* page.names) {
+        page = tree.children(path, { after: page.names.at(-1), limit: 1000 });
+      }
+    })(), stat)`,
+    check: "list",
+    sign: /lists \/fixed\/wide/,
+  },
+  {
+    // A range delete stops after 5,000 keys, and reports success.
+    name: "short-delete",
+    file: "packages/tree/src/values/write.ts",
+    find: "clearable(state, Infinity,",
+    replace: "clearable(state, 5_000,",
+    check: "range-delete",
+    sign: /deletes \/fixed\/wide at \d+ and leaves/,
+  },
+  {
+    // The event that replaces an empty value names the new value as the one before.
+    name: "wrong-prev-kv",
+    file: "packages/doors/src/etcd/watch/events.ts",
+    find: "store.formerValue(key, replaced)",
+    replace: "store.formerValue(key, replaced?.data.byteLength === 0 ? after : replaced)",
+    check: "prev-kv",
+    sign: /watch of .*, before \d+: got/,
+  },
+];
