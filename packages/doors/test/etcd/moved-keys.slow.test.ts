@@ -11,6 +11,14 @@ const zone = { prefix: `${root}/z`, consistency: "regional", home: "us" };
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const key = base64("/z/k");
 
+type KeyValue = Readonly<Record<"create_revision" | "mod_revision" | "value", string>>;
+interface Message {
+  readonly header: { readonly revision: string };
+  readonly kvs: readonly KeyValue[];
+  readonly succeeded?: boolean;
+  readonly deleted?: string;
+}
+
 /** Writes in a cluster until its log is `ahead` of the other's. */
 async function outrun(platform: LivePlatform, cluster: string, ahead: number): Promise<void> {
   const own = new OwnNode(platform.group(cluster).leader!.sessions.handlers());
@@ -26,15 +34,15 @@ async function started() {
   await platform.setZones(zone);
   const client = new RawClient(await platform.etcdDoor("us", root));
   onTestFinished(() => client.close());
-  const call = async (name: string, request: object): Promise<any> => {
+  const call = async (name: string, request: object): Promise<Message> => {
     const answer = await client.call(`KV/${name}`, request);
     if (!answer.ok) throw new Error(answer.text);
-    return answer.message;
+    return answer.message as unknown as Message;
   };
   const put = async (value: string): Promise<string> => {
     return (await call("Put", { key, value: base64(value) })).header.revision;
   };
-  const get = async (revision = "0") => (await call("Range", { key, revision })).kvs[0];
+  const get = async (revision = "0") => (await call("Range", { key, revision })).kvs[0]!;
   const swap = async (mod_revision: string): Promise<boolean> => {
     const compare = [{ key, target: "MOD", result: "EQUAL", mod_revision }];
     const success = [{ request_put: { key, value: base64("swapped") } }];
@@ -69,7 +77,7 @@ test.each(["us", "eu"])(
     const { mod_revision: back, create_revision: stillCreated } = await get();
     const watch = client.exchange("Watch/Watch");
     watch.send({ create_request: { key, start_revision: created } });
-    const told = () => watch.messages.flatMap(({ events = [] }) => events as any[]);
+    const told = () => watch.messages.flatMap(({ events = [] }) => events as { kv: KeyValue }[]);
     await eventually(() => told().length === 5);
     const revisions = told().map(({ kv }) => kv.mod_revision);
     expect([stillCreated, ...revisions]).toEqual([created, created, away, later, swapped, back]);
@@ -102,4 +110,5 @@ test("watches of both doors end where a copy of the home skips writes", async ()
 
   await eventually(() => watch.messages.at(-1)?.compact_revision !== undefined);
   await eventually(() => !watcher.isConnected);
+  expect([watch.messages.at(-1)?.canceled, watcher.events]).toEqual([true, []]);
 });

@@ -67,12 +67,7 @@ export class WatchRegistry {
     if (this.#size === 0) return;
     let isOpen: boolean | undefined;
     const { changes } = transaction;
-    for (const [group, places] of this.#concerned(changes)) {
-      if (!isOnce(group.kind) && places.some((at) => changes[at]?.skipsWrites)) {
-        const refusal = lost(group.path, "compacted");
-        for (const watch of group.watches.slice()) watch.sink.fail(watch, refusal);
-        continue;
-      }
+    for (const [group, places] of withoutGaps(this.#concerned(changes), changes)) {
       isOpen ??= isOpenToAll(tree, changes);
       const shared = reportOf(group, transaction, tree, { places });
       if (shared === undefined && isOpen) continue;
@@ -120,7 +115,7 @@ export class WatchRegistry {
    * The groups that changes concern, each with the places of its changes. A multi may delete 40,000
    * watched nodes, and no group looks at all of them.
    */
-  #concerned(changes: readonly Change[]): ReadonlyMap<Group, readonly number[]> {
+  #concerned(changes: readonly Change[]): Map<Group, readonly number[]> {
     const concerned = new Map<Group, number[]>();
     for (const [place, { path, kind }] of changes.entries()) {
       collect(this.#exact.get(path), place, concerned);
@@ -140,6 +135,21 @@ export class WatchRegistry {
 export function watchOf(id: number, request: IWatch, sink: WatchSink): RegisteredWatch {
   const { path, kind, withData, hidden, isUnresumable } = request;
   return { id, path, kind, withData, hidden, isUnresumable, sink, seen: undefined, place: 0 };
+}
+
+/** Ends the persistent watches that would skip writes, and returns the other groups. */
+function withoutGaps(
+  concerned: Map<Group, readonly number[]>,
+  changes: readonly Change[],
+): ReadonlyMap<Group, readonly number[]> {
+  if (!changes.some(({ skipsWrites }) => skipsWrites)) return concerned;
+  for (const [group, places] of concerned) {
+    if (isOnce(group.kind) || !places.some((at) => changes[at]?.skipsWrites)) continue;
+    concerned.delete(group);
+    const refusal = lost(group.path, "compacted");
+    for (const watch of group.watches.slice()) watch.sink.fail(watch, refusal);
+  }
+  return concerned;
 }
 
 function isSame(one: WatchSubject, other: WatchSubject): boolean {
