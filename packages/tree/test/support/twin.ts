@@ -95,6 +95,7 @@ export class Twin {
       }
       case "attach-session":
       case "expire-sessions":
+      case "checkpoint-leases":
       case "reap":
       case "bootstrap":
       case "apply-remote":
