@@ -22,4 +22,4 @@ export { restoreNodes, type RestoreResult, type RestoringClient } from "./restor
 export { openStore } from "./store/open-store.ts";
 export { type NamedKey, newKey, parseKey, parseKeys } from "./store/keys.ts";
 export { SealedError, sealedStore } from "./store/sealed-store.ts";
-export type { BackupStore } from "./store/store.ts";
+export type { BackupStore, StoreOptions } from "./store/store.ts";

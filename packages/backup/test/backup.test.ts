@@ -3,12 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nullData } from "@meridian/client";
 import { Change } from "@meridian/wire";
-import S3rver from "s3rver";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
-  type BackupStore,
   createBackup,
-  deleteBackup,
   listBackups,
   newKey,
   openStore,
@@ -50,7 +47,7 @@ const events = [
 const follow = { path: "/", follow: true, nowMs: () => 1_000 };
 
 test("a backup gives back the state of any time and position", async () => {
-  const store = openStore(directory, {});
+  const store = await openStore(directory);
   await createBackup(clientWith(events), store, follow);
   const [manifest] = await listBackups(store);
   if (manifest === undefined) throw new Error("there is a backup");
@@ -67,7 +64,7 @@ test("a backup gives back the state of any time and position", async () => {
 });
 
 test("changes share files, and count without what was written after the description", async () => {
-  const store = openStore(directory, {});
+  const store = await openStore(directory);
   let nowMs = 0;
   let isLost = false;
   const changes = Array.from({ length: 50 }, (_, at) =>
@@ -93,7 +90,7 @@ test("changes share files, and count without what was written after the descript
 });
 
 test("a restore makes what is missing, and leaves out what belonged to sessions", async () => {
-  const store = openStore(directory, {});
+  const store = await openStore(directory);
   const manifest = await createBackup(clientWith(events), store, follow);
   const { nodes } = await stateAt(store, manifest, "eu-west@8");
   const there = new Map([["/a", "parent"]]);
@@ -104,7 +101,7 @@ test("a restore makes what is missing, and leaves out what belonged to sessions"
 });
 
 test("null data comes back as null data", async () => {
-  const store = openStore(directory, {});
+  const store = await openStore(directory);
   const changes = [change("/empty", ""), change("/none", "", { data: nullData })];
   const stream = clientWith([...events, transaction(10, 7_000, ...changes)]);
   const { nodes } = await stateAt(store, await createBackup(stream, store, follow), "eu-west@10");
@@ -133,7 +130,7 @@ test("a queue goes on above the numbers that came back, and access lists are kep
 });
 
 test("missing and damaged files are named, and the rest is usable", async () => {
-  const store = openStore(directory, {});
+  const store = await openStore(directory);
   const manifest = await createBackup(clientWith(events), store, follow);
   expect(await verifyBackup(store, manifest)).toEqual([]);
   const file = (number: number) => join(directory, manifest.id, `00000${number}.jsonl.gz`);
@@ -176,7 +173,7 @@ test("a damaged file of changes counts up to the damage", async () => {
 });
 
 test("a backup without its description is described anew from the rest", async () => {
-  const store = openStore(directory, {});
+  const store = await openStore(directory);
   const manifest = await createBackup(clientWith(events), store, follow);
   const file = `${manifest.id}/manifest.json`;
   for (const lost of ["damaged", "missing"] as const) {
@@ -191,7 +188,7 @@ test("a backup without its description is described anew from the rest", async (
 });
 
 test("encrypted files open only with their key and under their name", async () => {
-  const plain = openStore(directory, {});
+  const plain = await openStore(directory);
   const key = parseKey(newKey());
   const store = sealedStore(plain, key);
   const manifest = await createBackup(clientWith(events), store, follow);
@@ -212,54 +209,6 @@ test("encrypted files open only with their key and under their name", async () =
   await plain.write(second, (await plain.read(first)) ?? Buffer.alloc(0));
   expect(await verifyBackup(store, manifest)).toEqual([{ file: second, reason: "damaged" }]);
   expect(() => parseKey("secret")).toThrow("64 hexadecimal digits");
-});
-
-/** A server of the S3 protocol, on any port that is free or on a given one. */
-async function s3Server(port = 0) {
-  const options = { address: "127.0.0.1", port, silent: true, directory };
-  const server = new S3rver({ ...options, configureBuckets: [{ name: "copies", configs: [] }] });
-  return { server, port: (await server.run()).port };
-}
-
-function s3Store(port: number): BackupStore {
-  return openStore("s3://copies/prod", {
-    AWS_ACCESS_KEY_ID: "S3RVER",
-    AWS_SECRET_ACCESS_KEY: "S3RVER",
-    AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`,
-  });
-}
-
-test("an S3-compatible server keeps backups as a directory does", async () => {
-  const { server, port } = await s3Server();
-  try {
-    const store = s3Store(port);
-    const manifest = await createBackup(clientWith(events), store, follow);
-    expect(await listBackups(store)).toEqual([manifest]);
-    expect(await verifyBackup(store, manifest)).toEqual([]);
-    expect(await store.read("none")).toBeUndefined();
-    await store.delete("none");
-    await deleteBackup(store, manifest);
-    expect(await store.list()).toEqual([]);
-  } finally {
-    await server.close();
-  }
-  expect(() => openStore("s3://copies", {})).toThrow("AWS_ACCESS_KEY_ID");
-});
-
-test("a write outlives a restart of the S3-compatible server", async () => {
-  const first = await s3Server();
-  const store = s3Store(first.port);
-  await store.write("a", Buffer.from("1"));
-  await first.server.close();
-  const writing = store.write("b", Buffer.from("2"));
-  const second = await s3Server(first.port);
-  try {
-    await writing;
-    expect(await store.list()).toEqual(["a", "b"]);
-  } finally {
-    await second.server.close();
-  }
-  await expect(s3Store(first.port).list()).rejects.toThrow("does not answer");
 });
 
 test("without a first number, a restored node passes those it used, or says so", async () => {

@@ -1,105 +1,155 @@
+import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { AwsClient } from "aws4fetch";
-import type { BackupStore } from "./store.ts";
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+  S3Client,
+} from "@aws-sdk/client-s3";
+import { OperatorError } from "@meridian/input";
+import type { BackupStore, StoreOptions } from "./store.ts";
 
-/** Location and credentials of an S3-compatible store. */
-export interface S3Options {
-  readonly bucket: string;
-  /** Folder within the bucket; "" for all of it. */
-  readonly folder: string;
-  /** URL of the server, such as `https://s3.eu-west-1.amazonaws.com`. */
-  readonly endpoint: string;
-  readonly region: string;
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
+/** Retries after the store has answered once: 32 seconds of backoff in total. */
+const retriesMax = 7;
+/** Retries before that, so that a wrong address fails soon. */
+const firstRetriesMax = 2;
+const retryMs = 250;
+const retryMsMax = 30_000;
+const silenceMsDefault = 30_000;
+/** Errors that AWS sends with a status of 400, and that another attempt may not meet. */
+const passing: readonly string[] = ["RequestTimeout", "ExpiredToken", "BadDigest"];
+
+/** What AWS's library throws. */
+interface Failure extends Error {
+  readonly $metadata?: { readonly httpStatusCode?: number };
 }
 
-/** Maximum retries against a server that has responded before: 32 seconds of backoff in total. */
-const retriesMax = 7;
-const retryMs = 250;
-
-/** Backups in an S3-compatible store. */
+/**
+ * Backups in an S3-compatible store. AWS's library finds and renews credentials, and reads region
+ * and endpoint from the environment and the profile. Retries are done here, because the library's
+ * own end with the headers of an answer.
+ */
 export class S3Store implements BackupStore {
   readonly location: string;
-  readonly #client: AwsClient;
+  readonly #client: S3Client;
   readonly #bucket: string;
   readonly #folder: string;
+  readonly #options: StoreOptions;
   #hasAnswered = false;
 
-  constructor(options: S3Options) {
-    const { bucket, folder, endpoint, region, accessKeyId, secretAccessKey } = options;
+  /** `folder` is "" for the whole bucket. */
+  constructor(bucket: string, folder: string, options: StoreOptions) {
     this.location = `s3://${bucket}${folder === "" ? "" : `/${folder}`}`;
-    this.#client = new AwsClient({ accessKeyId, secretAccessKey, region, service: "s3" });
-    this.#bucket = `${endpoint.replace(/\/$/, "")}/${bucket}`;
+    this.#bucket = bucket;
     this.#folder = folder === "" ? "" : `${folder}/`;
+    this.#options = options;
+    this.#client = newClient(options.silenceMs ?? silenceMsDefault);
   }
 
   async write(name: string, content: Buffer): Promise<void> {
-    const body = new Uint8Array(content);
-    await this.#call(this.#url(name), { method: "PUT", body });
+    // Buckets with Object Lock demand a checksum, and every compatible store knows this one.
+    const checksum = createHash("md5").update(content).digest("base64");
+    const object = { ...this.#placeOf(name), Body: content, ContentMD5: checksum };
+    await this.#retried(() => this.#client.send(new PutObjectCommand(object)));
   }
 
-  async read(name: string): Promise<Buffer | undefined> {
-    const response = await this.#fetch(this.#url(name), {});
-    if (response.status === 404) return undefined;
-    return Buffer.from(await (await this.#checked(response)).arrayBuffer());
+  read(name: string): Promise<Buffer | undefined> {
+    return this.#retried(async () => {
+      const asked = this.#client.send(new GetObjectCommand(this.#placeOf(name)));
+      const bytes = await (await asked.catch(unlessMissing))?.Body?.transformToByteArray();
+      return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    });
   }
 
   async delete(name: string): Promise<void> {
-    const response = await this.#fetch(this.#url(name), { method: "DELETE" });
-    if (response.status !== 404) await this.#checked(response);
+    await this.#retried(() => {
+      return this.#client.send(new DeleteObjectCommand(this.#placeOf(name))).catch(unlessMissing);
+    });
   }
 
   async list(): Promise<readonly string[]> {
     const names: string[] = [];
-    let token: string | undefined;
-    do {
-      const query = new URLSearchParams({ "list-type": "2", prefix: this.#folder });
-      if (token !== undefined) query.set("continuation-token", token);
-      const text = await (await this.#call(`${this.#bucket}?${query}`, {})).text();
-      for (const [, key = ""] of text.matchAll(/<Key>([^<]*)<\/Key>/g)) {
-        names.push(plain(key).slice(this.#folder.length));
+    for (let token: string | undefined; ;) {
+      const query = { Bucket: this.#bucket, Prefix: this.#folder, ContinuationToken: token };
+      const page = await this.#retried(() => this.#client.send(new ListObjectsV2Command(query)));
+      for (const { Key = "" } of page.Contents ?? []) names.push(Key.slice(this.#folder.length));
+      if (page.IsTruncated !== true) return names.sort();
+      const { NextContinuationToken: next = "" } = page;
+      if (next === "" || next === token) {
+        throw new OperatorError("IO", `${this.location} cuts its listing, and names no next page`);
       }
-      const [, next] = /<NextContinuationToken>([^<]*)</.exec(text) ?? [];
-      token = next === undefined ? undefined : plain(next);
-    } while (token !== undefined);
-    return names.sort();
-  }
-
-  #url(name: string): string {
-    const path = `${this.#folder}${name}`.split("/").map(encodeURIComponent).join("/");
-    return `${this.#bucket}/${path}`;
-  }
-
-  async #call(url: string, init: RequestInit): Promise<Response> {
-    return this.#checked(await this.#fetch(url, init));
-  }
-
-  /** Retries network errors once the server has responded, so a wrong address fails at once. */
-  async #fetch(url: string, init: RequestInit): Promise<Response> {
-    for (let attempt = 0; ; attempt += 1) {
-      try {
-        const response = await this.#client.fetch(url, init);
-        this.#hasAnswered = true;
-        return response;
-      } catch (error) {
-        if (!this.#hasAnswered || attempt === retriesMax) {
-          throw new Error(`${new URL(url).origin} does not answer`, { cause: error });
-        }
-        await sleep(retryMs * 2 ** attempt);
-      }
+      token = next;
     }
   }
 
-  async #checked(response: Response): Promise<Response> {
-    if (response.ok) return response;
-    const [, reason = response.statusText] = /<Message>([^<]*)</.exec(await response.text()) ?? [];
-    throw new Error(`${this.location} answers ${response.status}: ${reason}`);
+  #placeOf(name: string): { readonly Bucket: string; readonly Key: string } {
+    return { Bucket: this.#bucket, Key: `${this.#folder}${name}` };
+  }
+
+  async #retried<T>(attempt: () => Promise<T>): Promise<T> {
+    const { persistsUntil: signal, onRetry } = this.#options;
+    for (let retries = 0; ; retries += 1) {
+      try {
+        const answer = await attempt();
+        this.#hasAnswered = true;
+        return answer;
+      } catch (cause) {
+        const message = `${this.location} ${inWords(cause as Failure)}`;
+        const persists = this.#hasAnswered && signal?.aborted === false;
+        const isLeft = retries < (this.#hasAnswered && !signal ? retriesMax : firstRetriesMax);
+        if (!persists && !(isLeft && mayPass(cause as Failure))) {
+          throw new OperatorError("IO", message, { cause });
+        }
+        if (this.#hasAnswered) onRetry?.(message);
+        const pauseMs = Math.min(retryMs * 2 ** retries, retryMsMax);
+        // An abort only ends the pause.
+        await sleep(pauseMs, undefined, persists ? { signal } : {}).catch(() => undefined);
+      }
+    }
   }
 }
 
-/** Decodes XML entities. */
-function plain(text: string): string {
-  const entities: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'" };
-  return text.replace(/&(\w+);/g, (_, name: string) => entities[name] ?? "&");
+function newClient(silenceMs: number): S3Client {
+  const { AWS_ENDPOINT_URL_S3: own, AWS_ENDPOINT_URL: common } = process.env;
+  const { AWS_REGION: region, AWS_DEFAULT_REGION: usual } = process.env;
+  // The library's notice about future versions of Node is for this project, not for its users.
+  process.env["AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED"] ??= "true";
+  let found: Promise<string> | undefined;
+  return new S3Client({
+    region: region || usual || (() => (found ??= regionOfProfile())),
+    // Other stores rarely have a host name for each bucket.
+    forcePathStyle: Boolean(own || common),
+    followRegionRedirects: true,
+    maxAttempts: 1,
+    requestChecksumCalculation: "WHEN_REQUIRED",
+    requestHandler: { connectionTimeout: silenceMs, socketTimeout: silenceMs },
+  });
+}
+
+function regionOfProfile(): Promise<string> {
+  return new S3Client({}).config.region().catch(() => "us-east-1");
+}
+
+function unlessMissing(error: Failure): undefined {
+  if (error.name !== "NoSuchKey") throw error;
+  return undefined;
+}
+
+function mayPass({ name, $metadata: { httpStatusCode: status = 0 } = {} }: Failure): boolean {
+  const isRefusal = status >= 300 && status < 500 && status !== 408 && status !== 429;
+  return name !== "CredentialsProviderError" && (!isRefusal || passing.includes(name));
+}
+
+function inWords({
+  name,
+  message,
+  $metadata: { httpStatusCode: status = 0 } = {},
+}: Failure): string {
+  if (name === "CredentialsProviderError") {
+    const ways = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE, or a role";
+    return `needs credentials, such as ${ways}: ${message}`;
+  }
+  if (status >= 300) return `answers ${status} ${name}: ${message}`;
+  return `does not answer: ${message || name}`;
 }

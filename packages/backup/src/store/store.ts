@@ -11,3 +11,13 @@ export interface BackupStore {
   /** Names of all files, in ascending order. */
   list(): Promise<readonly string[]>;
 }
+
+/** How a store across a network meets faults. */
+export interface StoreOptions {
+  /** Once the store has answered, it retries until this aborts. Default: for half a minute. */
+  readonly persistsUntil?: AbortSignal | undefined;
+  /** Hears the reason of each retry. */
+  readonly onRetry?: (reason: string) => void;
+  /** Silence after which an attempt is given up. Default: 30 s. */
+  readonly silenceMs?: number;
+}

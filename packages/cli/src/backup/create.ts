@@ -131,7 +131,10 @@ async function createOne(
 ): Promise<Made> {
   const { to, path, follow = false, renew: renewMs = renewMsDefault } = choice;
   const { createBackup, lackInWords, lacksOf, uncovered } = await import("@meridian/backup");
-  const store = await openLocation(to, choice.key);
+  const store = await openLocation(to, choice.key, {
+    persistsUntil: follow ? signal : undefined,
+    onRetry: (reason) => note(`${reason}; trying again`),
+  });
   const say = onceEach(cluster === undefined ? "" : `${cluster}: `);
   const sayLacks = (manifest: Manifest, all: readonly Lack[]): readonly Lack[] => {
     const lacks = uncovered(manifest, all);

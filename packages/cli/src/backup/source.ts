@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-import type { BackupStore, Manifest, Moment } from "@meridian/backup";
+import type { BackupStore, StoreOptions, Manifest, Moment } from "@meridian/backup";
 import { decodeText, timeOf } from "@meridian/input";
 import type { RestoreRequest } from "@meridian/server";
 
@@ -50,14 +50,18 @@ export function restoreRequest(options: RestoreOptions): RestoreRequest {
  * Opens a backup store, encrypted if a key file is given.
  * @throws {CommandError} usage, if the location or the key is invalid.
  */
-export async function openLocation(location: string, keyFile?: string): Promise<BackupStore> {
+export async function openLocation(
+  location: string,
+  keyFile?: string,
+  options: StoreOptions = {},
+): Promise<BackupStore> {
   if (location.includes(regionMark)) {
     throw usageError(`this command takes one place: put a region or "global" for ${regionMark}`);
   }
   const { openStore, parseKey, sealedStore } = await import("@meridian/backup");
   try {
     const key = keyFile === undefined ? undefined : parseKey(decodeText(readFileSync(keyFile)));
-    return sealedStore(openStore(location, process.env), key);
+    return sealedStore(await openStore(location, options), key);
   } catch (error) {
     throw usageError((error as Error).message);
   }

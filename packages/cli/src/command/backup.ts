@@ -18,8 +18,8 @@ export function addBackupCommands(program: Command): void {
     .addHelpText(
       "after",
       `
-A backup lies in a directory, or in an S3-compatible store as s3://BUCKET/FOLDER with
-AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
+A backup lies in a directory, or in an S3-compatible store as s3://BUCKET/FOLDER. Credentials,
+region and endpoint are found as by AWS's own tools: variables, a profile or a role.
 With {region} in the location, create backs up every cluster, each to its own place.
 
 Examples:

@@ -1,0 +1,193 @@
+/** The S3 store against s3rver, and against mocks on loopback for credentials and faults. */
+import { createHash } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import S3rver from "s3rver";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { openStore } from "../src/index.ts";
+
+let directory = "";
+const content = Buffer.from("content");
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "meridian-s3-"));
+  for (const name of Object.keys(process.env)) {
+    if (name.startsWith("AWS_")) vi.stubEnv(name, undefined);
+  }
+  // Nothing may leave this machine, or read its files.
+  stub({
+    AWS_EC2_METADATA_DISABLED: "true",
+    AWS_CONFIG_FILE: join(directory, "config"),
+    AWS_SHARED_CREDENTIALS_FILE: join(directory, "credentials"),
+  });
+});
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+function stub(variables: Readonly<Record<string, string>>): void {
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+}
+
+const withKeys = () => stub({ AWS_ACCESS_KEY_ID: "S3RVER", AWS_SECRET_ACCESS_KEY: "S3RVER" });
+
+type Answer = (response: ServerResponse, request: IncomingMessage) => void;
+
+/** A server that gives these answers in turn, and the last one from then on. */
+async function mock(variable: string, ...answers: readonly Answer[]) {
+  const requests: IncomingMessage[] = [];
+  const server = createServer((request, response) => {
+    const answer = answers[Math.min(requests.push(request), answers.length) - 1]!;
+    request.resume().once("end", () => answer(response, request));
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => server.close().closeAllConnections());
+  stub({ [variable]: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  return requests;
+}
+
+const s3 = (...answers: readonly Answer[]) => mock("AWS_ENDPOINT_URL_S3", ...answers);
+const ok: Answer = (response) => void response.end();
+const whole: Answer = (response) => void response.end(content);
+const error = (status: number, code: string): Answer => {
+  return (response) => {
+    response.writeHead(status).end(`<Error><Code>${code}</Code><Message>why</Message></Error>`);
+  };
+};
+const inAnHour = (): string => new Date(Date.now() + 3_600_000).toISOString();
+
+test("an S3-compatible server keeps files, also through its restart", async () => {
+  const start = async (port: number) => {
+    const options = { address: "127.0.0.1", port, silent: true, directory };
+    const server = new S3rver({ ...options, configureBuckets: [{ name: "copies", configs: [] }] });
+    return { server, port: (await server.run()).port };
+  };
+  const first = await start(0);
+  withKeys();
+  stub({ AWS_ENDPOINT_URL: `http://127.0.0.1:${first.port}` });
+  const store = await openStore("s3://copies/prod");
+  await store.write("a b/<1>&", content);
+  await first.server.close();
+  const writing = store.write("c", content);
+  const second = await start(first.port);
+  await writing;
+  expect(await store.list()).toEqual(["a b/<1>&", "c"]);
+  await store.delete("c");
+  expect([await store.read("a b/<1>&"), await store.read("c")]).toEqual([content, undefined]);
+  await expect((await openStore("s3://none")).read("c")).rejects.toThrow("404 NoSuchBucket");
+  await second.server.close();
+  await expect((await openStore("s3://copies")).list()).rejects.toThrow("does not answer");
+});
+
+test("a write goes to the endpoint for S3, with session token, region and checksum", async () => {
+  const others = await mock("AWS_ENDPOINT_URL", ok);
+  const requests = await s3(ok);
+  withKeys();
+  stub({ AWS_SESSION_TOKEN: "token", AWS_DEFAULT_REGION: "eu-north-1" });
+  await (await openStore("s3://copies/prod")).write("a", content);
+  expect(others).toEqual([]);
+  expect(requests[0]?.url).toMatch(/^\/copies\/prod\/a\b/);
+  expect(requests[0]?.headers).toMatchObject({
+    "x-amz-security-token": "token",
+    "content-md5": createHash("md5").update(content).digest("base64"),
+    authorization: expect.stringContaining("/eu-north-1/s3/"),
+  });
+});
+
+test("a profile gives keys and region", async () => {
+  const requests = await s3(ok);
+  const keys = "aws_access_key_id = OWN\naws_secret_access_key = secret";
+  writeFileSync(join(directory, "config"), `[profile own]\nregion = ap-south-1\n${keys}\n`);
+  stub({ AWS_PROFILE: "own" });
+  await (await openStore("s3://copies")).write("a", content);
+  expect(requests[0]?.headers.authorization).toMatch(/Credential=OWN\/\d+\/ap-south-1\//);
+});
+
+test("a web identity is exchanged for the keys of its role", async () => {
+  const requests = await s3(ok);
+  const keys = `<AccessKeyId>ROLE</AccessKeyId><SecretAccessKey>s</SecretAccessKey>`;
+  const rest = `<SessionToken>t</SessionToken><Expiration>${inAnHour()}</Expiration>`;
+  const name = "AssumeRoleWithWebIdentity";
+  const result = `<${name}Result><Credentials>${keys}${rest}</Credentials></${name}Result>`;
+  await mock("AWS_ENDPOINT_URL", (response) => {
+    response.end(`<${name}Response>${result}</${name}Response>`);
+  });
+  writeFileSync(join(directory, "token"), "jwt");
+  stub({ AWS_WEB_IDENTITY_TOKEN_FILE: join(directory, "token"), AWS_REGION: "eu-west-1" });
+  stub({ AWS_ROLE_ARN: "arn:aws:iam::123456789012:role/backup" });
+  await (await openStore("s3://copies")).write("a", content);
+  expect(requests[0]?.headers.authorization).toContain("Credential=ROLE/");
+});
+
+test("the keys of a container's role are renewed before they expire", async () => {
+  const requests = await s3(ok);
+  const keys = (AccessKeyId: string, Expiration: string): Answer => {
+    const text = JSON.stringify({ AccessKeyId, SecretAccessKey: "s", Token: "t", Expiration });
+    return (response) => void response.end(text);
+  };
+  const soon = new Date(Date.now() + 3_600_000);
+  const later = new Date(Date.now() + 7_200_000).toISOString();
+  await mock("AWS_CONTAINER_CREDENTIALS_FULL_URI", keys("A", soon.toISOString()), keys("B", later));
+  const store = await openStore("s3://copies");
+  await store.write("a", content);
+  vi.useFakeTimers({ toFake: ["Date"], now: soon });
+  onTestFinished(() => void vi.useRealTimers());
+  await store.write("b", content);
+  const used = requests.map(({ headers }) => /Credential=(\w+)/.exec(headers.authorization!)?.[1]);
+  expect(used).toEqual(["A", "B"]);
+});
+
+test("missing credentials and refusals are told in words, without retries", async () => {
+  const requests = await s3(error(403, "AccessDenied"));
+  await expect((await openStore("s3://copies")).list()).rejects.toThrow("needs credentials");
+  withKeys();
+  await expect((await openStore("s3://copies")).list()).rejects.toThrow("403 AccessDenied: why");
+  expect(requests).toHaveLength(1);
+});
+
+test.each<[string, Answer]>([
+  ["503 SlowDown", error(503, "SlowDown")],
+  ["400 RequestTimeout", error(400, "RequestTimeout")],
+  ["silence", () => undefined],
+  ["a body that stalls", (to) => void to.writeHead(200, { "content-length": 7 }).write("con")],
+  [
+    "a body that is cut",
+    (to) => void to.writeHead(200, { "content-length": 7 }).write("con", () => to.destroy()),
+  ],
+])("a read outlasts %s", async (_, fault) => {
+  await s3(fault, whole);
+  withKeys();
+  const store = await openStore("s3://copies", { silenceMs: 500 });
+  expect(await store.read("a")).toEqual(content);
+});
+
+test("a continuous backup retries whatever fails, until it is stopped", async () => {
+  await s3(ok, error(403, "AccessDenied"), ok, error(403, "AccessDenied"));
+  withKeys();
+  const stop = new AbortController();
+  const reasons: string[] = [];
+  const onRetry = (reason: string) => void (reasons.push(reason) === 3 && stop.abort());
+  const store = await openStore("s3://copies", { persistsUntil: stop.signal, onRetry });
+  await store.write("a", content);
+  await store.write("b", content);
+  await expect(store.write("c", content)).rejects.toThrow("403");
+  expect(reasons).toHaveLength(3);
+});
+
+test("a listing ends where the store says so, and never silently before", async () => {
+  const page = (key: string, isCut: boolean, token: string): Answer => {
+    const next = `<IsTruncated>${isCut}</IsTruncated><NextContinuationToken>${token}`;
+    const body = `<Contents><Key>${key}</Key></Contents>${next}</NextContinuationToken>`;
+    return (response) => void response.end(`<ListBucketResult>${body}</ListBucketResult>`);
+  };
+  await s3(page("a", true, "1"), page("b", false, ""), page("a", true, ""));
+  withKeys();
+  const store = await openStore("s3://copies");
+  expect(await store.list()).toEqual(["a", "b"]);
+  await expect(store.list()).rejects.toThrow("names no next page");
+});
