@@ -113,14 +113,16 @@ async function used(name: string, node: string): Promise<readonly Ended[]> {
 /** The packages of others come from a registry; whatever else fails is ours. */
 function skipOffline(context: TestContext, { code, output }: Ended): void {
   context.skip(code !== 0 && offline.test(output), "needs a registry, for the packages of others");
-  expect({ code, output }).toMatchObject({ code: 0 });
+  expect(code === 0 ? "" : `exit code ${code}: ${output}`).toBe("");
 }
 
 /** What is run finds its own Node first, and keeps what it keeps below the scratch directory. */
 function environment(node: string): NodeJS.ProcessEnv {
   const clean = cleanEnvironment();
   const PATH = `${dirname(node)}:${clean["PATH"]}`;
-  return { ...clean, PATH, XDG_CACHE_HOME: join(scratch.path, "cache") };
+  // A registry behind a proxy may have an authority of its own.
+  const { NODE_EXTRA_CA_CERTS } = process.env;
+  return { ...clean, PATH, NODE_EXTRA_CA_CERTS, XDG_CACHE_HOME: join(scratch.path, "cache") };
 }
 
 async function run(command: string, args: readonly string[], cwd: string): Promise<Ended> {
