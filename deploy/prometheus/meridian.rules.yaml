@@ -27,6 +27,26 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} has no leader: it takes no writes"
           description: Bring a majority of its voters back; `meridian status` names those that are down.
+      - alert: MeridianDiskStalled
+        expr: meridian_alarm{kind="disk-stalled"} == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.node }} cannot write to its disk"
+          description: The disk is full or hangs. The node neither leads nor serves until it works again.
+      - alert: MeridianGrowthRefused
+        expr: max by (cluster) (meridian_growth_refused) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }} takes no more data"
+          description: "`meridian status` names the disk or memory that is full. Deletes still work."
+      - alert: MeridianRunningFull
+        expr: meridian_alarm{kind!="disk-stalled"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} is running full ({{ $labels.kind }})"
+          description: Delete data, or give the node more disk space or memory.
       - alert: MeridianElections
         expr: max by (cluster) (changes(meridian_raft_term[10m])) > 3
         labels: { severity: warning }

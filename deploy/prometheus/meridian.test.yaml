@@ -17,7 +17,16 @@ tests:
         values: 864000x24
       - series: meridian_events_total{kind="violation",region="apac",node="apac-1"}
         values: 0x10 1x14
+      - series: meridian_alarm{kind="disk-stalled",node="apac-2"}
+        values: 0x4 1x20
     alert_rule_test:
+      - eval_time: 2m
+        alertname: MeridianDiskStalled
+        exp_alerts:
+          - exp_labels: { kind: disk-stalled, node: apac-2, severity: critical }
+            exp_annotations:
+              summary: apac-2 cannot write to its disk
+              description: The disk is full or hangs. The node neither leads nor serves until it works again.
       - eval_time: 4m
         alertname: MeridianConsistencyBroken
         exp_alerts:

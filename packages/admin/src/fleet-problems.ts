@@ -3,20 +3,20 @@ import type { FleetStatus } from "./fleet-status.ts";
 import type { NodeView } from "./node-view.ts";
 
 /**
- * Lists a fleet's problems, one sentence each, most severe first: regions that are down, leaderless
- * clusters, partitioned regions, unreachable nodes. Empty if the fleet is healthy.
+ * Lists a fleet's problems, one sentence each, most severe first: regions that are down,
+ * clusters that refuse writes, alarms, partitioned regions, unreachable nodes.
+ * Empty if the fleet is healthy.
  */
 export function fleetProblems(fleet: FleetStatus): readonly string[] {
-  const { nodes, clusters } = fleet;
+  const { nodes } = fleet;
   const regions = [...new Set(nodes.map(({ region }) => region))];
-  const gone = regions.filter((region) => {
-    const own = nodes.filter((node) => node.region === region);
-    return own.length > 1 && own.every(isSilent);
-  });
+  const gone = regions.filter((region) => isGone(region, nodes));
   const single = nodes.filter((node) => isSilent(node) && !gone.includes(node.region));
   return [
     ...gone.map((region) => goneRegion(region, nodes)),
-    ...Object.values(clusters).flatMap((cluster) => problemsOf(cluster)),
+    ...writeRefusals(fleet),
+    ...nodes.flatMap(({ status }) => status?.alarms.map(({ text }) => text) ?? []),
+    ...otherPlatforms(nodes),
     ...regions.flatMap((region) => partitionOf(region, nodes)),
     ...nodes.flatMap((node) => backendsOf(node)),
     ...upgradesOf(fleet),
@@ -24,6 +24,19 @@ export function fleetProblems(fleet: FleetStatus): readonly string[] {
     ...nodes.filter(({ status }) => status?.residue === true).map(residueOf),
     ...single.map(({ node, error }) => `${node} does not answer: ${reasonOf(error)}`),
   ];
+}
+
+/** Whether a node is out of service or about to be: it is silent, foreign, stalled or full. */
+export function isDegraded({ nodes, unreachable }: FleetStatus): boolean {
+  const alarms = nodes.flatMap(({ status }) => status?.alarms ?? []);
+  const isAlarmed = alarms.some(({ kind }) => !kind.endsWith("-low"));
+  return unreachable.length > 0 || isAlarmed || otherPlatforms(nodes).length > 0;
+}
+
+/** Whether a region has several nodes, and none answers. */
+function isGone(region: string, nodes: readonly NodeView[]): boolean {
+  const own = nodes.filter((node) => node.region === region);
+  return own.length > 1 && own.every(isSilent);
 }
 
 function isSilent({ status }: NodeView): boolean {
@@ -43,10 +56,43 @@ function reasonOf(error: NodeView["error"]): string {
   return (error?.description ?? "no reason is known").replace(/^no connection to \S+: /, "");
 }
 
-function problemsOf({ name, leader, members }: ClusterStatus): readonly string[] {
-  const answering = members.filter(({ isReachable }) => isReachable);
-  if (answering.length === 0) return [];
-  return leader === "" ? [`${name} has no leader: it takes no writes`] : [];
+/** Why clusters take no writes, or none that add data. */
+export function writeRefusals({ nodes, clusters }: FleetStatus): readonly string[] {
+  return Object.values(clusters).flatMap((cluster) => refusalOf(cluster, nodes) ?? []);
+}
+
+function refusalOf(
+  { name, leader, members }: ClusterStatus,
+  nodes: readonly NodeView[],
+): string | undefined {
+  if (!members.some(({ isReachable }) => isReachable)) {
+    const isTold = members.length === 0 || isGone(name, nodes);
+    return isTold ? undefined : `${name} takes no writes: none of its members answers`;
+  }
+  const { status } = nodes.find(({ node }) => node === leader) ?? {};
+  // Followers may still name a leader that has stepped down.
+  if (leader === "" || (status !== undefined && status.state !== "leader")) {
+    return `${name} has no leader: it takes no writes`;
+  }
+  // Voters that a hold keeps from campaigning remember their last leader for ever.
+  if (status === undefined)
+    return `${name} may take no writes: its leader ${leader} does not answer`;
+  if (status.role === "witness") return undefined;
+  if (status.writeRefusal !== "") return status.writeRefusal;
+  // Until its founding, a cluster has applied only the empty entries of its leaders.
+  if (status.znodes > 1 || status.appliedIndex === 0) return undefined;
+  return `${name} is not founded yet: it takes no writes; the log of ${leader} says why`;
+}
+
+/** Nodes at addresses of this platform that belong to another. */
+function otherPlatforms(nodes: readonly NodeView[]): readonly string[] {
+  const known = nodes.flatMap(({ node, status }) => {
+    return status === undefined || status.platform === "" ? [] : [{ node, id: status.platform }];
+  });
+  const countOf = (wanted: string): number => known.filter(({ id }) => id === wanted).length;
+  const ids = [...new Set(known.map(({ id }) => id))].sort((a, b) => countOf(b) - countOf(a));
+  const others = known.filter(({ id }) => id !== ids[0]);
+  return others.map(({ node, id }) => `${node} belongs to another platform (${id})`);
 }
 
 /** Problems with a region's external backends. */
@@ -60,16 +106,18 @@ function backendsOf({ region, status }: NodeView): readonly string[] {
   });
 }
 
-/** Features blocked by members on an older release. The leader reports which members these are. */
+/** Upgrades that are not finalized. The leader reports which members hold them up. */
 function upgradesOf({ nodes, clusters }: FleetStatus): readonly string[] {
   return Object.keys(clusters).flatMap((name) => {
     const members = nodes.flatMap(({ status }) => (status?.cluster === name ? [status] : []));
     const lacking = new Set(members.flatMap((member) => member.lacking));
     if (lacking.size === 0) return [];
     const late = members.flatMap(({ laggingMembers }) => laggingMembers).join(", ");
+    if (late === "" && new Set(members.map(({ version }) => version)).size === 1) {
+      return [`the upgrade of ${name} is not finalized: run \`meridian fleet finalize\``];
+    }
     const until = late === "" ? "all members are" : `${late} is`;
-    const waiting = `${[...lacking].join(", ")} cannot be used until ${until} upgraded`;
-    return [`${name} runs mixed versions: ${waiting}`];
+    return [`${name} runs mixed versions: it cannot be finalized until ${until} upgraded`];
   });
 }
 

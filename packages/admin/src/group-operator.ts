@@ -25,6 +25,7 @@ export interface OperatorChannel {
     request: { readonly group: string },
     options: CallOptions,
   ): Promise<IHoldLeadershipResponse>;
+  finalizeUpgrade(options: CallOptions): Promise<{ readonly changed: boolean }>;
   standForElection(options: CallOptions): Promise<IStandForElectionResponse>;
   close(): unknown;
 }
@@ -109,6 +110,11 @@ export class GroupOperator {
   /** Keeps leadership in a voter group. Rejects as `change` does. */
   hold(group: string): Promise<IHoldLeadershipResponse> {
     return this.#atLeader((channel, options) => channel.holdLeadership({ group }, options));
+  }
+
+  /** Lets the cluster write the formats of the release that it runs. Rejects like `change`. */
+  finalize(): Promise<{ readonly changed: boolean }> {
+    return this.#atLeader((channel, options) => channel.finalizeUpgrade(options));
   }
 
   /**

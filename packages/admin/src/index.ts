@@ -49,7 +49,7 @@ export {
   FleetEvents,
   type FleetEventsOptions,
 } from "./events/fleet-events.ts";
-export { fleetProblems } from "./fleet-problems.ts";
+export { fleetProblems, isDegraded, writeRefusals } from "./fleet-problems.ts";
 export type { NodeView } from "./node-view.ts";
 export {
   GroupOperator,

@@ -60,6 +60,6 @@ test("an upgrade that is under way names the members that it waits for", () => {
   const led = { leader: "a1", state: "leader", term: 1, cluster: "a" };
   const fleet = fleetOf(node("a1", "a", { ...led, lacking: ["values"], laggingMembers: ["a2"] }));
   expect(fleetProblems(fleet)).toEqual([
-    "a runs mixed versions: values cannot be used until a2 is upgraded",
+    "a runs mixed versions: it cannot be finalized until a2 is upgraded",
   ]);
 });

@@ -40,7 +40,9 @@ export async function restoreNodes(
   const refused: { path: string; reason: string }[] = [];
   const restore = async (node: NodeRecord): Promise<void> => {
     try {
-      counts[node.ephemeral === true ? "skipped" : await put(meridian, node, gaps)] += 1;
+      // The running platform keeps its own identity.
+      if (node.path === "/meridian/identity") counts.unchanged += 1;
+      else counts[node.ephemeral === true ? "skipped" : await put(meridian, node, gaps)] += 1;
     } catch (error) {
       const { code = "", message } = error as Error & { readonly code?: string };
       if (fatal.includes(code) || refused.length >= refusedMax) throw error;

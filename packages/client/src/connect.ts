@@ -47,9 +47,10 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
   }
   options.signal?.throwIfAborted();
   const runtime = options.runtime ?? systemRuntime;
-  const pool = new ChannelPool(options.openChannel ?? channelOpener(options, runtime));
+  const platformId = (): string => topology.platform;
+  const pool = new ChannelPool(options.openChannel ?? channelOpener(options, runtime, platformId));
   const region = options.region ?? given?.regions?.[0];
-  const topology = new TopologySource({ runtime, pool, endpoints, region });
+  const topology: TopologySource = new TopologySource({ runtime, pool, endpoints, region });
   const positions = decodeToken(options.token ?? "");
   try {
     const starting = topology.start(given, options.connectDeadlineMs ?? connectDeadlineMs);
@@ -83,14 +84,15 @@ function endpointsOf({ endpoints = [], openChannel: own, tls }: ConnectOptions):
 function channelOpener(
   { tls: certificates, bearerToken }: ConnectOptions,
   runtime: Runtime,
+  platformId: () => string,
 ): OpenChannel {
   const bearer = typeof bearerToken === "string" ? () => bearerToken : bearerToken;
-  if (certificates === undefined) return (address) => openChannel(address, { bearer });
+  if (certificates === undefined) return (address) => openChannel(address, { bearer, platformId });
   const tls =
     typeof certificates === "function"
       ? renewedCertificates(() => checked(certificates(), bearer !== undefined), runtime)
       : checked(certificates, bearer !== undefined);
-  return (address) => openChannel(address, { tls, bearer });
+  return (address) => openChannel(address, { tls, bearer, platformId });
 }
 
 /** Certificates as the transport takes them. `hasToken`: the caller needs none of its own. */

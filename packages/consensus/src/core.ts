@@ -147,6 +147,8 @@ export class Core {
   yieldsSinceTick: number | undefined = undefined;
   /** An operator made this member campaign. */
   summoned = false;
+  /** The driver cannot persist at present. */
+  isStalled = false;
   /** Recovery after a loss of the log, or undefined while the log is whole. */
   recovery: Recovery | undefined;
   /** Lease for reads, or undefined if each read takes a round. */
@@ -217,11 +219,11 @@ export class Core {
   }
 
   /**
-   * Whether this member may campaign: it has a vote, its log is not about to be replaced, and it is
-   * not recovering.
+   * Whether this member may campaign: it has a vote, its log is not about to be replaced, it is
+   * not recovering, and its disk takes writes.
    */
   get promotable(): boolean {
-    return this.hasVote && !this.log.resetting && this.recovery === undefined;
+    return this.hasVote && !this.log.resetting && this.recovery === undefined && !this.isStalled;
   }
 
   /**

@@ -289,6 +289,11 @@ export class Raft {
     core.electionElapsed = Math.max(electionElapsed, timing.leaseTicks);
   }
 
+  /** Reports whether the disk has stopped taking writes. Meanwhile the member does not campaign. */
+  reportStalled(isStalled: boolean): void {
+    this.#core.isStalled = isStalled;
+  }
+
   /** Reports that a snapshot is durable on a peer, or that it failed and may be sent again. */
   reportSnapshot(peer: NodeId, installed: boolean): void {
     const { role } = this.#core;

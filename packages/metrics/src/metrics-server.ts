@@ -8,6 +8,8 @@ export interface Observed {
   families(): Promise<readonly Family[]> | readonly Family[];
   /** Whether the node serves clients. */
   readonly ready: boolean;
+  /** What is wrong with the node, one sentence each. Default: nothing. */
+  readonly alarms?: () => readonly string[];
   /** Creates the listener for a TLS port. Defaults to plaintext. */
   readonly acceptor?: ((onSocket: (socket: Socket) => void) => Acceptor) | undefined;
 }
@@ -75,9 +77,11 @@ async function answer(
     }
     case "/livez":
       return tell(response, 200, "ok\n");
-    case "/readyz":
-      if (observed.ready) return tell(response, 200, "ok\n");
-      return tell(response, 503, "the node does not serve clients now\n");
+    case "/readyz": {
+      const alarms = (observed.alarms?.() ?? []).map((text) => `${text}\n`).join("");
+      if (observed.ready) return tell(response, 200, `ok\n${alarms}`);
+      return tell(response, 503, `the node does not serve clients now\n${alarms}`);
+    }
     default:
       return tell(response, 404, "there are /metrics, /livez and /readyz\n");
   }

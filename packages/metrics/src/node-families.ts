@@ -1,5 +1,6 @@
 import {
   type AdmissionCounts,
+  alarmKinds,
   durationBoundsSeconds,
   type OperationMeter,
 } from "@meridian/serving";
@@ -136,6 +137,25 @@ function consensusFamilies(status: NodeStatus): readonly Family[] {
       type: "gauge",
       samples: roles.map((each) => ({ labels: { state: each }, value: Number(state === each) })),
     },
+    {
+      name: "meridian_alarm",
+      help: "1 while the disk or the memory of the node is in this condition.",
+      type: "gauge",
+      samples: alarmKinds.map((kind) => {
+        const isRaised = status.alarms?.some((alarm) => alarm.kind === kind);
+        return { labels: { kind }, value: Number(isRaised === true) };
+      }),
+    },
+    gauge(
+      "meridian_growth_refused",
+      "1 while the cluster takes no writes that add data.",
+      Number(!!status.writeRefusal),
+    ),
+    gauge(
+      "meridian_tree_memory_ratio",
+      "Memory of the tree as a share of that at which growth is refused.",
+      (status.treeMemoryPercent ?? 0) / 100,
+    ),
     gauge("meridian_raft_term", "Raft term; it grows with each election.", status.term),
     gauge("meridian_raft_has_leader", "1 when the node knows a leader.", Number(!!status.leader)),
     gauge("meridian_raft_commit_index", "Highest index committed.", status.commitIndex),

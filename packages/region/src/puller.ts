@@ -26,6 +26,8 @@ export interface PullerOptions {
   readonly replica: Replica;
   /** What some member of the region cannot read yet. */
   readonly lacking: () => Lacking;
+  /** Whether the region has no room for changes of other clusters. Default: it has. */
+  readonly isExhausted?: () => boolean;
   readonly clock: Clock;
   readonly random: () => number;
   readonly log: Log;
@@ -363,6 +365,10 @@ export class Puller {
     const { replica, clock, lacking } = this.#options;
     if (operation.large === true && lacking().has("sizes")) {
       this.#follower.restart("a path is too long for members of an earlier release: upgrade them");
+      return false;
+    }
+    if (costBytes > 0 && this.#options.isExhausted?.() === true) {
+      this.#follower.restart("a disk or the memory of this region is full");
       return false;
     }
     const timeMs = Math.floor(clock.wallMs());

@@ -356,6 +356,7 @@ export class RegionalMember {
         producers,
         replica,
         lacking: () => this.member.lacking,
+        isExhausted: () => this.member.health.verdict.isExhausted,
         clock,
         random,
         log,

@@ -61,3 +61,21 @@ test("a zone that merges values takes no more than reaches the other regions", a
     trees.every((tree) => tree.stat("/carts/a") !== undefined),
   );
 });
+
+test("a region without room pauses its mirror, and continues it without a gap", async () => {
+  const { scene, home, others } = await startFleet(1, {});
+  const client = await clientOf(scene, home, 2);
+  const [full, other] = others.map((group) => group.leader!);
+  const space = { roomBytes: 1, reserveBytes: 1_000 };
+  const disks = others[0]!.names.map((node) => others[0]!.disk(node)!);
+  for (const disk of disks) disk.space = space;
+  await scene.run(2_000);
+  await scene.answered(client.create(root));
+  await scene.run(5_000);
+  expect([full, other].map((member) => member!.tree.stat(root) !== undefined)).toEqual([
+    false,
+    true,
+  ]);
+  for (const disk of disks) disk.space = undefined;
+  await scene.until("it has caught up", () => full!.tree.stat(root) !== undefined);
+});

@@ -3,7 +3,7 @@ import type { Replica } from "./replica.ts";
 
 /** The parts of a group member that a view shows. */
 type ViewedMember = ServingNode &
-  Pick<ClusterView, "ready" | "topology" | "lacking"> & { readonly replica: Replica };
+  Pick<ClusterView, "ready" | "topology" | "lacking" | "platform"> & { readonly replica: Replica };
 
 /** What a port may know of a group member. It has no way to the log. */
 export function viewOf(member: ViewedMember): ClusterView {
@@ -24,6 +24,12 @@ export function viewOf(member: ViewedMember): ClusterView {
     },
     get lacking() {
       return member.lacking;
+    },
+    get growthRefusal() {
+      return member.growthRefusal;
+    },
+    get platform() {
+      return member.platform;
     },
     get ready() {
       return member.ready;

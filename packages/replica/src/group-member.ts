@@ -1,7 +1,14 @@
 import { type Configuration, membersOf, type Random, votersOf } from "@meridian/consensus";
 import type { Storage } from "@meridian/storage";
 import type { PeerHandler, PeerMember, PeerTransport, Services } from "@meridian/transport";
-import type { Misfit, Lacking, Operation, Position, Tree } from "@meridian/tree";
+import {
+  type Lacking,
+  type Misfit,
+  type Operation,
+  platformOf,
+  type Position,
+  type Tree,
+} from "@meridian/tree";
 import {
   Command,
   type Encodable,
@@ -21,6 +28,7 @@ import {
   type OperationMeter,
   type RecordAct,
   loopFields,
+  notAdmitted,
   type ServingNode,
   type OfferedWrite,
   type OperationChannel,
@@ -38,10 +46,12 @@ import {
   type Traces,
   ZoneCheck,
 } from "@meridian/serving";
+import type { MemoryBudget } from "./health/capacity.ts";
+import { MemberHealth } from "./health/member-health.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import { RecentLeader } from "./leadership/recent-leader.ts";
 import { LeadershipTransfer } from "./leadership/leadership-transfer.ts";
-import { noteOf } from "./membership/member-note.ts";
+import { departedFrom, noteOf } from "./membership/member-note.ts";
 import { ClusterAbilities } from "./membership/cluster-abilities.ts";
 import { Membership } from "./membership/membership.ts";
 import { Relays } from "./peers/relays.ts";
@@ -84,6 +94,8 @@ export interface GroupMemberOptions {
   readonly version: string;
   /** Resident memory of the process, for the status page. */
   readonly memoryBytes: () => number;
+  /** Sizes of the tree at which growth is refused. Default: none. */
+  readonly memoryBudget?: MemoryBudget | undefined;
   /** Delay of the event loop, for the status page. */
   readonly loopDelay?: () => LoopDelay;
   /** Counts client operations. */
@@ -143,6 +155,8 @@ export class GroupMember implements ServingNode {
   readonly replica: Replica;
   readonly sessions: SessionService;
   readonly feed: ChangeFeed;
+  readonly health: MemberHealth;
+  #platform = "";
   readonly #options: GroupMemberOptions;
   readonly #startedAtMs: number;
   /** The leader, if this member has heard from it lately. */
@@ -206,7 +220,7 @@ export class GroupMember implements ServingNode {
       node: place.node,
       cluster: place.cluster,
       witness: options.role === "witness",
-      dormant: !options.storage.member.admitted,
+      dormant: !options.storage.member.admitted || options.storage.member.isStale === true,
       snapshotEntries: limits.snapshotEntries,
       keptEntries: limits.keptEntries,
     });
@@ -216,12 +230,19 @@ export class GroupMember implements ServingNode {
     const { operate } = options;
     const zones = new ZoneCheck({ member: this, topology: () => this.topology, operate });
     this.faultOfZones = (table) => zones.faultOf(table);
-    this.#membership = new Membership(this.replica, { ...options, leader: this.leaderHeard });
     this.#abilities = new ClusterAbilities(this.replica, options.configuration);
+    this.#membership = new Membership(this.replica, {
+      ...options,
+      leader: this.leaderHeard,
+      finalization: (configuration) => this.#abilities.plan(configuration),
+    });
+    this.replica.platform = () => this.platform;
     this.replica.isFounded = () => {
       return this.tree.cluster !== "" || this.#foundedTerm === this.replica.soft.term;
     };
     this.#transfer = new LeadershipTransfer(this.replica, this.#membership, options);
+    const handOver = (unfit: readonly string[]): Promise<void> => this.handOver(unfit);
+    this.health = new MemberHealth(this.replica, { ...options, handOver });
     this.#admission = new Admission({
       ...options,
       node: place.node,
@@ -234,8 +255,14 @@ export class GroupMember implements ServingNode {
         options.fatal(error);
       },
     });
+    this.#listen();
+    this.#admission.start();
+  }
+
+  #listen(): void {
     this.replica.listen({
       onApplied: (_index, applied) => this.sessions.onApplied(applied),
+      onStale: (leader) => this.#admission.onStale(leader),
       onRestored: () => {
         this.sessions.onRestored();
         this.feed.onRestored();
@@ -249,7 +276,6 @@ export class GroupMember implements ServingNode {
         this.#acquaint();
       },
     });
-    this.#admission.start();
   }
 
   /** Data left this region by a restriction: clients and followers begin anew, without it. */
@@ -272,6 +298,19 @@ export class GroupMember implements ServingNode {
 
   get lacking(): Lacking {
     return this.#abilities.lacking;
+  }
+
+  /** Identity of the platform; "" until the tree has it. */
+  get platform(): string {
+    return (this.#platform ||= platformOf(this.tree));
+  }
+
+  get growthRefusal(): string | undefined {
+    return this.health.verdict.refusal;
+  }
+
+  get isStalled(): boolean {
+    return this.health.isStalled;
   }
 
   get forkPoint(): ForkPoint | undefined {
@@ -298,20 +337,23 @@ export class GroupMember implements ServingNode {
 
   get takesPart(): boolean {
     const { recovering, leader } = this.replica.soft;
-    return this.#admission.admitted && (!recovering || leader !== undefined);
+    return (
+      this.#admission.admitted && !this.replica.isRemoved && (!recovering || leader !== undefined)
+    );
   }
 
   get serving(): boolean {
     return (
       this.#options.role !== "witness" &&
       !this.replica.isRemoved &&
+      (!this.isStalled || this.replica.isLeader) &&
       this.replica.contact.silenceMs < this.#options.limits.leaderlessMaxMs
     );
   }
 
-  /** The cluster is founded and has a leader, so clients can be served. */
+  /** The cluster is founded and has a leader, and the disk works, so clients can be served. */
   get ready(): boolean {
-    if (this.leader === undefined || this.replica.isRemoved) return false;
+    if (this.leader === undefined || this.replica.isRemoved || this.isStalled) return false;
     return this.#options.role === "witness" || this.tree.cluster !== "";
   }
 
@@ -372,7 +414,7 @@ export class GroupMember implements ServingNode {
       identity,
       handler: replica,
       birth: this.#options.storage.member.birth,
-      onOtherBirth: (from) => this.#admission.disown(from),
+      onOtherBirth: (hello) => this.#admission.onOtherBirth(hello, this.platform),
       onForeignPeer: () => (this.#strangers += 1),
       meet: (from, birth) => this.#meet(from, birth),
       hasLeft: (node) => replica.hasLeft(node),
@@ -461,12 +503,11 @@ export class GroupMember implements ServingNode {
   }
 
   /** Refuses a removed member, also when it returns with an empty disk. */
-  #meet(from: string, birth: string): ReturnType<Admission["answer"]> {
-    if (this.replica.hasLeft(from)) {
-      return Promise.resolve({ outcome: MeetOutcome.OTHER_BIRTH });
-    }
+  async #meet(from: string, birth: string): ReturnType<Admission["answer"]> {
+    if (this.replica.hasLeft(from)) return { outcome: MeetOutcome.OTHER_BIRTH };
     this.replica.onPeerBack(from);
-    return this.#admission.answer(from, birth);
+    const answer = await this.#admission.answer(from, birth);
+    return { ...answer, removed: departedFrom(this.replica.configuration) };
   }
 
   async #introduce(to: string, birth: string): Promise<IMeetResponse> {
@@ -490,6 +531,10 @@ export class GroupMember implements ServingNode {
     const { cluster, node } = this.place;
     const text = "this member was removed from its cluster and rests; it may be stopped for good";
     this.#options.log.warn({ cluster, member: node }, text);
+    if (this.replica.hasLeft(node)) return;
+    // It has missed its removal, and what its clients read here may be an abandoned history.
+    this.sessions.drain(notAdmitted(this));
+    this.feed.onRestored();
   }
 
   /** The first leader of a new cluster founds it. */

@@ -19,3 +19,5 @@ export { Replica } from "./replica.ts";
 export type { ReplicaListener, ReplicaOptions, ReplicaTiming } from "./replica-options.ts";
 export { restoreTree } from "./snapshots/restore-tree.ts";
 export { viewOf } from "./cluster-view.ts";
+export type { MemoryBudget } from "./health/capacity.ts";
+export { readSurvivor, soleVoter, type Survivor } from "./recovery/survivor.ts";

@@ -8,6 +8,7 @@ import {
   type TopologyNode,
 } from "@meridian/serving";
 import type { Encodable, IBackendStatus, IStatusResponse } from "@meridian/wire";
+import type { MemberHealth } from "./health/member-health.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import type { Replica } from "./replica.ts";
 
@@ -32,6 +33,8 @@ export interface NodeFacts {
 export interface ReportingMember extends ServingNode {
   readonly replica: Replica;
   readonly sessions: SessionService;
+  readonly health: MemberHealth;
+  readonly platform: string;
   /** How well the region is connected to the rest of the platform; empty in the global tier. */
   partitionState(): string;
   trafficWith(cluster: string): LinkTraffic | undefined;
@@ -66,6 +69,10 @@ export function memberStatus(
     firstIndex,
     lastIndex,
     recovering,
+    platform: member.platform,
+    alarms: member.health.alarms,
+    writeRefusal: member.growthRefusal ?? "",
+    treeMemoryPercent: Math.min(999, Math.floor(100 * member.health.capacity.memoryShare)),
     residue: replica.holdsResidue,
     znodes: tree.nodeCount,
     sessions: tree.sessionCount,

@@ -8,6 +8,9 @@ import { type Storage, StorageError, type Write } from "@meridian/storage";
  */
 const writeBytesMax = 4 * 1024 * 1024;
 
+/** Checks in a row that find the same write unfinished, after which the disk counts as failing. */
+const checksMax = 12;
+
 /** Writes that become durable together. */
 interface Batch {
   readonly write: Write;
@@ -38,6 +41,8 @@ export class Persister {
   #sequence = 0;
   #busy = false;
   #stalled = false;
+  /** Calls of `check` since a write became durable. */
+  #checks = 0;
   #stopped = false;
 
   constructor(
@@ -57,9 +62,19 @@ export class Persister {
     return this.#busy;
   }
 
-  /** Whether the disk is full. Queued writes are retried until there is room. */
+  /** Whether the disk is full or failing. Queued writes are retried until it takes them. */
   get stalled(): boolean {
-    return this.#stalled;
+    return this.#stalled || this.isFailing;
+  }
+
+  /** Whether a write has been waiting for some seconds, on a disk that is full or hangs. */
+  get isFailing(): boolean {
+    return this.#checks >= checksMax;
+  }
+
+  /** Call it four times a second. Calls are counted, because a pause of the process is no hang. */
+  check(): void {
+    if (this.#busy) this.#checks += 1;
   }
 
   /** Queues a write. The callbacks come in the order of the calls. */
@@ -103,6 +118,7 @@ export class Persister {
         if (!this.#stopped) this.#onFailure(error);
         return;
       }
+      this.#checks = 0;
       if (this.#stopped) return;
       this.#onDurable({
         mark: batch.mark,

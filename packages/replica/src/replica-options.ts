@@ -67,6 +67,10 @@ export interface ReplicaListener {
   onSoftState?(soft: SoftState): void;
   /** This member leads and ends so many sessions, whose clients gave no sign of life. */
   onExpired?(count: number): void;
+  /** A quarter of a second has passed. */
+  onSweep?(): void;
+  /** The leader counts on entries that this member has acknowledged and no longer has. */
+  onStale?(leader: NodeId): void;
   /** A peer reports a later incarnation of the cluster. */
   onSuperseded?(peer: NodeId): void;
   /**

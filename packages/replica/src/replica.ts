@@ -32,11 +32,14 @@ import { ForwardInbox, type Intake } from "./forwarding/forward-inbox.ts";
 import { ForwardOutbox } from "./forwarding/forward-outbox.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
+import type { Capacity } from "./health/capacity.ts";
+import { checkReadable } from "./membership/abilities-note.ts";
 import { hasLeft } from "./membership/member-note.ts";
 import { LeaderWrites } from "./forwarding/leader-writes.ts";
+import { isRoutine } from "./peers/routine-frame.ts";
 import { PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
-import { raftOptions } from "./raft-options.ts";
+import { configurationCodec, raftOptions } from "./raft-options.ts";
 import { ReadBarriers } from "./read-barriers.ts";
 import type { ReplicaListener, ReplicaOptions } from "./replica-options.ts";
 import { type SnapshotAnswer, SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
@@ -94,6 +97,10 @@ export class Replica implements PeerHandler {
   lacking: () => Lacking = () => new Set();
   /** Whether the founding of the cluster is in the log. Writes wait for that. */
   isFounded: () => boolean = () => true;
+  /** Identity of the platform; "" while it is unknown. */
+  platform: () => string = () => "";
+  /** Size of the entries applied since the start. */
+  appliedBytes = 0;
   #tree: Tree;
   #soft: SoftState;
   #sweptAtMs: number;
@@ -117,6 +124,7 @@ export class Replica implements PeerHandler {
     const { storage, clock } = options;
     this.#tree = options.tree;
     this.#raft = new Raft(raftOptions(options));
+    checkReadable(this.#raft.status().configuration);
     this.#soft = softStateOf(this.#raft.status(), storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
     this.contact = new LeaderContact(options, clock, options.random);
@@ -201,6 +209,23 @@ export class Replica implements PeerHandler {
   /** Whether the disk may still hold data that may no longer be in this region. */
   get holdsResidue(): boolean {
     return this.#snapshots.holdsResidue;
+  }
+
+  /** Whether the disk has not taken a write for some seconds. */
+  get isDiskFailing(): boolean {
+    return this.#persister.isFailing;
+  }
+
+  /** Adapts the log, and the writes under way, to the disk space and memory that are left. */
+  fit({ disk, underWayBytesMax }: Capacity): void {
+    this.#snapshots.disk = disk;
+    this.#queue.narrow(underWayBytesMax, this.#snapshots.isReclaiming);
+  }
+
+  /** Sends the leader a report now. */
+  report(): void {
+    this.#keepContact(0);
+    this.#wake(false);
   }
 
   /** The state of the Raft core, for status pages. */
@@ -318,7 +343,8 @@ export class Replica implements PeerHandler {
 
   onFrame(from: NodeId, frame: PeerFrame): void {
     if (this.#idle) return;
-    this.#outbox.receive(from, frame.messages, (message) => this.#raft.step(message));
+    this.#outbox.receive(from, frame.messages, (message) => this.#step(message));
+    if (this.#idle) return;
     if (frame.messages.some(({ type }) => type === "heartbeat")) this.#keepContact(contactMsMin);
     const term = frame.forwards.length === 0 ? 0 : this.#raft.status().term;
     for (const forward of frame.forwards) {
@@ -407,6 +433,17 @@ export class Replica implements PeerHandler {
   /** Whether the member is not admitted yet, or stopped. */
   get #idle(): boolean {
     return this.#dormant || this.#stopped;
+  }
+
+  /** A heartbeat commits only what this member has acknowledged. An old copy may lack that. */
+  #step(message: Message): void {
+    if (this.#dormant) return;
+    const isAhead = message.type === "heartbeat" && message.commit > this.#raft.lastIndex;
+    if (!isAhead || message.to !== this.node) return this.#raft.step(message);
+    const { term, recovering } = this.#raft.status();
+    if (recovering || message.term < term) return this.#raft.step(message);
+    this.#dormant = true;
+    for (const listener of this.#listeners) listener.onStale?.(message.from);
   }
 
   #tick(): void {
@@ -568,6 +605,7 @@ export class Replica implements PeerHandler {
       );
       bytes += entry.data.byteLength;
       this.#appliedTerm = entry.term;
+      if (entry.kind === "configuration") checkReadable(configurationCodec.decode(entry.data));
       if (entry.kind !== "command" || this.#options.witness) {
         this.#tree.skip(entry.index);
         continue;
@@ -584,6 +622,7 @@ export class Replica implements PeerHandler {
     if (index === 0) return;
     invariant(index <= this.#raft.commitIndex, "only committed entries are applied");
     this.#raft.applied(index);
+    this.appliedBytes += bytes;
     this.#expiry.applied(index);
     this.#snapshots.consider(this.#applied, this.contact.safeIndex, bytes);
   }
@@ -636,9 +675,12 @@ export class Replica implements PeerHandler {
     this.#barriers.expire(nowMs);
     this.contact.sweepQuestions(nowMs);
     this.#expiry.run();
+    this.#persister.check();
+    this.#raft.reportStalled(this.#persister.isFailing);
+    for (const listener of this.#listeners) listener.onSweep?.();
     this.#snapshots.release(this.#applied, this.#persister.stalled);
     // A quiet cluster applies nothing that would cause another look.
-    if (this.holdsResidue && !this.#restoring) {
+    if ((this.holdsResidue || this.#snapshots.disk !== "ample") && !this.#restoring) {
       this.#snapshots.consider(this.#applied, this.contact.safeIndex);
     }
     this.#keepContact(contactMsMax);
@@ -650,11 +692,4 @@ export class Replica implements PeerHandler {
     this.stop();
     this.#options.fatal(error instanceof Error ? error : new Error(String(error)));
   }
-}
-
-/** Whether a frame has nothing but messages for the core. */
-function isRoutine(frame: PeerFrame): boolean {
-  const { forwards, forwardAnswers, liveness, livenessAnswer, traces = [] } = frame;
-  const items = forwards.length + forwardAnswers.length + traces.length;
-  return items === 0 && liveness === undefined && livenessAnswer === undefined;
 }

@@ -107,6 +107,7 @@ const rows: Readonly<Record<string, Row>> = {
     "ChangeMembers",
     "HoldLeadership",
     "StandForElection",
+    "FinalizeUpgrade",
     "ForcePromote",
     "NoteEvent",
     "Audit",

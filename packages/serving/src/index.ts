@@ -70,3 +70,5 @@ export type {
 } from "./callers/caller-account.ts";
 export type { CallerAccounts, CallerLimitsTable } from "./callers/caller-accounts.ts";
 export { refuseOutside } from "./residency.ts";
+export { type Alarm, type AlarmKind, alarmKinds, alarmOf } from "./alarm.ts";
+export { notAdmitted } from "./redirect.ts";

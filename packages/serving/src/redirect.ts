@@ -1,11 +1,12 @@
 import type { ServingNode } from "./serving-node.ts";
 import type { Refusal } from "./refusal.ts";
 
-type Source = Pick<ServingNode, "place" | "leader">;
+type Source = Pick<ServingNode, "place" | "leader" | "isStalled">;
 
-/** Sends a client to another member, because this one reaches no leader. */
+/** Sends a client to another member, because this one reaches no leader or cannot follow it. */
 export function noLeader(member: Source): Refusal {
   const { node, cluster } = member.place;
+  if (member.isStalled === true) return elsewhere(member, `${node} cannot write to its disk`);
   return elsewhere(member, `cluster ${cluster} has no leader that ${node} can reach`);
 }
 

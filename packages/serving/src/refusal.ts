@@ -12,7 +12,7 @@ export interface Refusal {
   readonly message: string;
   /**
    * MOVED: the cluster that owns the path. NOT_LEADER: the leader. OVERLOADED: "watchesMax" if the
-   * caller has to end other watches first.
+   * caller has to end other watches first. QUOTA_EXCEEDED: "full" for a disk or memory.
    */
   readonly hint?: string;
   readonly retryAfterMs?: number;

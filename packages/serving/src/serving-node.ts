@@ -53,6 +53,10 @@ export interface ServingNode {
   readonly vouches: boolean;
   /** What some member of the cluster may be unable to read in its log. Default: nothing. */
   readonly lacking?: Lacking;
+  /** Why the cluster takes no writes that add data: a disk or memory is full. Default: it does. */
+  readonly growthRefusal?: string | undefined;
+  /** The node's disk has not taken a write for some seconds. Default: false. */
+  readonly isStalled?: boolean;
   /** The region has lost the global tier, and takes provisional writes. Default: false. */
   readonly isCutOff?: boolean;
   /**

@@ -1,5 +1,5 @@
 import type { Caller } from "@meridian/transport";
-import type { Tree } from "@meridian/tree";
+import { platformOf, type Tree } from "@meridian/tree";
 import {
   type Encodable,
   type IQuotasResponse,
@@ -51,9 +51,9 @@ export function mirrorsOf(
   member: { ageMs(cluster: string): number },
   tree: Tree,
 ): NonNullable<Encodable<IStatusResponse>["mirrors"]> {
-  return [...tree.cursors().values()].map(({ cluster, index }) => {
+  return [...tree.cursors().values()].map(({ cluster, incarnation, index }) => {
     const ageMs = Math.min(Math.ceil(member.ageMs(cluster)), 2 ** 40);
-    return { origin: cluster, index, stalenessMs: ageMs, connected: ageMs < 5_000 };
+    return { origin: cluster, incarnation, index, stalenessMs: ageMs, connected: ageMs < 5_000 };
   });
 }
 
@@ -73,6 +73,7 @@ export function topologyResponse(
     })),
     zonesVersion: version,
     regions: tree.regions,
+    platform: platformOf(tree),
   };
 }
 

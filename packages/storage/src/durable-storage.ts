@@ -26,6 +26,7 @@ import type {
   Identity,
   MemberRecord,
   SnapshotRecords,
+  Space,
   Storage,
   Write,
 } from "./storage.ts";
@@ -67,6 +68,8 @@ export class DurableStorage implements Storage {
    */
   #durableCommitIndex: number;
   #snapshotsMade = 0;
+  /** Size of the snapshots that are being written. */
+  #unfinishedBytes = 0;
   readonly #deletions = new Set<Promise<void>>();
   /** The first failure. The content of the disk is unknown after it, so nothing more is written. */
   #failure: unknown;
@@ -140,6 +143,11 @@ export class DurableStorage implements Storage {
 
   get pages(): Pages | undefined {
     return this.#medium.pages;
+  }
+
+  space(): Space | undefined {
+    const space = this.#medium.space();
+    return space && { ...space, roomBytes: space.roomBytes + this.#unfinishedBytes };
   }
 
   hardState(): HardState {
@@ -217,6 +225,10 @@ export class DurableStorage implements Storage {
 
   async settleForced(): Promise<void> {
     if (this.#member.forced !== undefined) await this.amend({ forced: undefined });
+  }
+
+  markStale(): Promise<void> {
+    return this.amend({ isStale: true });
   }
 
   async acquaint(node: NodeId, birth: string): Promise<Acquaintance> {
@@ -400,7 +412,12 @@ export class DurableStorage implements Storage {
     this.#snapshotsMade += 1;
     const number = `${this.#state.sequence}-${this.#snapshotsMade}`;
     const name = `${snapshotFilePrefix}${index}-${term}-${number}`;
-    const source = new SnapshotSource(records, (bytes) => this.#checkRoom(bytes));
+    let writtenBytes = 0;
+    const source = new SnapshotSource(records, async (bytes) => {
+      await this.#checkRoom(bytes);
+      writtenBytes += bytes;
+      this.#unfinishedBytes += bytes;
+    });
     try {
       const file = await writeSnapshotFile(files, name, source.read(), this.#options.cipher);
       return { mark: { index, term, configuration }, file };
@@ -409,6 +426,8 @@ export class DurableStorage implements Storage {
       const isFull = error instanceof StorageError && error.code === "FULL";
       if (!source.failed && !isFull) this.#fail(error);
       throw error;
+    } finally {
+      this.#unfinishedBytes -= writtenBytes;
     }
   }
 

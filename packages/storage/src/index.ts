@@ -4,6 +4,7 @@ export type {
   Identity,
   MemberRecord,
   SnapshotRecords,
+  Space,
   Storage,
   StorageErrorCode,
   Write,

@@ -1,4 +1,5 @@
 import type { Pages } from "./pages/pages.ts";
+import type { Space } from "./storage.ts";
 
 /**
  * What storage needs from a disk: an ordered table of records with atomic synced batches, and a few
@@ -27,6 +28,8 @@ export interface Medium {
    * that free space need not ask.
    */
   hasRoom(bytes: number): boolean | Promise<boolean>;
+  /** Measures the space that is left; undefined if it is not watched. */
+  space(): Space | undefined;
   /** Releases the lock. The table must be closed before. */
   release(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { NodeId } from "@meridian/consensus";
 import { generationChain } from "./keys.ts";
-import { StorageError } from "./storage.ts";
+import { laterFormat, StorageError } from "./storage.ts";
 import { readUint53, uint53Bytes, writeUint53 } from "./uint53.ts";
 
 /** Start and end of the log. */
@@ -114,7 +114,7 @@ export function decodeState(value: Buffer): DurableState {
     throw new StorageError("CORRUPT", "the state record of the table does not match its checksum");
   }
   if (value[4] !== format && value[4] !== oldFormat) {
-    throw new StorageError("CORRUPT", `the state record has the unknown format ${value[4]}`);
+    throw laterFormat("the state record", value[4]);
   }
   const long = (i: number): number => readUint53(value, 5 + i * uint53Bytes);
   const short = (i: number): number => value.readUInt32BE(5 + longs * uint53Bytes + i * 4);

@@ -42,6 +42,16 @@ export interface MemberRecord {
   readonly recovering: boolean;
   /** Present until the configuration is in the log and committed. See `settleForced`. */
   readonly forced: ForcedConfiguration | undefined;
+  /** The data is an old copy, which lacks promises that the member made later. See `markStale`. */
+  readonly isStale?: true | undefined;
+}
+
+/** The disk space that is left for a member. */
+export interface Space {
+  /** Bytes that may still be written. */
+  readonly roomBytes: number;
+  /** The part of them to keep for the deletes that make room again. */
+  readonly reserveBytes: number;
 }
 
 /**
@@ -83,6 +93,11 @@ export interface Storage {
    * is none.
    */
   readonly pages: Pages | undefined;
+  /**
+   * Measures the space that is left; undefined if it is not watched. Unfinished snapshots count as
+   * free, because they replace the present one.
+   */
+  space(): Space | undefined;
   /** The hard state as last written; term 0 for a new member. */
   hardState(): HardState;
   /**
@@ -114,7 +129,7 @@ export interface Storage {
    */
   compact(index: number): Promise<void>;
   /**
-   * Records that the other members know this one. Durable when it resolves, as are the next three.
+   * Records that the other members know this one. Durable when it resolves, as are the next four.
    */
   admit(): Promise<void>;
   /**
@@ -124,6 +139,8 @@ export interface Storage {
   recovered(): Promise<void>;
   /** Records that the forced configuration is in the log and committed. */
   settleForced(): Promise<void>;
+  /** Records that the data is an old copy. The member must not take part with it again. */
+  markStale(): Promise<void>;
   /**
    * Records the birth of another member unless one is known.
    * @throws {StorageError} FULL if more births are known than a cluster ever has members.
@@ -144,6 +161,8 @@ export type StorageErrorCode =
   | "NO_SNAPSHOT"
   | "WRONG_IDENTITY"
   | "MISSING"
+  /** A later release has written the data. It is intact, and must be left as it is. */
+  | "LATER_FORMAT"
   /** Data is encrypted, and its key is not among those given. */
   | "SEALED";
 
@@ -177,6 +196,11 @@ export interface StorageErrorOptions extends ErrorOptions {
   readonly repairable?: boolean;
   /** Defaults to false. */
   readonly retryable?: boolean;
+}
+
+/** The error for a part of the data whose checksum is right and whose format is unknown. */
+export function laterFormat(what: string, format: unknown): StorageError {
+  return new StorageError("LATER_FORMAT", `${what} has the format ${String(format)}`);
 }
 
 /** Returns the same error, marked as not repairable. */

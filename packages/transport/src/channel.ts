@@ -17,6 +17,7 @@ import type {
   IEndSessionRequest,
   IEndSessionResponse,
   IExecuteResponse,
+  IFinalizeUpgradeResponse,
   IFollowFrame,
   IForcePromoteRequest,
   IForcePromoteResponse,
@@ -93,6 +94,7 @@ export interface Channel {
     request: Encodable<IHoldLeadershipRequest>,
     options?: CallOptions,
   ): Promise<IHoldLeadershipResponse>;
+  finalizeUpgrade(options?: CallOptions): Promise<IFinalizeUpgradeResponse>;
   standForElection(options?: CallOptions): Promise<IStandForElectionResponse>;
   sessions(request: Encodable<ISessionsRequest>, options?: CallOptions): Promise<ISessionsResponse>;
   endSession(

@@ -14,7 +14,9 @@ import type {
   IUsageResponse,
   IEndSessionRequest,
   IEndSessionResponse,
+  IFinalizeUpgradeResponse,
   IHealRequest,
+  IPeerHello,
   IHoldLeadershipRequest,
   IHoldLeadershipResponse,
   IInspectResponse,
@@ -118,7 +120,7 @@ export interface PeerMember {
    */
   readonly birth?: string;
   /** A peer knows this member under another birth, so the data was lost or replaced. */
-  onOtherBirth?(from: string): void;
+  onOtherBirth?(hello: IPeerHello): void;
   /** The stream of a foreign peer was refused. The owner counts these. */
   onForeignPeer?(reason: string): void;
   /** A peer has connected. `address` is where it can be reached, or empty if it does not know. */
@@ -213,6 +215,7 @@ export interface MembershipHandlers {
     request: IHoldLeadershipRequest,
     caller: Caller,
   ): Eventually<Encodable<IHoldLeadershipResponse>>;
+  finalizeUpgrade(caller: Caller): Eventually<Encodable<IFinalizeUpgradeResponse>>;
 }
 
 /** The handlers of the service LocalPlatform, for the supervisor of a local platform. */

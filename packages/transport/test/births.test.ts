@@ -63,7 +63,7 @@ async function acquainted(network: TestNetwork, birth: string | undefined) {
       heard.push("meeting");
       return {};
     },
-    onOtherBirth: (from) => void heard.push(`another is known to ${from}`),
+    onOtherBirth: ({ from }) => void heard.push(`another is known to ${from}`),
   };
   const { address } = track(await network.serve({ peers: new Map([["c", member]]) }));
   const birthOf = (to: string): string | undefined => (to === "a" ? birth : undefined);

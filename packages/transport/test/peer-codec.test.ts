@@ -108,6 +108,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       applied: index,
       wallMs: index,
       asked: fc.array(index),
+      alarms: fc.array(fc.constant("disk-low")),
       abilities: fc.array(fc.string({ unit: "grapheme-ascii" })),
     }),
     {
@@ -121,6 +122,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       partitionState: fc.nat(3),
       safeIndex: index,
       wallMs: index,
+      growthRefusal: fc.constantFrom("", "full"),
       silences: fc.array(fc.record({ session: index, ms: index })),
       taken: fc.array(fc.record({ cluster: id, incarnation: index, index })),
     }),

@@ -9,11 +9,11 @@ import { withoutNull } from "./nodes/without-null.ts";
 /**
  * What a member must be able to read beyond the logs of the first release. During an upgrade the
  * members of a cluster run different releases. A member that cannot read an entry has to stop, so
- * nothing that needs an ability is written before every member has it.
+ * nothing that needs an ability is written before an operator finalizes the upgrade.
  *
  * For a new one, add its name here, and say below what needs it: kinds of commands in `needs`,
  * fields in `neededBy`, nodes that rule the cluster in `tables`. New keys of zones need `policies`
- * by themselves. Nodes refuse the command with `UNSUPPORTED` until every member has the ability,
+ * by themselves. Nodes refuse the command with `UNSUPPORTED` until then,
  * and a leader asks `lackingFor` before its own proposals. `readableBy` drops fields that may be
  * missing without harm.
  */
@@ -22,6 +22,7 @@ export const abilities = [
   "adoption",
   "branches",
   "growth",
+  "growth-refusals",
   "lease-checkpoints",
   "null-data",
   "policies",
@@ -56,6 +57,7 @@ const needs: Readonly<Record<Operation["kind"], Ability | undefined>> = {
   "close-session": undefined,
   "expire-sessions": undefined,
   "checkpoint-leases": "lease-checkpoints",
+  "refuse-growth": "growth-refusals",
   reap: undefined,
   bootstrap: undefined,
   "apply-remote": undefined,

@@ -155,6 +155,11 @@ export type Operation =
       readonly kind: "checkpoint-leases";
       readonly leases: readonly { readonly session: number; readonly silentMs: number }[];
     }
+  /**
+   * Stands in for a session's write that finds no room. If that write was applied before, the
+   * session gets the remembered answer; otherwise this refusal becomes it.
+   */
+  | { readonly kind: "refuse-growth"; readonly message: string }
   /** Deletes the listed containers without children and TTL nodes if they are due by `timeMs`. */
   | { readonly kind: "reap"; readonly paths: readonly string[] }
   /** Founds the cluster. The first command of its log; later ones are void. */

@@ -97,3 +97,5 @@ export type { Ownership, Zone } from "./zones/zone.ts";
 export type { ZoneDigest } from "./zones/zone-digest.ts";
 export type { Misfit } from "./zones/zone-fit.ts";
 export { globalCluster, parseZones, ZoneTable, zonesPath } from "./zones/zone-table.ts";
+export type { Footprint } from "./footprint.ts";
+export { identityPath, platformOf } from "./zones/identity.ts";

@@ -1,3 +1,4 @@
+import { applyOperation } from "./apply-operation.ts";
 import { concurrentValues, type ReplicatedValue, type Version } from "@meridian/merge";
 import type { AccessRules } from "./access/access-rules.ts";
 import { rulesInForce } from "./access/rules-in-force.ts";
@@ -5,24 +6,18 @@ import type { Absence } from "./zones/absences.ts";
 import { bounds } from "./bounds.ts";
 import type { Change, Position, Transaction } from "./change.ts";
 import type { Command, Operation } from "./command.ts";
-import { type Failure, failed, type Refused } from "./failure.ts";
-import { found } from "./zones/founding.ts";
-import { grow } from "./zones/growth.ts";
+import type { Failure, Refused } from "./failure.ts";
 import { hexOf } from "./nodes/hash.ts";
 import type { HistoryRead, LastMerge } from "./history/history.ts";
 import { invariant } from "./invariant.ts";
 import { mirrorChange, placeChange } from "./remote/mirror.ts";
-import { foresee, multi, reap, refuseSizeOf, write } from "./nodes/node-commands.ts";
+import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
+import { foresee, refuseSizeOf } from "./nodes/node-commands.ts";
 import { refuseSizeOfData } from "./nodes/node-writer.ts";
 import type { Loss } from "./zones/journal.ts";
 import { allNames, type ChildrenPage, type NamesPage, pageOfNames } from "./nodes/child-names.ts";
-import {
-  provisionalNode,
-  settleWrites,
-  writeProvisionally,
-} from "./provisional/provisional-commands.ts";
+import { provisionalNode } from "./provisional/provisional-commands.ts";
 import type { ProvisionalNode, ProvisionalWrites } from "./provisional/provisional-writes.ts";
-import { applyRemote, forgetDeletions, seedRemote } from "./remote/remote-commands.ts";
 import type { PageArchive } from "./history/page-archive.ts";
 import { isTight, type QuotaUsage } from "./quotas/quota-meter.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
@@ -30,14 +25,7 @@ import { digestOf } from "./snapshot/digest.ts";
 import { finishRestore, restorePlain, restoreRecord, sealHistory } from "./snapshot/restore.ts";
 import type { Applied } from "./result.ts";
 import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
-import {
-  attachSession,
-  endedBefore,
-  endSessions,
-  forgotten,
-  movedOn,
-  openSession,
-} from "./sessions/session-commands.ts";
+import { endedBefore, forgotten, movedOn } from "./sessions/session-commands.ts";
 import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
 import { State, type TreeLimits, unchanged } from "./state.ts";
@@ -57,7 +45,6 @@ import { digestZone, type ZoneDigest } from "./zones/zone-digest.ts";
 import { type Misfit, misfitsOf } from "./zones/zone-fit.ts";
 import { switchZones } from "./zones/zone-switch.ts";
 import { ValueReader } from "./values/reader.ts";
-import { writeValues } from "./values/write.ts";
 import { type ZoneTable, zonesPath } from "./zones/zone-table.ts";
 import { Znode } from "./nodes/znode.ts";
 
@@ -216,6 +203,16 @@ export class Tree {
   /** Bytes of data in all nodes. */
   get dataBytes(): number {
     return this.#state.nodes.dataBytes;
+  }
+
+  /** Estimates of the memory and the disk space that the tree takes. */
+  get footprint(): Footprint {
+    return footprintOf(this.#state);
+  }
+
+  /** Whether a write would make the tree larger. */
+  isGrowth(operation: Operation): boolean {
+    return isGrowth(this.#state.nodes, operation);
   }
 
   /** Whether writes of any zone wait until other regions have them. */
@@ -557,7 +554,7 @@ export class Tree {
     const known = isNumbered ? state.sessions.recall(session, sequence) : undefined;
     if (known === "forgotten") return forgotten(sequence, index);
     if (known !== undefined) return unchanged(known.index, known.result);
-    const applied = this.#applyOperation(index, term, command);
+    const applied = applyOperation(state, index, term, command);
     if (isNumbered) {
       const { result } = applied;
       state.sessions.remember(session, command.acknowledged, { sequence, index, result });
@@ -641,54 +638,6 @@ export class Tree {
    */
   seed(filter: SeedFilter, rangeBytesMax: number): Generator<SeedRange, undefined> {
     return seedRanges(this.#state, filter, rangeBytesMax);
-  }
-
-  #applyOperation(index: number, term: number, command: Command): Applied {
-    const state = this.#state;
-    const { operation, timeMs } = command;
-    if (operation.kind === "bootstrap") return found(state, index, timeMs, operation);
-    if (state.founding === undefined) {
-      const message = "the cluster has not been founded yet";
-      return unchanged(index, failed({ code: "UNSUPPORTED", message }));
-    }
-    switch (operation.kind) {
-      case "create":
-      case "set":
-      case "delete":
-      case "set-acl":
-        return write(state, index, command, operation);
-      case "multi":
-        return multi(state, index, command, operation);
-      case "values":
-        return writeValues(state, index, command, operation);
-      case "open-session":
-        return openSession(state, index, operation);
-      case "attach-session":
-        return attachSession(state, index, operation);
-      case "provisional":
-        return writeProvisionally(state, index, command, operation.operation);
-      case "settle":
-        return settleWrites(state, index, operation.settlements, operation.losses);
-      case "forget":
-        return forgetDeletions(state, index, operation);
-      case "grow":
-        return grow(state, index, timeMs, operation);
-      case "close-session":
-        return endSessions(state, index, timeMs, [operation.session], operation.isWhole);
-      case "expire-sessions":
-        // A leader of another term does not know which sessions have been active since.
-        if (operation.term !== term) return unchanged(index);
-        return endSessions(state, index, timeMs, operation.sessions, operation.isWhole);
-      case "checkpoint-leases":
-        for (const lease of operation.leases) state.sessions.checkpoint(lease);
-        return unchanged(index);
-      case "reap":
-        return reap(state, index, timeMs, operation.paths);
-      case "apply-remote":
-        return applyRemote(state, index, command, operation);
-      case "seed-remote":
-        return seedRemote(state, index, command, operation);
-    }
   }
 
   /** Position up to which a mirror knows a cluster's history. */

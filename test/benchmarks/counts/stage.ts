@@ -61,6 +61,8 @@ export class Stage implements Ground {
     const groups: Group[] = [];
     for (const plan of plans) groups.push(await scene.group(plan, { make, limits, hooks }));
     for (const group of groups) await group.led();
+    // What a new cluster writes once is no part of any count.
+    await scene.run(1_000);
     return new Stage(scene, groups, disk);
   }
 

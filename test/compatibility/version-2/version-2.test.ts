@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import * as sdk from "@meridian/client";
+import type { Stat } from "@meridian/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { program } from "../../system/support/program.ts";
@@ -38,8 +39,11 @@ beforeAll(async () => {
   }
   // It also left out their roots.
   const restored = record.observed["the nodes of the fleet file start from the backup"];
-  (restored as { nodes: { "/": { stat: { numChildren: number } } } }).nodes["/"].stat.numChildren +=
-    2;
+  const { nodes } = restored as { nodes: Record<string, { stat: Partial<Stat> }> };
+  nodes["/"]!.stat = { ...nodes["/"]!.stat, numChildren: nodes["/"]!.stat.numChildren! + 2 };
+  // The restored platform draws an identity, which is one more child of /meridian.
+  const { cversion = 0, numChildren = 0, pzxid: _, ...tables } = nodes["/meridian"]!.stat;
+  nodes["/meridian"]!.stat = { ...tables, cversion: cversion + 1, numChildren: numChildren + 1 };
   scene = { ...(await openScene(platform, record.tokens)), restoreFlags };
 });
 

@@ -18,7 +18,7 @@ export interface DamagedWorld {
 }
 
 /** How a node's data was spoiled. */
-type Damage = "damaged" | "wiped";
+type Damage = "damaged" | "wiped" | "old";
 
 /**
  * Nodes whose data was damaged or wiped. Never so many that a quorum of any configuration is
@@ -119,6 +119,16 @@ export class Damages {
     return true;
   }
 
+  /** Crashes a node and puts its disk back to a copy. False: it could be too much. */
+  putBack(name: string, toCopy: () => void): boolean {
+    if (!this.isSound(name) || !this.#mayLose(name)) return false;
+    this.#world.crash(name, 1, 100);
+    toCopy();
+    this.#world.ledger.note(`the disk of ${name} is put back to an old copy`);
+    this.#spoil(name, "old");
+    return true;
+  }
+
   /** A node has started. */
   booted(name: string): void {
     this.#remembered.delete(name);
@@ -146,6 +156,10 @@ export class Damages {
     const damage = this.#spoiled.get(name);
     if (damage === "wiped" && error instanceof AdmissionError) {
       this.#world.count("wiped member refused");
+      return "for good";
+    }
+    if (damage === "old" && error instanceof AdmissionError) {
+      this.#world.count("old copy refused");
       return "for good";
     }
     return damage === "damaged" ? "to be repaired" : "unknown";

@@ -1,3 +1,4 @@
+import { foreignNode, oldCopy } from "./impostors.ts";
 import type { World } from "./world.ts";
 
 /** Strikes once, and sees to its end. */
@@ -160,8 +161,21 @@ export const strikes: Readonly<Record<string, Strike>> = {
     world.count("full disk");
     world.expectFatal(victim);
     world.group.trouble(victim, { full: true });
-    world.later(500 + world.below(1_500), () => world.group.trouble(victim, { full: false }));
+    world.later(500 + world.below(6_000), () => world.group.trouble(victim, { full: false }));
   },
+
+  /** A write that begins within the next moment takes seconds. */
+  "hanging disk"(world) {
+    const victim = world.victim();
+    if (victim === undefined) return;
+    world.count("hanging disk");
+    world.group.trouble(victim, { delayMs: 3_000 + world.below(3_000) });
+    world.later(300, () => world.group.trouble(victim, { delayMs: 1 }));
+  },
+
+  "old copy": oldCopy,
+
+  "foreign node": foreignNode,
 
   /** Half of the time the old leader is cut off before it hears of the new one. */
   transfer(world) {

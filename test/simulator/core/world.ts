@@ -57,6 +57,8 @@ export class World {
   readonly #states = new Map<string, NodeState>();
   /** Nodes that crash with their next write. */
   readonly #armed = new Set<string>();
+  /** Nodes that were admitted before their last start. */
+  readonly restarted: Set<string> = new Set();
   /** Nodes that may give up: their disk was broken. */
   readonly #excused = new Set<string>();
   readonly #newcomers: string[] = [];
@@ -126,6 +128,7 @@ export class World {
         writing: (name) => this.#onWriting(name),
         booted: (name, life) => {
           this.#states.set(name, "up");
+          if (life.storage.member.admitted) this.restarted.add(name);
           ledger.watchLife(name, life, this.isWitness(name));
         },
         fatal: (name, error) => this.#onFatal(name, error),

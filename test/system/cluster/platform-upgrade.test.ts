@@ -1,17 +1,17 @@
 /** A platform with a global tier is replaced by this release, one node at a time, under load. */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { connect } from "@meridian/client";
 import { expect, test } from "vitest";
 
-import { endpointsOf, writeConfigs } from "../../compatibility/nodes.ts";
-import { Server } from "../support/cluster.ts";
+import { endpointsOf } from "../../compatibility/nodes.ts";
 import { until } from "../support/condition.ts";
 import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
 import { printFigure } from "../support/figures.ts";
 import { MixedLoad } from "../support/mixed-load.ts";
+import { meridian } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
+import { startSmallestPlatform } from "../support/smallest-platform.ts";
 
 const deadlineMs = 10_000;
 
@@ -23,17 +23,7 @@ test("an upgrade of all tiers loses no write, session or deadline", async (conte
   const upgraded = new Set<string>();
   const programOf = (name: string): string | undefined =>
     upgraded.has(name) ? undefined : earlier;
-  const nodes = writeConfigs(scratch.path, port)
-    .filter((word) => word.endsWith(".yaml"))
-    .map((file) => {
-      const text = readFileSync(file, "utf8");
-      const { node: name, listen: address } = JSON.parse(text) as { node: string; listen: string };
-      return new Server(scratch, { name, address }, text, { programOf });
-    });
-  await using _running = {
-    [Symbol.asyncDispose]: async () => void (await Promise.all(nodes.map((node) => node.stop()))),
-  };
-  for (const node of nodes) node.start();
+  await using nodes = startSmallestPlatform(scratch, port, programOf);
   const region = "us-west";
   const endpoints = endpointsOf(region, port);
   const root = "/global/load";
@@ -64,6 +54,17 @@ test("an upgrade of all tiers loses no write, session or deadline", async (conte
       return (leader !== "" && Number(lastIndex) - Number(appliedIndex) < 200) || undefined;
     });
   }
+  await until("the upgrade is finalized", 30_000, async () => {
+    const { stdout } = await meridian(["fleet", "finalize", "--endpoints", endpoints.join()]);
+    return stdout.includes("in full already") || undefined;
+  });
+  await until("all nodes have one identity", 30_000, async () => {
+    const all = await Promise.all(nodes.map((node) => node.status()));
+    const known = new Set(
+      all.flatMap(({ role, platform }) => (role === "witness" ? [] : [platform])),
+    );
+    return (known.size === 1 && !known.has("")) || undefined;
+  });
   await goOn();
   const trouble = await load.stop();
   printFigure("slowest operation", `${Math.round(load.slowestMs)} ms`);

@@ -8,21 +8,26 @@ import { Cluster } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
 import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts";
 import { printFigure } from "../support/figures.ts";
+import { typeBlock } from "./incident-page.ts";
 import { MixedLoad } from "../support/mixed-load.ts";
 import { Scratch } from "../support/scratch.ts";
 
 const region = "local";
 const deadlineMs = 10_000;
 
-test("an upgrade loses no write, no session and no deadline", async (context) => {
-  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the history of the repository");
+test("an upgrade that is taken back and repeated loses nothing", async (context) => {
+  context.skip(
+    !hasEarlierRelease("da7fc5aa"),
+    "needs commit da7fc5aa in the history of the repository",
+  );
   await using scratch = new Scratch("upgrade");
-  const earlier = join(earlierRelease(), "packages/cli/bin/meridian.js");
+  const earlier = join(earlierRelease("da7fc5aa"), "packages/cli/bin/meridian.js");
   const upgraded = new Set<string>();
   await using cluster = await Cluster.start(
     scratch,
     3,
-    {},
+    // Snapshots of each release are read by the other.
+    { limits: { snapshotEntries: 200, keptEntries: 20 } },
     { programOf: (name) => (upgraded.has(name) ? undefined : earlier) },
   );
   const endpoints = cluster.nodes.map(({ address }) => address);
@@ -35,13 +40,13 @@ test("an upgrade loses no write, no session and no deadline", async (context) =>
   });
   const [startedMs, countBefore] = [performance.now(), load.count];
   const goOn = async (): Promise<void> => {
-    const enough = load.count + 1_000;
+    const enough = load.count + 500;
     await until("the load goes on", 30_000, () => load.count > enough || undefined);
   };
-  for (const node of cluster.nodes) {
+  for (const node of [...cluster.nodes, ...cluster.nodes, ...cluster.nodes]) {
     await goOn();
     await node.stop();
-    upgraded.add(node.name);
+    if (!upgraded.delete(node.name)) upgraded.add(node.name);
     node.start();
     await until(`${node.name} is back and level`, 60_000, async () => {
       const states = await Promise.all(cluster.nodes.map((each) => each.status()));
@@ -49,17 +54,21 @@ test("an upgrade loses no write, no session and no deadline", async (context) =>
       const own = states.find((state) => state.node === node.name);
       return (own?.leader !== "" && Number(own?.appliedIndex) > furthest - 500) || undefined;
     });
-    const isMixed = upgraded.size < cluster.nodes.length;
-    await until(`status tells of mixed versions: ${isMixed}`, 30_000, async () => {
-      const { stderr } = await cluster.run(["status"]);
-      return stderr.includes("mixed versions") === isMixed || undefined;
+    if (upgraded.size !== 1) continue;
+    await until("status tells of mixed versions", 30_000, async () => {
+      return (await cluster.run(["status"])).stderr.includes("mixed versions") || undefined;
     });
+    expect(await cluster.run(["fleet", "finalize"])).toMatchObject({ code: 5 });
   }
+  await typeBlock("An upgrade is not finalized", 0, (args) => cluster.run(args));
   await goOn();
   const seconds = (performance.now() - startedMs) / 1000;
   const rate = Math.round((load.count - countBefore) / seconds);
   const trouble = await load.stop();
-  printFigure("upgrade of three nodes", `${seconds.toFixed(0)} s at ${rate} operations a second`);
+  printFigure(
+    "three nodes forth, back and forth",
+    `${seconds.toFixed(0)} s at ${rate} operations a second`,
+  );
   printFigure("slowest operation", `${Math.round(load.slowestMs)} ms`);
   expect(trouble).toEqual({ failures: [], late: [], lostSessions: [], lost: [] });
 });

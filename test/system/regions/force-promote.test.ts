@@ -25,6 +25,10 @@ test("the secondary goes on alone, and what only the others had is journaled", a
   for (let at = 0; at < lostWrites; at += 1) await before.create(`/global/lost-${at}`, "2");
   await Promise.all(lostSites.map((site) => platform().ok("chaos", "kill", site)));
   await platform().ok("chaos", "heal");
+  await until("status says that the global tier takes no writes", 30_000, async () => {
+    const { code, stderr } = await platform().run("status");
+    return (code !== 0 && /global .*no writes/.test(stderr)) || undefined;
+  });
   const careless = await platform().run("global", "force-promote", "--region", promoted);
   expect(careless.code).toBe(2);
   const { elapsedMs } = await timed(() => forced());

@@ -155,6 +155,10 @@ export class Server {
     });
   }
 
+  signal(name: NodeJS.Signals): void {
+    this.#child?.kill(name);
+  }
+
   /** Ends it, at last by force. Its exit code; null after a kill. */
   async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<number | null> {
     this.#child?.kill(signal);

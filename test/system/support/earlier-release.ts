@@ -4,12 +4,12 @@ import { join } from "node:path";
 
 import { root } from "./program.ts";
 
-/** The first release, whose clusters can be upgraded without a pause. */
-const commit = "8d1e7d4";
+/** The commits that count as released, oldest first. */
+export type Release = "8d1e7d4" | "da7fc5aa";
 const modules = join(root, "node_modules");
 
 /** Whether the earlier release can be built here: a shallow clone does not have it. */
-export function hasEarlierRelease(): boolean {
+export function hasEarlierRelease(commit: Release = "8d1e7d4"): boolean {
   try {
     execFileSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root, stdio: "ignore" });
     return true;
@@ -22,7 +22,7 @@ export function hasEarlierRelease(): boolean {
  * Builds the earlier release from the history of the repository, and returns its directory. Later
  * calls find it built. Its packages import each other, and all else from this checkout.
  */
-export function earlierRelease(): string {
+export function earlierRelease(commit: Release = "8d1e7d4"): string {
   const place = join(modules, ".cache/meridian", commit);
   if (existsSync(place)) return place;
   const building = `${place}.${process.pid}`;
@@ -46,7 +46,7 @@ export function earlierRelease(): string {
       symlinkSync(join("../../packages", name), link);
     }
     const compiler = join(modules, "typescript/bin/tsc");
-    execFileSync(process.execPath, [compiler, "-b", "packages"], { cwd: building });
+    execFileSync(process.execPath, [compiler, "-b", "packages", "--noCheck"], { cwd: building });
     renameSync(building, place);
   } catch (error) {
     // Another file of tests was faster.

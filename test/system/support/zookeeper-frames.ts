@@ -35,6 +35,20 @@ export class ZookeeperFrames implements Disposable {
     return client;
   }
 
+  /**
+   * Opens a session, or resumes the one of an earlier answer, and hangs up. Returns the answer;
+   * undefined if the server has ended the connection without one.
+   */
+  static async greet(
+    address: string,
+    earlier: Buffer = Buffer.alloc(36),
+  ): Promise<Buffer | undefined> {
+    using client = new ZookeeperFrames(address);
+    const [session, password] = [earlier.subarray(8, 16), earlier.subarray(20, 36)];
+    client.#send(0, Buffer.alloc(8), 20_000, session, 16, password);
+    return (await client.#answers.next()).value as Buffer | undefined;
+  }
+
   /** Sends a request and returns the error code of its answer; 0: none. */
   async ask(type: number, ...fields: readonly Field[]): Promise<number> {
     this.send(type, ...fields);

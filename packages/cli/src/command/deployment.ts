@@ -55,6 +55,27 @@ Examples:
     process.exitCode = await (await load()).diff(file ?? "fleet.yaml", options);
   });
   addUpgrade(fleet);
+  addFinalize(fleet);
+}
+
+function addFinalize(fleet: Command): void {
+  const finalize = fleet
+    .command("finalize")
+    .description("end an upgrade: allow the new release's formats")
+    .addHelpText(
+      "after",
+      `
+Until then the nodes can go back to the earlier release. Afterwards they cannot.
+
+Examples:
+  $ meridian fleet finalize`,
+    );
+  outputOption(platformOptions(finalize)).action(
+    async (options: PlatformChoice & { output: Output }) => {
+      const { finalize: run } = await import("../deployment/finalize.ts");
+      process.exitCode = await run(options, options.output);
+    },
+  );
 }
 
 function addUpgrade(fleet: Command): void {

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 
 import type { GroupChoice } from "../fleet/group.ts";
 import type { NewMember, Promotion } from "../fleet/member.ts";
+import type { RecoverChoice } from "../server/recover.ts";
 import { duration, outputOption, placeOptions, type Output } from "./options.ts";
 
 type Options = GroupChoice & { readonly output: Output };
@@ -19,6 +20,7 @@ export function addMemberCommands(program: Command): void {
   addPromote(member);
   addDemote(member);
   addRemove(member);
+  addRecover(member);
 }
 
 /** Adds `global hold` and `global release`. */
@@ -100,6 +102,25 @@ function addRemove(member: Command): void {
   );
   command.action(async (names: readonly string[], { output, ...choice }: Options) => {
     process.exitCode = await (await load()).remove(choice, names, output);
+  });
+}
+
+function addRecover(member: Command): void {
+  const command = member
+    .command("recover")
+    .description("make a stopped survivor the only voter, when a majority is gone for good")
+    .option("--config <file>", "configuration of the survivor")
+    .option("--fleet <file>", "fleet file, with --node")
+    .option("--node <name>", "the survivor in the fleet file")
+    .option("--dry-run", "only say what would be kept and lost")
+    .option("--accept-loss", "give up what only the other members had");
+  examples(
+    command,
+    "member recover --config node.yaml --dry-run",
+    "member recover --fleet fleet.yaml --node eu-west-1 --accept-loss",
+  );
+  outputOption(command).action(async (options: RecoverChoice) => {
+    process.exitCode = await (await import("../server/recover.ts")).recover(options);
   });
 }
 

@@ -59,6 +59,7 @@ export async function upgrade(file: string, choice: UpgradeChoice): Promise<Exit
     await print(
       `${counted(finished.length, "node")} ${finished.length === 1 ? "is" : "are"} upgraded\n`,
     );
+  if (choice.output !== "json") note("when all is well, run `meridian fleet finalize`");
   return exitCodes.ok;
 }
 

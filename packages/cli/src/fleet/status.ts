@@ -40,23 +40,27 @@ const nodeColumns: readonly Column<NodeView>[] = [
   { head: "APPLIED", cell: ({ status: said }) => said?.appliedIndex ?? "", expendable: 4 },
   { head: "MIRRORS", cell: ({ status: said }) => mirrorsOf(said?.mirrors ?? []), expendable: 3 },
   { head: "MEMORY", cell: memoryOf, expendable: 6 },
+  { head: "VERSION", cell: ({ status: said }) => said?.version ?? "", expendable: 1.5 },
   { head: "ADDRESS", cell: ({ address }) => address, expendable: 2 },
 ];
 
 /**
  * `meridian status`: prints problems on stderr, then the clusters, then the nodes if there are few
- * or `--nodes` is set. Exits with 8 (partial) if some nodes do not respond.
+ * or `--nodes` is set. Exits with 8 (partial) if some nodes do not respond or have a grave alarm,
+ * and with 3 (unavailable) if all respond and a cluster refuses writes.
  */
 export async function status(choice: StatusChoice, output: Output): Promise<ExitCode> {
   const fleet = await lookAtFleet(choice);
   const { nodes, clusters, failoverReady, unreachable } = fleet;
-  const exitCode = unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
+  const { fleetProblems, isDegraded, writeRefusals } = await import("@meridian/admin");
+  const problems = fleetProblems(fleet);
+  const isRefusing = unreachable.length === 0 && writeRefusals(fleet).length > 0;
+  const degraded = isDegraded(fleet) ? exitCodes.partial : exitCodes.ok;
+  const exitCode = isRefusing ? exitCodes.unavailable : degraded;
   if (output === "json") {
-    await printJson({ nodes: nodes.map(jsonOf), clusters, failoverReady, unreachable });
+    await printJson({ nodes: nodes.map(jsonOf), clusters, failoverReady, unreachable, problems });
     return exitCode;
   }
-  const { fleetProblems } = await import("@meridian/admin");
-  const problems = fleetProblems(fleet);
   for (const problem of problems.slice(0, problemsMax)) note(problem);
   if (problems.length > problemsMax)
     note(`and ${counted(problems.length - problemsMax, "problem")} more`);

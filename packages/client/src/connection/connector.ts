@@ -73,6 +73,8 @@ const freshMs = 2_000;
  * moves to the leader. It holds no requests: its owner sends them again when a stream is lost.
  */
 export class Connector {
+  /** Why the last attempt to connect failed; undefined after a success. */
+  failure: MeridianError | undefined;
   readonly #options: ConnectorOptions;
   readonly #picker = new NodePicker();
   #stream: NodeStream | undefined;
@@ -205,6 +207,7 @@ export class Connector {
   #onWelcome(stream: NodeStream, welcome: IWelcome): void {
     this.#picker.succeeded(stream.place);
     this.#failures = 0;
+    this.failure = undefined;
     this.#hasStalled = false;
     if (welcome.leader !== "" || welcome.tier === Tier.EDGE) this.#options.breaker.succeeded();
     this.#options.events.onWelcome(stream, welcome);
@@ -285,6 +288,7 @@ export class Connector {
     if (this.#isClosed) return;
     const { runtime, breaker, events } = this.#options;
     this.#failures += 1;
+    this.failure = error;
     this.#failedAtMs = runtime.nowMs();
     breaker.failed(runtime.nowMs());
     if (this.isUnreachable) {

@@ -607,6 +607,8 @@ export class Pipeline {
 
   #unavailable(why: string, cause?: MeridianError, retryAfterMs: number = 0): MeridianError {
     const options = cause === undefined ? { retryAfterMs } : { retryAfterMs, cause };
-    return new MeridianError(this.#unavailableCode, `${this.name}: ${why}`, options);
+    const { failure } = this.#connector;
+    const last = failure === undefined ? "" : ` (${failure.description})`;
+    return new MeridianError(this.#unavailableCode, `${this.name}: ${why}${last}`, options);
   }
 }

@@ -30,6 +30,8 @@ const askedMax = 8;
  * on demand.
  */
 export class TopologySource {
+  /** Identity of the platform that answered first; "" while none has told one. */
+  platform = "";
   readonly #options: TopologyOptions;
   #directory: Directory | undefined;
   #snapshot: TopologySnapshot = {};
@@ -183,6 +185,7 @@ export class TopologySource {
       if (topology.zones.length === 0 && topology.regions.length === 0) {
         throw new MeridianError("REGION_UNAVAILABLE", `${address} does not know the zones yet`);
       }
+      this.platform ||= topology.platform;
       this.#region ??= (await this.#within(channel.status({ deadlineMs: callMs }))).region;
       return topology;
     } catch (error) {

@@ -36,6 +36,8 @@ const relayKeepalive = { keepaliveMs: 3_000, keepaliveTimeoutMs: 3_000 };
  */
 export class EtcdDoor {
   readonly #options: EtcdDoorOptions;
+  /** Options of the channels to other clusters. */
+  readonly #far = { isFar: true, platformId: (): string => this.#node.node.platform };
   readonly #node: EtcdNode;
   readonly #settings: EtcdSettings;
   readonly #port: Port;
@@ -46,7 +48,7 @@ export class EtcdDoor {
 
   private constructor(options: EtcdDoorOptions) {
     const { root, progressMs = 10 * 60_000, input = new InputBudget(), security } = options;
-    const connect = (address: string) => openChannel(address, { tls: security?.tls, isFar: true });
+    const connect = (address: string) => openChannel(address, { ...this.#far, tls: security?.tls });
     this.#options = options;
     this.#node = { ...options, input, connect: options.connect ?? connect };
     this.#settings = { root, progressMs };
@@ -101,7 +103,7 @@ export class EtcdDoor {
     const tls = security?.tls;
     const url = `${tls === undefined ? "http" : "https"}://${this.#address}`;
     if (isRelayed) {
-      const connect = (to: string) => openChannel(to, { tls, isFar: true, ...relayKeepalive });
+      const connect = (to: string) => openChannel(to, { ...this.#far, tls, ...relayKeepalive });
       this.#way = new Relay({ ...this.#node, ...this.#settings, url, connect, onFailure });
     } else {
       this.#way = new EtcdService(this.#node, this.#settings);

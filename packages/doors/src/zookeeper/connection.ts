@@ -33,6 +33,8 @@ const greetingMaxMs = 10_000;
 /** What a connection needs of its door. */
 export interface ConnectionOptions {
   readonly ways: SessionWays;
+  /** Gives the identity of the platform, or "". */
+  readonly platformId?: (() => string) | undefined;
   readonly paths: RootedPaths;
   readonly traffic: Traffic;
   readonly accounts: ZookeeperAccounts | undefined;
@@ -226,12 +228,14 @@ export class ZookeeperConnection implements FlowOwner {
     this.#isBegun = true;
     this.#socket.setTimeout(0);
     const { clusters } = this.#options.ways;
-    this.#greet(readGreeting(packet.bytes, Date.now(), clusters.markOf(clusters.home)));
+    const mark = clusters.markOf(clusters.home);
+    this.#greet(readGreeting(packet.bytes, Date.now(), mark, this.#options.platformId?.()));
     return true;
   }
 
   #greet(greeting: Greeting): void {
     this.program = greeting.knowsReadOnly ? "3.4 or later" : "without read-only mode";
+    if (greeting.isForeign) return this.end("its session was opened at another platform");
     if (greeting.hello === undefined) {
       this.#write(expired(greeting));
       return this.end("its session is of another platform, or its password is not one");

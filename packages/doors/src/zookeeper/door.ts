@@ -46,6 +46,8 @@ export interface ZookeeperDoorOptions {
   readonly node: NodeAccess;
   /** The other clusters. Default: the door serves only what its node does. */
   readonly platform?: PlatformView | undefined;
+  /** Gives the identity of the platform, or "". Sessions of another platform are turned away. */
+  readonly platformId?: (() => string) | undefined;
   /** host and port to listen on; port 0: any free one. */
   readonly host: string;
   readonly port: number;
@@ -151,6 +153,7 @@ export class ZookeeperDoor {
     const { log, admission } = this.#options;
     const connection = new ZookeeperConnection(socket, {
       ways: this.#ways,
+      platformId: this.#options.platformId,
       paths: this.#paths,
       traffic: this.#traffic,
       input: this.#input,

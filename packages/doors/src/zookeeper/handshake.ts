@@ -3,11 +3,14 @@ import type { Encodable, IHello, IWelcome } from "@meridian/wire";
 import { JuteReader } from "./jute/reader.ts";
 import { JuteWriter } from "./jute/writer.ts";
 import { connectRequest, type ConnectResponse, connectResponse } from "./protocol/record.ts";
+import { isForeignSession, sessionIdOf } from "./session-id.ts";
 
 /** What a client wants when it connects. */
 export interface Greeting {
   /** Undefined: it names a session that cannot be one of this platform. */
   readonly hello: (Encodable<IHello> & { readonly secret: Uint8Array }) | undefined;
+  /** Its session was opened at a platform with another identity. */
+  readonly isForeign: boolean;
   /** The client must not see an older state than this. */
   readonly lastZxidSeen: number;
   /** Clients since 3.4 say whether they take a read-only server, and are told whether it is. */
@@ -23,16 +26,22 @@ const sessionBits = 52;
  * Reads the first packet of a connection. The secret of a new session begins with `mark`.
  * @throws {JuteError}
  */
-export function readGreeting(packet: Buffer, nowMs: number, mark: Uint8Array): Greeting {
+export function readGreeting(
+  packet: Buffer,
+  nowMs: number,
+  mark: Uint8Array,
+  platform: string = "",
+): Greeting {
   const from = new JuteReader(packet);
   const { lastZxidSeen, timeoutMs, sessionId, password } = connectRequest.read(from);
   const knowsReadOnly = from.left > 0;
   const takesReadOnly = knowsReadOnly && from.bool();
   const isNew = sessionId === 0;
   const isKnown = sessionId > 0 && sessionId <= 2 ** sessionBits;
+  const secret = isNew ? newSecret(mark) : Buffer.from(password);
   const hello = {
-    sessionId: isNew ? newSessionId() : sessionId,
-    secret: isNew ? newSecret(mark) : Buffer.from(password),
+    sessionId: isNew ? sessionIdOf(secret, platform) : sessionId,
+    secret,
     timeoutMs: Math.max(0, timeoutMs),
     create: isNew,
     // ZooKeeper's clients do not count their connections. The later one is to hold the session, and
@@ -40,7 +49,9 @@ export function readGreeting(packet: Buffer, nowMs: number, mark: Uint8Array): G
     attachment: nowMs,
   };
   const isSound = isNew || (isKnown && password.byteLength === passwordBytes);
-  return { hello: isSound ? hello : undefined, lastZxidSeen, knowsReadOnly, takesReadOnly };
+  const isForeign = !isNew && isSound && isForeignSession(sessionId, secret, platform);
+  const wants = { lastZxidSeen, knowsReadOnly, takesReadOnly };
+  return { hello: isSound ? hello : undefined, isForeign, ...wants };
 }
 
 /** Answer to a client whose session is open. `isReadOnly`: there is no quorum. */
@@ -72,11 +83,4 @@ function response(
 
 function newSecret(mark: Uint8Array): Buffer {
   return Buffer.concat([mark, randomBytes(passwordBytes - mark.byteLength)]);
-}
-
-/** 1 .. 2^52, as Meridian's own clients choose it. */
-function newSessionId(): number {
-  const bytes = randomBytes(8);
-  const high = bytes.readUInt32BE(0) % 2 ** (sessionBits - 32);
-  return high * 2 ** 32 + bytes.readUInt32BE(4) + 1;
 }

@@ -40,6 +40,7 @@ export class StateWatch {
     this.#noteMembersDown(now.status);
     this.#noteMirrors(now.status);
     this.#noteAbsent(now.status);
+    this.#noteAlarms(now.status);
     if (before === undefined) return;
     this.#noteMembership(before, now);
     this.#noteZones(before, now);
@@ -104,6 +105,17 @@ export class StateWatch {
       const cause = `the other regions heard nothing of ${region} for too long`;
       const key = `away/${region}/`;
       this.#journal.begin({ key, kind: "partition", level: "warning", text, cause, region });
+    }
+  }
+
+  /** Records the alarms of this node's disk and memory, for as long as they last. */
+  #noteAlarms({ alarms = [], node = "", region = "" }: NodeStatus): void {
+    const keyOf = (kind: string = ""): string => `health/${node}/${kind}/`;
+    const keys = new Set(alarms.map(({ kind }) => keyOf(kind)));
+    for (const key of this.#journal.open("health/")) if (!keys.has(key)) this.#journal.end(key);
+    for (const { kind = "", text = "" } of alarms) {
+      const level = kind.endsWith("-low") ? "warning" : "bad";
+      this.#journal.begin({ key: keyOf(kind), kind: "alarm", level, text, region });
     }
   }
 

@@ -55,6 +55,9 @@ const retryMaxMs = 1_000;
 const nothing = new Uint8Array(0);
 const ignore = (): void => undefined;
 
+/** Size of the writes that may wait while a full disk is being freed. */
+const deleteBytesMax = 64 * 1024;
+
 /** Empty tables that are kept. */
 const spareMax = 64;
 
@@ -81,6 +84,8 @@ export class WriteQueue {
   /** A write of a recorded trace has passed. */
   #hasRecorded = false;
   #bytes = 0;
+  #narrowBytes = Infinity;
+  #isReclaiming = false;
   readonly #sessions = new Map<number, Issued>();
   /** Empty tables for the next sessions: one that begins anew grows with each burst of writes. */
   readonly #spare: OpenRequests<PendingWrite>[] = [];
@@ -99,6 +104,15 @@ export class WriteQueue {
 
   get size(): number {
     return this.#order.length - this.#settledCount;
+  }
+
+  /**
+   * Bounds the size of the waiting writes, because disk or memory is short. A single larger write
+   * is still taken, unless a snapshot `isReclaiming` a full disk and needs the room.
+   */
+  narrow(bytesMax: number, isReclaiming: boolean): void {
+    this.#narrowBytes = isReclaiming ? deleteBytesMax : bytesMax;
+    this.#isReclaiming = isReclaiming;
   }
 
   /** Pause before a refused write is offered again. About half of the queue is done by then. */
@@ -230,12 +244,14 @@ export class WriteQueue {
    * opening and closing of sessions always passes, so that an overload does not cost idle clients
    * their session.
    */
-  #hasRoomFor({ session, repeatable }: PendingWrite, issued: Issued | undefined): boolean {
+  #hasRoomFor({ session, repeatable, bytes }: PendingWrite, issued: Issued | undefined): boolean {
     const { writesMax, waitMaxMs } = this.#limits;
     const { size } = this;
     if (size >= writesMax) return false;
     const { perMs } = this.#rate;
     const isOfSession = session === 0 && repeatable;
+    const isWide = this.#bytes + bytes.byteLength > this.#narrowBytes;
+    if (isWide && !isOfSession && (size > 0 || this.#isReclaiming)) return false;
     if (perMs === undefined || isOfSession) return true;
     const wanted = Math.max(writesMin, perMs * waitMaxMs);
     if (size < wanted) return true;

@@ -19,6 +19,16 @@ const noReports: readonly [] = [];
 /** An unknown age is sent as a very large one. */
 const ageMaxMs = 2 ** 40;
 
+/** The part of a contact that concerns disks and memory. */
+interface HealthExchange {
+  /** Kinds of this member's alarms. */
+  alarms(): readonly string[];
+  /** On the leader: takes the alarms of a member. Returns why growth is refused, or "". */
+  onAlarms(from: string, kinds: readonly string[]): string;
+  /** On a follower: takes that answer. */
+  onVerdict(growthRefusal: string): void;
+}
+
 /**
  * What the leader and the other members exchange several times a second: which sessions are alive,
  * and how old the data of each cluster may be. The answers also prove that the leader can be
@@ -44,6 +54,8 @@ export class LeaderContact {
   abilities: () => readonly string[] = () => [];
   /** On the leader: a member has told what it can read. */
   onAbilities: (from: string, told: readonly string[]) => void = () => {};
+  /** Exchanges alarms, once `MemberHealth` has set it. */
+  health: HealthExchange | undefined;
   /** The region's partition state as a number, as decided by the leader. */
   partitionState = 0;
   /** Index up to which witnesses may drop the log. */
@@ -131,7 +143,9 @@ export class LeaderContact {
     const wallMs = this.#time?.ownMs ?? 0;
     const abilities = this.abilities();
     const asked = this.questions.report();
-    return { sessions: this.liveness.report(), sentAtMs, applied, wallMs, abilities, asked };
+    const alarms = this.health?.alarms() ?? [];
+    const sessions = this.liveness.report();
+    return { sessions, sentAtMs, applied, wallMs, abilities, asked, alarms };
   }
 
   /** Ends the questions whose deadline is before a time, and all of them if this member leads. */
@@ -172,7 +186,8 @@ export class LeaderContact {
     const silences = (report.asked ?? []).map((session) => {
       return { session, ms: Math.ceil(this.liveness.silenceMs(session, this.#clock.nowMs())) };
     });
-    const answer = { sentAtMs, ages, partitionState, safeIndex, wallMs, silences };
+    const growthRefusal = this.health?.onAlarms(member, report.alarms ?? []) ?? "";
+    const answer = { sentAtMs, ages, partitionState, safeIndex, wallMs, silences, growthRefusal };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
   }
 
@@ -195,6 +210,7 @@ export class LeaderContact {
     }
     this.partitionState = answer.partitionState;
     this.safeIndex = answer.safeIndex;
+    this.health?.onVerdict(answer.growthRefusal ?? "");
   }
 
   /**

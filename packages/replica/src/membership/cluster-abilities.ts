@@ -1,89 +1,60 @@
-import { type Configuration, isJoint, membersOf, type NodeId } from "@meridian/consensus";
-import { abilities, type Ability, type Lacking } from "@meridian/tree";
+import { type Configuration, membersOf, type NodeId } from "@meridian/consensus";
+import type { Lacking } from "@meridian/tree";
 import type { Replica } from "../replica.ts";
+import { lackingIn, withAbilities } from "./abilities-note.ts";
+import type { Plan } from "./membership-plan.ts";
 
-/** Key of the note that names what every member can read; no node can have this name. */
-const key = "#abilities";
 const nothing: Lacking = new Set();
 
 /**
- * What every member of a cluster can read in its log. Suppose a, b and c run an earlier release and
- * are replaced one at a time. While c is old, a and b write only what c can read, and tell the
- * leader with their reports what else they could. Once all have told, the leader notes it in the
- * configuration. The note stays: a member that is down later holds nothing up.
+ * What a cluster may write to its log. Suppose a, b and c run an earlier release and are replaced
+ * one at a time. They go on writing only what that release can read, so each can be taken back, and
+ * tell the leader with their reports what else they could read. When an operator finalizes the
+ * upgrade and all have told, the leader notes the abilities in the configuration.
  */
 export class ClusterAbilities {
-  /** What some member may be unable to read. */
+  /** What an earlier release could not read. */
   lacking: Lacking = nothing;
   readonly #replica: Replica;
   /** Configuration of a new group. The first leader replaces it by one with a note. */
   readonly #initial: Configuration;
   #known: Configuration | undefined;
   /** On the leader: what each member has told in this term. */
-  readonly #told = new Map<NodeId, ReadonlySet<string>>();
-  #term = 0;
+  readonly #told = new Map<NodeId, readonly string[]>();
 
   constructor(replica: Replica, initial: Configuration) {
     this.#replica = replica;
     this.#initial = initial;
     replica.lacking = () => this.lacking;
     replica.contact.abilities = () => [...this.lacking];
-    replica.contact.onAbilities = (from, told) => this.#told.set(from, new Set(told));
-    replica.listen({ onTurnEnd: () => this.#onTurnEnd() });
+    replica.contact.onAbilities = (from, told) => this.#told.set(from, told);
+    replica.listen({ onTurnEnd: () => this.#onTurnEnd(), onSoftState: () => this.#told.clear() });
   }
 
-  /** On the leader: members that have not told that they can read everything. */
+  /** On the leader: members that are down, or have not told that they can read everything. */
   get laggingMembers(): readonly NodeId[] {
-    if (this.lacking.size === 0 || !this.#replica.isLeader) return [];
-    return this.#others().filter((node) => this.#newsOf([node]).length < this.lacking.size);
+    const { isLeader, configuration, node: own } = this.#replica;
+    if (this.lacking.size === 0 || !isLeader) return [];
+    const { progress } = this.#replica.status();
+    return membersOf(configuration).filter((node) => {
+      const told = progress.get(node)?.active === true ? this.#told.get(node) : undefined;
+      return node !== own && [...this.lacking].some((ability) => !told?.includes(ability));
+    });
+  }
+
+  /** On the leader: the change that finalizes the upgrade. */
+  plan(configuration: Configuration): Plan {
+    if (lackingIn(configuration).size === 0) return { kind: "nothing" };
+    const late = this.laggingMembers.join(", ");
+    if (late === "") return { kind: "change", to: withAbilities(configuration) };
+    const message = `${late} must run this release first: upgrade, start or remove it`;
+    return { kind: "refused", reason: "mixed-versions", message };
   }
 
   #onTurnEnd(): void {
     const { configuration } = this.#replica;
-    if (configuration !== this.#known) {
-      this.#known = configuration;
-      this.lacking = configuration === this.#initial ? nothing : lackingIn(configuration);
-    }
-    if (this.lacking.size > 0 && this.#replica.isSettled) this.#switchOn(configuration);
+    if (configuration === this.#known) return;
+    this.#known = configuration;
+    this.lacking = configuration === this.#initial ? nothing : lackingIn(configuration);
   }
-
-  #switchOn(configuration: Configuration): void {
-    const { term } = this.#replica.soft;
-    if (term !== this.#term) this.#told.clear();
-    this.#term = term;
-    const others = this.#others();
-    if (others.some((node) => !this.#told.has(node))) return;
-    const news = this.#newsOf(others);
-    if (news.length === 0 || isJoint(configuration)) return;
-    // Another change is on its way. This one follows when that is applied.
-    if (this.#replica.status().configuration !== configuration) return;
-    const noted = abilities.filter((ability) => !this.lacking.has(ability));
-    this.#replica.proposeConfiguration(withAbilities(configuration, [...noted, ...news]));
-  }
-
-  /** The lacking abilities that these members and this one have. */
-  #newsOf(nodes: readonly NodeId[]): readonly Ability[] {
-    return [...this.lacking].filter((ability) => {
-      return nodes.every((node) => this.#told.get(node)?.has(ability) === true);
-    });
-  }
-
-  #others(): readonly NodeId[] {
-    return membersOf(this.#replica.configuration).filter((node) => node !== this.#replica.node);
-  }
-}
-
-/** The configuration with a note that every member has these abilities. */
-export function withAbilities(
-  configuration: Configuration,
-  known: readonly string[] = abilities,
-): Configuration {
-  return { ...configuration, notes: { ...configuration.notes, [key]: JSON.stringify(known) } };
-}
-
-/** The abilities that the note of a configuration does not name. */
-function lackingIn({ notes }: Configuration): Lacking {
-  const text = notes !== undefined && Object.hasOwn(notes, key) ? notes[key] : undefined;
-  const known = text === undefined ? [] : (JSON.parse(text) as readonly string[]);
-  return new Set(abilities.filter((ability) => !known.includes(ability)));
 }

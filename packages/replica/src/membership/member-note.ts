@@ -45,6 +45,11 @@ export function hasLeft(configuration: Configuration, node: NodeId): boolean {
   return wasRemoved(configuration, node) && !membersOf(configuration).includes(node);
 }
 
+/** The nodes that were members and no longer are, as far as they are remembered. */
+export function departedFrom(configuration: Configuration): readonly NodeId[] {
+  return Object.keys(configuration.notes ?? {}).filter((node) => hasLeft(configuration, node));
+}
+
 /** The configuration with a note about a new member. */
 export function withNote(
   configuration: Configuration,

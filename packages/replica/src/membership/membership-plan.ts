@@ -50,6 +50,7 @@ type PlanRefusal =
   | "last-voter"
   | "loses-quorum"
   | "held"
+  | "mixed-versions"
   | "witness"
   | "unsafe";
 

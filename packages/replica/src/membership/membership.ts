@@ -5,6 +5,7 @@ import {
   type IChangeMembersRequest,
   type IChangeMembersResponse,
   type IGroupMembership,
+  type IFinalizeUpgradeResponse,
   type IHoldLeadershipRequest,
   type IHoldLeadershipResponse,
   type IMembersResponse,
@@ -13,7 +14,7 @@ import {
 import { type Clock, every, type Log, type Place, type TopologyNode } from "@meridian/serving";
 import type { RecentLeader } from "../leadership/recent-leader.ts";
 import { currentTopology } from "./current-topology.ts";
-import { withAbilities } from "./cluster-abilities.ts";
+import { withAbilities } from "./abilities-note.ts";
 import { type MembershipChange, type Plan, planChange } from "./membership-plan.ts";
 import { changeOf } from "./membership-request.ts";
 import { checkStrictResidency } from "./strict-residency.ts";
@@ -21,6 +22,8 @@ import type { Replica } from "../replica.ts";
 
 /** What the membership needs of its member. */
 export interface MembershipOptions {
+  /** Plans the change that finalizes an upgrade. */
+  readonly finalization: (configuration: Configuration) => Plan;
   readonly place: Place;
   readonly incarnation: number;
   /** The configured nodes. */
@@ -102,6 +105,11 @@ export class Membership implements MembershipHandlers {
     const planFor = (configuration: Configuration): Plan => this.#planHold(group, configuration);
     const index = await this.#bring("hold", { group }, planFor, caller);
     return { membership: this.#membership(), changed: index > 0 };
+  }
+
+  /** Lets the cluster write the formats of this release. Rejects like `changeMembers`. */
+  async finalizeUpgrade(caller: Caller): Promise<Encodable<IFinalizeUpgradeResponse>> {
+    return { changed: (await this.#bring("finalize", {}, this.#options.finalization, caller)) > 0 };
   }
 
   /** Ends all waiting calls. */

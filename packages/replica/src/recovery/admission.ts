@@ -1,13 +1,13 @@
 import type { NodeId } from "@meridian/consensus";
 import type { Acquaintance, Storage } from "@meridian/storage";
-import { type Encodable, type IMeetResponse, MeetOutcome } from "@meridian/wire";
+import { type Encodable, type IMeetResponse, type IPeerHello, MeetOutcome } from "@meridian/wire";
 import type { Clock, Log } from "@meridian/serving";
 
 /** What admission is made of. */
 export interface AdmissionOptions {
   readonly node: NodeId;
   readonly cluster: string;
-  readonly storage: Pick<Storage, "member" | "admit" | "acquaint">;
+  readonly storage: Pick<Storage, "member" | "admit" | "acquaint" | "markStale">;
   /** Configured voters of the cluster; this member may be one of them. */
   readonly voters: readonly NodeId[];
   /** Introduces this member to a peer; see `PeerTransport.meet`. */
@@ -25,6 +25,8 @@ export interface AdmissionOptions {
 /** Pauses between two rounds of introductions. */
 const pauseMsMin = 50;
 const pauseMsMax = 1_000;
+/** Time after its admission in which a member may still turn out to be wiped. */
+const doubtMs = 10_000;
 /** Period in which a long wait is logged. */
 const tellMs = 5_000;
 /**
@@ -39,10 +41,10 @@ const restsMax = 50;
 export class AdmissionError extends Error {
   override readonly name = "AdmissionError";
   readonly code = "WIPED";
-  constructor(node: NodeId, cluster: string, by: NodeId) {
+  /** `loss` says how the loss has shown. */
+  constructor(node: NodeId, loss: string) {
     super(
-      `[WIPED] the data of ${node} is new, but ${by} has met another member of that name in ` +
-        `cluster ${cluster}: its data was lost or replaced, and with it what it had promised. ` +
+      `[WIPED] ${loss}. ` +
         "It must not come back under this name. Remove it and add it under a new one: " +
         `\`meridian member remove ${node}\`, then \`meridian member add NAME --address HOST:PORT\``,
     );
@@ -63,7 +65,7 @@ export class AdmissionError extends Error {
 export class Admission {
   readonly #options: AdmissionOptions;
   /** In the order in which they are asked. */
-  readonly #others: NodeId[];
+  #others: NodeId[];
   readonly #welcomes = new Set<NodeId>();
   readonly #asked = new Set<NodeId>();
   #rounds = 0;
@@ -72,6 +74,8 @@ export class Admission {
   #stopped = false;
   #cancel: () => void = () => {};
   #toldAtMs: number;
+  /** When this process was admitted; never for a member that was admitted before its start. */
+  #admittedAtMs = -Infinity;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -79,8 +83,8 @@ export class Admission {
     // Each member starts with the one after it, so that they do not all ask the same voters.
     const place = voters.indexOf(node) + 1;
     this.#others = [...voters.slice(place), ...voters.slice(0, Math.max(0, place - 1))];
-    this.#admitted = options.storage.member.admitted;
-    this.#settled = this.#admitted;
+    this.#settled = options.storage.member.admitted;
+    this.#admitted = this.#settled && options.storage.member.isStale !== true;
     this.#toldAtMs = options.clock.nowMs();
   }
 
@@ -96,6 +100,9 @@ export class Admission {
 
   /** Begins the introductions, unless the member was admitted before. */
   start(): void {
+    if (this.#options.storage.member.isStale === true) {
+      return this.#options.clock.defer(() => this.#fail(this.#staleError("the leader")));
+    }
     if (this.#admitted) return this.#rest(0);
     this.#consider();
     if (!this.#settled) this.#round();
@@ -140,12 +147,43 @@ export class Admission {
   }
 
   /**
-   * A peer knows another birth under this name. An earlier admission proves nothing: the settings
-   * may name few voters, or only this member, while the group has grown since.
+   * A peer knows another birth under this name. It may be a forgotten node of an earlier cluster at
+   * the same addresses, so an admitted member believes only its own platform. An admission that has
+   * just happened may prove nothing, though: the settings may name few voters, or only this member,
+   * while the group has grown since. Then the real peers are running, and call within seconds.
    */
-  disown(by: NodeId): void {
+  onOtherBirth({ from, platform }: IPeerHello, ownPlatform: string): void {
+    const { clock, voters } = this.#options;
+    const isNew = clock.nowMs() - this.#admittedAtMs < doubtMs;
+    const isInDoubt = isNew && (voters.length === 1 || ownPlatform === "");
+    const isOwn = platform !== "" && platform === ownPlatform;
+    if (!this.#admitted || isInDoubt || isOwn) this.#disown(from);
+  }
+
+  /**
+   * The leader counts on entries that this member no longer has. It may have forgotten votes as
+   * well, so the data is marked: after a restart, there may be no leader to tell it again.
+   */
+  onStale(leader: NodeId): void {
+    this.#admitted = false;
+    this.#options.storage.markStale().then(
+      () => this.#fail(this.#staleError(leader)),
+      (error: unknown) => this.#fail(error as Error),
+    );
+  }
+
+  #staleError(leader: string): AdmissionError {
+    const { node } = this.#options;
+    const what = `the data of ${node} is an old copy, as from a snapshot of its machine`;
+    return new AdmissionError(node, `${what}: ${leader} knows later promises of ${node}`);
+  }
+
+  #disown(by: NodeId): void {
     const { node, cluster } = this.#options;
-    this.#fail(new AdmissionError(node, cluster, by));
+    const loss =
+      `the data of ${node} is new, but ${by} has met another member of that name in ` +
+      `cluster ${cluster}: its data was lost or replaced, and with it what it had promised`;
+    this.#fail(new AdmissionError(node, loss));
   }
 
   /** Stops all callbacks. */
@@ -198,7 +236,7 @@ export class Admission {
     met.catch(() => this.#postpone(to)).finally(() => this.#asked.delete(to));
   }
 
-  async #onAnswer(from: NodeId, { outcome, birth }: IMeetResponse): Promise<void> {
+  async #onAnswer(from: NodeId, { outcome, birth, removed }: IMeetResponse): Promise<void> {
     if (this.#stopped) return;
     const { log } = this.#options;
     if (outcome === MeetOutcome.WELCOME) {
@@ -207,6 +245,8 @@ export class Admission {
         return this.#postpone(from);
       }
       if (this.#stopped) return;
+      // The settings may still name members that are gone for good.
+      if (birth !== "") this.#others = this.#others.filter((other) => !removed.includes(other));
       this.#welcomes.add(from);
       this.#consider();
     } else if (outcome === MeetOutcome.OTHER_BIRTH) {
@@ -214,13 +254,14 @@ export class Admission {
       // An admitted member had a majority, so the other one came later under its name and was
       // refused.
       if (this.#settled) log.warn({ by: from }, "another member came under the name of this one");
-      else this.disown(from);
+      else this.#disown(from);
     }
   }
 
   /** Moves a peer to the end of the order. */
   #postpone(other: NodeId): void {
-    this.#others.push(...this.#others.splice(this.#others.indexOf(other), 1));
+    const place = this.#others.indexOf(other);
+    if (place >= 0) this.#others.push(...this.#others.splice(place, 1));
   }
 
   /** Writes down the first birth that is heard of another member. */
@@ -242,6 +283,7 @@ export class Admission {
       () => {
         if (this.#stopped) return;
         this.#admitted = true;
+        this.#admittedAtMs = this.#options.clock.nowMs();
         this.#rest(0);
         onAdmitted();
       },

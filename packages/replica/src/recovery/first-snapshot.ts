@@ -1,7 +1,7 @@
 import type { Configuration } from "@meridian/consensus";
 import type { PackedRecords, Storage } from "@meridian/storage";
 import type { SnapshotRecord } from "@meridian/tree";
-import { withAbilities } from "../membership/cluster-abilities.ts";
+import { withAbilities } from "../membership/abilities-note.ts";
 import { SnapshotEncoder } from "../snapshots/snapshot-encoder.ts";
 
 /** Where the log of a restored cluster begins. */

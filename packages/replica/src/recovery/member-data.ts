@@ -2,6 +2,7 @@ import type { Configuration } from "@meridian/consensus";
 import { type Identity, type Storage, StorageError } from "@meridian/storage";
 import type { Tree, TreeLimits } from "@meridian/tree";
 import type { Clock, Log } from "@meridian/serving";
+import { checkReadable } from "../membership/abilities-note.ts";
 import { forkOf } from "../membership/fork-note.ts";
 import { restoreTree } from "../snapshots/restore-tree.ts";
 
@@ -60,6 +61,8 @@ export async function openMemberData(options: MemberDataOptions): Promise<Member
 
 async function begin(storage: Storage, options: MemberDataOptions): Promise<MemberData> {
   try {
+    const { configuration } = storage.log.snapshot() ?? {};
+    if (configuration !== undefined) checkReadable(configuration);
     await beginIncarnation(storage);
     return { storage, tree: await restoreTree(storage, options.clock, options) };
   } catch (error) {

@@ -2,6 +2,7 @@ import type { Configuration, NodeId } from "@meridian/consensus";
 import { type PackedRecords, type Storage, StorageError } from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
 import { type Clock, invariant, type Log } from "@meridian/serving";
+import type { Level } from "../health/capacity.ts";
 import { breath, labelOf } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
 import { SnapshotEncoder } from "./snapshot-encoder.ts";
@@ -45,6 +46,12 @@ const quiet = { ms: 2_000, entriesMax: 1_000 };
  */
 const restMsMax = 20;
 
+/** On a short disk, a snapshot is taken if it frees this much, and a share of its size. */
+const reclaimedBytesMin = 4 * 1024 * 1024;
+const reclaimedShares = { ample: Infinity, low: 1 / 2, full: 1 / 8, exhausted: 1 / 8 };
+/** Pause after a snapshot that found no room. */
+const fullPauseMs = 2_000;
+
 /** What taking snapshots needs. */
 export interface SnapshotOptions {
   readonly storage: Storage;
@@ -69,6 +76,8 @@ export interface AppliedLog {
  * log.
  */
 export class SnapshotTaker {
+  /** How scarce disk space is. The scarcer, the shorter the log is kept. */
+  disk: Level = "ample";
   readonly #options: SnapshotOptions;
   readonly #tree: () => Tree;
   readonly #onFailure: (error: unknown) => void;
@@ -79,6 +88,9 @@ export class SnapshotTaker {
   #entryBytes = 0;
   /** The storage's count of large entries at the newest snapshot. */
   #largeBytesBefore = 0;
+  /** Estimated size of the newest snapshot. */
+  #savedBytes: number;
+  #pausedUntilMs = -Infinity;
   #cancelWait: (() => void) | undefined;
 
   constructor(options: SnapshotOptions, tree: () => Tree, onFailure: (error: unknown) => void) {
@@ -86,6 +98,16 @@ export class SnapshotTaker {
     this.#tree = tree;
     this.#onFailure = onFailure;
     this.#hold = new LogHold(options.log);
+    this.#savedBytes = tree().footprint.snapshotBytes;
+  }
+
+  /** Whether a snapshot or a compaction is freeing a full disk. */
+  get isReclaiming(): boolean {
+    return this.#busy && this.#isFull;
+  }
+
+  get #isFull(): boolean {
+    return this.disk === "full" || this.disk === "exhausted";
   }
 
   /**
@@ -109,6 +131,7 @@ export class SnapshotTaker {
       return;
     }
     if (this.holdsResidue) return this.#purge(applied);
+    if (this.disk !== "ample" && this.#reclaim(applied)) return;
     if (!this.#isDue()) return;
     if (this.#grown() >= nodeCount * entriesPerNode) this.#begin(applied);
     else this.#awaitQuiet(applied);
@@ -154,6 +177,23 @@ export class SnapshotTaker {
     else void this.#run(() => storage.compact(residueIndex));
   }
 
+  /** Begins a compaction or a snapshot if that frees disk space. Returns whether it has. */
+  #reclaim(applied: AppliedLog): boolean {
+    const { storage } = this.#options;
+    const wanted = this.#dispensable(storage.log.snapshot()?.index ?? 0);
+    const limit = this.#limit(wanted, applied);
+    const deletedBytes = this.#savedBytes - this.#tree().footprint.snapshotBytes;
+    if (limit >= storage.log.firstIndex()) void this.#run(() => storage.compact(limit));
+    else if (this.#entryBytes + deletedBytes >= this.#reclaimedBytes()) this.#begin(applied);
+    return this.#busy;
+  }
+
+  /** What a snapshot has to free to be worth taking early. */
+  #reclaimedBytes(): number {
+    const { snapshotBytes } = this.#tree().footprint;
+    return Math.max(reclaimedBytesMin, (1 + snapshotBytes) * reclaimedShares[this.disk]);
+  }
+
   /** Number of entries applied since the newest snapshot. */
   #grown(): number {
     const { storage } = this.#options;
@@ -172,6 +212,7 @@ export class SnapshotTaker {
 
   #begin(applied: AppliedLog): void {
     const { appliedIndex } = this.#tree();
+    if (this.#options.clock.nowMs() < this.#pausedUntilMs) return;
     if (!this.#isStored(applied, appliedIndex)) return;
     const configuration = applied.configurationAt(appliedIndex);
     if (configuration !== undefined) void this.#run(() => this.#take(applied, configuration));
@@ -204,6 +245,7 @@ export class SnapshotTaker {
     const startedAtMs = clock.nowMs();
     const snapshot = this.#tree().snapshot();
     const entryBytes = this.#entryBytes;
+    const { snapshotBytes } = this.#tree().footprint;
     const { largeBytes } = storage;
     this.#hold.mark(snapshot.index);
     const { index } = snapshot;
@@ -222,6 +264,7 @@ export class SnapshotTaker {
     }
     this.#entryBytes -= entryBytes;
     this.#largeBytesBefore = largeBytes;
+    this.#savedBytes = snapshotBytes;
     const limit = this.#limit(this.#dispensable(index), applied);
     invariant(limit <= index, "the log keeps the entries after its snapshot");
     await storage.compact(Math.max(0, limit, this.#tree().residueIndex));
@@ -230,14 +273,16 @@ export class SnapshotTaker {
 
   /** The end of the entries before a snapshot that no member needs that is slightly behind. */
   #dispensable(snapshotIndex: number): number {
-    const bytes = Math.max(keptBytesMin, this.#tree().dataBytes);
+    if (this.#isFull) return snapshotIndex;
+    const usualBytes = Math.max(keptBytesMin, this.#tree().dataBytes);
+    const bytes = Math.min(usualBytes, this.#reclaimedBytes());
     return Math.max(snapshotIndex - this.#options.keptEntries, this.#hold.followedBy(bytes));
   }
 
   /** How far the log may be compacted when `index` is wanted. */
   #limit(index: number, applied: AppliedLog | undefined): number {
     const firstIndex = this.#options.storage.log.firstIndex();
-    const needed = applied?.catchingUp() ?? new Map<NodeId, number>();
+    const needed = (this.#isFull ? undefined : applied)?.catchingUp() ?? new Map<NodeId, number>();
     return this.#hold.limit(index, firstIndex, needed, this.#tree().dataBytes);
   }
 
@@ -264,6 +309,7 @@ export class SnapshotTaker {
         // succeeds.
         this.#options.log.warn({}, "a snapshot was given up: it was written too slowly");
       } else if (error instanceof StorageError && error.retryable) {
+        this.#pausedUntilMs = this.#options.clock.nowMs() + fullPauseMs;
         this.#options.log.warn({}, "a snapshot was given up: the disk is nearly full");
       } else if (!this.#stopped) this.#onFailure(error);
     } finally {

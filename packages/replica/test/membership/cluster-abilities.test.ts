@@ -37,11 +37,17 @@ async function foundedEarlier(late: string) {
   return { scene, group, leader, upgrade };
 }
 
+function finalize(scene: Scene, group: Group) {
+  const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
+  const { membership } = group.leader!.services().admin;
+  return scene.clock.settled(Promise.resolve(membership!.finalizeUpgrade(caller)));
+}
+
 function lackingAt(group: Group): readonly number[] {
   return group.members.map(({ lacking }) => lacking.size);
 }
 
-test("what an earlier release cannot read is refused until all members can", async () => {
+test("what an earlier release cannot read is refused until the upgrade is finalized", async () => {
   const late = "us-west-3";
   const { scene, group, leader, upgrade } = await foundedEarlier(late);
   await scene.run(5_000);
@@ -56,7 +62,12 @@ test("what an earlier release cannot read is refused until all members can", asy
   await scene.answered(plain, early);
   expect([codeOf(plain), codeOf(early)]).toEqual(["", "UNSUPPORTED"]);
 
+  await expect(finalize(scene, group)).rejects.toThrow(`${late} must run this release`);
   upgrade.isLate = false;
+  await scene.run(5_000);
+  expect(leader.status()).toMatchObject({ lacking: [...abilities], laggingMembers: [] });
+  expect(await finalize(scene, group)).toEqual({ changed: true });
+  expect(await finalize(scene, group)).toEqual({ changed: false });
   await scene.until("nothing waits", () => lackingAt(group).every((size) => size === 0));
   const after = client.write({ setAccess: { path, access, version: -1 } });
   await scene.answered(after);
@@ -67,6 +78,8 @@ test("what an earlier release cannot read is refused until all members can", asy
 test("once all members can read something, one that is down holds nothing up", async () => {
   const { scene, group, upgrade } = await foundedEarlier("us-west-3");
   upgrade.isLate = false;
+  await scene.run(1_000);
+  await finalize(scene, group);
   await scene.until("nothing waits", () => lackingAt(group).every((size) => size === 0));
   group.crash(group.followers[0]?.place.node ?? "");
   const old = group.leader?.place.node ?? "";
@@ -74,4 +87,16 @@ test("once all members can read something, one that is down holds nothing up", a
   await group.boot(old);
   await group.led();
   expect(lackingAt(group)).toEqual([0, 0]);
+});
+
+test("a member does not run on a cluster that a later release has finalized", async () => {
+  const scene = new Scene(12, [plan]);
+  const group = await scene.group(plan, {});
+  const { replica, place } = await group.led();
+  await scene.until("it is written down", () => replica.configuration.notes !== undefined);
+  const notes = { "#abilities": JSON.stringify([...abilities, "time-travel"]) };
+  replica.proposeConfiguration({ ...replica.configuration, notes });
+  await scene.until("it ends", () => group.fatal.has(place.node));
+  group.crash(place.node, 1);
+  await expect(group.boot(place.node)).rejects.toMatchObject({ code: "LATER_FORMAT" });
 });

@@ -49,23 +49,36 @@ test("a follower with a full disk delays no writes, and catches up without a res
   await expectWhole(group, 200);
 });
 
-test("a leader with a full disk refuses writes, and continues when there is room", async () => {
+test.each([
+  ["is full", { full: true }],
+  ["hangs", { delayMs: 60_000 }],
+])("a leader whose disk %s hands over, says so, and does not campaign", async (_, trouble) => {
   const { scene, group, client, leader } = await started(2);
   await scene.answered(...write(client, 20));
-  for (const disk of disks(group, [leader])) disk.full = true;
-  const writes = write(client, 100);
-  await scene.run(3_000);
-  const read = client.ask({ get: { path: root } });
-  await scene.answered(read);
-  expect(codeOf(read)).toBe("");
-  // What was under way when it filled up is with the others; no more is.
-  const { lastIndex } = group.member(leader).replica.status();
-  await scene.run(20_000);
-  expect(group.member(leader).replica.status().lastIndex).toBe(lastIndex);
-  for (const disk of disks(group, [leader])) disk.full = false;
+  group.trouble(leader, trouble);
+  write(client, 1);
+  await scene.run(5_000);
+  const successor = group.leader?.place.node ?? leader;
+  expect(successor).not.toBe(leader);
+  const stalled = group.member(leader);
+  expect([stalled.ready, stalled.serving]).toEqual([false, false]);
+  expect(stalled.status().alarms).toMatchObject([{ kind: "disk-stalled" }]);
+  const other = new SessionClient(scene, "other", 8, 600_000);
+  await other.open(successor);
+  const writes = write(other, 100);
   await scene.answered(...writes);
-  const done = writes.filter((pending) => codeOf(pending) === "").length;
-  await expectWhole(group, 20 + done);
+  expect(new Set(writes.map(codeOf))).toEqual(new Set([""]));
+
+  group.crash(successor);
+  for (let second = 0; second < 10; second += 1) {
+    await scene.run(1_000);
+    expect(stalled.replica.soft.role).toBe("follower");
+  }
+  group.trouble(leader, { full: false, delayMs: 1 });
+  await group.boot(successor);
+  await scene.run(60_000);
+  await expectWhole(group, 121);
+  expect(stalled.status().alarms).toEqual([]);
 });
 
 test("a group whose disks are all full acknowledges nothing until there is room", async () => {
@@ -75,6 +88,7 @@ test("a group whose disks are all full acknowledges nothing until there is room"
   const writes = write(client, 10);
   await scene.run(5_000);
   expect(writes.every(({ response }) => response === undefined)).toBe(true);
+  expect(group.leader?.status().writeRefusal).toMatch(/takes no writes: the disk of .* is full/);
   for (const disk of disks(group, group.names)) disk.full = false;
   await scene.answered(...writes);
   const done = writes.filter((pending) => codeOf(pending) === "").length;

@@ -137,7 +137,13 @@ function lostTree(nodeCount = 1, appliedIndex = 10): Tree {
     release(): void {},
   };
   const methods = { snapshot: () => snapshot, sealHistory: () => undefined };
-  return { appliedIndex, nodeCount, dataBytes: 0, ...methods } as unknown as Tree;
+  return {
+    appliedIndex,
+    nodeCount,
+    dataBytes: 0,
+    footprint: { snapshotBytes: 0 },
+    ...methods,
+  } as unknown as Tree;
 }
 
 function options(): ConstructorParameters<typeof SnapshotTaker>[0] {

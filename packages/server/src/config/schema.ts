@@ -148,6 +148,7 @@ export const limitsSchema: z.ZodType<Limits> = z.strictObject({
   keptEntries: positive.optional(),
   deletionsMax: positive.optional(),
   reserveBytes: z.int().min(0).optional(),
+  treeBytes: z.int().min(1).optional(),
   historyBytes: z.int().min(0).optional(),
   mirrorBytes: z.int().min(1_000_000).optional(),
   callers: z.record(caller, callerLimits).optional(),

@@ -81,6 +81,8 @@ export interface Limits {
   readonly deletionsMax?: number | undefined;
   /** Disk space reserved for when the disk fills up; 0 disables it. Default 48 MiB. */
   readonly reserveBytes?: number | undefined;
+  /** Memory of the tree at which growth is refused. Default: from the heap and the container. */
+  readonly treeBytes?: number | undefined;
   /**
    * Disk space for the history that watches and streams resume from, beyond what memory has room
    * for; 0: none. Default 512 MiB.

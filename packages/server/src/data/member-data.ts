@@ -32,15 +32,16 @@ export interface MemberPlace {
 }
 
 /**
- * The incarnation of the cluster that a node's data belongs to. Without data it is `first`.
+ * The incarnation of the cluster that a node's data belongs to. Without data it is the one
+ * that the node joins, or else the first.
  * @throws {StorageError}
  */
 export async function storedIncarnation(
   { data = "" }: NodeConfig,
-  first: number = firstIncarnation,
+  joined: () => Promise<number | undefined>,
 ): Promise<number> {
   const identity = await levelIdentity(data, configurationCodec);
-  return identity?.incarnation ?? first;
+  return identity?.incarnation ?? (await joined()) ?? firstIncarnation;
 }
 
 /**

@@ -29,7 +29,9 @@ import {
 import { Change as ChangeMessage, Loss as LossMessage } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
 import type { Log } from "../observability/log.ts";
+import { catchUpOnTables } from "./later-history.ts";
 import { type MemberPlace, storageOptions } from "./member-data.ts";
 
 /** The backup and point in time from which an empty node is restored. */
@@ -57,26 +59,36 @@ export interface Restoration {
  * Number of indexes skipped for each lost history. The cluster may have advanced after the backup
  * ended, and its indexes must never be reused.
  */
-const indexGap = 2 ** 30;
+export const indexGap: number = 2 ** 30;
 /** Upper bound on the log size of a node that is still waiting for its cluster to bootstrap. */
 const waitingBytesMax = 1024 * 1024;
 
 /**
- * Reads a backup, and chooses numbers beyond those of all backups and restores in its store.
+ * Reads a backup, and chooses numbers beyond those of all backups and restores in its store, and
+ * of the mirrors in other regions.
  * @throws {OperatorError} if it is damaged, or lacks a zone of the cluster.
  */
 export async function readRestoration(
-  cluster: string,
+  config: NodeConfig,
   source: RestoreSource,
   log: Log,
 ): Promise<Restoration> {
   const { store, manifest } = source;
-  const copy = await copyOf(cluster, source);
+  const cluster = clusterOf(config);
+  const read = await copyOf(cluster, source);
+  const { mirror, tables } = await catchUpOnTables(config, read.tree, log);
+  for (const { path } of tables) log.warn({ path, from: mirror?.region }, "took a newer table");
+  // Members that have found other tables must not take their snapshots for the same.
+  const copy = {
+    ...read,
+    term: read.term + (tables.reduce((sum, { index }) => sum + index, 0) % 2 ** 30),
+  };
   await checkZones(cluster, copy.tree, source, log);
   const restores = new Restores(await store.list());
   const histories = (await listBackups(store)).map(({ incarnations, indexes }) => {
     return { incarnation: incarnations?.[cluster] || 1, index: indexes?.[cluster] ?? 0 };
   });
+  if (mirror !== undefined) histories.push({ ...mirror, incarnation: mirror.incarnation || 1 });
   const begun = restores.incarnations.get(cluster) ?? 1;
   const used = Math.max(begun, ...histories.map((each) => each.incarnation));
   const { incarnation = used + 1 } = source;
@@ -218,6 +230,11 @@ function changeOf({ path, data = "", exact }: NodeRecord): Change {
 
 function* recordsOf({ tree, losses }: Copy): Generator<SnapshotRecord, undefined> {
   for (const loss of losses.values()) yield { kind: "loss", loss };
+  return yield* recordsOfTree(tree);
+}
+
+/** The records of a tree's snapshot, one by one. */
+export function* recordsOfTree(tree: Tree): Generator<SnapshotRecord, undefined> {
   const snapshot = tree.snapshot();
   let slice: SnapshotRecord[] = [];
   const sink = { add: (record: SnapshotRecord) => slice.push(record), addPlain: () => false };

@@ -23,6 +23,8 @@ export interface DoorNode {
   readonly onRefusal: OnRefusal;
   /** Counts what clients have begun and not ended, at any port of the node. */
   readonly input: InputBudget;
+  /** Gives the identity of the platform, or "". */
+  readonly platformId: () => string;
 }
 
 /** The ZooKeeper and etcd listeners of a node. */
@@ -40,7 +42,7 @@ export class Doors {
 
   /** Opens the configured doors. Rejects if an address is taken; `close` is needed even then. */
   async open({ services, pipeline, member, channelTo, ...ports }: DoorNode): Promise<void> {
-    const { input, ...security } = ports;
+    const { input, platformId, ...security } = ports;
     const [config, log] = [this.#config, this.#log];
     const { doors, region } = config;
     const { coordination } = services;
@@ -53,6 +55,7 @@ export class Doors {
         node: new OwnNode(coordination, region),
         platform: member && platformOf(place.root, config, { member, channelTo }, log),
         ...place,
+        platformId,
         accounts: await this.#accounts(),
         status: () => stateOf(services),
         contents: member?.tree,

@@ -28,6 +28,8 @@ export interface MeasuredNode {
   readonly tls: RenewedTls | undefined;
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
+  /** What is wrong with the node's disk or memory, one sentence each. */
+  readonly alarms: () => readonly string[];
   readonly journal: Pick<EventJournal, "counts">;
   /** Reports free disk space; undefined for a node without a data directory. */
   readonly growth: Pick<GrowthWatch, "diskFreeBytes"> | undefined;
@@ -47,6 +49,7 @@ export async function openMetrics(
       get ready() {
         return node.isReady();
       },
+      alarms: node.alarms,
       acceptor: metrics.certificates === "required" ? acceptorOf(node) : undefined,
       families: async () => {
         const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };

@@ -11,6 +11,8 @@ export class Channels {
   readonly #channels = new Map<string, Channel>();
   /** What the node sends to members of its own cluster. */
   readonly traffic: PeerTraffic = new PeerTraffic();
+  /** Gives the identity of the node's platform, or "". Nodes of another refuse these channels. */
+  platformId: () => string = () => "";
   readonly #tls: RenewedTls | undefined;
 
   constructor(tls: RenewedTls | undefined) {
@@ -32,7 +34,8 @@ export class Channels {
 
   readonly to = (address: string): Channel => {
     const known = this.#channels.get(address);
-    const channel = known ?? openChannel(address, { isFar: true, tls: this.#tls });
+    const platformId = (): string => this.platformId();
+    const channel = known ?? openChannel(address, { isFar: true, tls: this.#tls, platformId });
     this.#channels.set(address, channel);
     return channel;
   };

@@ -1,26 +1,27 @@
-import type { Channel } from "@meridian/transport";
-import { globalCluster } from "@meridian/tree";
+import { votersOf } from "@meridian/consensus";
+import { readSurvivor } from "@meridian/replica";
+import { systemClock } from "@meridian/serving";
+import type { Storage } from "@meridian/storage";
+import { platformOf } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
-import { tierOf } from "../config/role.ts";
-import type { Member } from "../config/settings.ts";
+import { clusterOf } from "../config/role.ts";
+import { type Connect, furthestMirror, type MirrorPosition } from "./other-clusters.ts";
+import { configurationOf } from "./tier-options.ts";
 
-/** A cluster lost its data: it is starting empty, but other clusters mirror its old history. */
-export class LostClusterError extends Error {
+/** A cluster lost its data or part of it: other clusters mirror more than it has. */
+class LostClusterError extends Error {
   override readonly name = "LostClusterError";
 }
 
 /** Options for `EarlierHistory`. */
 export interface EarlierHistoryOptions {
   readonly config: NodeConfig;
-  /** Returns a connection to `host:port`. The provider of this function owns the connection. */
-  readonly connect: (address: string) => Pick<Channel, "status">;
+  readonly connect: Connect;
   readonly onLost: (error: LostClusterError) => void;
   /** This member's applied index. Other clusters may already be following the new cluster. */
   readonly appliedIndex: () => number;
 }
-
-const deadlineMs = 1_000;
 
 /**
  * Asks other clusters whether they have followed this one before. A cluster whose members have all
@@ -47,39 +48,40 @@ export class EarlierHistory {
   }
 
   async #ask(): Promise<void> {
-    const { config, onLost, appliedIndex } = this.#options;
-    const { region, role } = config;
-    const own = tierOf(role) === "global" ? globalCluster : region;
-    const others = Object.entries(config.regions).filter(([name]) => name !== own);
-    const known = await Promise.all(
-      others.map(async ([name, members]) => ({ name, index: await this.#knownTo(members, own) })),
-    );
-    const last = known.toSorted((a, b) => b.index - a.index)[0];
-    const isLost = last !== undefined && last.index > appliedIndex();
+    const { config, connect, onLost, appliedIndex } = this.#options;
+    const mirror = await furthestMirror(config, connect);
+    const isLost = mirror !== undefined && mirror.index > appliedIndex();
     this.#state = isLost ? "lost" : "none";
-    if (!isLost) return;
-    const { name, index } = last;
-    onLost(
-      new LostClusterError(
-        `${own} has lost its data: ${name} has a copy of it up to index ${index}. ` +
-          "Start all its nodes with --restore and a backup. Without one, make it from the copy: " +
-          `\`meridian backup create --region ${name} --to DIRECTORY\``,
-      ),
-    );
+    if (isLost) onLost(lost(`is new, but ${clusterOf(config)} has lost its data`, mirror));
   }
+}
 
-  /** Index up to which a region follows a cluster; 0 if it does not, or does not answer. */
-  async #knownTo(members: readonly Member[], cluster: string): Promise<number> {
-    const { config, connect } = this.#options;
-    for (const { address, addressFrom } of members) {
-      try {
-        const member = connect(addressFrom[config.region] ?? address);
-        const { mirrors } = await member.status({ deadlineMs });
-        return mirrors.find(({ origin }) => origin === cluster)?.index ?? 0;
-      } catch {
-        // The next member may answer.
-      }
-    }
-    return 0;
-  }
+/**
+ * Checks that the data of a sole voter is no old copy. No leader can tell it so, but other regions
+ * may have mirrored more than it has. Call it before the member starts.
+ * @throws {LostClusterError}
+ */
+export async function checkSoleVoter(
+  config: NodeConfig,
+  storage: Storage,
+  connect: Connect,
+): Promise<void> {
+  const initial = configurationOf(config.cluster);
+  const lastIndex = storage.log.lastIndex();
+  const isSole = (voters: readonly string[]): boolean => voters.join() === config.node;
+  if (lastIndex === 0 || !isSole(votersOf(initial))) return;
+  const mirror = await furthestMirror(config, connect);
+  if (mirror === undefined || mirror.index <= lastIndex) return;
+  const { tree, configuration } = await readSurvivor(storage, initial, systemClock);
+  const isForeign = ![mirror.platform, ""].includes(platformOf(tree));
+  if (isForeign || !isSole(votersOf(configuration))) return;
+  throw lost(`is an old copy, which ends at index ${lastIndex}`, mirror);
+}
+
+function lost(what: string, { region, index }: MirrorPosition): LostClusterError {
+  return new LostClusterError(
+    `${what}: ${region} has a copy of it up to index ${index}. ` +
+      "Start all its nodes empty, with --restore and a backup. Without one, make it from the " +
+      `copy: \`meridian backup create --region ${region} --to DIRECTORY\``,
+  );
 }

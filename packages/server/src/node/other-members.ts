@@ -3,6 +3,7 @@ import { openChannel } from "@meridian/transport";
 import type { IStatusResponse } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
 import { certificatesOf } from "../listeners/certificates.ts";
 import type { Log } from "../observability/log.ts";
 
@@ -12,6 +13,18 @@ const askMs = 2_000;
 /** Addresses of the other members of a node's cluster, as its configuration names them. */
 export function addressesOfOthers({ cluster, node, region }: NodeConfig): readonly string[] {
   return cluster.filter((peer) => peer.node !== node).map((peer) => addressFor(peer, region));
+}
+
+/** The incarnation in which the other members have a leader; undefined if none says so. */
+export async function incarnationOfOthers(
+  config: NodeConfig,
+  log: Log,
+): Promise<number | undefined> {
+  const others = await statusOfOthers(config, log);
+  const led = others.filter(
+    ({ leader, cluster }) => leader !== "" && cluster === clusterOf(config),
+  );
+  return led.length === 0 ? undefined : Math.max(...led.map(({ incarnation }) => incarnation));
 }
 
 /** The status of each other member of a node's cluster that answers. */

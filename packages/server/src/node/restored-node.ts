@@ -73,7 +73,7 @@ async function restore(
   const place = placeOf(config);
   const { cluster } = place;
   const source = await request.choose(await request.openStore(cluster));
-  const restoration = await readRestoration(cluster, source, log);
+  const restoration = await readRestoration(config, source, log);
   // The others may have begun meanwhile. Their record would have led to the next incarnation.
   const since = await runningIncarnation(config, log);
   if (since !== undefined) return since;

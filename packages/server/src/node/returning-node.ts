@@ -11,7 +11,7 @@ import { baseName, nextName, withName } from "../config/successor-name.ts";
 import { storageOptions } from "../data/member-data.ts";
 import { certificatesOf } from "../listeners/certificates.ts";
 import type { Log } from "../observability/log.ts";
-import { addressesOfOthers, statusOfOthers } from "./other-members.ts";
+import { addressesOfOthers } from "./other-members.ts";
 import { type RunningNode, startNode } from "./start-node.ts";
 import { placeOf } from "./tier-options.ts";
 
@@ -61,8 +61,7 @@ class ReturningMember {
     const { data = "", node } = this.#config;
     const stored = await levelIdentity(data, configurationCodec);
     const name = stored?.node ?? node;
-    const incarnation = stored === undefined ? await this.#incarnation() : undefined;
-    await this.#run(name, incarnation);
+    await this.#run(name);
     if (name !== node) this.#turn = this.#takeOver(name).catch(this.#fail);
   }
 
@@ -193,13 +192,6 @@ class ReturningMember {
       nowMs: () => performance.now(),
       pause: (forMs) => pause(forMs),
     });
-  }
-
-  /** The incarnation that the other members are in; undefined if none of them answers. */
-  async #incarnation(): Promise<number | undefined> {
-    const others = await statusOfOthers(this.#config, this.#log);
-    const found = Math.max(0, ...others.map(({ incarnation }) => incarnation));
-    return found === 0 ? undefined : found;
   }
 }
 

@@ -2,6 +2,7 @@ import type { ElectionWatch } from "@meridian/metrics";
 import type { MemberData } from "@meridian/replica";
 import { inStep, OperationMeter, systemClock, withInspection } from "@meridian/serving";
 import { InputBudget, serve, type Services } from "@meridian/transport";
+import { platformOf } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
@@ -16,6 +17,8 @@ import { watchEvents, withEvents } from "../observability/events.ts";
 import { withUsage } from "../observability/usage.ts";
 import { Channels, neighbours } from "./channels.ts";
 import type { Disposers } from "./disposers.ts";
+import { checkSoleVoter } from "./earlier-history.ts";
+import { PlatformIdentity } from "./platform-identity.ts";
 import { startEdge, startMember, type Tier, type TierContext } from "./tier.ts";
 
 /** A node in one incarnation of its cluster: its tier and the listeners in front of it. */
@@ -49,10 +52,14 @@ export async function startServer(
   const meter = new OperationMeter(() => systemClock.nowMs());
   const channels = new Channels(tls);
   const closeChannels = disposers.defer(() => channels.close());
+  if (data !== undefined) await checkSoleVoter(config, data.storage, channels.to);
   const context = { ...dependencies, meter, channels };
   const tier = data === undefined ? startEdge(config, context) : startMember(config, data, context);
   const stopTier = disposers.defer(() => tier.stop());
   const { member, pipeline } = tier;
+  const platformId = identityOf(tier);
+  channels.platformId = platformId;
+  if (member !== undefined) new PlatformIdentity(member, config, channels.to).watch();
   const events = watchEvents(journal, member, (it) => growth?.look(it, meter));
   const stopEvents = disposers.defer(() => events.stop());
 
@@ -66,6 +73,7 @@ export async function startServer(
     ...ports,
     listen: config.listen,
     tokens,
+    platformId,
     neighbours,
     onFault: (error) => log.error({ error: String(error) }, "a handler failed"),
   });
@@ -77,11 +85,13 @@ export async function startServer(
 
   disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
-  await doors.open({ ...ports, services, pipeline, member, channelTo: channels.to });
+  await doors.open({ ...ports, services, pipeline, member, platformId, channelTo: channels.to });
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady });
+  const alarms = () => member?.health.alarms.map(({ text }) => text) ?? [];
+  const measured = { services, pipeline, isReady, alarms };
+  const metrics = await openMetrics(config, { ...context, ...measured });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
@@ -96,6 +106,12 @@ export async function startServer(
       await member?.handOver(leaving);
     },
   };
+}
+
+/** Gives the identity of a tier's platform. An edge keeps it while it copies its tree anew. */
+function identityOf(tier: Tier): () => string {
+  let known = "";
+  return () => (known ||= tier.member?.platform ?? (tier.tree ? platformOf(tier.tree) : ""));
 }
 
 /** Adds the administrative methods that the server answers to the services of its tier. */

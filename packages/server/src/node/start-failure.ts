@@ -22,7 +22,7 @@ export function startFailure(config: NodeConfig, cause: unknown): unknown {
   const fail = (code: string, message: string): StartError =>
     new StartError(code, `${what} ${message}`, { cause });
   if (cause.name === "AdmissionError") return fail("WIPED", `is refused: ${cause.message}`);
-  if (cause.name === "LostClusterError") return fail("LOST", `is new, but ${cause.message}`);
+  if (cause.name === "LostClusterError") return fail("LOST", cause.message);
   if (cause.name !== "StorageError") return cause;
   switch ((cause as Error & { code?: string }).code) {
     case "IN_USE":
@@ -33,6 +33,11 @@ export function startFailure(config: NodeConfig, cause: unknown): unknown {
       const [, what = ""] = cause.message.split("] ");
       return fail("SEALED", `does not open: ${what}; add it to the file of \`encryption.keys\``);
     }
+    case "LATER_FORMAT": {
+      const [, what = ""] = cause.message.split("] ");
+      const advice = "Nothing was changed: start that release again, or restore a backup";
+      return fail("LATER_FORMAT", `was written by a later release: ${what}. ${advice}`);
+    }
     case "FULL":
       return fail("FULL", `is on a full disk: ${cause.message}`);
     case "CORRUPT":
@@ -40,7 +45,7 @@ export function startFailure(config: NodeConfig, cause: unknown): unknown {
     case "NO_SNAPSHOT":
       return fail(
         "CORRUPT",
-        `is damaged: ${cause.message}. The node will not guess. Keep the directory to look at, ` +
+        `is damaged: ${cause.message}. Refusing to start. Keep the directory for diagnosis, ` +
           "and restore the node from a backup, or remove it from its cluster and add it anew",
       );
     case undefined:

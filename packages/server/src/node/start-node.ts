@@ -7,6 +7,7 @@ import type { Log } from "../observability/log.ts";
 import { loopDelay } from "../observability/loop-delay.ts";
 import { openDependencies } from "./dependencies.ts";
 import { Disposers } from "./disposers.ts";
+import { incarnationOfOthers } from "./other-members.ts";
 import { startServer } from "./server.ts";
 
 /** A node that serves until it is closed. */
@@ -26,7 +27,7 @@ export interface RunningNode {
 /** How a node starts. */
 export interface StartOptions {
   readonly log: Log;
-  /** Incarnation of the cluster that a node without data joins. Default: the first. */
+  /** Incarnation of the cluster that a node without data joins. Default: as the others say. */
   readonly incarnation?: number | undefined;
 }
 
@@ -66,8 +67,9 @@ async function start(
 
   const dependencies = await openDependencies(config, options.log, disposers);
   const context = { ...dependencies, fail, onIncarnation };
-  const first =
-    config.data === undefined ? 0 : await storedIncarnation(config, options.incarnation);
+  const joined = async () =>
+    options.incarnation ?? (await incarnationOfOthers(config, options.log));
+  const first = config.data === undefined ? 0 : await storedIncarnation(config, joined);
   const closeServer = disposers.checkpoint();
   let server = await startServer(config, first, context, disposers);
 

@@ -8,6 +8,7 @@ import {
   type MemberData,
 } from "@meridian/replica";
 import { type OperationMeter, type Pipeline, systemClock } from "@meridian/serving";
+import { StorageError } from "@meridian/storage";
 import {
   createPeerTransport,
   type PeerHandler,
@@ -27,6 +28,7 @@ import { type Channels, neighbours } from "./channels.ts";
 import type { Dependencies } from "./dependencies.ts";
 import { EarlierHistory } from "./earlier-history.ts";
 import { FoundingZones } from "./founding.ts";
+import { memoryBudgetOf } from "./memory-budget.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
 import { configurationOf, limitsOf, regionsOf, timingOf, topologyOf } from "./tier-options.ts";
 
@@ -105,6 +107,7 @@ export function startMember(config: NodeConfig, data: MemberData, context: TierC
     group,
     storage,
     log,
+    memoryBudget: memoryBudgetOf(config),
     memoryBytes,
     loopDelay,
     meter,
@@ -122,7 +125,8 @@ export function startMember(config: NodeConfig, data: MemberData, context: TierC
     clock: systemClock,
     random: Math.random,
     fatal(error) {
-      if (error instanceof AdmissionError) return fail(error);
+      const isLater = error instanceof StorageError && error.code === "LATER_FORMAT";
+      if (error instanceof AdmissionError || isLater) return fail(error);
       // Durability can no longer be promised: end before any client hears otherwise.
       log.error({ error: error.message }, "stopping: the storage failed");
       process.exit(1);
@@ -160,6 +164,7 @@ function connect(
     neighbours,
     resolve: (node) => addresses.of(node),
     birthOf: (peer) => handler.birthOf?.(peer),
+    platform: () => handler.platform?.(),
     onSent: (peer, bytes) => traffic.add(peer, bytes),
     onPeerDown(peer, isGone) {
       addresses.onDown(peer);

@@ -13,6 +13,8 @@ export function alarmingLog(log: Log, journal: EventJournal): Log {
   const note = (level: "warning" | "bad", fields: object, message: string): void => {
     const nowMs = performance.now();
     const lastMs = toldAtMs.get(message);
+    // The alarms of a disk or of memory are events with a beginning and an end.
+    if ("alarm" in fields) return;
     if (told.has(message) || (lastMs !== undefined && nowMs - lastMs < quietMs)) return;
     toldAtMs.set(message, nowMs);
     const { error } = fields as { readonly error?: unknown };

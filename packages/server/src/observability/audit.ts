@@ -101,6 +101,8 @@ export function withAudit(services: Services, trail: AuditTrail, config: NodeCon
         changeMembers: recorded("changeMembers", (request, caller) =>
           membership.changeMembers(request, caller),
         ),
+        finalizeUpgrade: (caller) =>
+          recorded("finalizeUpgrade", () => membership.finalizeUpgrade(caller))({}, caller),
         holdLeadership: recorded("holdLeadership", (request, caller) =>
           membership.holdLeadership(request, caller),
         ),

@@ -81,7 +81,8 @@ function briefStatus(member: GroupMember): Parameters<StateWatch["look"]>[0]["st
   const others = progress.filter(([name]) => name !== node);
   const members = others.map(([name, { active }]) => ({ node: name, active }));
   const mirrors = mirrorsOf(member, tree);
-  return { node, region, cluster, state, partitionState, members, mirrors };
+  const { alarms } = member.health;
+  return { node, region, cluster, state, partitionState, members, mirrors, alarms };
 }
 
 /** Extends a node's services to serve its events and to record operator actions as events. */
@@ -124,6 +125,11 @@ export function withEvents(
             membership: {
               members: (caller) => membership.members(caller),
               changeMembers: (request, caller) => membership.changeMembers(request, caller),
+              async finalizeUpgrade(caller) {
+                const answer = await membership.finalizeUpgrade(caller);
+                if (answer.changed === true) note("an operator finalized the upgrade", "finalize");
+                return answer;
+              },
               async holdLeadership(request, caller) {
                 const answer = await membership.holdLeadership(request, caller);
                 const { group } = request;

@@ -1,5 +1,3 @@
-import { totalmem } from "node:os";
-
 import type { GroupMember } from "@meridian/replica";
 import type { OperationMeter } from "@meridian/serving";
 import type { Services } from "@meridian/transport";
@@ -7,6 +5,7 @@ import { globalCluster } from "@meridian/tree";
 import type { Encodable, ILinkUsage, IUsageResponse } from "@meridian/wire";
 
 import type { Member, NodeConfig } from "../config/node-config.ts";
+import { memoryLimitBytes } from "../node/memory-budget.ts";
 import type { GrowthWatch } from "./growth.ts";
 
 /** Counts the bytes that a node sends to its peers. */
@@ -49,10 +48,7 @@ export function withUsage(services: Services, config: NodeConfig, counted: Count
 }
 
 function grownOf({ growth }: CountedNode): Pick<Usage, "growth" | "memoryMaxBytes"> {
-  // Use the container's limit. Without one, Node reports 0 or more than physical memory.
-  const limit = process.constrainedMemory();
-  const memoryMaxBytes = limit > 0 ? Math.min(limit, totalmem()) : totalmem();
-  return { growth: growth?.history.samples, memoryMaxBytes };
+  return { growth: growth?.history.samples, memoryMaxBytes: memoryLimitBytes() };
 }
 
 type Usage = Encodable<IUsageResponse>;

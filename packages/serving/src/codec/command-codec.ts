@@ -139,6 +139,8 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
       return { expireSessions: operation };
     case "checkpoint-leases":
       return { checkpointLeases: operation };
+    case "refuse-growth":
+      return { refuseGrowth: operation };
     case "reap":
       return { reap: operation };
     case "bootstrap":
@@ -194,6 +196,7 @@ function decodeOperation(message: ICommand): Operation | undefined {
 function decodeSessionOperation(message: ICommand): Operation | undefined {
   const { openSession, attachSession, closeSession, expireSessions, checkpointLeases } = message;
   if (checkpointLeases !== undefined) return { kind: "checkpoint-leases", ...checkpointLeases };
+  if (message.refuseGrowth !== undefined) return { kind: "refuse-growth", ...message.refuseGrowth };
   if (openSession !== undefined) return { kind: "open-session", ...openSession };
   if (attachSession !== undefined) return { kind: "attach-session", ...attachSession };
   if (closeSession !== undefined) return { kind: "close-session", ...closeSession };

@@ -11,6 +11,10 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   readonly topology: readonly TopologyNode[];
   /** What some member may be unable to read in the log. */
   readonly lacking: Lacking;
+  /** Why the cluster takes no writes that add data; undefined if it does. */
+  readonly growthRefusal: string | undefined;
+  /** Identity of the platform; "" while it is unknown. */
+  readonly platform: string;
   readonly term: number;
   /** Index of the last entry in this node's log. */
   readonly lastIndex: number;

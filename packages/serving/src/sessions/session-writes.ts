@@ -106,6 +106,10 @@ export class SessionWrites {
     // A repeated write may still be in the log through another node: only the log knows its fate.
     const isNew = sequence >= this.#newFrom;
     if (isNew) this.#newFrom = sequence + 1;
+    const full = this.#node.writes.refuseGrowth(operation);
+    if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
+      return this.#refuseGrowth(call, full, isNew);
+    }
     const { session, attachment } = this.#stream;
     // Written out, because a copy by spread takes as long as all checks of a write.
     const command: Command = {
@@ -115,11 +119,19 @@ export class SessionWrites {
       timeMs: this.#node.writes.wallMs(),
       attachment,
       identities: caller.identities,
-      operation,
+      operation: full === undefined ? operation : { kind: "refuse-growth", message: full.message },
     };
     const ticket = this.#order.begin();
     if (this.#gate.concerns(command)) this.#offer(call, command, ticket, isNew);
     else this.#submit(call, command, ticket);
+  }
+
+  /** A repeated write that the log cannot be asked about has to wait for room. */
+  #refuseGrowth(call: MeridianCall, full: Refusal, isNew: boolean): void {
+    if (isNew) this.letOthersPass(call.request);
+    else this.noteRefused(call.request);
+    const refusal = isNew ? full : ({ ...full, code: "OVERLOADED", retryAfterMs: 1_000 } as const);
+    this.#settle(call, { error: encodeRefusal(refusal) });
   }
 
   /** Submits a write once the gate lets it pass. */

@@ -1,6 +1,7 @@
 import { defaultLimits } from "@meridian/consensus";
 import { unfitData } from "@meridian/merge";
 import {
+  identityPath,
   lackingFor,
   type Operation,
   type Ownership,
@@ -33,6 +34,11 @@ function mergedBytesMax(path: string): number {
   return Math.floor((defaultLimits.entryBytesMax - otherBytes) / 2);
 }
 
+const fixedIdentity: Refusal = {
+  code: "BAD_ARGUMENTS",
+  message: `${identityPath} tells this platform from others, and cannot be changed`,
+};
+
 /** Pause before a write is repeated whose region copies another one. */
 const returningMs = 500;
 
@@ -56,6 +62,7 @@ export function checkWrite(
     const path = paths[part] ?? "";
     const fault = validatePath(path);
     if (fault !== undefined) return { code: "BAD_PATH", message: fault, part };
+    if (path === identityPath && changes(operation, part)) return { ...fixedIdentity, part };
     const ownership = tree.ownership(path);
     const passing = refuseForNow(member, path, ownership);
     if (passing !== undefined) return { ...passing, part };
@@ -68,6 +75,11 @@ export function checkWrite(
     return tree.cluster === "" ? outside() : { ...refusal, part };
   }
   return refuseUnreadable(member, operation) ?? tree.refuseSize(operation);
+}
+
+/** Whether a part of a write changes its node. */
+function changes(operation: Operation, part: number): boolean {
+  return operation.kind !== "multi" || operation.operations[part]?.kind !== "check";
 }
 
 /**
@@ -120,8 +132,8 @@ function refuseUnreadable(
 ): Refusal | undefined {
   const ability = lacking && lackingFor(operation, lacking);
   if (ability === undefined) return undefined;
-  const members = `some members of ${place.cluster} run an earlier release`;
-  const message = `${members}, without "${ability}": upgrade all of them first (meridian status)`;
+  const what = `"${ability}" needs a format that earlier releases cannot read`;
+  const message = `${what}: upgrade all of ${place.cluster}, then run \`meridian fleet finalize\``;
   return { code: "UNSUPPORTED", message };
 }
 
@@ -182,6 +194,7 @@ export function writtenPaths(operation: Operation): readonly string[] {
     case "close-session":
     case "expire-sessions":
     case "checkpoint-leases":
+    case "refuse-growth":
     case "reap":
     case "bootstrap":
     case "apply-remote":

@@ -62,6 +62,13 @@ export class Writes {
     return refuseOutside(tree, region, () => writtenPaths(operation));
   }
 
+  /** Refuses a write that adds data while a disk or memory of the cluster is full. */
+  refuseGrowth(operation: Operation): Refusal | undefined {
+    const { growthRefusal: message, tree } = this.#member;
+    if (message === undefined || !tree.isGrowth(operation)) return undefined;
+    return { code: "QUOTA_EXCEEDED", message, hint: "full" };
+  }
+
   /** A gate that refuses writes early when their quota is full. */
   gate(): WriteGate {
     return new WriteGate(this.#member, this.#clock);
@@ -115,7 +122,7 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
-    const unfit = this.check(operation, region);
+    const unfit = this.check(operation, region) ?? this.refuseGrowth(operation);
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     const pass = (): void => {
       const refusal = this.#member.serving

@@ -16,7 +16,7 @@ import { refoundStorage } from "../member/refounding.ts";
 import { Reserve } from "../space/reserve.ts";
 import { retireStorage } from "../member/retirement.ts";
 import { sealedMedium } from "../sealing/sealed-medium.ts";
-import type { Storage } from "../storage.ts";
+import type { Space, Storage } from "../storage.ts";
 import { StorageError } from "../storage.ts";
 
 /** Options of a storage in its own directory. */
@@ -144,6 +144,10 @@ class LevelMedium implements Medium {
 
   hasRoom(bytes: number): boolean | Promise<boolean> {
     return this.#reserve.hasRoom(bytes);
+  }
+
+  space(): Space | undefined {
+    return this.#reserve.space;
   }
 
   async release(): Promise<void> {

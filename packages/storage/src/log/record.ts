@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { Entry, EntryKind } from "@meridian/consensus";
-import { StorageError } from "../storage.ts";
+import { laterFormat, StorageError } from "../storage.ts";
 import { readUint53, uint53Bytes, writeUint53 } from "../uint53.ts";
 
 /** A run of consecutive entries as the table stores it. */
@@ -170,8 +170,9 @@ function checkContent(
   if (crc32(value.subarray(4), written) !== chain) {
     throw damaged(firstIndex, "does not match its checksum");
   }
-  if (value[8] !== format && value[8] !== referringFormat)
-    throw damaged(firstIndex, `has the unknown format ${value[8]}`);
+  if (value[8] !== format && value[8] !== referringFormat) {
+    throw laterFormat(`the log record at index ${firstIndex}`, value[8]);
+  }
   if (readUint53(value, 9) !== firstIndex) throw damaged(firstIndex, "is in the wrong place");
   return { chain, written };
 }

@@ -4,7 +4,7 @@ import type { Files } from "../medium.ts";
 import type { StorageOptions } from "../options.ts";
 import type { ConfigurationCodec } from "../snapshot/snapshot-description.ts";
 import type { Identity, MemberRecord } from "../storage.ts";
-import { asUnrepairable, StorageError } from "../storage.ts";
+import { asUnrepairable, laterFormat, StorageError } from "../storage.ts";
 
 /**
  * Identity and promises of a member. They are stored outside the table, in a file with a copy, from
@@ -151,9 +151,8 @@ function parseMember(stored: StoredMember, codec: ConfigurationCodec, birth: () 
       };
       return { ...stored, vote, forced, refoundedFrom: stored.refoundedFrom };
     }
-    default: {
-      const what = `${memberFile} has the unknown format ${String(stored.format)}`;
-      throw new StorageError("CORRUPT", what, { repairable: false });
-    }
+    default:
+      if (stored.format > 2) throw laterFormat(memberFile, stored.format);
+      throw new StorageError("CORRUPT", `${memberFile} names no format`, { repairable: false });
   }
 }

@@ -32,7 +32,7 @@ export async function refoundStorage(
     try {
       const forced = { index: before.log.lastIndex(), configuration };
       const { identity } = options;
-      await before.amend({ identity, forced, refoundedFrom: from.incarnation });
+      await before.amend({ identity, forced, refoundedFrom: from.incarnation, isStale: undefined });
     } finally {
       await before.close();
     }

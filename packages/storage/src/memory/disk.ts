@@ -9,7 +9,7 @@ import { MemoryRecords } from "./records.ts";
 import { MemoryPages } from "./pages.ts";
 import type { Medium } from "../medium.ts";
 import { pageBytesDefault } from "../options.ts";
-import { StorageError } from "../storage.ts";
+import { type Space, StorageError } from "../storage.ts";
 
 /**
  * Decides when an operation completes, by calling `complete` once, now or later. With an error, the
@@ -38,6 +38,8 @@ interface Place {
 export class MemoryDisk {
   /** If true, only writes that free space are allowed. */
   full = false;
+  /** What the disk reports as left. Default: it is not watched. */
+  space: Space | undefined;
   /** Error for reading a file, or the "table", if any. A bad sector gives IO. Default none. */
   readFault: ((name: string) => StorageError | undefined) | undefined;
   readonly #schedule: DiskSchedule;
@@ -135,6 +137,20 @@ export class MemoryDisk {
     return [...this.#files].filter(([, file]) => file.isThere()).map(([name]) => name);
   }
 
+  /**
+   * Takes a snapshot of the machine. The returned function puts the disk back to it, once, while it
+   * is closed.
+   */
+  copy(): () => void {
+    const putTableBack = this.#table.copy();
+    const files = [...this.#files].map(([name, file]) => [name, file.copy()] as const);
+    return () => {
+      this.wipe();
+      putTableBack();
+      for (const [name, file] of files) if (file !== undefined) this.#files.set(name, file);
+    };
+  }
+
   /** Removes everything, as if the disk had been replaced. The disk must not be open. */
   wipe(): void {
     invariant(this.#session === undefined, "a disk is wiped only while it is closed");
@@ -169,6 +185,7 @@ export class MemoryDisk {
         return new MemoryTable(this.#table, use);
       },
       hasRoom: () => !this.full,
+      space: () => this.space,
       release: async () => {
         if (this.#session === session) this.#session = undefined;
       },

@@ -46,6 +46,15 @@ export class MemoryFile {
     this.#changes.push({ kind: "write", at, data: Buffer.from(data) });
   }
 
+  /** A file with what is durable of this one; undefined if nothing is. */
+  copy(): MemoryFile | undefined {
+    if (this.#durable === undefined) return undefined;
+    const file = new MemoryFile();
+    file.replace(this.#durable);
+    file.sync()();
+    return file;
+  }
+
   create(): void {
     this.#show(nothing);
     this.#changes.push({ kind: "create" });

@@ -57,6 +57,16 @@ export class MemoryRecords {
     return { lost, torn: lost > 0 && keepUnsynced > 0 && random() < 0.5 };
   }
 
+  /** Returns a function that puts the records back to what is durable now. */
+  copy(): () => void {
+    const durable = new Map(this.#durable);
+    return () => {
+      this.wipe();
+      this.#durable = new Map(durable);
+      this.#visible = new Map(durable);
+    };
+  }
+
   wipe(): void {
     this.#visible.clear();
     this.#durable.clear();

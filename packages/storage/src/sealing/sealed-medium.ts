@@ -22,6 +22,7 @@ export function sealedMedium(medium: Medium, cipher: Cipher | undefined): Medium
     claim: () => medium.claim(),
     moveTable: (place) => medium.moveTable(place),
     hasRoom: (bytes) => medium.hasRoom(bytes),
+    space: () => medium.space(),
     release: () => medium.release(),
   };
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { open, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import type { Space } from "../storage.ts";
 import { FreeSpace } from "./free-space.ts";
 import { SpareRoom } from "./spare-room.ts";
 
@@ -57,6 +58,14 @@ export class Reserve {
     // Other programs have filled the disk. Votes and compaction still need some space.
     if (available < this.#bytes / 2) return this.free().then(() => false);
     return available - bytes >= this.#bytes;
+  }
+
+  /** What may still be written; undefined if free space is not watched. */
+  get space(): Space | undefined {
+    const available = this.#bytes === 0 ? Infinity : this.#free.bytes(Infinity);
+    if (available === Infinity) return undefined;
+    const roomBytes = Math.max(0, available - (this.#isThere ? 1 : 2) * this.#bytes);
+    return { roomBytes, reserveBytes: this.#bytes / 2 };
   }
 
   /** Deletes the file. Returns true if there was one. */

@@ -53,6 +53,7 @@ function membershipCalls(handlers: MembershipHandlers): readonly UnaryCall[] {
   return [
     unaryCall(members, (_, caller) => handlers.members(caller)),
     unaryCall(changeMembers, (request, caller) => handlers.changeMembers(request, caller)),
+    unaryCall(AdminService.finalizeUpgrade, (_, caller) => handlers.finalizeUpgrade(caller)),
     unaryCall(holdLeadership, (request, caller) => handlers.holdLeadership(request, caller)),
   ];
 }

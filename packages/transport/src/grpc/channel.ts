@@ -14,6 +14,7 @@ import { ClientLife } from "./client-life.ts";
 import { clientOptions, FAR_WINDOW_BYTES, type Keepalive, WINDOW_BYTES } from "./client-options.ts";
 import { whenConnected } from "./connecting.ts";
 import { asIs } from "./definition.ts";
+import { platformKey } from "./admission/platform-guard.ts";
 import { errorOfStatus, neverSent } from "./status.ts";
 
 const { READY } = grpc.connectivityState;
@@ -30,6 +31,8 @@ export interface ChannelOptions extends Partial<Keepalive> {
    * to this machine only. Default: no token.
    */
   readonly bearer?: (() => string) | undefined;
+  /** Gives the identity of the caller's platform, or "". Nodes of another refuse its calls. */
+  readonly platformId?: (() => string) | undefined;
   /** Longest message in either direction. */
   readonly messageBytesMax?: number;
   /** The node may be in another region, and this process reads what it sends without delay. */
@@ -49,7 +52,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   const windowBytes = options.isFar === true ? FAR_WINDOW_BYTES : WINDOW_BYTES;
   const keepalive = { keepaliveMs, keepaliveTimeoutMs };
   const settings = clientOptions(2 * messageBytesMax, windowBytes);
-  const { connectMs = CONNECT_MS, tls, bearer } = options;
+  const { connectMs = CONNECT_MS, tls, bearer, platformId } = options;
   if (bearer !== undefined && tls === undefined && !isLoopback(address)) {
     const message = `a token would travel to ${address} in plain text; use \`tls\``;
     const refused = new RefusedConnector(new MeridianError("UNAUTHENTICATED", message));
@@ -57,7 +60,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   }
   const connector = new GrpcConnector(
     () => newClient(address, tls, settings),
-    { connectMs, messageBytesMax: 2 * messageBytesMax, bearer },
+    { connectMs, messageBytesMax: 2 * messageBytesMax, bearer, platformId },
     new ClientLife(keepalive, windowBytes),
   );
   return new ConnectedChannel(address, connector, messageBytesMax);
@@ -68,6 +71,7 @@ interface Connecting {
   readonly connectMs: number;
   readonly messageBytesMax: number;
   readonly bearer?: (() => string) | undefined;
+  readonly platformId?: (() => string) | undefined;
 }
 
 /** A unary call or a stream. */
@@ -83,6 +87,7 @@ export class GrpcConnector implements ChannelConnector {
   readonly #messageBytesMax: number;
   readonly #life: ClientLife;
   readonly #bearer: (() => string) | undefined;
+  readonly #platformId: (() => string) | undefined;
   readonly #calls = new Set<Call>();
   readonly #resets = new CallResets();
   #client: grpc.Client;
@@ -91,10 +96,11 @@ export class GrpcConnector implements ChannelConnector {
   /** `messageBytesMax` is the longest message accepted on a stream. */
   constructor(
     newClient: () => grpc.Client,
-    { connectMs, messageBytesMax, bearer }: Connecting,
+    { connectMs, messageBytesMax, bearer, platformId }: Connecting,
     life: ClientLife,
   ) {
     this.#bearer = bearer;
+    this.#platformId = platformId;
     this.#life = life;
     this.#newClient = newClient;
     this.#connectMs = connectMs;
@@ -108,7 +114,7 @@ export class GrpcConnector implements ChannelConnector {
       path,
       asIs,
       asIs,
-      this.#withToken(new grpc.Metadata()),
+      this.#withCaller(new grpc.Metadata()),
     );
     this.#calls.add(call);
     this.#life.begun(call);
@@ -143,7 +149,7 @@ export class GrpcConnector implements ChannelConnector {
         giveUp(new MeridianError("DEADLINE", `no answer within ${deadlineMs} ms`));
         setTimeout(() => this.#calls.has(call) && this.#resets.cancel(call), LATE_MS).unref();
       });
-      const metadata = this.#withToken(timeoutMetadata(deadlineMs));
+      const metadata = this.#withCaller(timeoutMetadata(deadlineMs));
       const call = this.#client.makeUnaryRequest(path, asIs, asIs, request, metadata, done);
       this.#calls.add(call);
       this.#life.begun(call);
@@ -155,7 +161,9 @@ export class GrpcConnector implements ChannelConnector {
     this.#drop();
   }
 
-  #withToken(metadata: grpc.Metadata): grpc.Metadata {
+  #withCaller(metadata: grpc.Metadata): grpc.Metadata {
+    const platform = this.#platformId?.() ?? "";
+    if (platform !== "") metadata.set(platformKey, platform);
     if (this.#bearer !== undefined) metadata.set("authorization", `Bearer ${this.#bearer()}`);
     return metadata;
   }

@@ -9,7 +9,7 @@ import { GrpcPeerConnector, PEER_CONNECTING, type PeerConnecting } from "./peer-
 /** Options of a peer transport: the sender, the others' addresses, and callbacks for losses. */
 export interface PeerTransportOptions extends Pick<
   PeerLinkOptions,
-  "identity" | "birthOf" | "onPeerDown" | "onDismissed" | "onSuperseded" | "onFailure"
+  "identity" | "birthOf" | "platform" | "onPeerDown" | "onDismissed" | "onSuperseded" | "onFailure"
 > {
   /** Address of a node as host:port, or undefined if unknown. Called for every attempt. */
   resolve(node: string): string | undefined;
@@ -30,6 +30,7 @@ export function createPeerTransport(options: PeerTransportOptions): PeerTranspor
   return new LinkedPeerTransport({
     identity: options.identity,
     birthOf: (peer) => options.birthOf?.(peer),
+    platform: () => options.platform?.(),
     onPeerDown: (peer, isGone) => options.onPeerDown(peer, isGone),
     onDismissed: (peer) => options.onDismissed?.(peer),
     onSuperseded: (peer) => options.onSuperseded?.(peer),

@@ -24,6 +24,7 @@ import { Connections, addSettings } from "./internals.ts";
 import { narrowWindowBytes } from "./input/stream-window.ts";
 import { streamsAtFirst } from "./open-streams.ts";
 import { openFilesMax } from "./open-files.ts";
+import { ofOwnPlatform } from "./admission/platform-guard.ts";
 import { addReflection } from "./reflection.ts";
 import { servedServices } from "./services.ts";
 import { SignsOfLife } from "./signs-of-life.ts";
@@ -41,6 +42,8 @@ export interface ServeOptions extends Services {
    * which methods it may call. Default: plain text, where every caller may call everything.
    */
   readonly tls?: Tls | RenewedTls | undefined;
+  /** Identity of the platform, "" while it is unknown. Default: callers may name any. */
+  readonly platformId?: (() => string) | undefined;
   /** Checks the tokens of callers. Default: tokens are ignored. */
   readonly tokens?: TokenVerifier | undefined;
   /**
@@ -93,7 +96,10 @@ export async function serve(options: ServeOptions): Promise<Server> {
   };
   const healthService = health.served(serving);
   add(healthService.definition, healthService.handlers, true);
-  for (const { definition, handlers } of services) add(definition, handlers, false);
+  const { platformId } = options;
+  for (const { definition, handlers } of services) {
+    add(definition, platformId ? ofOwnPlatform(definition, handlers, platformId) : handlers, false);
+  }
   addReflection(
     (definition, handlers) => add(definition, handlers, true),
     [...services, healthService].map(({ name }) => name),

@@ -26,7 +26,7 @@ export interface MemoryNetworkOptions {
 /** A member of a group on a network within a process. */
 export interface MemoryPeerOptions extends Pick<
   PeerLinkOptions,
-  "identity" | "birthOf" | "onPeerDown" | "onDismissed" | "onSuperseded" | "onFailure"
+  "identity" | "birthOf" | "platform" | "onPeerDown" | "onDismissed" | "onSuperseded" | "onFailure"
 > {
   /** Address of this member. */
   readonly address: string;
@@ -105,6 +105,7 @@ export class MemoryNetwork {
     return new LinkedPeerTransport({
       identity: options.identity,
       birthOf: (peer) => options.birthOf?.(peer),
+      platform: () => options.platform?.(),
       onPeerDown: (peer, isGone) => options.onPeerDown(peer, isGone),
       onDismissed: (peer) => options.onDismissed?.(peer),
       onSuperseded: (peer) => options.onSuperseded?.(peer),

@@ -42,28 +42,46 @@ export function memberFor(
   attested?: Identity,
 ): PeerMember {
   const member = members.get(hello?.cluster ?? "");
-  const reason = mismatchOf(hello, member?.identity) ?? forgedReason(hello, attested, member) ?? "";
-  if (reason === "" && member !== undefined) return asKnown(member, hello);
-  for (const known of member === undefined ? members.values() : [member])
-    known.onForeignPeer?.(reason);
-  const former = member !== undefined && isFormer(hello, member.identity);
-  throw new ForeignPeerError(reason, former ? supersededHint : "");
+  const fault = mismatchOf(hello, member?.identity) ?? forgedReason(hello, attested, member);
+  if (hello === undefined || member === undefined) {
+    for (const known of members.values()) known.onForeignPeer?.(fault ?? "");
+    throw new ForeignPeerError(fault ?? "");
+  }
+  const reborn = fault === undefined ? otherBirth(hello, member) : undefined;
+  const reason = otherPlatform(hello, member) ?? fault ?? reborn;
+  if (reason === undefined) return member;
+  throw refusalBy(member, hello, reason);
 }
 
-/**
- * Returns the member, unless the sender knows an earlier member of the same name, with other data.
- */
-function asKnown(member: PeerMember, hello: IPeerHello | undefined): PeerMember {
-  const { from = "", birth = "" } = hello ?? {};
-  if (birth === "" || member.birth === undefined || birth === member.birth) return member;
-  member.onOtherBirth?.(from);
-  const { node } = member.identity;
-  throw new ForeignPeerError(`"${node}" is not the node that "${from}" knows by this name`);
+function refusalBy(member: PeerMember, hello: IPeerHello, reason: string): ForeignPeerError {
+  member.onForeignPeer?.(reason);
+  if (!isFormer(hello, member)) return new ForeignPeerError(reason);
+  // A forced recovery has left it out. It must not form a quorum with the other lost members.
+  if (member.hasLeft?.(hello.from) === true) return departed(hello.from);
+  return new ForeignPeerError(reason, supersededHint);
+}
+
+/** Says that the sender knows an earlier member of the same name, and tells the member so. */
+function otherBirth(hello: IPeerHello, member: PeerMember): string | undefined {
+  const { birth, from, to } = hello;
+  if (birth === "" || member.birth === undefined || birth === member.birth) return undefined;
+  member.onOtherBirth?.(hello);
+  return `"${to}" is not the node that "${from}" knows by this name`;
+}
+
+/** Says that the sender belongs to another platform, if both know theirs. */
+function otherPlatform(hello: IPeerHello, member: PeerMember): string | undefined {
+  const { platform: theirs, from } = hello;
+  const own = theirs === "" ? "" : (member.handler.platform?.() ?? "");
+  if (own === "" || own === theirs) return undefined;
+  return `"${from}" belongs to the platform ${theirs}, and this node to ${own}`;
 }
 
 /** Whether a hello comes from a peer of an earlier incarnation. */
-export function isFormer(hello: IPeerHello | undefined, own: PeerIdentity): boolean {
+export function isFormer(hello: IPeerHello | undefined, member: PeerMember): boolean {
+  const own = member.identity;
   if (hello === undefined || hello.incarnation >= own.incarnation) return false;
+  if (otherPlatform(hello, member) !== undefined) return false;
   return mismatchOf({ ...hello, incarnation: own.incarnation }, own) === undefined;
 }
 

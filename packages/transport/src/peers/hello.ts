@@ -7,6 +7,8 @@ export interface Introduction {
   readonly identity: PeerIdentity;
   /** Birth of a known peer, sent to it in every hello. */
   birthOf?(peer: string): string | undefined;
+  /** Identity of this member's platform, if it is known. */
+  platform?(): string | undefined;
 }
 
 /** The first message of a member to a peer. It identifies the sender and the intended receiver. */
@@ -17,5 +19,7 @@ export function helloTo(
 ): IPeerHello {
   const { cluster, node: from, address = "" } = sender.identity;
   const birth = sender.birthOf?.(to) ?? "";
-  return { cluster, incarnation, from, to, address, birth, handsOn: true, unpacks: true };
+  const platform = sender.platform?.() ?? "";
+  const named = { cluster, incarnation, from, to, address, birth };
+  return { ...named, handsOn: true, unpacks: true, platform };
 }

@@ -8,7 +8,7 @@ export function peerCalls(members: ReadonlyMap<string, PeerMember>): readonly Un
   return [
     unaryCall(PeerService.meet, (request, { identity }) => {
       const known = members.get(request.hello?.cluster ?? "");
-      if (known?.meetFormer !== undefined && isFormer(request.hello, known.identity)) {
+      if (known?.meetFormer !== undefined && isFormer(request.hello, known)) {
         known.onForeignPeer?.(`incarnation ${request.hello?.incarnation} was abandoned`);
         return known.meetFormer(request.hello?.from ?? "");
       }

@@ -66,6 +66,8 @@ export interface LivenessReport {
   readonly abilities?: readonly string[];
   /** Sessions whose silence the follower wants to know. */
   readonly asked?: readonly number[];
+  /** Kinds of the follower's alarms. */
+  readonly alarms?: readonly string[];
 }
 
 /** The leader's answer to a follower, with the age of the mirrors. */
@@ -81,6 +83,8 @@ export interface LivenessAnswer {
   readonly taken?: readonly TakenPosition[];
   /** Time since the last sign of life of each session that was asked about. */
   readonly silences?: readonly { readonly session: number; readonly ms: number }[];
+  /** Why the cluster takes no writes that add data. Empty or absent: it does. */
+  readonly growthRefusal?: string;
 }
 
 /** How far another region has this cluster on disk. */
@@ -160,6 +164,8 @@ export interface PeerHandler {
   onPeerDown(peer: NodeId, isGone: boolean): void;
   /** Birth of a known peer. The peer receives it and so learns if its data was wiped. */
   birthOf?(peer: NodeId): string | undefined;
+  /** Identity of the member's platform; "" while that is unknown. */
+  platform?(): string;
   /** This peer reports that the cluster has a later incarnation than this member's. */
   onSuperseded?(peer: NodeId): void;
   /** This peer reports that this member was removed from the group. */

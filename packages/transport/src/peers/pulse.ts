@@ -47,6 +47,7 @@ export class Pulse {
         openSnapshot: (hello) => connector.openSnapshot(hello),
       },
       birthOf: (peer) => options.birthOf?.(peer),
+      platform: () => options.platform?.(),
       onPeerDown: () => undefined,
       onFailure: (_, error) => {
         this.#isRefused ||= error instanceof MeridianError && error.code === "UNSUPPORTED";

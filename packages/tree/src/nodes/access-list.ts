@@ -85,3 +85,9 @@ function numberOf(address: string): number | undefined {
   if (parts.length !== 4 || parts.some((part) => !(part >= 0 && part <= 255))) return undefined;
   return parts.reduce((sum, part) => sum * 256 + part, 0);
 }
+
+/** Estimates the heap that a list takes: its objects, and two bytes for each character. */
+export function heapBytesOf(acl: AccessList | undefined): number {
+  if (acl === undefined) return 0;
+  return acl.reduce((sum, { scheme, id }) => sum + 100 + 2 * (scheme.length + id.length), 150);
+}

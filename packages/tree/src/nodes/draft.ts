@@ -2,7 +2,7 @@ import { accessPath } from "../access/access-table.ts";
 import type { Change } from "../change.ts";
 import { absencesPath } from "../zones/absences.ts";
 import type { Loss } from "../zones/journal.ts";
-import { type AccessList, restricts } from "./access-list.ts";
+import type { AccessList } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
 import { quotasPath } from "../quotas/quota-table.ts";
 import type { Session } from "../sessions/session-table.ts";
@@ -125,8 +125,7 @@ export class Draft {
   changeAccess(node: Znode, acl: AccessList | undefined): void {
     this.#remember(node);
     this.#touch(node);
-    node.acl = acl;
-    this.#nodes.isGuarded ||= restricts(acl);
+    this.#nodes.setAccess(node, acl);
     node.aversion += 1;
     this.#record(node.change("changed"));
   }
@@ -308,7 +307,7 @@ export class Draft {
       node.stamp = stamp;
       node.vector = vector;
       node.merged = merged;
-      node.acl = acl;
+      this.#nodes.setAccess(node, acl);
       node.aversion = aversion;
       node.fencingToken = fencingToken;
       node.revisions = revisions;

@@ -1,5 +1,5 @@
 import { nullData } from "@meridian/merge";
-import { restricts } from "./access-list.ts";
+import { type AccessList, heapBytesOf, restricts } from "./access-list.ts";
 import type { Change } from "../change.ts";
 import { DataSlabs } from "./data-slabs.ts";
 import { FreshData } from "./fresh-data.ts";
@@ -50,6 +50,10 @@ export class NodeStore {
    */
   #moment = 0;
   #dataBytes = 0;
+  /** Length of all paths together. */
+  pathLength = 0;
+  /** Estimated heap of all access control lists. */
+  accessBytes = 0;
   /** Parent of the last path that was looked up. */
   #lastParent: Znode | undefined;
   /** The node added last, as long as it exists. */
@@ -125,7 +129,9 @@ export class NodeStore {
     this.#digest.change(node);
     if (node.owner !== undefined) this.#own(node, node.owner);
     const { acl } = node;
-    if (acl !== undefined) this.isGuarded ||= restricts(acl);
+    if (acl === undefined) return;
+    this.accessBytes += heapBytesOf(acl);
+    this.isGuarded ||= restricts(acl);
   }
 
   /**
@@ -156,6 +162,8 @@ export class NodeStore {
     if (node === this.#lastParent) this.#lastParent = undefined;
     if (node === this.#latest) this.#latest = undefined;
     this.#dataBytes -= node.dataLength;
+    this.pathLength -= node.path.length;
+    if (node.acl !== undefined) this.accessBytes -= heapBytesOf(node.acl);
     this.#slabs.leave(node);
     if (owner !== undefined) this.#disown(node, owner);
     if (parent === undefined) return;
@@ -200,8 +208,15 @@ export class NodeStore {
     const { ephemeralOwner } = change.stat;
     this.setData(node, change.data);
     this.setOwner(node, ephemeralOwner === 0 ? undefined : ephemeralOwner);
+    if (change.acl !== node.acl) this.setAccess(node, change.acl);
     node.take(change);
-    if (change.acl !== undefined) this.isGuarded ||= restricts(change.acl);
+  }
+
+  /** Replaces the access control list of a node. The caller has called `touch`. */
+  setAccess(node: Znode, acl: AccessList | undefined): void {
+    this.accessBytes += heapBytesOf(acl) - heapBytesOf(node.acl);
+    node.acl = acl;
+    this.isGuarded ||= restricts(acl);
   }
 
   /**
@@ -274,6 +289,7 @@ export class NodeStore {
     this.#latest = node;
     this.versioned.notice(path);
     this.#dataBytes += node.dataLength;
+    this.pathLength += path.length;
     node.touched = this.#moment;
     if (!this.quotas.isEmpty) this.quotas.note(node, 1);
   }

@@ -56,11 +56,11 @@ export function* nextIncarnation(
   return undefined;
 }
 
-/** Whether a record is a deletion or a lost value that the cluster keeps. */
+/** Whether a record is a deletion, a lost value or a provisional write that the cluster keeps. */
 function isKeptBesideNodes(record: SnapshotRecord, cluster: string, zones: ZoneTable): boolean {
   if (cluster === globalCluster) return false;
   if (record.kind === "loss") return mayHold(zones.ownership(record.loss.path), cluster);
-  return record.kind === "tombstone";
+  return record.kind === "tombstone" || record.kind === "provisional";
 }
 
 /** The records with a blank node for each root that they lack, such as that of a withheld zone. */

@@ -96,6 +96,7 @@ export class Twin {
       case "attach-session":
       case "expire-sessions":
       case "checkpoint-leases":
+      case "refuse-growth":
       case "reap":
       case "bootstrap":
       case "apply-remote":

@@ -93,7 +93,7 @@ export interface IStatusResponse {
   readonly loopDelayP99Us: number;
   /** Likewise, the latest of all. */
   readonly loopDelayMaxUs: number;
-  /** What the cluster does not write to its log yet, because some members may be unable to read it. */
+  /** What the cluster does not write to its log before its upgrade is finalized. */
   readonly lacking: readonly string[];
   /** Leader only: the members that `lacking` waits for. */
   readonly laggingMembers: readonly string[];
@@ -107,6 +107,14 @@ export interface IStatusResponse {
   readonly parts: readonly string[];
   /** The node encrypts its data on disk. */
   readonly encrypted: boolean;
+  /** What is wrong with the node's disk or memory. */
+  readonly alarms: readonly IAlarm[];
+  /** Why the cluster takes no writes that add data, or none at all; empty if it does. */
+  readonly writeRefusal: string;
+  /** Memory of the tree, in percent of that at which growth is refused. */
+  readonly treeMemoryPercent: number;
+  /** Identity of the platform; empty while it is unknown. */
+  readonly platform: string;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -243,6 +251,21 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.encrypted !== undefined && m.encrypted !== false) {
     w.uint32(640).bool(m.encrypted);
   }
+  if (m.alarms !== undefined)
+    for (const item of m.alarms) {
+      w.uint32(650).fork();
+      writeAlarm(item, w);
+      w.ldelim();
+    }
+  if (m.writeRefusal !== undefined && m.writeRefusal !== "") {
+    w.uint32(658).string(m.writeRefusal);
+  }
+  if (m.treeMemoryPercent !== undefined && m.treeMemoryPercent !== 0) {
+    writeUint32(w.uint32(664), m.treeMemoryPercent);
+  }
+  if (m.platform !== undefined && m.platform !== "") {
+    w.uint32(674).string(m.platform);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -284,6 +307,10 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   const backendsValue: IBackendStatus[] = [];
   const partsValue: string[] = [];
   let encryptedValue = false;
+  const alarmsValue: IAlarm[] = [];
+  let writeRefusalValue = "";
+  let treeMemoryPercentValue = 0;
+  let platformValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -401,6 +428,18 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 640:
         encryptedValue = r.uint32() !== 0;
         break;
+      case 650:
+        alarmsValue.push(readNested(r, readAlarm));
+        break;
+      case 658:
+        writeRefusalValue = readString(r);
+        break;
+      case 664:
+        treeMemoryPercentValue = r.uint32();
+        break;
+      case 674:
+        platformValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -444,7 +483,49 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     backends: backendsValue,
     parts: partsValue,
     encrypted: encryptedValue,
+    alarms: alarmsValue,
+    writeRefusal: writeRefusalValue,
+    treeMemoryPercent: treeMemoryPercentValue,
+    platform: platformValue,
   };
+}
+
+/** A condition of a node that needs an operator. */
+export interface IAlarm {
+  /** disk-low, disk-full, disk-exhausted, disk-stalled, memory-low, memory-full or memory-exhausted. */
+  readonly kind: string;
+  /** One sentence with the node, the cause and the remedy. */
+  readonly text: string;
+}
+/** Codec of Alarm. */
+export const Alarm: Codec<IAlarm> = codec("Alarm", writeAlarm, readAlarm);
+
+export function writeAlarm(m: Encodable<IAlarm>, w: Writer): void {
+  if (m.kind !== undefined && m.kind !== "") {
+    w.uint32(10).string(m.kind);
+  }
+  if (m.text !== undefined && m.text !== "") {
+    w.uint32(18).string(m.text);
+  }
+}
+
+export function readAlarm(r: Reader): IAlarm {
+  let kindValue = "";
+  let textValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        kindValue = readString(r);
+        break;
+      case 18:
+        textValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { kind: kindValue, text: textValue };
 }
 
 /** How far the backend of a region is. */
@@ -587,6 +668,8 @@ export interface IMirrorStatus {
   readonly roundTripMs: number;
   /** Bytes of changes that this node has received from it. */
   readonly receivedBytes: number;
+  /** Incarnation of the origin that `index` counts in. */
+  readonly incarnation: number;
 }
 /** Codec of MirrorStatus. */
 export const MirrorStatus: Codec<IMirrorStatus> = codec(
@@ -614,6 +697,9 @@ export function writeMirrorStatus(m: Encodable<IMirrorStatus>, w: Writer): void 
   if (m.receivedBytes !== undefined && m.receivedBytes !== 0) {
     writeUint64(w.uint32(48), m.receivedBytes);
   }
+  if (m.incarnation !== undefined && m.incarnation !== 0) {
+    writeUint64(w.uint32(56), m.incarnation);
+  }
 }
 
 export function readMirrorStatus(r: Reader): IMirrorStatus {
@@ -623,6 +709,7 @@ export function readMirrorStatus(r: Reader): IMirrorStatus {
   let connectedValue = false;
   let roundTripMsValue = 0;
   let receivedBytesValue = 0;
+  let incarnationValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -644,6 +731,9 @@ export function readMirrorStatus(r: Reader): IMirrorStatus {
       case 48:
         receivedBytesValue = readUint64(r);
         break;
+      case 56:
+        incarnationValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -655,6 +745,7 @@ export function readMirrorStatus(r: Reader): IMirrorStatus {
     connected: connectedValue,
     roundTripMs: roundTripMsValue,
     receivedBytes: receivedBytesValue,
+    incarnation: incarnationValue,
   };
 }
 
@@ -750,6 +841,8 @@ export interface ITopologyResponse {
   readonly zonesVersion: number;
   /** The regions that have a regional cluster. */
   readonly regions: readonly string[];
+  /** Identity of the platform; empty while it is unknown. A node refuses calls whose metadata `meridian-platform` names another. */
+  readonly platform: string;
 }
 /** Codec of TopologyResponse. */
 export const TopologyResponse: Codec<ITopologyResponse> = codec(
@@ -778,6 +871,9 @@ export function writeTopologyResponse(m: Encodable<ITopologyResponse>, w: Writer
     for (const item of m.regions) {
       w.uint32(34).string(item);
     }
+  if (m.platform !== undefined && m.platform !== "") {
+    w.uint32(42).string(m.platform);
+  }
 }
 
 export function readTopologyResponse(r: Reader): ITopologyResponse {
@@ -785,6 +881,7 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
   const zonesValue: IZone[] = [];
   let zonesVersionValue = 0;
   const regionsValue: string[] = [];
+  let platformValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -800,6 +897,9 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
       case 34:
         regionsValue.push(readString(r));
         break;
+      case 42:
+        platformValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -809,6 +909,7 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
     zones: zonesValue,
     zonesVersion: zonesVersionValue,
     regions: regionsValue,
+    platform: platformValue,
   };
 }
 
@@ -2445,6 +2546,67 @@ export function readForcePromoteResponse(r: Reader): IForcePromoteResponse {
   return { incarnation: incarnationValue, members: membersValue };
 }
 
+/** Finalizes the upgrade of a cluster. */
+export type IFinalizeUpgradeRequest = Readonly<Record<never, never>>;
+/** Codec of FinalizeUpgradeRequest. */
+export const FinalizeUpgradeRequest: Codec<IFinalizeUpgradeRequest> = codec(
+  "FinalizeUpgradeRequest",
+  writeFinalizeUpgradeRequest,
+  readFinalizeUpgradeRequest,
+);
+
+export function writeFinalizeUpgradeRequest(
+  _m: Encodable<IFinalizeUpgradeRequest>,
+  _w: Writer,
+): void {}
+
+export function readFinalizeUpgradeRequest(r: Reader): IFinalizeUpgradeRequest {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
+}
+
+/** What came of it. */
+export interface IFinalizeUpgradeResponse {
+  /** False: the cluster used all formats of this release already. */
+  readonly changed: boolean;
+}
+/** Codec of FinalizeUpgradeResponse. */
+export const FinalizeUpgradeResponse: Codec<IFinalizeUpgradeResponse> = codec(
+  "FinalizeUpgradeResponse",
+  writeFinalizeUpgradeResponse,
+  readFinalizeUpgradeResponse,
+);
+
+export function writeFinalizeUpgradeResponse(
+  m: Encodable<IFinalizeUpgradeResponse>,
+  w: Writer,
+): void {
+  if (m.changed !== undefined && m.changed !== false) {
+    w.uint32(8).bool(m.changed);
+  }
+}
+
+export function readFinalizeUpgradeResponse(r: Reader): IFinalizeUpgradeResponse {
+  let changedValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        changedValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { changed: changedValue };
+}
+
 /** Asks for sessions. */
 export interface ISessionsRequest {
   /** Those with greater ids than this, for paging. */
@@ -3741,6 +3903,11 @@ export const AdminService: {
    * had is abandoned. Answered by a voter of the group; begun when a majority of the group has agreed to it.
    */
   readonly forcePromote: Method<IForcePromoteRequest, IForcePromoteResponse>;
+  /**
+   * Lets this node's cluster write the formats of this release. Earlier releases cannot run on its data afterwards. Answered by
+   * the leader, when that is committed. Refused while a member has not shown that it can read them.
+   */
+  readonly finalizeUpgrade: Method<IFinalizeUpgradeRequest, IFinalizeUpgradeResponse>;
   /** Who is connected to the doors of this node for clients of other systems. */
   readonly doors: Method<IDoorsRequest, IDoorsResponse>;
   /** What happened, as this node saw it: elections, partitions, lost members, changes by operators, alarms. Kept across restarts. */
@@ -3854,6 +4021,13 @@ export const AdminService: {
     path: "/meridian.v1.Admin/ForcePromote",
     request: ForcePromoteRequest,
     response: ForcePromoteResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  finalizeUpgrade: {
+    path: "/meridian.v1.Admin/FinalizeUpgrade",
+    request: FinalizeUpgradeRequest,
+    response: FinalizeUpgradeResponse,
     requestStream: false,
     responseStream: false,
   },

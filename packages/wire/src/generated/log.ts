@@ -337,6 +337,8 @@ export interface ICommand {
   readonly writeValues: IWriteValues | undefined;
   /** Notes for how long leases have not been renewed. */
   readonly checkpointLeases: ICheckpointLeases | undefined;
+  /** Stands in for a repeated write that finds no room. */
+  readonly refuseGrowth: IRefuseGrowth | undefined;
   /** Takes a write for a path of another cluster, which cannot be reached. */
   readonly provisional: IMultiOperation | undefined;
   /** Says what became of such writes. */
@@ -447,6 +449,11 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   if (m.checkpointLeases !== undefined) {
     w.uint32(186).fork();
     writeCheckpointLeases(m.checkpointLeases, w);
+    w.ldelim();
+  }
+  if (m.refuseGrowth !== undefined) {
+    w.uint32(194).fork();
+    writeRefuseGrowth(m.refuseGrowth, w);
     w.ldelim();
   }
   if (m.provisional !== undefined) {
@@ -575,6 +582,10 @@ export function readCommand(r: Reader): ICommand {
         operation = readNested(r, readCheckpointLeases);
         operationIs = 23;
         break;
+      case 194:
+        operation = readNested(r, readRefuseGrowth);
+        operationIs = 24;
+        break;
       case 322:
         operation = readNested(r, readMultiOperation);
         operationIs = 40;
@@ -639,6 +650,7 @@ export function readCommand(r: Reader): ICommand {
       attachSession: operationIs === 21 ? (operation as IAttachSession) : undefined,
       writeValues: operationIs === 22 ? (operation as IWriteValues) : undefined,
       checkpointLeases: operationIs === 23 ? (operation as ICheckpointLeases) : undefined,
+      refuseGrowth: operationIs === 24 ? (operation as IRefuseGrowth) : undefined,
     } as Partial<ICommand> as ICommand;
   return {
     session: sessionValue,
@@ -663,6 +675,7 @@ export function readCommand(r: Reader): ICommand {
     attachSession: operationIs === 21 ? (operation as IAttachSession) : undefined,
     writeValues: operationIs === 22 ? (operation as IWriteValues) : undefined,
     checkpointLeases: operationIs === 23 ? (operation as ICheckpointLeases) : undefined,
+    refuseGrowth: operationIs === 24 ? (operation as IRefuseGrowth) : undefined,
     provisional: operationIs === 40 ? (operation as IMultiOperation) : undefined,
     settle: operationIs === 41 ? (operation as ISettleWrites) : undefined,
     setAccess: operationIs === 50 ? (operation as ISetAccess) : undefined,
@@ -1721,6 +1734,39 @@ export function readCheckpointLeases(r: Reader): ICheckpointLeases {
     }
   }
   return { leases: leasesValue };
+}
+
+/** Answers a write of a session with QUOTA_EXCEEDED, unless it was applied before. */
+export interface IRefuseGrowth {
+  /** Names the disk or the memory that is full. */
+  readonly message: string;
+}
+/** Codec of RefuseGrowth. */
+export const RefuseGrowth: Codec<IRefuseGrowth> = codec(
+  "RefuseGrowth",
+  writeRefuseGrowth,
+  readRefuseGrowth,
+);
+
+export function writeRefuseGrowth(m: Encodable<IRefuseGrowth>, w: Writer): void {
+  if (m.message !== undefined && m.message !== "") {
+    w.uint32(10).string(m.message);
+  }
+}
+
+export function readRefuseGrowth(r: Reader): IRefuseGrowth {
+  let messageValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        messageValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { message: messageValue };
 }
 
 /** For how long one lease has not been renewed. */

@@ -243,6 +243,8 @@ export interface IPeerHello {
   readonly handsOn: boolean;
   /** The sender reads `packed_entries`. */
   readonly unpacks: boolean;
+  /** Identity of the sender's platform; empty while it is unknown. */
+  readonly platform: string;
 }
 /** Codec of PeerHello. */
 export const PeerHello: Codec<IPeerHello> = codec("PeerHello", writePeerHello, readPeerHello);
@@ -272,6 +274,9 @@ export function writePeerHello(m: Encodable<IPeerHello>, w: Writer): void {
   if (m.unpacks !== undefined && m.unpacks !== false) {
     w.uint32(64).bool(m.unpacks);
   }
+  if (m.platform !== undefined && m.platform !== "") {
+    w.uint32(74).string(m.platform);
+  }
 }
 
 export function readPeerHello(r: Reader): IPeerHello {
@@ -283,6 +288,7 @@ export function readPeerHello(r: Reader): IPeerHello {
   let birthValue = "";
   let handsOnValue = false;
   let unpacksValue = false;
+  let platformValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -310,6 +316,9 @@ export function readPeerHello(r: Reader): IPeerHello {
       case 64:
         unpacksValue = r.uint32() !== 0;
         break;
+      case 74:
+        platformValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -323,6 +332,7 @@ export function readPeerHello(r: Reader): IPeerHello {
     birth: birthValue,
     handsOn: handsOnValue,
     unpacks: unpacksValue,
+    platform: platformValue,
   };
 }
 
@@ -735,6 +745,8 @@ export interface ILivenessReport {
   readonly abilities: readonly string[];
   /** Sessions whose silence the sender wants to know. */
   readonly asked: readonly number[];
+  /** Kinds of the sender's alarms: see Alarm. */
+  readonly alarms: readonly string[];
 }
 /** Codec of LivenessReport. */
 export const LivenessReport: Codec<ILivenessReport> = codec(
@@ -765,6 +777,10 @@ export function writeLivenessReport(m: Encodable<ILivenessReport>, w: Writer): v
     w.uint32(42);
     writePackedUint64(w, m.asked);
   }
+  if (m.alarms !== undefined)
+    for (const item of m.alarms) {
+      w.uint32(50).string(item);
+    }
 }
 
 export function readLivenessReport(r: Reader): ILivenessReport {
@@ -774,6 +790,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
   let wallMsValue = 0;
   const abilitiesValue: string[] = [];
   const askedValue: number[] = [];
+  const alarmsValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -801,6 +818,9 @@ export function readLivenessReport(r: Reader): ILivenessReport {
       case 42:
         readPackedUint64(r, askedValue);
         break;
+      case 50:
+        alarmsValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -812,6 +832,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
     wallMs: wallMsValue,
     abilities: abilitiesValue,
     asked: askedValue,
+    alarms: alarmsValue,
   };
 }
 
@@ -831,6 +852,8 @@ export interface ILivenessAnswer {
   readonly taken: readonly IPosition[];
   /** One for each session in `asked`. */
   readonly silences: readonly ISessionSilence[];
+  /** Why the cluster takes no writes that add data; empty if it does. */
+  readonly growthRefusal: string;
 }
 /** Codec of LivenessAnswer. */
 export const LivenessAnswer: Codec<ILivenessAnswer> = codec(
@@ -870,6 +893,9 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
       writeSessionSilence(item, w);
       w.ldelim();
     }
+  if (m.growthRefusal !== undefined && m.growthRefusal !== "") {
+    w.uint32(58).string(m.growthRefusal);
+  }
 }
 
 export function readLivenessAnswer(r: Reader): ILivenessAnswer {
@@ -880,6 +906,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   let wallMsValue = 0;
   const takenValue: IPosition[] = [];
   const silencesValue: ISessionSilence[] = [];
+  let growthRefusalValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -904,6 +931,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 50:
         silencesValue.push(readNested(r, readSessionSilence));
         break;
+      case 58:
+        growthRefusalValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -916,6 +946,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     wallMs: wallMsValue,
     taken: takenValue,
     silences: silencesValue,
+    growthRefusal: growthRefusalValue,
   };
 }
 
@@ -1359,6 +1390,8 @@ export interface IMeetResponse {
   readonly configuration: Uint8Array;
   /** Welcome, of a member that is admitted itself: its own birth, for the asking member to write down. */
   readonly birth: string;
+  /** Welcome: nodes that were removed from the group. The asking member need not wait for them. */
+  readonly removed: readonly string[];
 }
 /** Codec of MeetResponse. */
 export const MeetResponse: Codec<IMeetResponse> = codec(
@@ -1380,6 +1413,10 @@ export function writeMeetResponse(m: Encodable<IMeetResponse>, w: Writer): void 
   if (m.birth !== undefined && m.birth !== "") {
     w.uint32(34).string(m.birth);
   }
+  if (m.removed !== undefined)
+    for (const item of m.removed) {
+      w.uint32(42).string(item);
+    }
 }
 
 export function readMeetResponse(r: Reader): IMeetResponse {
@@ -1387,6 +1424,7 @@ export function readMeetResponse(r: Reader): IMeetResponse {
   let incarnationValue = 0;
   let configurationValue: Uint8Array = EMPTY;
   let birthValue = "";
+  const removedValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1402,6 +1440,9 @@ export function readMeetResponse(r: Reader): IMeetResponse {
       case 34:
         birthValue = readString(r);
         break;
+      case 42:
+        removedValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1411,6 +1452,7 @@ export function readMeetResponse(r: Reader): IMeetResponse {
     incarnation: incarnationValue,
     configuration: configurationValue,
     birth: birthValue,
+    removed: removedValue,
   };
 }
 

@@ -43,6 +43,10 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   requestType: "ForcePromoteRequest",
                   responseType: "ForcePromoteResponse",
                 },
+                FinalizeUpgrade: {
+                  requestType: "FinalizeUpgradeRequest",
+                  responseType: "FinalizeUpgradeResponse",
+                },
                 Doors: { requestType: "DoorsRequest", responseType: "DoorsResponse" },
                 Events: { requestType: "EventsRequest", responseType: "EventsResponse" },
                 NoteEvent: { requestType: "NoteEventRequest", responseType: "NoteEventResponse" },
@@ -96,8 +100,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 backends: { rule: "repeated", type: "BackendStatus", id: 63 },
                 parts: { rule: "repeated", type: "string", id: 64 },
                 encrypted: { type: "bool", id: 80 },
+                alarms: { rule: "repeated", type: "Alarm", id: 81 },
+                writeRefusal: { type: "string", id: 82, protoName: "write_refusal" },
+                treeMemoryPercent: { type: "uint32", id: 83, protoName: "tree_memory_percent" },
+                platform: { type: "string", id: 84 },
               },
             },
+            Alarm: { fields: { kind: { type: "string", id: 1 }, text: { type: "string", id: 2 } } },
             BackendStatus: {
               fields: {
                 name: { type: "string", id: 1 },
@@ -119,6 +128,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 connected: { type: "bool", id: 4 },
                 roundTripMs: { type: "uint32", id: 5, protoName: "round_trip_ms" },
                 receivedBytes: { type: "uint64", id: 6, protoName: "received_bytes" },
+                incarnation: { type: "uint64", id: 7 },
               },
             },
             MemberProgress: {
@@ -136,6 +146,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 zones: { rule: "repeated", type: "Zone", id: 2 },
                 zonesVersion: { type: "uint32", id: 3, protoName: "zones_version" },
                 regions: { rule: "repeated", type: "string", id: 4 },
+                platform: { type: "string", id: 5 },
               },
             },
             NodeAddress: {
@@ -307,6 +318,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 members: { rule: "repeated", type: "string", id: 2 },
               },
             },
+            FinalizeUpgradeRequest: { fields: {} },
+            FinalizeUpgradeResponse: { fields: { changed: { type: "bool", id: 1 } } },
             SessionsRequest: {
               fields: { after: { type: "uint64", id: 1 }, limit: { type: "uint32", id: 2 } },
             },
@@ -706,6 +719,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "attachSession",
                     "writeValues",
                     "checkpointLeases",
+                    "refuseGrowth",
                     "provisional",
                     "settle",
                     "setAccess",
@@ -742,6 +756,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   id: 23,
                   protoName: "checkpoint_leases",
                 },
+                refuseGrowth: { type: "RefuseGrowth", id: 24, protoName: "refuse_growth" },
                 provisional: { type: "MultiOperation", id: 40 },
                 settle: { type: "SettleWrites", id: 41 },
                 setAccess: { type: "SetAccess", id: 50, protoName: "set_access" },
@@ -877,6 +892,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             CheckpointLeases: {
               fields: { leases: { rule: "repeated", type: "LeaseCheckpoint", id: 1 } },
             },
+            RefuseGrowth: { fields: { message: { type: "string", id: 1 } } },
             LeaseCheckpoint: {
               fields: {
                 session: { type: "uint64", id: 1 },
@@ -1666,6 +1682,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 birth: { type: "string", id: 6 },
                 handsOn: { type: "bool", id: 7, protoName: "hands_on" },
                 unpacks: { type: "bool", id: 8 },
+                platform: { type: "string", id: 9 },
               },
             },
             PeerGoodbye: { fields: {} },
@@ -1735,6 +1752,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 wallMs: { type: "uint64", id: 4, protoName: "wall_ms" },
                 abilities: { rule: "repeated", type: "string", id: 60 },
                 asked: { rule: "repeated", type: "uint64", id: 5 },
+                alarms: { rule: "repeated", type: "string", id: 6 },
               },
             },
             LivenessAnswer: {
@@ -1746,6 +1764,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 wallMs: { type: "uint64", id: 5, protoName: "wall_ms" },
                 taken: { rule: "repeated", type: "Position", id: 60 },
                 silences: { rule: "repeated", type: "SessionSilence", id: 6 },
+                growthRefusal: { type: "string", id: 7, protoName: "growth_refusal" },
               },
             },
             SessionSilence: {
@@ -1809,6 +1828,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 incarnation: { type: "uint64", id: 2 },
                 configuration: { type: "bytes", id: 3 },
                 birth: { type: "string", id: 4 },
+                removed: { rule: "repeated", type: "string", id: 5 },
               },
             },
             LogPoint: {

@@ -10,6 +10,9 @@ import type { Store } from "../store/store.ts";
 import type { Members } from "./members.ts";
 import { clusterVersion, serverVersion } from "./version.ts";
 
+/** etcd's `AlarmType.NOSPACE`. */
+const noSpace = 1;
+
 /** The parts of etcd's `Maintenance` service that apply to Meridian. */
 export class MaintenanceService {
   readonly #store: Store;
@@ -24,6 +27,7 @@ export class MaintenanceService {
     const { node, tree } = this.#store;
     const { leader = "", lastIndex, term, learners, place } = node;
     const errors = leader === "" ? ["etcdserver: no leader"] : [];
+    if (node.growthRefusal !== undefined) errors.push(`alarm:NOSPACE ${node.growthRefusal}`);
     return {
       header: this.#store.header(),
       version: serverVersion,
@@ -40,9 +44,11 @@ export class MaintenanceService {
     };
   }
 
-  /** Reports no alarms: Meridian uses metrics and quotas instead. */
+  /** Reports NOSPACE while growth is refused. It ends by itself, so disarming changes nothing. */
   alarm(): object {
-    return { header: this.#store.header(), alarms: [] };
+    const header = this.#store.header();
+    const isFull = this.#store.node.growthRefusal !== undefined;
+    return { header, alarms: isFull ? [{ memberID: header.member_id, alarm: noSpace }] : [] };
   }
 
   /** Does nothing, because storage is compacted automatically. */

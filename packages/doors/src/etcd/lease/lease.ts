@@ -53,6 +53,7 @@ export class LeaseService {
   async grant(request: LeaseGrantRequest, call: EtcdCall): Promise<LeaseGrantResponse> {
     const wanted = numberOf(request.TTL);
     if (wanted > ttlSecondsMax) throw refusal("leaseTooLong");
+    if (this.#store.node.growthRefusal !== undefined) throw refusal("noSpace");
     const ttlSeconds = Math.min(Math.max(wanted, ttlSecondsMin), sessionSecondsMax);
     const id = bigintOf(request.ID) || BigInt(1 + Math.floor(this.#random() * 2 ** 52));
     const { isOpened, index } = await this.#store.submit(

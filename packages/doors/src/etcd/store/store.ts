@@ -61,7 +61,9 @@ export class Store {
   readonly moved: MovedKeys;
   readonly revisions: Revisions;
   readonly #options: StoreOptions;
-  readonly #clusterId: LongBits;
+  #clusterId: LongBits;
+  /** The identity of the platform that `#clusterId` is derived from. */
+  #platform = "";
   readonly #memberId: LongBits;
   #tree: Tree;
 
@@ -93,6 +95,11 @@ export class Store {
 
   /** What every answer begins with. */
   header(revision: number = this.revision): Header {
+    if (this.#platform !== this.node.platform) {
+      const { platform, place } = this.node;
+      this.#platform = platform;
+      this.#clusterId = bitsOf(identifierOf(`${platform} ${place.cluster} ${this.root}`));
+    }
     return {
       cluster_id: this.#clusterId,
       member_id: this.#memberId,

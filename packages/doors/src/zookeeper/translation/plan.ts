@@ -74,6 +74,8 @@ export function done<T>(shape: Shape<T>, value: T): Reply {
 export function codeOf(answer: Pick<IResponse, "error"> | undefined): number {
   if (answer === undefined) throw new Unanswerable("an answer is missing");
   if (answer.error === undefined) return 0;
+  // As in `codeOfLimit`: a full cluster meets clients that know nothing of quotas.
+  if (answer.error.hint === "full") return errorCode.systemError;
   const code = errorCodeOf(answer.error.code);
   if (code === undefined) throw new Unanswerable(answer.error.message);
   return code;

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { until } from "./condition.ts";
-import { type Ended, root } from "./program.ts";
-import { holdsPrint } from "./reference-pages.ts";
+import { until } from "../support/condition.ts";
+import { type Ended, root } from "../support/program.ts";
+import { holdsPrint } from "../support/reference-pages.ts";
 
 const page = join(root, "docs/operating/when-things-go-wrong.md");
 

@@ -1,0 +1,42 @@
+import { counted } from "@meridian/input";
+
+import type { Output } from "../command/options.ts";
+import type { PlatformChoice } from "../connection/whereabouts.ts";
+import { CommandError } from "../failure/command-error.ts";
+import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { lookAtFleet } from "../fleet/fleet.ts";
+import { findGroup } from "../fleet/group.ts";
+import { print, printJson } from "../output/print.ts";
+
+/** Time for each cluster. A new leader needs a moment to hear from all members. */
+const timeout = 15_000;
+
+/**
+ * `meridian fleet finalize`: lets every cluster write the formats of the release that it runs.
+ * @throws {CommandError} unless all nodes answer and run the same release.
+ */
+export async function finalize(choice: PlatformChoice, output: Output): Promise<ExitCode> {
+  const { nodes, clusters, unreachable } = await lookAtFleet(choice);
+  if (unreachable.length > 0) {
+    const message = `nothing is finalized: ${unreachable.join(", ")} must answer, or be removed`;
+    throw new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", message);
+  }
+  const versions = [...new Set(nodes.map(({ status }) => status?.version))];
+  if (versions.length > 1) {
+    const each = nodes.map(({ node, status }) => `${node} ${status?.version}`).join(", ");
+    const message = `nothing is finalized: upgrade all nodes first (${each})`;
+    throw new CommandError(exitCodes.conflict, "CHANGE_REFUSED", message);
+  }
+  const finalized: string[] = [];
+  for (const cluster of Object.keys(clusters)) {
+    const group = await findGroup({ ...choice, cluster, timeout }, ({ hint }) => {
+      return hint === "mixed-versions" || hint === "in-flight";
+    });
+    if ((await group.operator.finalize()).changed) finalized.push(cluster);
+  }
+  const [version] = versions;
+  if (output === "json") await printJson({ version, finalized });
+  else if (finalized.length === 0) await print(`all clusters use ${version} in full already\n`);
+  else await print(`finalized ${counted(finalized.length, "cluster")} at ${version}\n`);
+  return exitCodes.ok;
+}

@@ -1,0 +1,25 @@
+import { createHash } from "node:crypto";
+
+/** An id has 52 bits, like all of Meridian's: those of the seal, then those of the platform. */
+const sealBits = 24;
+const platformBits = 28;
+
+/**
+ * The id of a new session, derived from its random password and the platform's identity. Clients of
+ * ZooKeeper bring nothing but id and password when they connect again. If a door of another
+ * platform told them that their session has expired, they would open a new one there and write.
+ */
+export function sessionIdOf(password: Uint8Array, platform: string): number {
+  const seal = hashOf(password, platform === "" ? "unsealed" : "", sealBits);
+  return seal * 2 ** platformBits + hashOf(password, platform, platformBits) + 1;
+}
+
+/** Whether a session was opened at a door of a platform with another identity than this. */
+export function isForeignSession(id: number, password: Uint8Array, platform: string): boolean {
+  const isSealed = Math.floor((id - 1) / 2 ** platformBits) === hashOf(password, "", sealBits);
+  return isSealed && id !== sessionIdOf(password, platform);
+}
+
+function hashOf(password: Uint8Array, text: string, bits: number): number {
+  return createHash("sha256").update(password).update(text).digest().readUInt32BE() % 2 ** bits;
+}

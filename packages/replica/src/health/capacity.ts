@@ -1,0 +1,77 @@
+import type { Space } from "@meridian/storage";
+import type { Footprint } from "@meridian/tree";
+
+/** The sizes of a tree at which its member refuses growth. */
+export interface MemoryBudget {
+  /** For its nodes and sessions. */
+  readonly heapBytes: number;
+  /** For those, counted twice for their garbage, and the data. */
+  readonly totalBytes: number;
+}
+
+/**
+ * How scarce a resource is. `low` warns, `full` refuses the growth that clients ask for, and
+ * `exhausted` also pauses the mirrors of other regions.
+ */
+const levels = ["ample", "low", "full", "exhausted"] as const;
+
+/** One of `levels`. */
+export type Level = (typeof levels)[number];
+
+/** What is left of a member's disk and memory. */
+export interface Capacity {
+  readonly disk: Level;
+  readonly memory: Level;
+  /** Size of the tree as a share of its budget. */
+  readonly memoryShare: number;
+  /** Bytes of writes that may be under way at once: they were admitted before a level changed. */
+  readonly underWayBytesMax: number;
+}
+
+/** The capacity of a member that has not been measured yet. */
+export const ampleCapacity: Capacity = {
+  disk: "ample",
+  memory: "ample",
+  memoryShare: 0,
+  underWayBytesMax: Infinity,
+};
+
+/** Shares from which a resource is low, full and exhausted. */
+const diskMarks = [0.5, 1, 1.5];
+const memoryMarks = [0.75, 1, 1.125];
+/** A level ends this far below its mark, so that it does not change with every write. */
+const hysteresis = 0.98;
+/** Heap that a byte of a write can become, if it creates nodes with short names and no data. */
+const heapPerWrittenByte = 16;
+const underWayBytesMin = 64 * 1024;
+
+/**
+ * Compares a tree with the resources of its member. Deleting data frees disk space only through a
+ * snapshot, which is written beside the last one. So a disk is full while it still has room for
+ * that snapshot, for the log until it is due, and for the reserve.
+ */
+export function measure(
+  { heapBytes, dataBytes, snapshotBytes }: Footprint,
+  space: Space | undefined,
+  budget: MemoryBudget,
+  before: Capacity,
+): Capacity {
+  const { roomBytes = Infinity, reserveBytes = 0 } = space ?? {};
+  const diskShare = (reserveBytes + 1.25 * snapshotBytes) / roomBytes;
+  const totalShare = (2 * heapBytes + dataBytes) / budget.totalBytes;
+  const memoryShare = Math.max(heapBytes / budget.heapBytes, totalShare);
+  const heapLeft = (1.5 - memoryShare) * Math.min(budget.heapBytes, budget.totalBytes / 2);
+  const underWayBytes = Math.min(roomBytes / 8, heapLeft / heapPerWrittenByte);
+  return {
+    disk: levelOf(diskShare, diskMarks, before.disk),
+    memory: levelOf(memoryShare, memoryMarks, before.memory),
+    memoryShare,
+    underWayBytesMax: Math.max(underWayBytesMin, underWayBytes),
+  };
+}
+
+function levelOf(share: number, marks: readonly number[], before: Level): Level {
+  const reached = levels.indexOf(before);
+  const passed = marks.filter((mark, at) => share >= (at < reached ? hysteresis * mark : mark));
+  return levels[passed.length] ?? "exhausted";
+}

@@ -1,0 +1,79 @@
+import { type Configuration, membersOf, type NodeId, Quorum } from "@meridian/consensus";
+
+/** A member that has not reported for this long counts as down. */
+const reportMsMax = 3_000;
+
+const fullMemory: readonly string[] = ["memory-full", "memory-exhausted"];
+const fullDisk: readonly string[] = ["disk-full", "disk-exhausted", "disk-stalled"];
+
+/** What the alarms of its members mean for a cluster. */
+export interface Verdict {
+  /** Why the cluster takes no writes that add data; undefined if it does. */
+  readonly refusal: string | undefined;
+  /** It has no room for the changes of other clusters either. */
+  readonly isExhausted: boolean;
+}
+
+/** The verdict on a cluster without alarms. */
+export const healthy: Verdict = { refusal: undefined, isExhausted: false };
+
+/**
+ * On the leader: the alarms of all members. Every member holds the whole tree and would die of it,
+ * so the memory of one stops growth. A full disk stops only its own member, so growth goes on while
+ * a quorum has room.
+ */
+export class ClusterAlarms {
+  readonly #cluster: string;
+  readonly #reports = new Map<NodeId, { kinds: readonly string[]; atMs: number }>();
+  /** When the last report with an alarm came. */
+  #alarmedAtMs = -Infinity;
+
+  constructor(cluster: string) {
+    this.#cluster = cluster;
+  }
+
+  /** Takes the report of a member, or the leader's own. */
+  hear(node: NodeId, kinds: readonly string[], atMs: number): void {
+    this.#reports.set(node, { kinds, atMs });
+    if (kinds.length > 0) this.#alarmedAtMs = atMs;
+  }
+
+  /** Decides what the cluster may still write. */
+  verdict(configuration: Configuration, nowMs: number): Verdict {
+    if (nowMs - this.#alarmedAtMs > reportMsMax) return healthy;
+    const having = (kinds: readonly string[]) => this.having(kinds, configuration, nowMs);
+    const blocking = (kinds: readonly string[]): readonly NodeId[] => {
+      return this.hasQuorumWithout(kinds, configuration, nowMs) ? [] : having(kinds);
+    };
+    const stalled = blocking(["disk-stalled"]).join(", ");
+    if (stalled !== "") {
+      const refusal = `${this.#cluster} takes no writes: the disk of ${stalled} is full or hangs`;
+      return { refusal, isExhausted: true };
+    }
+    const [memory, disk] = [having(fullMemory).join(", "), blocking(fullDisk).join(", ")];
+    if (memory === "" && disk === "") return healthy;
+    const cause = memory === "" ? `the disk of ${disk}` : `the memory of ${memory}`;
+    const exhausted = [...having(["memory-exhausted"]), ...blocking(["disk-exhausted"])];
+    const refusal = `${this.#cluster} takes no more data: ${cause} is full; deletes still work`;
+    return { refusal, isExhausted: exhausted.length > 0 };
+  }
+
+  /** The members that have lately reported an alarm of these kinds. */
+  having(kinds: readonly string[], configuration: Configuration, nowMs: number): readonly NodeId[] {
+    return membersOf(configuration).filter((node) => {
+      return this.#kindsOf(node, nowMs)?.some((kind) => kinds.includes(kind));
+    });
+  }
+
+  /** Whether a quorum has lately reported, and no alarm of these kinds. */
+  hasQuorumWithout(kinds: readonly string[], configuration: Configuration, nowMs: number): boolean {
+    return new Quorum(configuration).reached((node) => {
+      return this.#kindsOf(node, nowMs)?.every((kind) => !kinds.includes(kind)) ?? false;
+    });
+  }
+
+  #kindsOf(node: NodeId, nowMs: number): readonly string[] | undefined {
+    const report = this.#reports.get(node);
+    return report !== undefined && nowMs - report.atMs <= reportMsMax ? report.kinds : undefined;
+  }
+}

@@ -1,0 +1,113 @@
+import type { NodeId } from "@meridian/consensus";
+import { type Alarm, type AlarmKind, alarmOf, type Clock, type Log } from "@meridian/serving";
+import type { Storage } from "@meridian/storage";
+import type { Replica } from "../replica.ts";
+import { ampleCapacity, type Capacity, measure, type MemoryBudget } from "./capacity.ts";
+import { ClusterAlarms, healthy, type Verdict } from "./cluster-alarms.ts";
+
+/** Bytes of applied entries after which the capacity is measured, besides in every sweep. */
+const measuredBytes = 256 * 1024;
+const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
+
+/** What `MemberHealth` needs of its member. */
+export interface HealthOptions {
+  readonly place: { readonly node: NodeId; readonly cluster: string };
+  readonly storage: Pick<Storage, "space">;
+  readonly memoryBudget?: MemoryBudget | undefined;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Hands leadership to a voter other than these. */
+  readonly handOver: (unfit: readonly NodeId[]) => Promise<void>;
+}
+
+/**
+ * Watches the disk and the memory of a member. Alarms go to the leader with the member's reports,
+ * and the leader's verdict comes back with the answers. A leader that cannot persist, or soon
+ * will not, hands over if the other voters can do without it.
+ */
+export class MemberHealth {
+  /** The member's own alarms. */
+  alarms: readonly Alarm[] = [];
+  capacity: Capacity = ampleCapacity;
+  /** What the cluster may write, as far as this member knows. */
+  verdict: Verdict = healthy;
+  readonly #replica: Replica;
+  readonly #options: HealthOptions;
+  readonly #members: ClusterAlarms;
+  #kinds: readonly AlarmKind[] = [];
+  #measuredAtBytes = 0;
+  #isHandingOver = false;
+
+  constructor(replica: Replica, options: HealthOptions) {
+    this.#replica = replica;
+    this.#options = options;
+    this.#members = new ClusterAlarms(options.place.cluster);
+    replica.contact.health = {
+      alarms: () => this.#kinds,
+      onAlarms: (from, kinds) => {
+        this.#members.hear(from, kinds, options.clock.nowMs());
+        if (kinds.length > 0) this.#decide();
+        return this.verdict.refusal ?? "";
+      },
+      onVerdict: (refusal) => {
+        this.verdict = refusal === "" ? healthy : { refusal, isExhausted: false };
+      },
+    };
+    replica.listen({
+      onSweep: () => this.#look(),
+      onTurnEnd: () => {
+        if (replica.appliedBytes - this.#measuredAtBytes >= measuredBytes) this.#look();
+      },
+    });
+    this.#look();
+  }
+
+  /** Whether the member's disk has not taken a write for some seconds. */
+  get isStalled(): boolean {
+    return this.#kinds.includes("disk-stalled");
+  }
+
+  #look(): void {
+    const replica = this.#replica;
+    const { storage, memoryBudget = unlimited } = this.#options;
+    this.#measuredAtBytes = replica.appliedBytes;
+    this.capacity = measure(replica.tree.footprint, storage.space(), memoryBudget, this.capacity);
+    replica.fit(this.capacity);
+    const { disk, memory } = this.capacity;
+    const kinds: AlarmKind[] = replica.isDiskFailing ? ["disk-stalled"] : [];
+    if (disk !== "ample") kinds.push(`disk-${disk}`);
+    if (memory !== "ample") kinds.push(`memory-${memory}`);
+    const hadAlarms = this.#kinds.length > 0;
+    if (hadAlarms || kinds.length > 0) this.#raise(kinds);
+    if (replica.isLeader) this.#decide();
+    else if (hadAlarms || kinds.length > 0) replica.report();
+  }
+
+  #raise(kinds: readonly AlarmKind[]): void {
+    const { place, log } = this.#options;
+    const ended = this.#kinds.filter((kind) => !kinds.includes(kind));
+    this.alarms = kinds.map((kind) => alarmOf(kind, place.node));
+    for (const { kind, text } of this.alarms) {
+      if (!this.#kinds.includes(kind)) log.warn({ alarm: kind }, text);
+    }
+    for (const alarm of ended) log.info({ alarm }, "an alarm has ended");
+    this.#kinds = kinds;
+  }
+
+  #decide(): void {
+    const { place, clock, handOver } = this.#options;
+    const { configuration } = this.#replica;
+    const nowMs = clock.nowMs();
+    const members = this.#members;
+    members.hear(place.node, this.#kinds, nowMs);
+    this.verdict = members.verdict(configuration, nowMs);
+    if (this.#isHandingOver || (!this.isStalled && this.capacity.disk !== "exhausted")) return;
+    const kinds = this.isStalled
+      ? ["disk-stalled"]
+      : ["disk-stalled", "disk-exhausted", "disk-full"];
+    if (!members.hasQuorumWithout(kinds, configuration, nowMs)) return;
+    this.#isHandingOver = true;
+    const unfit = members.having(kinds, configuration, nowMs);
+    void handOver(unfit).finally(() => (this.#isHandingOver = false));
+  }
+}

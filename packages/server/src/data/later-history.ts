@@ -1,0 +1,124 @@
+import { OperatorError } from "@meridian/input";
+import { addressFor, decodeChange } from "@meridian/serving";
+import {
+  accessPath,
+  globalCluster,
+  parseZones,
+  platformOf,
+  quotasPath,
+  type Tree,
+  zonesPath,
+} from "@meridian/tree";
+import {
+  Change,
+  ChangeKind,
+  Consistency,
+  CreateMode,
+  type IChange,
+  MeridianError,
+} from "@meridian/wire";
+
+import type { NodeConfig } from "../config/node-config.ts";
+import { clusterOf } from "../config/role.ts";
+import { certificatesOf } from "../listeners/certificates.ts";
+import { Channels } from "../node/channels.ts";
+import { furthestOf, type MirrorPosition, statusOfOtherClusters } from "../node/other-clusters.ts";
+import type { Log } from "../observability/log.ts";
+
+/** What other regions know of a cluster that begins again from an older state. */
+export interface LaterHistory {
+  /** Their furthest mirror of it; undefined if no region that answers has one. */
+  readonly mirror: MirrorPosition | undefined;
+  /** Paths of the tables that were taken over, each with the index of its last write. */
+  readonly tables: readonly { readonly path: string; readonly index: number }[];
+  /** Regions that do not answer. */
+  readonly silent: readonly string[];
+}
+
+const deadlineMs = 5_000;
+
+/**
+ * Asks the other regions how far they have followed this node's cluster. If the cluster keeps the
+ * tables and a region has newer ones, they are put into `tree`. The other regions have acted on
+ * them: older zones would drop their data and lift its residency, older rules would return rights.
+ */
+export async function catchUpOnTables(
+  config: NodeConfig,
+  tree: Tree,
+  log: Log,
+): Promise<LaterHistory> {
+  const tls = await certificatesOf(config, log);
+  const channels = new Channels(tls);
+  channels.platformId = () => platformOf(tree);
+  try {
+    const others = await statusOfOtherClusters({ ...config, global: [] }, channels.to);
+    const silent = [...others].flatMap(([region, answers]) => (answers.length > 0 ? [] : [region]));
+    const mirror = furthestOf(others, config);
+    if (tree.ownership(zonesPath).cluster !== clusterOf(config))
+      return { mirror, tables: [], silent };
+    const handed = await handedOver(config, channels);
+    const newer = handed ? [handed] : await newerTables(config, channels, tree, mirror);
+    for (const change of newer) tree.mirrorSeed([decodeChange(change)]);
+    const tables = newer.map(({ path, stat }) => ({ path, index: stat?.mzxid ?? 0 }));
+    return { mirror, tables, silent };
+  } finally {
+    channels.close();
+    tls?.close();
+  }
+}
+
+/** The tables that a mirror has in a later state than the tree. */
+async function newerTables(
+  config: NodeConfig,
+  channels: Channels,
+  tree: Tree,
+  mirror: MirrorPosition | undefined,
+): Promise<readonly IChange[]> {
+  if (mirror === undefined) return [];
+  // A member that has rejoined has a suffix to its name.
+  const isHolder = ({ node }: { readonly node: string }) =>
+    `${mirror.node}.`.startsWith(`${node}.`);
+  const holder = config.regions[mirror.region]?.find(isHolder);
+  if (holder === undefined) return [];
+  const address = addressFor(holder, config.region);
+  const asked = [zonesPath, accessPath, quotasPath].map((path) => read(channels, address, path));
+  const found = (await Promise.all(asked)).filter((change) => change !== undefined);
+  return found.filter(({ path, stat }) => (stat?.mzxid ?? 0) > (tree.stat(path)?.mzxid ?? 0));
+}
+
+/**
+ * The zone table of the global tier, if this region has handed its own over. Its older state does
+ * not know that, and would take the writes of strict zones itself.
+ * @throws {OperatorError} if the global tier cannot be asked.
+ */
+async function handedOver(config: NodeConfig, channels: Channels): Promise<IChange | undefined> {
+  const voters = config.global.filter(({ role }) => role === "global-voter");
+  if (voters.length === 0 || clusterOf(config) === globalCluster) return undefined;
+  const asked = voters.map((voter) => read(channels, addressFor(voter, config.region), zonesPath));
+  const answers = await Promise.allSettled(asked);
+  const found = answers.flatMap((answer) => ("value" in answer ? (answer.value ?? []) : []));
+  const [newest] = found.toSorted((a, b) => (b.stat?.mzxid ?? 0) - (a.stat?.mzxid ?? 0));
+  if (newest === undefined) {
+    const why = `this state of ${config.region} is from before its global tier took the zones`;
+    throw new OperatorError("GLOBAL_UNAVAILABLE", `${why}: start the global tier first`);
+  }
+  const table = parseZones(Buffer.from(newest.data).toString());
+  const isHanded = typeof table !== "string" && table.ownership("/").cluster === config.region;
+  return isHanded && table.ownership(zonesPath).cluster === globalCluster ? newest : undefined;
+}
+
+async function read(
+  channels: Channels,
+  address: string,
+  path: string,
+): Promise<IChange | undefined> {
+  const request = { get: { path }, consistency: Consistency.EVENTUAL, ownWork: true };
+  try {
+    const { response } = await channels.to(address).execute(request, { deadlineMs });
+    const kinds = { kind: ChangeKind.CREATED, mode: CreateMode.PERSISTENT };
+    return response?.node && Change.decode(Change.encode({ ...response.node, ...kinds, path }));
+  } catch (error) {
+    if (error instanceof MeridianError && error.code === "NO_NODE") return undefined;
+    throw error;
+  }
+}

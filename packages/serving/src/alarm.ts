@@ -1,0 +1,35 @@
+/** The conditions of a member's disk and memory that need an operator. */
+export const alarmKinds = [
+  "disk-low",
+  "disk-full",
+  "disk-exhausted",
+  "disk-stalled",
+  "memory-low",
+  "memory-full",
+  "memory-exhausted",
+] as const;
+
+/** The name of such a condition. */
+export type AlarmKind = (typeof alarmKinds)[number];
+
+/** A condition of a member, with one sentence that names node, cause and remedy. */
+export interface Alarm {
+  readonly kind: AlarmKind;
+  readonly text: string;
+}
+
+/** Describes an alarm of a node. */
+export function alarmOf(kind: AlarmKind, node: string): Alarm {
+  const disk = "delete data or enlarge it";
+  const memory = "delete data or give it more";
+  const texts: Readonly<Record<AlarmKind, string>> = {
+    "disk-low": `${node} is running out of disk space for writes: ${disk}`,
+    "disk-full": `${node} has no disk space for writes that add data: ${disk}`,
+    "disk-exhausted": `${node} has only the reserve of its disk left for writes: ${disk}`,
+    "disk-stalled": `${node} cannot write to its disk, which is full or hangs`,
+    "memory-low": `${node} is running out of memory for its tree: ${memory}`,
+    "memory-full": `${node} has no memory for writes that add data: ${memory}`,
+    "memory-exhausted": `${node} has no memory for changes of other regions: ${memory}`,
+  };
+  return { kind, text: texts[kind] };
+}

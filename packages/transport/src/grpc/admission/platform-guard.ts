@@ -1,0 +1,56 @@
+import type {
+  Metadata,
+  ServiceDefinition,
+  StatusObject,
+  UntypedServiceImplementation as Handlers,
+} from "@grpc/grpc-js";
+import { AdminService, MeridianError } from "@meridian/wire";
+import { statusOf } from "../status.ts";
+
+/** Key of the metadata in which a caller names the platform that it belongs to. */
+export const platformKey = "meridian-platform";
+
+/** Witnesses answer these, and never learn the identity. */
+const adminPaths: ReadonlySet<string> = new Set(
+  Object.values(AdminService).map(({ path }) => path),
+);
+
+interface Call {
+  readonly metadata: Metadata;
+  emit(event: "error", status: Partial<StatusObject>): unknown;
+}
+type Handler = (call: Call, callback?: (status: Partial<StatusObject>) => void) => void;
+
+/**
+ * Wraps handlers so that they refuse callers of another platform, which reach this node at a reused
+ * address. For such a caller the node is not there, so it tries its other nodes. While `own` is "",
+ * a caller that names a platform gets no data either: the node may be of one that is being founded.
+ */
+export function ofOwnPlatform(
+  definition: ServiceDefinition,
+  handlers: Handlers,
+  own: () => string,
+): Handlers {
+  const guarded = Object.entries(handlers).map(([name, handler]) => {
+    const isAdmin = adminPaths.has(definition[name]?.path ?? "");
+    const guard: Handler = (call, callback) => {
+      const [theirs] = call.metadata.get(platformKey);
+      const refusal = theirs === undefined ? undefined : refuse(String(theirs), own(), isAdmin);
+      if (refusal === undefined) (handler as unknown as Handler)(call, callback);
+      else if (callback === undefined) call.emit("error", statusOf(refusal));
+      else callback(statusOf(refusal));
+    };
+    return [name, guard];
+  });
+  return Object.fromEntries(guarded) as Handlers;
+}
+
+function refuse(theirs: string, own: string, isAdmin: boolean): MeridianError | undefined {
+  if (theirs === own || (own === "" && isAdmin)) return undefined;
+  const message =
+    own === ""
+      ? "the node does not know its platform yet"
+      : `the node at this address belongs to another platform (${own}) than the caller: ` +
+        "correct the address, or restart the caller if the platform was replaced on purpose";
+  return new MeridianError("REGION_UNAVAILABLE", message);
+}

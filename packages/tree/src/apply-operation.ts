@@ -1,0 +1,69 @@
+import type { Command } from "./command.ts";
+import { failed } from "./failure.ts";
+import { found } from "./zones/founding.ts";
+import { grow } from "./zones/growth.ts";
+import { multi, reap, write } from "./nodes/node-commands.ts";
+import { settleWrites, writeProvisionally } from "./provisional/provisional-commands.ts";
+import { applyRemote, forgetDeletions, seedRemote } from "./remote/remote-commands.ts";
+import type { Applied } from "./result.ts";
+import { attachSession, endSessions, openSession } from "./sessions/session-commands.ts";
+import { type State, unchanged } from "./state.ts";
+import { writeValues } from "./values/write.ts";
+
+/** Applies the operation of a command that repeats no earlier one. */
+export function applyOperation(
+  state: State,
+  index: number,
+  term: number,
+  command: Command,
+): Applied {
+  const { operation, timeMs } = command;
+  if (operation.kind === "bootstrap") return found(state, index, timeMs, operation);
+  if (state.founding === undefined) {
+    const message = "the cluster has not been founded yet";
+    return unchanged(index, failed({ code: "UNSUPPORTED", message }));
+  }
+  switch (operation.kind) {
+    case "create":
+    case "set":
+    case "delete":
+    case "set-acl":
+      return write(state, index, command, operation);
+    case "multi":
+      return multi(state, index, command, operation);
+    case "values":
+      return writeValues(state, index, command, operation);
+    case "open-session":
+      return openSession(state, index, operation);
+    case "attach-session":
+      return attachSession(state, index, operation);
+    case "provisional":
+      return writeProvisionally(state, index, command, operation.operation);
+    case "settle":
+      return settleWrites(state, index, operation.settlements, operation.losses);
+    case "forget":
+      return forgetDeletions(state, index, operation);
+    case "grow":
+      return grow(state, index, timeMs, operation);
+    case "close-session":
+      return endSessions(state, index, timeMs, [operation.session], operation.isWhole);
+    case "expire-sessions":
+      // A leader of another term does not know which sessions have been active since.
+      if (operation.term !== term) return unchanged(index);
+      return endSessions(state, index, timeMs, operation.sessions, operation.isWhole);
+    case "checkpoint-leases":
+      for (const lease of operation.leases) state.sessions.checkpoint(lease);
+      return unchanged(index);
+    case "refuse-growth":
+      return unchanged(
+        index,
+        failed({ code: "QUOTA_EXCEEDED", message: operation.message, hint: "full" }),
+      );
+    case "reap":
+      return reap(state, index, timeMs, operation.paths);
+    case "apply-remote":
+      return applyRemote(state, index, command, operation);
+    case "seed-remote":
+      return seedRemote(state, index, command, operation);
+  }
+}

@@ -1,0 +1,77 @@
+import type { NodeOperation, Operation } from "./command.ts";
+import { heapBytesOf } from "./nodes/access-list.ts";
+import type { NodeStore } from "./nodes/node-store.ts";
+import type { State } from "./state.ts";
+import type { ValueOperation } from "./values/operation.ts";
+import { tablesPath } from "./zones/growth.ts";
+
+/** Estimates of what a tree takes. They depend on its content alone, so all members agree. */
+export interface Footprint {
+  /** Nodes, paths, access control lists and sessions, which lie on the JavaScript heap. */
+  readonly heapBytes: number;
+  /** The data of the nodes, which lies outside of it. */
+  readonly dataBytes: number;
+  readonly snapshotBytes: number;
+}
+
+/** Measured as docs/operating/sizing.md says, and rounded up. */
+const heapBytesPerNode = 320;
+const heapBytesPerSession = 1_000;
+const snapshotBytesPerNode = 64;
+
+/** Estimates what a tree takes, in constant time. */
+export function footprintOf({ nodes, sessions }: Pick<State, "nodes" | "sessions">): Footprint {
+  const { size, pathLength, dataBytes, accessBytes } = nodes;
+  const nodeBytes = size * heapBytesPerNode + 2 * pathLength + accessBytes;
+  return {
+    heapBytes: nodeBytes + sessions.size * heapBytesPerSession,
+    dataBytes,
+    snapshotBytes: size * snapshotBytesPerNode + pathLength + dataBytes + accessBytes / 4,
+  };
+}
+
+/** Whether a write would make the tree larger. The platform's own tables do not count. */
+export function isGrowth(nodes: NodeStore, operation: Operation): boolean {
+  if (operation.kind === "provisional") return isGrowth(nodes, operation.operation);
+  if (operation.kind === "set-acl") {
+    return heapBytesOf(operation.acl) > heapBytesOf(nodes.get(operation.path)?.acl);
+  }
+  const { kind } = operation;
+  const parts = kind === "multi" || kind === "values" ? operation.operations : [operation];
+  return growthOf(nodes, parts) > 0;
+}
+
+function growthOf(
+  nodes: NodeStore,
+  parts: readonly (Operation | NodeOperation | ValueOperation)[],
+): number {
+  // Each node makes room once, however many parts name it.
+  const sizes = new Map<string, number>();
+  let growth = 0;
+  for (const part of parts) {
+    if (!("path" in part) || part.path.startsWith(`${tablesPath}/`)) continue;
+    const { path } = part;
+    const before = sizes.get(path) ?? sizeOf(path, nodes.get(path)?.dataLength);
+    const isNew = part.kind === "create" && part.mode.endsWith("sequential");
+    const after = sizeAfter(part, isNew ? 0 : before);
+    growth += isNew ? after : after - before;
+    if (part.kind === "create" && after > 0) growth += heapBytesOf(part.acl);
+    if (!isNew) sizes.set(path, after);
+  }
+  return growth;
+}
+
+/** The size of a node after a write; 0 stands for no node. */
+function sizeAfter(
+  part: Extract<Operation | NodeOperation | ValueOperation, { path: string }>,
+  before: number,
+): number {
+  if (part.kind === "delete" || part.kind === "clear") return 0;
+  const isWritten = part.kind === "put" || part.kind === (before === 0 ? "create" : "set");
+  const data = isWritten && "data" in part ? part.data : undefined;
+  return data === undefined ? before : sizeOf(part.path, data.byteLength);
+}
+
+function sizeOf(path: string, dataLength: number | undefined): number {
+  return dataLength === undefined ? 0 : heapBytesPerNode + path.length + dataLength;
+}

@@ -1,0 +1,51 @@
+/** Faults in which a node is not the one that its name says. */
+import type { World } from "./world.ts";
+
+/**
+ * A follower is put back to a snapshot of its machine. Only the leader that counts on its entries
+ * can tell, so it hears no other member. Unless that leader refuses it in time, it is taken away.
+ */
+export function oldCopy(world: World): void {
+  const { group, damages, links } = world;
+  const victim = world.pick(world.namesOf("up"));
+  const putBack = victim === undefined ? undefined : group.disk(victim)?.copy();
+  if (victim === undefined || putBack === undefined) return;
+  if (!group.member(victim).isAdmitted || !damages.isSound(victim)) return;
+  world.later(200 + world.below(1_000), () => {
+    const { leader } = group;
+    if (leader === undefined || world.stateOf(victim) !== "up") return;
+    const { node } = leader.place;
+    const isFollower = group.member(victim).replica.soft.term === leader.replica.soft.term;
+    if (node === victim || !isFollower || !damages.putBack(victim, putBack)) return;
+    world.count("old copy");
+    const reason = `old copy at ${world.nowMs}`;
+    const others = world.names.filter((name) => name !== victim && name !== node);
+    links.part(reason, [victim], [...others, ...world.clients]);
+    world.later(2_000, () => {
+      if (world.stateOf(victim) !== "gone") world.bury(victim);
+      links.mend(reason);
+    });
+  });
+}
+
+/** A node of an earlier cluster with the same names claims to lead. No member may heed it. */
+export function foreignNode(world: World): void {
+  const victim = world.victim();
+  const name = world.pick(world.names.filter((each) => each !== victim));
+  if (victim === undefined || name === undefined) return;
+  const member = world.group.member(victim);
+  // A member that was just admitted cannot tell a forgotten node from one that knows better.
+  if (!member.isAdmitted || !world.restarted.has(victim)) return;
+  world.count("foreign node");
+  const peers = world.scene.network.createPeerTransport({
+    address: `forgotten-${name}`,
+    identity: { cluster: member.place.cluster, incarnation: member.incarnation, node: name },
+    resolve: (node) => world.addressOf(node),
+    birthOf: (peer) => `${peer} of an earlier cluster`,
+    onPeerDown: () => undefined,
+  });
+  const claim = { from: name, to: victim, term: 2 ** 20, commit: 2 ** 20, context: 0 };
+  const rest = { forwards: [], forwardAnswers: [], liveness: undefined, livenessAnswer: undefined };
+  peers.send(victim, { messages: [{ type: "heartbeat", ...claim }], ...rest });
+  world.later(50, () => peers.close());
+}
