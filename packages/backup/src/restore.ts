@@ -1,6 +1,6 @@
 import { type CreateOptions, type Meridian, nullData } from "@meridian/client";
 import { hasCode } from "@meridian/input";
-import { sequenceGap } from "@meridian/tree";
+import { identityPath, sequenceGap } from "@meridian/tree";
 import type { NodeRecord } from "./archive/format.ts";
 import { nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
 
@@ -41,7 +41,7 @@ export async function restoreNodes(
   const restore = async (node: NodeRecord): Promise<void> => {
     try {
       // The running platform keeps its own identity.
-      if (node.path === "/meridian/identity") counts.unchanged += 1;
+      if (node.path === identityPath) counts.unchanged += 1;
       else counts[node.ephemeral === true ? "skipped" : await put(meridian, node, gaps)] += 1;
     } catch (error) {
       const { code = "", message } = error as Error & { readonly code?: string };

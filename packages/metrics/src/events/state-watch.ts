@@ -46,6 +46,11 @@ export class StateWatch {
     this.#noteZones(before, now);
   }
 
+  /** Ends the open events under `prefix` whose condition no longer holds. */
+  #endExcept(prefix: string, lasting: ReadonlySet<string>): void {
+    for (const key of this.#journal.open(prefix)) if (!lasting.has(key)) this.#journal.end(key);
+  }
+
   #notePartition({ partitionState = "", region = "" }: NodeStatus): void {
     const key = `partition/${region}/`;
     const sentence = partitions.get(partitionState);
@@ -65,7 +70,7 @@ export class StateWatch {
   #noteMembersDown({ members = [], state, cluster = "", node }: NodeStatus): void {
     const down = state === "leader" ? members.filter(({ active }) => active !== true) : [];
     const keys = new Set(down.map((member) => `node/${member.node ?? ""}/`));
-    for (const key of this.#journal.open("node/")) if (!keys.has(key)) this.#journal.end(key);
+    this.#endExcept("node/", keys);
     for (const { node: name = "" } of down) {
       const text = `${name} does not answer its leader`;
       const cause = `${node ?? ""} leads ${cluster} and does not hear it`;
@@ -87,7 +92,7 @@ export class StateWatch {
           return connected !== true && this.#heard.has(origin);
         });
     const keys = new Set(lost.map(({ origin }) => `unheard/${origin ?? ""}/`));
-    for (const key of this.#journal.open("unheard/")) if (!keys.has(key)) this.#journal.end(key);
+    this.#endExcept("unheard/", keys);
     for (const { origin = "" } of lost) {
       const text = `${origin} is not heard by other regions`;
       const cause = `no changes of ${origin} reach ${region}`;
@@ -99,7 +104,7 @@ export class StateWatch {
   /** Regions that the others no longer wait for: see `away` in the status. */
   #noteAbsent({ away = [] }: NodeStatus): void {
     const keys = new Set(away.map((region) => `away/${region}/`));
-    for (const key of this.#journal.open("away/")) if (!keys.has(key)) this.#journal.end(key);
+    this.#endExcept("away/", keys);
     for (const region of away) {
       const text = `${region} was given up: it copies the eventual zones when it returns`;
       const cause = `the other regions heard nothing of ${region} for too long`;
@@ -112,7 +117,7 @@ export class StateWatch {
   #noteAlarms({ alarms = [], node = "", region = "" }: NodeStatus): void {
     const keyOf = (kind: string = ""): string => `health/${node}/${kind}/`;
     const keys = new Set(alarms.map(({ kind }) => keyOf(kind)));
-    for (const key of this.#journal.open("health/")) if (!keys.has(key)) this.#journal.end(key);
+    this.#endExcept("health/", keys);
     for (const { kind = "", text = "" } of alarms) {
       const level = kind.endsWith("-low") ? "warning" : "bad";
       this.#journal.begin({ key: keyOf(kind), kind: "alarm", level, text, region });

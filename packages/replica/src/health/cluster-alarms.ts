@@ -4,7 +4,8 @@ import { type Configuration, membersOf, type NodeId, Quorum } from "@meridian/co
 const reportMsMax = 3_000;
 
 const fullMemory: readonly string[] = ["memory-full", "memory-exhausted"];
-const fullDisk: readonly string[] = ["disk-full", "disk-exhausted", "disk-stalled"];
+/** Alarms under which the disk of a member takes no more data. */
+export const fullDisk: readonly string[] = ["disk-full", "disk-exhausted", "disk-stalled"];
 
 /** What the alarms of its members mean for a cluster. */
 export interface Verdict {

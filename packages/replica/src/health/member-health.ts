@@ -3,7 +3,7 @@ import { type Alarm, type AlarmKind, alarmOf, type Clock, type Log } from "@meri
 import type { Storage } from "@meridian/storage";
 import type { Replica } from "../replica.ts";
 import { ampleCapacity, type Capacity, measure, type MemoryBudget } from "./capacity.ts";
-import { ClusterAlarms, healthy, type Verdict } from "./cluster-alarms.ts";
+import { ClusterAlarms, fullDisk, healthy, type Verdict } from "./cluster-alarms.ts";
 
 /** Bytes of applied entries after which the capacity is measured, besides in every sweep. */
 const measuredBytes = 256 * 1024;
@@ -102,9 +102,7 @@ export class MemberHealth {
     members.hear(place.node, this.#kinds, nowMs);
     this.verdict = members.verdict(configuration, nowMs);
     if (this.#isHandingOver || (!this.isStalled && this.capacity.disk !== "exhausted")) return;
-    const kinds = this.isStalled
-      ? ["disk-stalled"]
-      : ["disk-stalled", "disk-exhausted", "disk-full"];
+    const kinds = this.isStalled ? ["disk-stalled"] : fullDisk;
     if (!members.hasQuorumWithout(kinds, configuration, nowMs)) return;
     this.#isHandingOver = true;
     const unfit = members.having(kinds, configuration, nowMs);

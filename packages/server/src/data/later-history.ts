@@ -20,6 +20,7 @@ import {
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
+import { baseName } from "../config/successor-name.ts";
 import { certificatesOf } from "../listeners/certificates.ts";
 import { Channels } from "../node/channels.ts";
 import { furthestOf, type MirrorPosition, statusOfOtherClusters } from "../node/other-clusters.ts";
@@ -75,10 +76,8 @@ async function newerTables(
   mirror: MirrorPosition | undefined,
 ): Promise<readonly IChange[]> {
   if (mirror === undefined) return [];
-  // A member that has rejoined has a suffix to its name.
-  const isHolder = ({ node }: { readonly node: string }) =>
-    `${mirror.node}.`.startsWith(`${node}.`);
-  const holder = config.regions[mirror.region]?.find(isHolder);
+  const names = [mirror.node, baseName(mirror.node)];
+  const holder = config.regions[mirror.region]?.find(({ node }) => names.includes(node));
   if (holder === undefined) return [];
   const address = addressFor(holder, config.region);
   const asked = [zonesPath, accessPath, quotasPath].map((path) => read(channels, address, path));
