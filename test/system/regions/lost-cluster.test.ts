@@ -36,6 +36,11 @@ test("it does not begin anew beside copies of its data, and comes back from one"
     until(`us-west has ${path}`, 30_000, async () => (await copy.exists(path)).exists || undefined);
   for (let at = 0; at < 50; at += 1) await before.create(`${home}/n${at}`, String(at));
   await isCopied(`${home}/n49`);
+  // A backup needs the copy of the global tier too, which may elect its leader after the regions.
+  await until("us-west has the global tier", 30_000, async () => {
+    const { path } = await copy.create("/global/mark-", "", { sequential: true });
+    return await copy.get(path, { consistency: "regional" });
+  });
   await before.close();
   first.signal("SIGKILL");
   await first.ended;
