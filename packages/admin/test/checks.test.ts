@@ -36,6 +36,7 @@ test.each([
   ["stale read", "strict reads"],
   ["lost propagation", "stated age"],
   ["diverged mirror", "mirrors"],
+  ["other version", "mirrors"],
   ["lost event", "watches"],
 ] as const)("a planted %s is found within a minute, with evidence", async (fault, promise) => {
   const { checker, found } = await check(fault);

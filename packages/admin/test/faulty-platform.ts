@@ -1,7 +1,13 @@
 import type { CheckedClient } from "../src/index.ts";
 
 /** What a fake platform does wrong in its second region. */
-export type Fault = "none" | "stale read" | "lost propagation" | "diverged mirror" | "lost event";
+export type Fault =
+  | "none"
+  | "stale read"
+  | "lost propagation"
+  | "diverged mirror"
+  | "other version"
+  | "lost event";
 
 interface Value {
   readonly data: string;
@@ -64,8 +70,10 @@ export class FaultyPlatform {
     if (value === undefined) throw missing;
     const isOther = isMirror && this.#fault === "diverged mirror" && after !== undefined;
     const text = isOther ? "9999" : value.data;
+    const isCounted = isMirror && this.#fault === "other version" && after !== undefined;
+    const stat = { ...value, version: value.version + Number(isCounted), origin: "" };
     const receipt = { servedBy: { region }, position: { index: value.mzxid }, stalenessMs: 10 };
-    return { text, data: Buffer.from(text), stat: { ...value, origin: "" }, receipt };
+    return { text, data: Buffer.from(text), stat, receipt };
   }
 
   async *#watch(region: string, signal: AbortSignal): AsyncGenerator<object> {

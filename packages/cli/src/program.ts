@@ -14,7 +14,7 @@ import { addEventCommands } from "./command/events.ts";
 import { addFleetCommands } from "./command/fleet.ts";
 import { addGamedayCommands } from "./command/gameday.ts";
 import { fitHelp } from "./command/help-layout.ts";
-import { addHomesCommands } from "./command/homes.ts";
+import { addHomesCommands } from "./command/zones/homes.ts";
 import { addImportCommand } from "./command/import.ts";
 import { addMigrateCommands } from "./command/migrate.ts";
 import { checkOptionPaths } from "./command/option-paths.ts";
@@ -30,7 +30,8 @@ import { addAccessCommands, addAuditCommand } from "./command/security/access.ts
 import { addSecurityCommands } from "./command/security/certificates.ts";
 import { addTokenCommands } from "./command/security/token.ts";
 import { addSharedValueCommands } from "./command/shared-value.ts";
-import { addZoneCommands } from "./command/zone.ts";
+import { addRegionCommands } from "./command/zones/region.ts";
+import { addZoneCommands } from "./command/zones/zone.ts";
 import { takeDefaultNode } from "./connection/default-node.ts";
 import { takeContext } from "./context/chosen-context.ts";
 import { terminalWidth } from "./output/fitting-table.ts";
@@ -75,6 +76,7 @@ export function createProgram(output: Output): Command {
   addRecipeCommands(program);
   program.commandsGroup("Zones and conflicts:");
   addZoneCommands(program);
+  addRegionCommands(program);
   addHomesCommands(program);
   addSharedValueCommands(program);
   addConflictCommands(program);

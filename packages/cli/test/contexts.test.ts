@@ -90,7 +90,9 @@ test("every command that talks to a platform finds it by its context", () => {
   expect(lost.map((command) => command.name())).toEqual([]);
   // Their `--region` says where leadership goes or a member is, which is not up to the context.
   const regionOf = (name: string): unknown =>
-    commands.find((command) => command.name() === name)?.opts()["region"];
+    commands
+      .find((command) => command.name() === name && command.parent?.name() !== "region")
+      ?.opts()["region"];
   expect(["status", "transfer", "hold", "add"].map(regionOf)).toEqual([
     "eu-west",
     undefined,

@@ -30,6 +30,7 @@ import { ReplicatedMap } from "./recipes/shared-values/replicated-map.ts";
 import { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 import { Siblings } from "./recipes/shared-values/siblings.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "./recipes/subtree/cached-subtree.ts";
+import { Regions } from "./zones/regions.ts";
 import { Zones } from "./zones/zones.ts";
 
 /**
@@ -167,6 +168,11 @@ export class Meridian extends ClientOperations {
   /** The zones: which consistency holds for which paths. */
   get zones(): Zones {
     return new Zones(this.#recipes);
+  }
+
+  /** Adds regions to the platform, and removes them. */
+  get regions(): Regions {
+    return new Regions(this.#recipes);
   }
 
   /**

@@ -148,13 +148,7 @@ function contextOf(
       sessionTimeoutMs,
     );
   }
-  const refreshTopology = (zonesVersion?: number): void => {
-    if (zonesVersion === undefined) void topology.refresh();
-    else {
-      void topology.reach(zonesVersion);
-      router.retryHeld();
-    }
-  };
+  const refreshTopology = (): Promise<void> => topology.refresh();
   const contact = new RegionContact(runtime, pool, () => {
     const { region: cluster } = topology.directory;
     return topology.directory.candidates({ kind: "cluster", cluster });
@@ -169,6 +163,11 @@ function contextOf(
     limits,
     region: topology.region,
     refreshTopology,
+    onZones: (version, address) => {
+      void topology.reach(version, address);
+      router.retryHeld();
+    },
+    zonesVersion: () => topology.zonesVersion,
     isCutOff: () => contact.isCutOff(),
     onSession: (cluster, state, sessionId) => {
       for (const listener of listeners) {

@@ -104,8 +104,19 @@ export { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 export { Siblings } from "./recipes/shared-values/siblings.ts";
 export { Zones, type ZoneChange, type ZonePlan } from "./zones/zones.ts";
 export type { MovedHome, ZoneSettings } from "./zones/zone-settings.ts";
-export type { LostHome } from "./zones/lost-home.ts";
-export type { HomeMove, HomeMoveOptions, HomeMovePlan, MoveStep } from "./zones/home-mover.ts";
+export type {
+  HomeMove,
+  HomeMoveOptions,
+  HomeMovePlan,
+  LostHome,
+  MoveStep,
+} from "./zones/zone-move.ts";
+export {
+  type RegionChange,
+  type RegionMember,
+  type RegionRemovalOptions,
+  Regions,
+} from "./zones/regions.ts";
 export type { Misfit } from "./zones/zone-survey.ts";
 export { Election, Leadership, type ElectOptions, type Leader } from "./recipes/locks/election.ts";
 export type {

@@ -22,6 +22,7 @@ import {
   SessionService,
   type TopologyNode,
   topologyResponse,
+  topologyWith,
   type Traces,
   type Pipeline,
 } from "@meridian/serving";
@@ -108,11 +109,12 @@ export class EdgeObserver implements ServingNode {
   #next: Mirror | undefined;
   /** Whether `#next` has a complete snapshot and can apply changes. */
   #seeded = false;
-  #upstream = 0;
+  /** The current upstream cluster. The previous mirror is served until its snapshot is complete. */
+  #followed: string;
   #upstreamHeardAtMs: number;
   /** When the edge last changed to another region. */
   #movedAtMs = 0;
-  readonly #wayBack: RegionProbe;
+  #wayBack: RegionProbe | undefined;
   /** Selects the subtrees to mirror: in on-demand zones, or everywhere if memory is limited. */
   readonly #choice: PartChoice;
 
@@ -122,8 +124,9 @@ export class EdgeObserver implements ServingNode {
     this.#choice = new PartChoice(mirrorBytesMax, clock);
     this.#startedAtMs = clock.nowMs();
     this.#upstreamHeardAtMs = this.#startedAtMs;
+    this.#followed = upstreams[0] ?? region;
     this.#mirror = {
-      cluster: upstreams[0] ?? region,
+      cluster: this.#followed,
       incarnation: 0,
       index: 0,
       tree: new Tree(),
@@ -133,14 +136,6 @@ export class EdgeObserver implements ServingNode {
     this.sessions = new SessionService(this, clock, random, limits, options);
     this.#feed = new ChangeFeed(this, clock, this.sessions.pipeline);
     this.#follower = this.#follow();
-    const [nearest = region] = upstreams;
-    this.#wayBack = new RegionProbe({
-      consumer: `${options.node} back`,
-      region,
-      cluster: nearest,
-      producers: this.#producersOf(nearest),
-      onFound: () => this.#move(0),
-    });
     this.#cancel = inStep(clock, 1_000, () => this.#watchUpstream());
   }
 
@@ -222,13 +217,13 @@ export class EdgeObserver implements ServingNode {
 
   /** The services of this edge. */
   services(): Services {
-    const { clock, topology } = this.#options;
+    const { clock } = this.#options;
     return {
       coordination: this.sessions.handlers(),
       changes: { follow: (stream, caller) => this.#feed.accept(stream, caller) },
       admin: {
         status: () => prepareDigest(this.tree, clock).then(() => this.status()),
-        topology: () => topologyResponse(topology, this.tree),
+        topology: () => topologyResponse(this.#topology, this.tree),
         transferLeadership: () => {
           throw new MeridianError("UNSUPPORTED", "an edge has no leadership to hand over");
         },
@@ -268,7 +263,7 @@ export class EdgeObserver implements ServingNode {
   /** Stops the edge. */
   stop(): void {
     this.#cancel();
-    this.#wayBack.stop();
+    this.#wayBack?.stop();
     this.#follower.stop();
     this.sessions.stop();
     this.#feed.stop();
@@ -320,15 +315,21 @@ export class EdgeObserver implements ServingNode {
   }
 
   #producersOf(wanted: string): readonly OpenFollow[] {
-    const { region, follow, topology } = this.#options;
-    return topology
+    const { region, follow } = this.#options;
+    return this.#topology
       .filter(({ role, cluster }) => cluster === wanted && role !== "edge")
       .map((upstream) => follow(addressFor(upstream, region)));
   }
 
-  /** The current upstream cluster. The previous mirror is served until its snapshot is complete. */
-  get #followed(): string {
-    return this.#options.upstreams[this.#upstream] ?? this.#mirror.cluster;
+  get #topology(): readonly TopologyNode[] {
+    return topologyWith(this.#options.topology, this.tree.regionList);
+  }
+
+  /** The regions that can be followed, nearest first. */
+  get #upstreams(): readonly string[] {
+    const added = this.tree.regionList.map(({ region }) => region);
+    const all = new Set([...this.#options.upstreams, ...added]);
+    return [...all].filter((region) => !this.tree.isRemoved(region));
   }
 
   /** The mirror that changes are applied to; undefined until a snapshot is complete. */
@@ -415,24 +416,41 @@ export class EdgeObserver implements ServingNode {
    * one when it recovers.
    */
   #watchUpstream(): void {
-    const { clock, upstreams } = this.#options;
-    const nowMs = clock.nowMs();
+    const nowMs = this.#options.clock.nowMs();
     if (this.#follower.connected) this.#upstreamHeardAtMs = nowMs;
     if (this.ready && this.#choice.review(this.tree)) this.#copyAnew();
     const isSilent = nowMs - this.#upstreamHeardAtMs >= regionSilenceMaxMs;
-    if (isSilent && upstreams.length > 1) this.#move((this.#upstream + 1) % upstreams.length);
-    else if (this.#upstream > 0 && nowMs - this.#movedAtMs >= awayMsMin) this.#wayBack.look();
+    const upstreams = this.#upstreams;
+    const at = upstreams.indexOf(this.#followed);
+    const next = upstreams[(at + 1) % upstreams.length] ?? this.#followed;
+    if ((isSilent || at === -1) && next !== this.#followed) this.#move(next);
+    else if (at > 0 && nowMs - this.#movedAtMs >= awayMsMin) this.#lookBack(upstreams[0] ?? next);
+  }
+
+  #lookBack(nearest: string): void {
+    const { node, region } = this.#options;
+    if (this.#wayBack?.cluster !== nearest) {
+      this.#wayBack?.stop();
+      this.#wayBack = new RegionProbe({
+        consumer: `${node} back`,
+        region,
+        cluster: nearest,
+        producers: this.#producersOf(nearest),
+        onFound: () => this.#move(nearest),
+      });
+    }
+    this.#wayBack.look();
   }
 
   /**
    * Follows another region, beginning with a snapshot. The old mirror is served until that is
    * complete.
    */
-  #move(to: number): void {
+  #move(to: string): void {
     const { clock, log } = this.#options;
     const from = this.#followed;
-    this.#wayBack.stop();
-    this.#upstream = to;
+    this.#wayBack?.stop();
+    this.#followed = to;
     this.#movedAtMs = clock.nowMs();
     this.#upstreamHeardAtMs = this.#movedAtMs;
     log.warn({ from, to: this.#followed }, "following another region");

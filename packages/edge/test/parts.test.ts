@@ -81,6 +81,20 @@ test("it stays within its room, and follows what is read", async () => {
   expect([await read(19), await read(0)]).toEqual(["", ""]);
 });
 
+test("a hot key is copied although its part exceeds the room", async () => {
+  const { scene, startEdge, client } = await start(4, 12_000);
+  const { edge, read } = await startEdge("edge");
+  for (let times = 0; times < 20; times += 1) await read(3);
+  await scene.run(10_000);
+  expect(await read(3)).toBe("");
+  await scene.answered(client.set(`${home}/part3/1`, "new"));
+  await scene.run(120_000);
+  expect(Buffer.from(edge.tree.get(`${home}/part3/1`)?.data ?? []).toString()).toBe("new");
+  expect(edge.status().parts).toEqual([`${home}/part3/1`]);
+  // The edge has the parent without its other children, and must not answer for them.
+  expect([edge.reads(`${home}/part3`), edge.reads(`${home}/part3/2`)]).toEqual([false, false]);
+});
+
 test("a new edge begins with what is read at others", async () => {
   const { scene, startEdge } = await start(3, 100_000);
   const first = await startEdge("edge 1");

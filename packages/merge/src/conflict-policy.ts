@@ -1,6 +1,6 @@
 import { jsonObject } from "./canonical-json.ts";
 import { addToTally, type Dot, replaceParts, replaceValue } from "./edit.ts";
-import { latestByKey, type ReplicatedValue, type Version } from "./replicated-value.ts";
+import { isEmpty, latestByKey, type ReplicatedValue, type Version } from "./replicated-value.ts";
 import { compareStamps } from "./stamp.ts";
 import { excerpt, partsOf, wholeNumber } from "./typed-data.ts";
 import { utf8Bytes } from "./utf8.ts";
@@ -125,15 +125,39 @@ export function concurrentValues(rule: ConflictRule, state: ReplicatedValue): re
   return values.length < 2 ? values : values.toSorted(orderOf(rule));
 }
 
-/** Values that lost to concurrent writes, each paired with the winner. */
+/** Whether a policy shows one of the concurrent values, instead of merging them. */
+export function choosesValue({ conflict }: ConflictRule): boolean {
+  return conflict !== "counter" && conflict !== "set" && conflict !== "map";
+}
+
+/** Whether readers see no node: nothing has survived, or a delete has won. */
+export function isDeleted(rule: ConflictRule, state: ReplicatedValue): boolean {
+  if (state.deletions === undefined || !choosesValue(rule)) return isEmpty(state);
+  const [won] = contenders(rule, state);
+  return won === undefined || state.deletions.includes(won);
+}
+
+/** The node's concurrent values and deletes, with the winner first. */
+function contenders(rule: ConflictRule, state: ReplicatedValue): readonly Version[] {
+  return [...concurrentValues(rule, state), ...(state.deletions ?? [])].sort(orderOf(rule));
+}
+
+/**
+ * Values and deletes that lost to concurrent ones, each paired with the winner. Siblings do not
+ * lose against each other, and neither do deletes.
+ */
 export function lostValues(
   rule: ConflictRule,
   state: ReplicatedValue,
 ): readonly (readonly [lost: Version, won: Version])[] {
   const { conflict } = rule;
-  if (conflict === "fww" || conflict === "region-priority" || conflict === "lww") {
-    const [won, ...lost] = concurrentValues(rule, state);
-    return won === undefined ? [] : lost.map((version) => [version, won]);
+  if (choosesValue(rule)) {
+    const [won, ...others] = contenders(rule, state);
+    if (won === undefined) return [];
+    const isDelete = (version: Version): boolean => state.deletions?.includes(version) === true;
+    const isKept = conflict === "siblings" || conflict === "application" || isDelete(won);
+    const lost = others.filter((version) => !isKept || isDelete(version) !== isDelete(won));
+    return lost.map((version) => [version, won]);
   }
   if (conflict !== "map") return [];
   const won = latestByKey(state.versions);

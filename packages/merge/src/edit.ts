@@ -1,5 +1,6 @@
 import { compareStamps, type Stamp } from "./stamp.ts";
 import {
+  byRegion,
   compareVersions,
   latestByKey,
   type ReplicatedValue,
@@ -27,12 +28,20 @@ export function replaceValue(
   return after(before, dot, [versionOf(dot, { data })], before?.tallies ?? []);
 }
 
-/** Deletes all values that the writer has observed. Concurrent writes survive. */
-export function deleteValue(before: ReplicatedValue | undefined, dot: Dot): ReplicatedValue {
+/**
+ * Deletes all values that the writer has observed. With `isValue`, the delete competes with
+ * concurrent writes under the policy. Otherwise they survive it.
+ */
+export function deleteValue(
+  before: ReplicatedValue | undefined,
+  dot: Dot,
+  isValue: boolean = false,
+): ReplicatedValue {
   const tallies = (before?.tallies ?? []).map((tally): Tally => {
     return { ...tally, deletedCount: tally.count, deletedSum: tally.sum };
   });
-  return after(before, dot, [], tallies);
+  const deleted = after(before, dot, [], tallies);
+  return isValue ? { ...deleted, deletions: [versionOf(dot, {})] } : deleted;
 }
 
 /**
@@ -65,9 +74,18 @@ export function addToTally(
   const tallies = before?.tallies ?? [];
   const known = tallies.find((tally) => tally.region === region);
   const { sum = 0, deletedCount = 0, deletedSum = 0 } = known ?? {};
-  const own: Tally = { region, count, sum: sum + amount, deletedCount, deletedSum };
+  // States of earlier releases have no authors, and their tallies no beginning.
+  const { since = 0 } = known ?? { since: before?.authors === undefined ? 0 : count };
+  const own = {
+    region,
+    count,
+    sum: sum + amount,
+    deletedCount,
+    deletedSum,
+    ...(since > 0 && { since }),
+  };
   const others = tallies.filter((tally) => tally !== known);
-  const sorted = [...others, own].sort((a, b) => (a.region < b.region ? -1 : 1));
+  const sorted = [...others, own].sort(byRegion);
   return after(before, dot, before?.versions ?? [], sorted);
 }
 
@@ -80,6 +98,7 @@ function after(
   const { region, count, ms, counter } = dot;
   const stamp = { ms, counter, region };
   return {
+    ...(before?.authors && { authors: before.authors }),
     seen: new Map(before?.seen).set(region, count),
     latest: before === undefined || compareStamps(stamp, before.latest) > 0 ? stamp : before.latest,
     versions: versions.toSorted(compareVersions),

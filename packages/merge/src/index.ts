@@ -1,11 +1,14 @@
+export { lineageOf, signed } from "./authors.ts";
 export { canonicalJson } from "./canonical-json.ts";
 export {
   adoptValue,
+  choosesValue,
   concurrentValues,
   conflictPolicies,
   type ConflictPolicy,
   type ConflictRule,
   isConflictPolicy,
+  isDeleted,
   lostValues,
   shownValue,
   unfitData,
@@ -17,7 +20,6 @@ export { driftMaxMs, hybridStart, observe, tick } from "./hybrid-clock.ts";
 export { dataOf, nullData } from "./null-data.ts";
 export {
   includes,
-  isDeleted,
   mergeValues,
   type ReplicatedValue,
   type Tally,

@@ -23,6 +23,25 @@ export interface Tally {
   /** The `count` observed by the last delete. `deletedSum` is the corresponding `sum`. */
   readonly deletedCount: number;
   readonly deletedSum: number;
+  /**
+   * Number of the write with which `sum` began; absent or 0 if unknown. A region that has forgotten
+   * a delete begins anew, and what other regions remember of that delete does not apply.
+   */
+  readonly since?: number;
+}
+
+/**
+ * What one region has written to a node since it was created. All regions derive its Stat alike.
+ */
+export interface Author {
+  readonly region: string;
+  /** Number of the region's last write. */
+  readonly count: number;
+  /** How many writes it has made. */
+  readonly writes: number;
+  /** The creation of the node, as the region knew it at that write. */
+  readonly czxid: number;
+  readonly ctimeMs: number;
 }
 
 /**
@@ -39,6 +58,10 @@ export interface ReplicatedValue {
   readonly versions: readonly Version[];
   /** Counters only: sorted by region. */
   readonly tallies: readonly Tally[];
+  /** Deletes that no included write has replaced, under policies that choose one value. */
+  readonly deletions?: readonly Version[];
+  /** Sorted by region. Absent in states of earlier releases. */
+  readonly authors?: readonly Author[];
 }
 
 /** The least upper bound of two states. Returns `a` itself if it already includes `b`. */
@@ -46,10 +69,14 @@ export function mergeValues(a: ReplicatedValue, b: ReplicatedValue): ReplicatedV
   const order = compareVectors(a.seen, b.seen);
   if (order === "equal" || order === "after") return a;
   if (order === "before") return b;
+  const deletions = survivors(a, b, (state) => state.deletions ?? []).sort(compareVersions);
+  const authors = survivors(a, b, (state) => state.authors ?? []).sort(byRegion);
   return {
+    ...(deletions.length > 0 && { deletions }),
+    ...(authors.length > 0 && { authors }),
     seen: mergeVectors(a.seen, b.seen),
     latest: compareStamps(a.latest, b.latest) >= 0 ? a.latest : b.latest,
-    versions: mergeVersions(a, b),
+    versions: survivors(a, b, (state) => state.versions).sort(compareVersions),
     tallies: mergeTallies(a.tallies, b.tallies),
   };
 }
@@ -59,8 +86,8 @@ export function includes(seen: VersionVector, region: string, count: number): bo
   return count <= (seen.get(region) ?? 0);
 }
 
-/** Whether the node is deleted, meaning that no value or increment has survived. */
-export function isDeleted({ versions, tallies }: ReplicatedValue): boolean {
+/** Whether no value or increment has survived. */
+export function isEmpty({ versions, tallies }: ReplicatedValue): boolean {
   return versions.length === 0 && tallies.every(({ count, deletedCount }) => count <= deletedCount);
 }
 
@@ -81,24 +108,36 @@ export function latestByKey(versions: readonly Version[]): ReadonlyMap<string, V
   return latest;
 }
 
-/** Keeps each version that both states have, or whose write the other state has not seen. */
-function mergeVersions(a: ReplicatedValue, b: ReplicatedValue): readonly Version[] {
-  const known = new Set(b.versions.map(nameOf));
+/** A part of a state that one write has made. */
+type Written = Pick<Version, "region" | "count"> & Partial<Pick<Version, "key">>;
+
+/** Keeps each part that both states have, or whose write the other state has not seen. */
+function survivors<Part extends Written>(
+  a: ReplicatedValue,
+  b: ReplicatedValue,
+  partsOf: (state: ReplicatedValue) => readonly Part[],
+): Part[] {
+  const known = new Set(partsOf(b).map(nameOf));
   const shared = new Set<string>();
-  const kept = a.versions.filter((version) => {
+  const kept = partsOf(a).filter((version) => {
     const name = nameOf(version);
     if (!known.has(name)) return !includes(b.seen, version.region, version.count);
     shared.add(name);
     return true;
   });
-  const added = b.versions.filter((version) => {
+  const added = partsOf(b).filter((version) => {
     return !shared.has(nameOf(version)) && !includes(a.seen, version.region, version.count);
   });
-  return [...kept, ...added].sort(compareVersions);
+  return [...kept, ...added];
 }
 
-function nameOf({ region, count, key }: Version): string {
+function nameOf({ region, count, key = "" }: Written): string {
   return `${count} ${region} ${key}`;
+}
+
+/** Orders parts of a state by the names of their regions. */
+export function byRegion(a: Pick<Version, "region">, b: Pick<Version, "region">): number {
+  return a.region < b.region ? -1 : 1;
 }
 
 /** Merges tallies by region. `count` only increases, so the higher one is newer. */
@@ -109,11 +148,11 @@ function mergeTallies(a: readonly Tally[], b: readonly Tally[]): readonly Tally[
     const known = merged.get(tally.region);
     merged.set(tally.region, known === undefined ? tally : mergeTally(known, tally));
   }
-  return [...merged.values()].sort((one, other) => (one.region < other.region ? -1 : 1));
+  return [...merged.values()].sort(byRegion);
 }
 
 function mergeTally(a: Tally, b: Tally): Tally {
-  const { region, count, sum } = a.count >= b.count ? a : b;
+  const newer = a.count >= b.count ? a : b;
   const { deletedCount, deletedSum } = a.deletedCount >= b.deletedCount ? a : b;
-  return { region, count, sum, deletedCount, deletedSum };
+  return deletedCount < (newer.since ?? 0) ? newer : { ...newer, deletedCount, deletedSum };
 }

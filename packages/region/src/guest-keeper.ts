@@ -1,12 +1,11 @@
-import type { Clock, Log } from "@meridian/serving";
+import type { Clock, Log, ClusterCalls } from "@meridian/serving";
 import type { Session, Tree } from "@meridian/tree";
-import type { OwnerCalls } from "./provisional/owner-calls.ts";
 
 /** Options for `GuestKeeper`. */
 export interface GuestKeeperOptions {
   readonly tree: () => Tree;
   /** Returns a client for a region, or undefined if none is available. */
-  readonly callsTo: (region: string) => OwnerCalls | undefined;
+  readonly callsTo: (region: string) => ClusterCalls | undefined;
   /** Time since the client of a session was last heard. */
   readonly silenceMs: (session: number) => number;
   readonly clock: Clock;
@@ -20,7 +19,7 @@ const periodMs = 500;
 
 /** Sessions whose ephemeral nodes are in another region. */
 interface Abroad {
-  readonly calls: OwnerCalls | undefined;
+  readonly calls: ClusterCalls | undefined;
   readonly sessions: readonly Session[];
   /** Recently active sessions. If one disappears, it was closed rather than expired. */
   readonly lively: readonly Session[];

@@ -367,12 +367,19 @@ export class Puller {
       this.#follower.restart("a path is too long for members of an earlier release: upgrade them");
       return false;
     }
+    const tracksConflicts = !lacking().has("conflicts");
+    if (!tracksConflicts && hasAuthors(operation)) {
+      this.#follower.restart("another region has finalized its upgrade: finalize this one as well");
+      return false;
+    }
     if (costBytes > 0 && this.#options.isExhausted?.() === true) {
       this.#follower.restart("a disk or the memory of this region is full");
       return false;
     }
     const timeMs = Math.floor(clock.wallMs());
-    const logIndex = replica.proposeBytes(Command.encode({ timeMs, ...operation }));
+    const logIndex = replica.proposeBytes(
+      Command.encode({ timeMs, tracksConflicts, ...operation }),
+    );
     if (logIndex === undefined) {
       // The leader was deposed, or too much is uncommitted: continue here after a pause.
       this.#follower.restart("the region's log takes nothing now");
@@ -389,6 +396,13 @@ export class Puller {
   #producerAgeMs(ages: readonly { readonly origin: string; readonly ageMs: number }[]): number {
     return ages.find((age) => age.origin === this.#options.origin)?.ageMs ?? Infinity;
   }
+}
+
+/** Whether changes have a merged state of which members of earlier releases would lose a part. */
+function hasAuthors({ applyRemote, seedRemote }: Parameters<typeof Command.encode>[0]): boolean {
+  const changes =
+    seedRemote?.nodes ?? applyRemote?.transactions?.flatMap((each) => each.changes ?? []);
+  return changes?.some(({ merged }) => (merged?.authors?.length ?? 0) > 0) === true;
 }
 
 /** Changes as members that know no null data apply them. */

@@ -6,13 +6,14 @@ import {
   type OpenFollow,
   type TopologyNode,
   type Pipeline,
+  callsTo,
+  type ClusterCalls,
 } from "@meridian/serving";
 import type { Services } from "@meridian/transport";
 import {
   absencesPath,
   globalCluster,
   lackingFor,
-  type Position,
   type Tree,
   zonesAdopted,
   zonesPath,
@@ -26,7 +27,6 @@ import {
   type PartitionThresholds,
   partitionThresholds,
 } from "./partition-monitor.ts";
-import { OwnerCalls } from "./provisional/owner-calls.ts";
 import { Settler } from "./provisional/settler.ts";
 import {
   Attendance,
@@ -34,8 +34,8 @@ import {
   type Pulling,
   type Retention,
 } from "./absence/attendance.ts";
+import { seenByAll, seenOfRemoved } from "./absence/seen-positions.ts";
 import { GuestKeeper } from "./guest-keeper.ts";
-import { SealWatch } from "./seal-watch.ts";
 import { SessionMover } from "./session-mover.ts";
 import { TableHandover } from "./table-handover.ts";
 import { Backends, type OwnBackend } from "./backend/backends.ts";
@@ -86,13 +86,14 @@ export class RegionalMember {
   #forgotten = "";
   /** While this node leads. */
   #settler: Settler | undefined;
-  #seals: SealWatch | undefined;
   #sessions: SessionMover | undefined;
   #guests: GuestKeeper | undefined;
   #handover: TableHandover | undefined;
   #isAdopting = false;
   /** The cluster that kept the tables when this node began to pull. */
   #keeper: string | undefined;
+  /** The added and removed regions at that time. */
+  #regionList: Tree["regionList"] = [];
 
   constructor(options: RegionalMemberOptions) {
     this.#options = options;
@@ -171,16 +172,15 @@ export class RegionalMember {
     if (this.#isPulling || !replica.isSettled || tree.cluster === "") return;
     this.#isPulling = true;
     this.#keeper = tree.ownership(zonesPath).cluster;
-    this.#attendance = this.#startAttendance();
+    this.#regionList = tree.regionList;
+    this.#attendance = tree.isClosed ? undefined : this.#startAttendance();
     this.#adjustPullers();
     const owner = this.#callsTo(globalCluster);
     this.#settler = owner && this.#startSettler(owner);
-    const keeper = this.#callsTo(this.#keeper);
-    this.#seals = keeper && this.#startSealWatch(keeper);
     const { clock, log } = this.#options;
-    const callsTo = (region: string): OwnerCalls | undefined => this.#callsTo(region);
-    const moves = { tree: () => this.member.tree, callsTo, clock, log };
-    this.#sessions = new SessionMover(moves);
+    const calls = (region: string): ClusterCalls | undefined => this.#callsTo(region);
+    const moves = { tree: () => this.member.tree, callsTo: calls, clock, log };
+    this.#sessions = new SessionMover({ ...moves, touch: (id) => this.member.touch(id) });
     const silenceMs = (session: number): number => this.member.silenceMs(session);
     this.#guests = new GuestKeeper({ ...moves, silenceMs });
     const isKeeper = this.#keeper === this.#options.place.region;
@@ -197,7 +197,6 @@ export class RegionalMember {
     this.#isPulling = false;
     this.#backends?.stop();
     this.#backends = undefined;
-    this.#seals = undefined;
     this.#sessions = undefined;
     this.#guests = undefined;
     this.#handover = undefined;
@@ -224,11 +223,15 @@ export class RegionalMember {
     if (this.#isBehind) return;
     this.#forgotAtMs = nowMs;
     const without = this.#attendance?.absent ?? [];
-    const seen = seenByAll(tree, this.#pullers, without);
+    const { clock, retention = defaultRetention } = this.#options;
+    const timeMs = Math.floor(clock.wallMs());
+    const seen = seenByAll(tree, this.#pullers, without)?.concat(
+      seenOfRemoved(tree, timeMs - retention.awayMs),
+    );
     if (seen === undefined || String(seen.map(({ index }) => index)) === this.#forgotten) return;
     this.#forgotten = String(seen.map(({ index }) => index));
-    const timeMs = Math.floor(this.#options.clock.wallMs());
-    replica.proposeBytes(Command.encode({ timeMs, forget: { seen, without } }));
+    const operation = { kind: "forget", seen, without } as const;
+    replica.propose({ session: 0, sequence: 0, acknowledged: 0, timeMs, operation });
   }
 
   /** A lone region of the first release has strict zones, and no global tier to own them. */
@@ -282,20 +285,14 @@ export class RegionalMember {
     });
   }
 
-  #startSettler(owner: OwnerCalls): Settler {
+  #startSettler(owner: ClusterCalls): Settler {
     const { place, clock, log } = this.#options;
     const { replica } = this.member;
     const isReachable = (): boolean => !this.member.isCutOff;
     return new Settler({ region: place.region, replica, owner, clock, log, isReachable });
   }
 
-  #startSealWatch(owner: OwnerCalls): SealWatch {
-    const { place, clock, log } = this.#options;
-    const tree = (): Tree => this.member.tree;
-    return new SealWatch({ region: place.region, tree, owner, clock, log });
-  }
-
-  #startHandover(owner: OwnerCalls): TableHandover {
+  #startHandover(owner: ClusterCalls): TableHandover {
     const { place, clock, log } = this.#options;
     const { replica } = this.member;
     return new TableHandover({
@@ -313,14 +310,9 @@ export class RegionalMember {
   }
 
   /** Calls to a cluster, at its nodes in this region first. Undefined if there cannot be any. */
-  #callsTo(cluster: string | undefined): OwnerCalls | undefined {
-    const { topology, place, operate } = this.#options;
-    if (operate === undefined) return undefined;
-    const nodes = topology
-      .filter((node) => node.cluster === cluster && keepsTree(node))
-      .sort((a, b) => Number(b.region === place.region) - Number(a.region === place.region));
-    const channels = nodes.map((node) => operate(addressFor(node, place.region)));
-    return new OwnerCalls(channels, place.region);
+  #callsTo(cluster: string | undefined): ClusterCalls | undefined {
+    const { place, operate } = this.#options;
+    return operate && callsTo(cluster, this.member.topology, place.region, operate);
   }
 
   #startAttendance(): Attendance | undefined {
@@ -339,8 +331,8 @@ export class RegionalMember {
 
   /** Follows each cluster as its attendance and that of this region ask for. */
   #adjustPullers(): void {
-    const { topology, place, follow, random, log } = this.#options;
-    const { replica, clock } = this.member;
+    const { place, follow, random, log } = this.#options;
+    const { replica, clock, topology } = this.member;
     for (const [origin, nodes] of producersOf(topology, place.region)) {
       const pulling = this.#attendance?.pullingOf(origin) ?? "follow";
       // A copy goes on as an ordinary stream.
@@ -389,7 +381,6 @@ export class RegionalMember {
   }
 
   #lookAfterMoves(): void {
-    this.#seals?.look();
     this.#sessions?.look();
     this.#guests?.look();
   }
@@ -400,15 +391,21 @@ export class RegionalMember {
     return Math.min(this.member.ageMs(globalCluster), nowMs - contactAtMs);
   }
 
+  /** Starts anew if the zone table has another owner, or a region has come or gone. */
+  #restartIfOutdated(): void {
+    const { tree } = this.member;
+    const isKept = tree.ownership(zonesPath).cluster === this.#keeper;
+    if (!this.#isPulling || (isKept && tree.regionList === this.#regionList)) return;
+    this.#stopPulling();
+    this.#pullWhileLeading();
+  }
+
   #observe(): void {
     if (this.#isStopped) return;
     const { clock, log } = this.#options;
     const { replica } = this.member;
     if (replica.isLeader) this.#spreadTaken();
-    // The zone table has another owner: start anew with that one.
-    if (this.#isPulling && this.member.tree.ownership(zonesPath).cluster !== this.#keeper) {
-      this.#stopPulling();
-    }
+    this.#restartIfOutdated();
     this.#attend();
     this.#lookAfterMoves();
     const nowMs = clock.nowMs();
@@ -430,36 +427,6 @@ export class RegionalMember {
     this.#settler?.wake();
     if (!this.#isGrowthUnread) this.#handover?.look();
   }
-}
-
-/**
- * Of each region, up to where every other one has taken it over; undefined while a region has not
- * said what it has. `without`: regions that are not waited for, because they copy another one when
- * they return.
- */
-function seenByAll(
-  tree: Tree,
-  pullers: ReadonlyMap<string, Puller>,
-  without: readonly string[],
-): readonly Position[] | undefined {
-  const { regions, cluster: own } = tree;
-  const seen: Position[] = [];
-  for (const cluster of regions) {
-    const indexes = regions
-      .filter((by) => by !== cluster && !without.includes(by))
-      .map((by) => {
-        return by === own
-          ? (tree.cursors().get(cluster)?.index ?? 0)
-          : pullers.get(by)?.seenOf(cluster);
-      });
-    if (indexes.includes(undefined)) return undefined;
-    // No other region has to see the writes of one that is alone.
-    const most = cluster === own ? tree.appliedIndex : Infinity;
-    const index = Math.min(most, ...(indexes as readonly number[]));
-    const { incarnation } = tree.cursors().get(cluster) ?? tree;
-    seen.push({ cluster, incarnation, index });
-  }
-  return seen;
 }
 
 /** Whether a node of a Raft group has the data of its cluster. */

@@ -1,12 +1,13 @@
-import type { Clock, Log } from "@meridian/serving";
+import type { Clock, Log, ClusterCalls } from "@meridian/serving";
 import type { Session, Tree, Zone } from "@meridian/tree";
-import type { OwnerCalls } from "./provisional/owner-calls.ts";
 
 /** Options for `SessionMover`. */
 export interface SessionMoverOptions {
   readonly tree: () => Tree;
+  /** Gives a session of this region its full timeout again. */
+  readonly touch: (session: number) => void;
   /** Returns a client for a region, or undefined if none is available. */
-  readonly callsTo: (region: string) => OwnerCalls | undefined;
+  readonly callsTo: (region: string) => ClusterCalls | undefined;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -20,14 +21,14 @@ const graceMs = 3_000;
 
 /** Sessions that move to one region. */
 interface Migration {
-  readonly calls: OwnerCalls | undefined;
+  readonly calls: ClusterCalls | undefined;
   sessions: readonly Session[];
   untilMs: number;
 }
 
 /**
  * Opens sessions at the new home of a moving zone, and keeps them alive until their clients learn
- * of the move. Sessions that are not resumed expire there. Runs on the old home's leader.
+ * of the move. Sessions that are not resumed expire there. Runs on the leaders of both homes.
  *
  * Suppose a lock moves from A to B. Its session is open at B before B accepts writes. If the client
  * dies meanwhile, B expires the session like any other, which releases the lock.
@@ -66,6 +67,12 @@ export class SessionMover {
   }
 
   #migrate(region: string, sessions: readonly Session[], nowMs: number): void {
+    const { tree, touch } = this.#options;
+    if (region === tree().cluster) {
+      // The old home's keepalives may not have come through yet.
+      for (const { id } of sessions) touch(id);
+      return;
+    }
     const calls = this.#migrations.get(region)?.calls ?? this.#options.callsTo(region);
     this.#migrations.set(region, { calls, sessions, untilMs: nowMs + graceMs });
   }

@@ -1,4 +1,4 @@
-import type { Clock, Log } from "@meridian/serving";
+import type { Clock, Log, ClusterCalls } from "@meridian/serving";
 import {
   globalCluster,
   parseZones,
@@ -9,14 +9,13 @@ import {
   zonesPath,
 } from "@meridian/tree";
 import { Command } from "@meridian/wire";
-import type { OwnerCalls } from "./provisional/owner-calls.ts";
 
 /** Options for `TableHandover`. */
 export interface TableHandoverOptions {
   readonly region: string;
   readonly tree: () => Tree;
   /** The global tier. */
-  readonly owner: OwnerCalls;
+  readonly owner: ClusterCalls;
   /** Proposes a command to the region's log. */
   readonly propose: (command: Uint8Array) => void;
   readonly clock: Clock;

@@ -5,10 +5,9 @@ import {
   type OfferedWrite,
   type Place,
   type WriteOutcome,
-  writtenPaths,
 } from "@meridian/serving";
 import type { TakenPosition } from "@meridian/transport";
-import { otherHolders, type Tree } from "@meridian/tree";
+import { otherHolders, type Tree, writtenPaths } from "@meridian/tree";
 import type { Backend } from "./backend/backend.ts";
 import { backendPrefix, type OwnBackend } from "./backend/backends.ts";
 

@@ -1,7 +1,7 @@
+import type { ClusterCalls } from "@meridian/serving";
 import type { Session, Tree } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { GuestKeeper } from "../src/guest-keeper.ts";
-import type { OwnerCalls } from "../src/provisional/owner-calls.ts";
 
 const timeoutMs = 4_000;
 
@@ -12,7 +12,7 @@ function scene() {
     if (sessions.length > 0) told.push(`${what} ${sessions.map(({ id }) => id).join(" ")}`);
     return Promise.resolve();
   };
-  const calls = { keep: tell("keep"), close: tell("close") } as unknown as OwnerCalls;
+  const calls = { keep: tell("keep"), close: tell("close") } as unknown as ClusterCalls;
   const open = new Map([1, 2].map((id) => [id, { id, timeoutMs } as Session]));
   const silentMs = new Map<number, number>();
   let nowMs = 0;

@@ -34,14 +34,17 @@ import {
   type OperationChannel,
   type ForkPoint,
   type Place,
+  PlatformWork,
   prepareDigest,
   quotasResponse,
+  ReaderBalance,
   type SessionLimits,
   SessionRoster,
   SessionService,
   SteadyClock,
   type TopologyNode,
   topologyResponse,
+  topologyWith,
   type TracedChange,
   type Traces,
   ZoneCheck,
@@ -142,6 +145,8 @@ export const memberLimits: MemberLimits = {
   leaderlessMaxMs: 3_000,
 };
 
+/** A member whose tree is older than this gets no readers from others. */
+const behindMs = 2_000;
 /** Maximum number of peers whose reported address is remembered. */
 const heardMax = 256;
 
@@ -156,6 +161,8 @@ export class GroupMember implements ServingNode {
   readonly sessions: SessionService;
   readonly feed: ChangeFeed;
   readonly health: MemberHealth;
+  readonly work: PlatformWork | undefined;
+  readonly #balance: ReaderBalance | undefined;
   #platform = "";
   readonly #options: GroupMemberOptions;
   readonly #startedAtMs: number;
@@ -176,8 +183,8 @@ export class GroupMember implements ServingNode {
   #strangers = 0;
   /** Term in which this member, as leader, proposed the founding of the cluster. */
   #foundedTerm = 0;
-  /** Term in which this member, as leader, compared the regions with its configuration. */
-  #grownTerm = 0;
+  /** When this member, as leader, last compared the regions with its topology. */
+  #grown: { readonly term: number; readonly list?: Tree["regionList"] } = { term: 0 };
   /** Last index at which data had left this region: see `Tree.evictedIndex`. */
   #evictedIndex = 0;
   /** Its wall time cannot jump. */
@@ -228,7 +235,12 @@ export class GroupMember implements ServingNode {
     this.feed = new ChangeFeed(this, clock, this.sessions.pipeline);
     this.leaderHeard = new RecentLeader(this.replica, options);
     const { operate } = options;
-    const zones = new ZoneCheck({ member: this, topology: () => this.topology, operate });
+    const others = { member: this, topology: () => this.topology };
+    const zones = new ZoneCheck({ ...others, operate });
+    const { pipeline } = this.sessions;
+    this.work = operate && new PlatformWork({ ...options, ...others, pipeline, operate });
+    const streams = () => this.sessions.streams();
+    this.#balance = operate && new ReaderBalance({ ...options, ...others, streams, operate });
     this.faultOfZones = (table) => zones.faultOf(table);
     this.#abilities = new ClusterAbilities(this.replica, options.configuration);
     this.#membership = new Membership(this.replica, {
@@ -329,7 +341,7 @@ export class GroupMember implements ServingNode {
    * addresses that they report themselves.
    */
   get topology(): readonly TopologyNode[] {
-    return this.#membership.topology.map((node) => {
+    return topologyWith(this.#membership.topology, this.tree.regionList).map((node) => {
       const address = node.cluster === this.place.cluster ? this.#heard.get(node.node) : undefined;
       return address === undefined || address === node.address ? node : { ...node, address };
     });
@@ -359,6 +371,11 @@ export class GroupMember implements ServingNode {
 
   submit(write: OfferedWrite): boolean {
     return this.replica.submit(this.awaiting(write));
+  }
+
+  get readRate(): number | undefined {
+    const isCurrent = this.ready && this.serving && this.ageMs(this.place.cluster) < behindMs;
+    return isCurrent ? this.#balance?.rate : undefined;
   }
 
   get retryAfterMs(): number {
@@ -468,6 +485,8 @@ export class GroupMember implements ServingNode {
   /** Stops the member. Its storage may be closed afterwards. */
   stop(): void {
     this.#admission.stop();
+    this.work?.stop();
+    this.#balance?.stop();
     this.#transfer.stop();
     this.#membership.stop();
     this.sessions.stop();
@@ -542,7 +561,7 @@ export class GroupMember implements ServingNode {
     const { replica } = this;
     const { term } = replica.soft;
     if (this.tree.cluster !== "") {
-      if (this.#grownTerm !== term) this.#grow(term);
+      if (this.#grown.term !== term || this.#grown.list !== this.tree.regionList) this.#grow(term);
       return;
     }
     if (this.#foundedTerm === term) return;
@@ -555,14 +574,14 @@ export class GroupMember implements ServingNode {
     if (replica.propose(command) !== undefined) this.#foundedTerm = term;
   }
 
-  /** Makes the cluster know the regions that its configuration names by now. */
+  /** Makes the cluster know the regions that its configuration or the list of regions names. */
   #grow(term: number): void {
     const { replica, tree, leader } = this;
     const isFollower = leader !== undefined && leader !== this.place.node;
     if (!isFollower && (!replica.isSettled || this.lacking.has("growth"))) return;
-    this.#grownTerm = term;
+    this.#grown = { term, list: tree.regionList };
     if (isFollower) return;
-    const regions = this.#options.topology
+    const regions = topologyWith(this.#options.topology, tree.regionList)
       .filter(({ role }) => role === "regional-voter")
       .map(({ cluster }) => cluster);
     if (regions.every((region) => tree.regions.includes(region))) return;

@@ -36,6 +36,7 @@ import type { Capacity } from "./health/capacity.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
 import { hasLeft } from "./membership/member-note.ts";
 import { LeaderWrites } from "./forwarding/leader-writes.ts";
+import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import { isRoutine } from "./peers/routine-frame.ts";
 import { PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
@@ -530,7 +531,7 @@ export class Replica implements PeerHandler {
     if (!this.isFounded()) return "overloaded";
     // A leader accepts no more than it can store itself.
     if (this.#persister.stalled) return "overloaded";
-    const outcome = this.#raft.propose(commands);
+    const outcome = this.#raft.propose(permittedCommands(commands, this.#tree, this.lacking()));
     if (outcome.accepted) {
       this.traced?.proposed(outcome.index, traceparents);
       return "accepted";

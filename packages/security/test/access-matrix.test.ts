@@ -117,6 +117,9 @@ const rows: Readonly<Record<string, Row>> = {
     "PlanZone",
     "PutZone",
     "RemoveZone",
+    "MoveZone",
+    "AddRegion",
+    "RemoveRegion",
   ]),
   ...rowsOf("LocalPlatform", admins, ["Inspect", "Kill", "Restart", "Partition", "Heal", "Delay"]),
   // Balancers ask for it, and it tells nothing of the data.

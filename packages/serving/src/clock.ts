@@ -121,3 +121,8 @@ export function inTurn(clock: Clock, step: () => void): void {
   if (clock.inTurn === undefined) clock.defer(step);
   else clock.inTurn(step);
 }
+
+/** Resolves after a time. */
+export function sleep(clock: Clock, forMs: number): Promise<void> {
+  return new Promise((resolve) => clock.after(forMs, resolve));
+}

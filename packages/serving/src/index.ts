@@ -11,7 +11,7 @@ export {
   type OpenFollow,
 } from "./changes/change-follower.ts";
 export { type ClockNotice, SteadyClock } from "./steady-clock.ts";
-export { type Clock, every, inStep, inTurn, systemClock } from "./clock.ts";
+export { type Clock, every, inStep, inTurn, sleep, systemClock } from "./clock.ts";
 export { encodeResult, outcomeOf } from "./codec/answer-codec.ts";
 export {
   decodeChange,
@@ -34,6 +34,7 @@ export {
   type OperationName,
 } from "./operation-meter.ts";
 export { encodeRefusal, type Refusal } from "./refusal.ts";
+export { ReaderBalance } from "./sessions/reader-balance.ts";
 export { SessionRoster } from "./sessions/session-roster.ts";
 export { type SessionLimits, SessionService } from "./sessions/session-service.ts";
 export {
@@ -45,7 +46,7 @@ export {
   tiers,
   topologyResponse,
 } from "./status.ts";
-export { addressFor, type TopologyNode } from "./topology.ts";
+export { addressFor, type TopologyNode, topologyWith } from "./topology.ts";
 export {
   soundTraceparent,
   type TracedChange,
@@ -60,8 +61,9 @@ export { type Call, type Principal, type Protocol, type WayIn, waysIn } from "./
 export type { ClusterView } from "./pipeline/cluster-view.ts";
 export type { Pipeline } from "./pipeline/pipeline.ts";
 export type { OfferedWrite, WriteOutcome } from "./writes/offered-write.ts";
-export { writtenPaths } from "./writes/write-check.ts";
-export { type OperationChannel, ZoneCheck } from "./writes/zone-check.ts";
+export { ZoneCheck } from "./writes/zone-check.ts";
+export { callsTo, ClusterCalls, isFinal, type OperationChannel } from "./platform/cluster-calls.ts";
+export { PlatformWork } from "./platform/platform-work.ts";
 export type {
   CallerAccount,
   CallerLimits,

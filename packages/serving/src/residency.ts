@@ -1,11 +1,12 @@
 import type { Caller } from "@meridian/transport";
-import { mayHold, type Ownership, type Tree } from "@meridian/tree";
+import { globalCluster, mayHold, type Ownership, type Tree } from "@meridian/tree";
 import type { Refusal } from "./refusal.ts";
 import type { Place, ServingNode } from "./serving-node.ts";
 
 /** Whether a node may hold the paths of an ownership. An edge has what its cluster has. */
 export function isHeldAt({ tier, region, cluster }: Place, ownership: Ownership): boolean {
-  if (ownership.residency === undefined || tier === "global") return true;
+  if (ownership.residency === undefined) return true;
+  if (tier === "global") return ownership.cluster === globalCluster || mayHold(ownership, region);
   return mayHold(ownership, region) && mayHold(ownership, cluster);
 }
 

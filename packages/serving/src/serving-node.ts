@@ -1,4 +1,5 @@
 import type { Lacking, Misfit, Position, Tree } from "@meridian/tree";
+import type { Encodable, IRequest, IResponse } from "@meridian/wire";
 import type { TracedChange } from "./traces/traces.ts";
 import type { OfferedWrite } from "./writes/offered-write.ts";
 
@@ -20,6 +21,15 @@ export interface ForkPoint {
    * unknown.
    */
   readonly index: number;
+}
+
+/** Answers requests to move a zone or to change a region: see `PlatformWork`. */
+interface PlatformWorker {
+  answer(
+    request: IRequest,
+    caller: { readonly identities: readonly string[]; readonly address: string },
+    deadlineAtMs: number,
+  ): Promise<Encodable<IResponse>>;
 }
 
 /** The node as its client-facing services see it: a group member or an edge. */
@@ -91,6 +101,10 @@ export interface ServingNode {
    * it; undefined if it fits the platform. Never rejects. Default: every table fits.
    */
   faultOfZones?(table: Uint8Array): Promise<Misfit | undefined>;
+  /** Reads that the node serves in a second; undefined if it should get no more readers. */
+  readonly readRate?: number | undefined;
+  /** Moves zones and changes regions. Absent where a node cannot call other clusters. */
+  readonly work?: PlatformWorker | undefined;
   /**
    * Applied entries after an index that belong to recorded traces; with `ownOnly`, those that the
    * node's cluster wrote itself. Absent where nothing is recorded.

@@ -51,7 +51,8 @@ export function mirrorsOf(
   member: { ageMs(cluster: string): number },
   tree: Tree,
 ): NonNullable<Encodable<IStatusResponse>["mirrors"]> {
-  return [...tree.cursors().values()].map(({ cluster, incarnation, index }) => {
+  const followed = [...tree.cursors().values()].filter(({ cluster }) => !tree.isRemoved(cluster));
+  return followed.map(({ cluster, incarnation, index }) => {
     const ageMs = Math.min(Math.ceil(member.ageMs(cluster)), 2 ** 40);
     return { origin: cluster, incarnation, index, stalenessMs: ageMs, connected: ageMs < 5_000 };
   });

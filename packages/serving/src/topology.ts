@@ -1,3 +1,5 @@
+import type { RegionEntry } from "@meridian/tree";
+
 /** A node of the platform, as all nodes know it. */
 export interface TopologyNode {
   readonly node: string;
@@ -21,4 +23,22 @@ export function addressFor(
   return (
     (Object.hasOwn(node.addressFrom, region) ? node.addressFrom[region] : undefined) ?? node.address
   );
+}
+
+/** The configured nodes with those of added regions, and without those of removed ones. */
+export function topologyWith(
+  configured: readonly TopologyNode[],
+  list: readonly RegionEntry[],
+): readonly TopologyNode[] {
+  if (list.length === 0) return configured;
+  const added = list.flatMap(({ region, members }) => {
+    // A configuration that names the region is newer than the list, or as good.
+    if (configured.some(({ cluster, role }) => cluster === region && role !== "edge")) return [];
+    return members.map(({ isObserver, ...member }): TopologyNode => {
+      const role = isObserver ? "regional-observer" : "regional-voter";
+      return { ...member, region, role, group: "", cluster: region };
+    });
+  });
+  const removed = list.flatMap(({ region, state }) => (state === "removed" ? [region] : []));
+  return [...configured, ...added].filter(({ cluster }) => !removed.includes(cluster));
 }

@@ -17,12 +17,12 @@ function multiOf(length: number) {
 
 test("a command within the first bounds is written as every release reads it", () => {
   const { command, earlier } = multiOf(128);
-  expect(Buffer.compare(encodeCommand(command), earlier)).toBe(0);
+  expect(Buffer.compare(encodeCommand(command, new Set(["conflicts"])), earlier)).toBe(0);
 });
 
 test("a larger command is judged by the bounds of the release that wrote it", () => {
   const { command, earlier } = multiOf(129);
   expect(decodeCommand(earlier).hasFirstBounds).toBe(true);
   expect(decodeCommand(encodeCommand(command)).hasFirstBounds).toBeUndefined();
-  expect(Buffer.compare(encodeCommand(command, new Set(["sizes"])), earlier)).toBe(0);
+  expect(Buffer.compare(encodeCommand(command, new Set(["sizes", "conflicts"])), earlier)).toBe(0);
 });

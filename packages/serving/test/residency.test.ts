@@ -34,13 +34,12 @@ function refusal(region: string, path: string, isProvisional: boolean) {
   const operation: Operation = isProvisional ? { kind: "provisional", operation: set } : set;
   const member = { place: at(region), tree: region === "ap" ? ap : eu, isCutOff: true };
   const found = checkWrite(member, operation, () => ({ code: "NOT_LEADER", message: "" }));
-  return found && { code: found.code, isWithheld: found.isWithheld };
+  return found?.code;
 }
 
 test("the log of a region takes no write whose data may not be there", () => {
-  const withheld = { code: "MOVED", isWithheld: true };
-  expect(refusal("ap", "/many/a", false)).toEqual(withheld);
-  expect(refusal("ap", "/vault/a", true)).toEqual(withheld);
+  expect(refusal("ap", "/many/a", false)).toBe("MOVED");
+  expect(refusal("ap", "/vault/a", true)).toBe("MOVED");
   expect(refusal("eu", "/many/a", false)).toBeUndefined();
   expect(refusal("eu", "/vault/a", true)).toBeUndefined();
   expect(refusal("ap", "/open/a", false)).toBeUndefined();

@@ -51,6 +51,11 @@ import type {
   IPlanZoneRequest,
   IPutZoneRequest,
   IRemoveZoneRequest,
+  IAddRegionRequest,
+  IMoveZoneRequest,
+  IRegionChange,
+  IRemoveRegionRequest,
+  IZoneMove,
   IZonePlan,
   IZonesRequest,
   IZonesResponse,
@@ -190,12 +195,15 @@ export interface AdminHandlers {
   readonly roster?: RosterHandlers;
 }
 
-/** The handlers of the Admin methods about zones. */
+/** The handlers of the Admin methods about zones and regions. */
 export interface ZoneHandlers {
   list(request: IZonesRequest, caller: Caller): Eventually<Encodable<IZonesResponse>>;
   plan(request: IPlanZoneRequest, caller: Caller): Eventually<Encodable<IZonePlan>>;
   put(request: IPutZoneRequest, caller: Caller): Eventually<Encodable<IZonePlan>>;
   remove(request: IRemoveZoneRequest, caller: Caller): Eventually<Encodable<IZonePlan>>;
+  move(request: IMoveZoneRequest, caller: Caller): Eventually<Encodable<IZoneMove>>;
+  addRegion(request: IAddRegionRequest, caller: Caller): Eventually<Encodable<IRegionChange>>;
+  removeRegion(request: IRemoveRegionRequest, caller: Caller): Eventually<Encodable<IRegionChange>>;
 }
 
 /** The handlers of the Admin methods about sessions, for members with a tree. */

@@ -3,6 +3,7 @@ import { exceedsFirstBounds } from "./bounds.ts";
 import type { Command, NodeOperation, Operation } from "./command.ts";
 import { utf8Text } from "@meridian/merge";
 import { absencesPath } from "./zones/absences.ts";
+import { regionsPath } from "./zones/region-list.ts";
 import { parseZones, type ZoneTable, zonesPath } from "./zones/zone-table.ts";
 import { withoutNull } from "./nodes/without-null.ts";
 
@@ -21,6 +22,7 @@ export const abilities = [
   "access",
   "adoption",
   "branches",
+  "conflicts",
   "growth",
   "growth-refusals",
   "lease-checkpoints",
@@ -28,6 +30,7 @@ export const abilities = [
   "policies",
   "provisional",
   "quotas",
+  "regions",
   "sequence-start",
   "sizes",
   "values",
@@ -77,7 +80,8 @@ export function lackingFor(operation: Operation, lacking: Lacking): Ability | un
  */
 export function readableBy(command: Command, lacking: Lacking): Command {
   if (lacking.size === 0) return command;
-  const { identities, operation: given, ...rest } = command;
+  const { identities, operation: given, ...own } = command;
+  const rest = lacking.has("conflicts") ? { ...own, hasEarlierMerges: true } : own;
   const operation = lacking.has("null-data") ? withoutNull(given, !lacking.has("access")) : given;
   // Without access lists no node asks who issued a command.
   const issuer = identities === undefined || lacking.has("access") ? {} : { identities };
@@ -101,6 +105,7 @@ export function readableBy(command: Command, lacking: Lacking): Command {
 const tables: ReadonlyMap<string, Ability> = new Map([
   [accessPath, "access"],
   [absencesPath, "policies"],
+  [regionsPath, "regions"],
 ]);
 
 function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
@@ -121,11 +126,18 @@ function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
     if (operation.sequenceStart !== undefined) needed.push("sequence-start");
     return needed;
   }
-  if (operation.kind === "set" && operation.path === zonesPath) {
-    return neededByZones(operation.data);
-  }
+  if (operation.kind === "set") return neededBySet(operation);
   const needed = needs[operation.kind];
   return needed === undefined ? [] : [needed];
+}
+
+function neededBySet({
+  path,
+  data,
+  base,
+}: Extract<Operation, { kind: "set" }>): readonly Ability[] {
+  if (base !== undefined) return ["conflicts"];
+  return path === zonesPath ? neededByZones(data) : [];
 }
 
 const firstZoneKeys: readonly string[] = ["prefix", "consistency", "home", "conflict", "replicate"];

@@ -1,4 +1,4 @@
-import type { Command } from "./command.ts";
+import type { Command, Operation } from "./command.ts";
 import { failed } from "./failure.ts";
 import { found } from "./zones/founding.ts";
 import { grow } from "./zones/growth.ts";
@@ -6,9 +6,19 @@ import { multi, reap, write } from "./nodes/node-commands.ts";
 import { settleWrites, writeProvisionally } from "./provisional/provisional-commands.ts";
 import { applyRemote, forgetDeletions, seedRemote } from "./remote/remote-commands.ts";
 import type { Applied } from "./result.ts";
-import { attachSession, endSessions, openSession } from "./sessions/session-commands.ts";
+import { attachSession, endSessions, expirable, openSession } from "./sessions/session-commands.ts";
 import { type State, unchanged } from "./state.ts";
 import { writeValues } from "./values/write.ts";
+
+const clientWrites: ReadonlySet<Operation["kind"]> = new Set([
+  "create",
+  "set",
+  "delete",
+  "set-acl",
+  "multi",
+  "values",
+  "provisional",
+]);
 
 /** Applies the operation of a command that repeats no earlier one. */
 export function applyOperation(
@@ -18,10 +28,15 @@ export function applyOperation(
   command: Command,
 ): Applied {
   const { operation, timeMs } = command;
+  state.eventual.hasEarlierMerges = command.hasEarlierMerges === true;
   if (operation.kind === "bootstrap") return found(state, index, timeMs, operation);
   if (state.founding === undefined) {
     const message = "the cluster has not been founded yet";
     return unchanged(index, failed({ code: "UNSUPPORTED", message }));
+  }
+  if (state.regionList.length > 0 && state.isClosed && clientWrites.has(operation.kind)) {
+    const message = `${state.cluster} leaves the platform, and takes no writes`;
+    return unchanged(index, failed({ code: "MOVED", message, hint: "" }));
   }
   switch (operation.kind) {
     case "create":
@@ -50,7 +65,7 @@ export function applyOperation(
     case "expire-sessions":
       // A leader of another term does not know which sessions have been active since.
       if (operation.term !== term) return unchanged(index);
-      return endSessions(state, index, timeMs, operation.sessions, operation.isWhole);
+      return endSessions(state, index, timeMs, expirable(state, operation), operation.isWhole);
     case "checkpoint-leases":
       for (const lease of operation.leases) state.sessions.checkpoint(lease);
       return unchanged(index);

@@ -29,6 +29,12 @@ export interface Command {
   readonly timeMs: number;
   /** A release without the ability `sizes` wrote the command: its bounds apply. Default false. */
   readonly hasFirstBounds?: boolean;
+  /**
+   * A release without the ability `conflicts` wrote the command, or must be able to apply it. A
+   * deletion then loses against every concurrent write, except under `lww`, and a provisional write
+   * does not note its condition. Default false.
+   */
+  readonly hasEarlierMerges?: boolean;
   readonly operation: Operation;
 }
 
@@ -55,6 +61,8 @@ export type NodeOperation =
       readonly version: number;
       /** When the client wrote, if that was before: settled provisional writes. */
       readonly writtenMs?: number;
+      /** In a counter or a set: only the difference between this and `data` is applied. */
+      readonly base?: Uint8Array;
     }
   | { readonly kind: "delete"; readonly path: string; readonly version: number }
   | { readonly kind: "check"; readonly path: string; readonly version: number };

@@ -39,10 +39,11 @@ export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";
 export { isWithin, joinPath, nameOf, parentOf, validatePath } from "./nodes/path.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";
 export { receiptOf } from "./provisional/provisional-commands.ts";
-export type {
-  ProvisionalState,
-  ProvisionalWrite,
-  Settlement,
+export {
+  partsOf,
+  type ProvisionalState,
+  type ProvisionalWrite,
+  type Settlement,
 } from "./provisional/provisional-writes.ts";
 export type { QuotaRecord, QuotaUsage } from "./quotas/quota-meter.ts";
 export { parseQuotas, type Quota, quotasPath } from "./quotas/quota-table.ts";
@@ -91,8 +92,11 @@ export { hasValueIn, type Value } from "./values/value.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./zones/edge-policy.ts";
 export { tablesPath, zonesAdopted, zonesHandedOver } from "./zones/growth.ts";
 export { mayHold, type ResidencyPolicy } from "./zones/residency.ts";
-export { otherHolders } from "./zones/acks.ts";
-export type { Moved, Moving } from "./zones/home-move.ts";
+export { type RegionEntry, type RegionMember, regionsPath } from "./zones/region-list.ts";
+export { faultOfRegion } from "./zones/founding.ts";
+export { writtenPaths } from "./zones/withheld-writes.ts";
+export { faultOfAcks, otherHolders } from "./zones/acks.ts";
+export { fenceAfter, fenceOf, type Moved, type Moving } from "./zones/home-move.ts";
 export type { Ownership, Zone } from "./zones/zone.ts";
 export type { ZoneDigest } from "./zones/zone-digest.ts";
 export type { Misfit } from "./zones/zone-fit.ts";

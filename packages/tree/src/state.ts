@@ -18,6 +18,8 @@ import { withLeases } from "./values/lease-records.ts";
 import { switchQuotas } from "./quotas/quota-switch.ts";
 import { switchZones } from "./zones/zone-switch.ts";
 import { Admissions } from "./zones/admissions.ts";
+import { type RegionEntry, stateIn } from "./zones/region-list.ts";
+import { switchRegions } from "./zones/region-switch.ts";
 import { mayBeHere } from "./zones/eviction.ts";
 import { globalCluster, ZoneTable } from "./zones/zone-table.ts";
 
@@ -61,6 +63,8 @@ export class State {
   readonly provisional: ProvisionalWrites = new ProvisionalWrites();
   /** Regions that were away for too long. */
   readonly absences: Absences = new Absences(this.nodes);
+  /** Regions that an operator has added or removed. */
+  regionList: readonly RegionEntry[] = [];
   /** Values that lost against concurrent writes. */
   readonly journal: Journal;
   /** Position up to which each other cluster was taken over. Index 0: a new snapshot is needed. */
@@ -98,6 +102,28 @@ export class State {
   /** Region that holds this tree. Empty for the global tier, which is in several. */
   get region(): string {
     return this.edgeRegion ?? (this.cluster === globalCluster ? "" : this.cluster);
+  }
+
+  /** The regions that have a cluster. An edge does not know them. */
+  get regions(): readonly string[] {
+    const regions = this.founding?.regions ?? [];
+    return this.regionList.length === 0 ? regions : regions.filter((name) => !this.isRemoved(name));
+  }
+
+  isRemoved(region: string): boolean {
+    return stateIn(this.regionList, region) === "removed";
+  }
+
+  /** Whether this region leaves the platform or has left it, so that it takes no writes. */
+  get isClosed(): boolean {
+    return (stateIn(this.regionList, this.cluster) ?? "added") !== "added";
+  }
+
+  /** Demands a new snapshot of a cluster, unless none will come from it. */
+  copyAnew(cluster: string): void {
+    const cursor = this.cursors.get(cluster);
+    if (cursor === undefined || this.isRemoved(cluster)) return;
+    this.cursors.set(cluster, { ...cursor, index: 0 });
   }
 
   /** Whether this is the mirror of an edge. */
@@ -145,6 +171,7 @@ export class State {
   finish(draft: Draft, source: Source, historyIndex: number, result: Result = done): Applied {
     const { changes, index } = draft;
     for (const loss of draft.losses) this.journal.add(loss);
+    if (draft.regionsChanged) switchRegions(this, draft);
     const isEvicted = draft.zonesChanged && switchZones(this, draft);
     if (draft.quotasChanged) switchQuotas(this);
     if (draft.accessChanged) this.rules = rulesInForce(this.nodes);

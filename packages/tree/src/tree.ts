@@ -43,6 +43,9 @@ import {
 } from "./zones/moving-sessions.ts";
 import { digestZone, type ZoneDigest } from "./zones/zone-digest.ts";
 import { type Misfit, misfitsOf } from "./zones/zone-fit.ts";
+import type { RegionEntry } from "./zones/region-list.ts";
+import { switchRegions } from "./zones/region-switch.ts";
+import { standInFor } from "./zones/withheld-writes.ts";
 import { switchZones } from "./zones/zone-switch.ts";
 import { ValueReader } from "./values/reader.ts";
 import { type ZoneTable, zonesPath } from "./zones/zone-table.ts";
@@ -188,7 +191,29 @@ export class Tree {
 
   /** All regions that have a regional cluster. */
   get regions(): readonly string[] {
-    return this.#state.founding?.regions ?? this.children("/regions")?.names ?? [];
+    const state = this.#state;
+    if (state.founding !== undefined) return state.regions;
+    return (this.children("/regions")?.names ?? []).filter((name) => !state.isRemoved(name));
+  }
+
+  /** Regions that an operator has added or removed. A new list is another array. */
+  get regionList(): readonly RegionEntry[] {
+    return this.#state.regionList;
+  }
+
+  /** Whether a region was removed from the platform. */
+  isRemoved(region: string): boolean {
+    return this.#state.isRemoved(region);
+  }
+
+  /** Whether this region leaves the platform or has left it, so that it takes no writes. */
+  get isClosed(): boolean {
+    return this.#state.isClosed;
+  }
+
+  /** What to log in place of a command that names data which this log may not hold, if it does. */
+  standInFor(command: Command): Command | undefined {
+    return standInFor(this.#state.zones, this.cluster, command);
   }
 
   /** Index of the last entry that was applied or skipped. */
@@ -552,9 +577,16 @@ export class Tree {
     const { session, sequence } = command;
     const isNumbered = session !== 0 && sequence !== 0;
     const known = isNumbered ? state.sessions.recall(session, sequence) : undefined;
+    // The write was on its way when its zone got a residency. The log has to forget it, and the
+    // remembered refusal must not name its path.
+    const standIn = state.zones.isRestricted ? this.standInFor(command) : undefined;
+    if (standIn !== undefined) state.residueIndex = index;
     if (known === "forgotten") return forgotten(sequence, index);
     if (known !== undefined) return unchanged(known.index, known.result);
-    const applied = applyOperation(state, index, term, command);
+    let applied = applyOperation(state, index, term, command);
+    if (standIn !== undefined && applied.result.kind === "failed") {
+      applied = applyOperation(state, index, term, standIn);
+    }
     if (isNumbered) {
       const { result } = applied;
       state.sessions.remember(session, command.acknowledged, { sequence, index, result });
@@ -600,6 +632,7 @@ export class Tree {
       if (change.kind === "deleted" || !state.mayKeep(change.path)) continue;
       placeChange(state, draft, change);
     }
+    if (draft.regionsChanged) switchRegions(state, draft);
     if (draft.zonesChanged) switchZones(state, draft);
     if (draft.accessChanged) state.rules = rulesInForce(state.nodes);
     state.nodes.settle();

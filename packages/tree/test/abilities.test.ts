@@ -65,6 +65,7 @@ test("fields that do no harm by their absence are left out, and all else stays",
   expect(readableBy(command, new Set())).toBe(command);
   expect(readableBy(command, all)).toEqual({
     ...issued,
+    hasEarlierMerges: true,
     operation: { kind: "multi", operations: [created] },
   });
 });

@@ -61,6 +61,53 @@ test.each([
   },
 );
 
+test.each([
+  ["lww", "eu", "us", "written", " of eu: later write"],
+  ["lww", "us", "eu", undefined, "written of eu: deletion"],
+  ["fww", "eu", "us", undefined, "written of us: deletion"],
+  ["fww", "us", "eu", "written", " of us: earlier write"],
+  ["region-priority", "eu", "us", undefined, "written of us: deletion"],
+  ["region-priority", "us", "eu", "written", " of us: region priority"],
+  ["siblings", "eu", "us", "written", " of eu: later write"],
+  ["siblings", "us", "eu", undefined, "written of eu: deletion"],
+] as const)(
+  "under %s a delete in %s competes with a write in %s",
+  (conflict, deleter, writer, shown, lost) => {
+    const clusters = fleetUnder(conflict);
+    const [, eu, us] = clusters;
+    const at = { eu: { cluster: eu, timeMs: 5_001 }, us: { cluster: us, timeMs: 5_002 } };
+    eu.create("/many/a", "old");
+    exchange(clusters);
+    at[deleter].cluster.delete("/many/a", -1, at[deleter]);
+    at[writer].cluster.set("/many/a", "written", -1, at[writer]);
+    exchange(clusters);
+    for (const cluster of clusters) {
+      expect(read(cluster, "/many/a")).toBe(shown);
+      expect(cluster.tree.stat("/many/a")).toEqual(eu.tree.stat("/many/a"));
+      expect(lossesOf(cluster)).toEqual([lost]);
+    }
+  },
+);
+
+test("a log of an earlier release replays as it did: the write survives the delete", () => {
+  const [ap, eu] = fleetUnder("fww");
+  for (const cluster of [ap, eu]) cluster.hasEarlierMerges = true;
+  eu.create("/many/a", "old");
+  ap.pull(eu);
+  eu.delete("/many/a", -1, { timeMs: 5_001 });
+  ap.set("/many/a", "written", -1, { timeMs: 5_002 });
+  exchange([ap, eu]);
+  expect([ap, eu].map((cluster) => [read(cluster, "/many/a"), lossesOf(cluster)])).toEqual([
+    ["written", []],
+    ["written", []],
+  ]);
+  // A write of this release brings the versions together.
+  for (const cluster of [ap, eu]) cluster.hasEarlierMerges = false;
+  eu.set("/many/a", "new");
+  ap.pull(eu);
+  expect(ap.stat("/many/a")).toEqual(eu.stat("/many/a"));
+});
+
 test("siblings remain until a client that has seen them writes one value", () => {
   const clusters = fleetUnder("siblings");
   const [ap, eu, us] = clusters;
@@ -199,6 +246,7 @@ describe.each(conflictPolicies)("under %s", (conflict) => {
       const seen = (cluster: Cluster): object => ({
         seed,
         values: ["a", "b", "c"].map((name) => read(cluster, `/many/${name}`)),
+        stats: ["a", "b", "c"].map((name) => cluster.tree.stat(`/many/${name}`)),
         digest: cluster.tree.eventualDigest("/many"),
       });
       for (const [place, cluster] of clusters.entries()) {
@@ -255,7 +303,7 @@ class Forgetful {
 test.each(conflictPolicies)(
   "under %s three to seven regions show the same whether they forget deletions or not",
   (conflict) => {
-    for (let seed = 1; seed <= 8; seed += 1) {
+    for (let seed = 1; seed <= 12; seed += 1) {
       const random = seeded(seed);
       const chosen = ["ap", "eu", "us", "af", "sa", "in", "au"].slice(
         0,
@@ -295,6 +343,10 @@ test.each(conflictPolicies)(
       for (const { clusters } of fleets) exchange(clusters);
       const [first = []] = fleets[0].shown();
       for (const shown of fleets.flatMap((fleet) => fleet.shown())) expect(shown).toEqual(first);
+      const stats = fleets[0].clusters.map(({ tree }) =>
+        ["a", "b", "c"].map((name) => tree.stat(`/many/${name}`)),
+      );
+      for (const each of stats) expect({ seed, each }).toEqual({ seed, each: stats[0] });
     }
   },
 );

@@ -182,7 +182,7 @@ test("of a write that waits when its zone is restricted, only the outcome stays"
   away.pull(global);
   const [pending] = away.tree.provisional.pending();
   expect(text(pending?.data)).toBe("s3cret");
-  expect(codeOf(away.apply(write))).toBe("RESIDENCY_DENIED");
+  expect(codeOf(away.apply(write))).toBe("MOVED");
   const settlement = { index, state: "REJECTED", detail: "no /late/s3cret", lostToMs: 0 } as const;
   away.apply({ kind: "settle", settlements: [settlement] });
   expect(away.tree.provisional.get(index)).toMatchObject({

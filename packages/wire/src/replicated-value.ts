@@ -1,4 +1,4 @@
-import type { IReplicatedValue, IStamp, ITally, IVersion } from "./generated/log.ts";
+import type { IAuthor, IReplicatedValue, IStamp, ITally, IVersion } from "./generated/log.ts";
 
 /** A stamp with a value that a region wrote. `count` is the number of the write there. */
 export interface DecodedVersion extends IStamp {
@@ -15,6 +15,7 @@ export interface DecodedTally {
   readonly sum: number;
   readonly deletedCount: number;
   readonly deletedSum: number;
+  readonly since?: number;
 }
 
 /** A `ReplicatedValue` in the form that the package `merge` works on. */
@@ -23,16 +24,20 @@ export interface DecodedValue {
   readonly latest: IStamp;
   readonly versions: readonly DecodedVersion[];
   readonly tallies: readonly DecodedTally[];
+  readonly deletions?: readonly DecodedVersion[];
+  readonly authors?: readonly IAuthor[];
 }
 
 /** Decodes the state of a value with several writers. */
 export function decodeValue(value: IReplicatedValue): DecodedValue {
-  const { seen, latest, versions, tallies } = value;
+  const { seen, latest, versions, tallies, deletions, authors } = value;
   return {
     seen: new Map(seen.map(({ region, counter }) => [region, counter])),
     latest: stampOf(latest),
     versions: versions.map(decodeVersion),
     tallies: tallies.map(decodeTally),
+    ...(deletions.length > 0 && { deletions: deletions.map(decodeVersion) }),
+    ...(authors.length > 0 && { authors }),
   };
 }
 
@@ -41,13 +46,14 @@ function decodeVersion({ stamp, count, key, text, data }: IVersion): DecodedVers
 }
 
 function decodeTally(tally: ITally): DecodedTally {
-  const { region, count, plus, minus, deletedCount, deletedPlus, deletedMinus } = tally;
+  const { region, count, plus, minus, deletedCount, deletedPlus, deletedMinus, since } = tally;
   return {
     region,
     count,
     sum: plus - minus,
     deletedCount,
     deletedSum: deletedPlus - deletedMinus,
+    ...(since > 0 && { since }),
   };
 }
 

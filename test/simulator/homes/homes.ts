@@ -7,6 +7,7 @@ import { Stage, writerRegions } from "../writers/stage.ts";
 import { ZoneWork } from "./work.ts";
 
 const movesMin = 4;
+const idleHolders = 6;
 const attemptsMax = 20;
 
 /** What goes wrong in the moment after a step. */
@@ -60,6 +61,7 @@ class Run {
     const [first] = this.#stage.clients;
     if (first === undefined) throw new Error("no client");
     await this.#stage.done(first.client.create(this.#work.root));
+    await this.#moveIdleHolders(first.client);
     this.#work.start(60);
     for (let move = 0; move < movesMin; move += 1) {
       await scene.run(this.#chance() * 1_000);
@@ -73,6 +75,29 @@ class Run {
     await this.#checkCopies(first.client);
     for (const { client } of this.#stage.clients) await this.#stage.done(client.close());
     return this.#counter.all;
+  }
+
+  /** Without faults, no holder loses its lock in a move, however long it has been silent. */
+  async #moveIdleHolders(operator: Meridian): Promise<void> {
+    const stage = this.#stage;
+    const holders = [];
+    for (let at = 0; at < idleHolders; at += 1) {
+      const { client, name } = await stage.connect(this.#draw(writerRegions), `idle${at}`);
+      stage.scene.link([name], stage.group("eu-west").names, { delayMs: 150 });
+      holders.push({
+        client,
+        held: await stage.done(client.lock(`${this.#prefix}/idle${at}`).acquire()),
+      });
+      await stage.scene.run(this.#chance() * 1_000);
+    }
+    for (const to of ["eu-west", "us-west"]) {
+      await stage.done(operator.zones.move(this.#prefix, to));
+      await stage.scene.run(1_000 + this.#chance() * 4_000);
+    }
+    for (const { client, held } of holders) {
+      must(!held.lost.aborted, () => `${held.path} was lost: ${String(held.lost.reason)}`);
+      await stage.done(client.close());
+    }
   }
 
   /** Moves the home, by as many movers as it takes. */
@@ -95,7 +120,7 @@ class Run {
     must(false, () => `the home did not move to ${to} in ${attemptsMax} attempts`);
   }
 
-  /** No mover comes back: the old home opens the zone again by itself. */
+  /** No mover comes back: the servers end the move by themselves. */
   async #leaveAlone(): Promise<void> {
     this.#tell("no mover comes back");
     const { scene } = this.#stage;

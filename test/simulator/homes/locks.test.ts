@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Stage } from "../writers/stage.ts";
+import { Stage, writerRegions } from "../writers/stage.ts";
 
 const lockPath = "/carts/lock";
 
@@ -108,4 +108,35 @@ test("fencing tokens grow when a zone that had moved ends, or gets one inside", 
   await stage.done(zones.put("/shop/in/deep", { consistency: "regional", home: "eu-west" }));
   await take();
   expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b));
+});
+
+test("idle holders keep their locks, whenever they took them", async () => {
+  const stage = await stageWith(6);
+  const held = [];
+  for (let at = 0; at < 30; at += 1) {
+    const { client, name } = await stage.connect(writerRegions[at % 3] ?? "", `holder${at}`);
+    stage.scene.link([name], stage.group("eu-west").names, { delayMs: 100 });
+    held.push(await stage.done(client.lock(`${lockPath}${at}`).acquire()));
+    await stage.scene.run(200);
+  }
+  const { zones } = stage.client("apac").client;
+  // The copy that a session left at an earlier home is new, about to expire, or gone.
+  for (let move = 0; move < 16; move += 1) {
+    await stage.done(zones.move("/carts", move % 2 === 0 ? "eu-west" : "us-west"));
+    await stage.scene.run(move * 600);
+    expect([move, held.filter(({ lost }) => lost.aborted).length]).toEqual([move, 0]);
+  }
+  expect(held.every(({ isHeld }) => isHeld)).toBe(true);
+});
+
+test("a holder that hears of a move and cannot learn the new home gives up in time", async () => {
+  const stage = await stageWith(7);
+  const { client: operator } = stage.client("apac");
+  const holder = await stage.connect("us-west", "holder");
+  const first = await stage.done(holder.client.lock(lockPath).acquire());
+  holder.withholdsTopology = true;
+  await stage.done(operator.zones.move("/carts", "eu-west"));
+  const { leader } = stage.group("eu-west");
+  await stage.scene.until("the lock is free", () => leader?.tree.countBelow(lockPath) !== 1);
+  expect(first.isHeld).toBe(false);
 });

@@ -148,14 +148,33 @@ test("the zone of one region moves out of its template, or stays if that fails",
   expect((await stage.done(west.set("/regions/us-west/a", "4"))).stat.version).toBe(3);
 });
 
-test("a zone that a move made ends if the move is left alone", async () => {
+test("the servers end a move that a client of an earlier release has left alone", async () => {
   const stage = await stageWith(10);
   const { client } = stage.client("apac");
   const before = await stage.done(client.zones.list());
   const moving = { to: "eu-west", id: "1", isNew: true };
   const sealed = { prefix: "/regions/us-west", consistency: "regional", home: "us-west", moving };
   await stage.done(client.set("/meridian/zones", JSON.stringify([...before, sealed])));
-  await stage.scene.run(40_000);
+  const zone = () => stage.done(client.zones.show("/regions/us-west"));
+  await stage.scene.run(10_000);
+  expect(await zone()).toMatchObject({ home: "us-west", moving });
+  await stage.scene.run(10_000);
+  expect(await zone()).toMatchObject({ home: "eu-west", moved: { from: "us-west" } });
+});
+
+test("a zone that a move made ends if the move fails after its caller has died", async () => {
+  const stage = await stageWith(11);
+  const { client } = stage.client("us-west");
+  const before = await stage.done(client.zones.list());
+  const mover = await stage.connect("apac", "mover");
+  stage.scene.link(stage.group("global").names, stage.group("eu-west").names, { delayMs: 200 });
+  void mover.client.zones.move("/regions/us-west", "eu-west").catch(String);
+  const { leader } = stage.group("global");
+  const isMoving = () => leader?.tree.ownership("/regions/us-west").zone.moving !== undefined;
+  await stage.scene.until("the zone is sealed", isMoving);
+  stage.scene.isolate(mover.name);
+  stage.cut("eu-west", true);
+  await stage.scene.until("the zone is open", () => !isMoving(), 15_000);
   expect(await stage.done(client.zones.list())).toEqual(before);
 });
 

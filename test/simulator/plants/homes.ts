@@ -5,11 +5,20 @@ export const homePlants: readonly Plant[] = [
   {
     name: "home-switched-before-drained",
     what: "the new home of a zone takes over before it has everything",
-    file: "packages/client/src/zones/home-mover.ts",
-    find: "        if (copy.strangers === 0 && old.digest === copy.digest) end(",
-    replace: "        if (copy.strangers >= 0) end(",
+    file: "packages/serving/src/platform/move-drain.ts",
+    find: "      if (copy.strangers === 0 && old.digest === copy.digest) end(",
+    replace: "      if (copy.strangers >= 0) end(",
     scenario: "homes",
     seedsMax: 20,
+  },
+  {
+    name: "moved-session-copies-a-stale-lease",
+    what: "a session goes on at a new home with the lease that its idle client last looked at",
+    file: "packages/client/src/connection/pipeline.ts",
+    find: "      ? this.#session.confirmed",
+    replace: "      ? this.#session.current",
+    scenario: "homes",
+    seedsMax: 40,
   },
   {
     name: "sealed-home-takes-writes",
@@ -24,10 +33,9 @@ export const homePlants: readonly Plant[] = [
   {
     name: "fencing-tokens-fall-with-a-move",
     what: "the new home of a zone begins anew with fencing tokens",
-    file: "packages/client/src/zones/home-fence.ts",
-    find: "  return Math.max(0, last - fencingToken(now.incarnation, Math.max(1, now.index)));",
-    replace:
-      "  return Math.max(0, last - last * fencingToken(now.incarnation, Math.max(1, now.index)));",
+    file: "packages/tree/src/zones/home-move.ts",
+    find: "  return Math.max(0, tokenAt(old, fenceOf(zone)) - tokenAt(now, 0));",
+    replace: "  return Math.max(0, tokenAt(old, fenceOf(zone)) * (1 - tokenAt(now, 0)));",
     scenario: "homes",
     seedsMax: 40,
   },

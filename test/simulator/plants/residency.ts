@@ -12,6 +12,15 @@ export const residencyPlants: readonly Plant[] = [
     seedsMax: 20,
   },
   {
+    name: "restricted-write-logged",
+    what: "the global tier logs the write of a client that does not know a restricted zone",
+    file: "packages/tree/src/zones/withheld-writes.ts",
+    find: "  if (!zones.isRestricted) return undefined;",
+    replace: "  if (!zones.isRestricted || cluster === globalCluster) return undefined;",
+    scenario: "residency",
+    seedsMax: 5,
+  },
+  {
     name: "restricted-snapshot-sent",
     what: "a snapshot for another region has the restricted zones in it",
     file: "packages/tree/src/remote/seed.ts",

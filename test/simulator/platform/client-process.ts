@@ -101,6 +101,7 @@ function channelsFrom(
   scene: Scene,
   address: string,
   runtime: ProcessRuntime,
+  isStale: () => boolean,
 ): (to: string) => ClientChannel {
   return (to) => {
     const channel = scene.network.openChannel(address, to);
@@ -115,7 +116,10 @@ function channelsFrom(
           onFrame: (frame) => runtime.hear(() => handler.onFrame(frame)),
           onClose: (error) => runtime.hear(() => handler.onClose(error)),
         }),
-      topology: (options) => channel.topology(options),
+      topology: (options) => {
+        if (!isStale()) return channel.topology(options);
+        return Promise.reject(new MeridianError("DEADLINE", "the topology is withheld"));
+      },
       status: (options) => channel.status(options),
       close: () => channel.close(),
     };
@@ -183,6 +187,9 @@ export class ClientProcess {
     return () => this.runtime.random();
   }
 
+  /** While this is set, the client keeps the zone table that it has. */
+  withholdsTopology = false;
+
   get client(): Meridian {
     if (this.#client === undefined) throw new Error(`${this.name} is not connected`);
     return this.#client;
@@ -193,7 +200,7 @@ export class ClientProcess {
       endpoints,
       region: this.region,
       runtime: this.runtime,
-      openChannel: channelsFrom(this.#scene, this.name, this.runtime),
+      openChannel: channelsFrom(this.#scene, this.name, this.runtime, () => this.withholdsTopology),
       sessionTimeoutMs,
       onSession: (event) => this.sessions.push({ ...event, atMs: this.nowMs() }),
     });

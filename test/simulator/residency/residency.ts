@@ -64,6 +64,7 @@ class Run {
   async run(): Promise<Counts> {
     const stage = this.#stage;
     await stage.start(zones);
+    await this.#writeUnknowing();
     for (let round = 0; round < roundsMax; round += 1) {
       if (round === roundsMax / 2) await this.#restrictLater();
       else await this.#disturb();
@@ -85,6 +86,30 @@ class Run {
     await this.#liftRestriction();
     for (const { client } of stage.clients) await stage.done(client.close());
     return this.#counter.all;
+  }
+
+  /** Clients that do not know a new restricted zone send its writes to the global tier. */
+  async #writeUnknowing(): Promise<void> {
+    const stage = this.#stage;
+    const stale = await stage.connect(
+      writerRegions[Math.floor(this.#chance() * 3)] ?? "apac",
+      "stale",
+    );
+    stale.withholdsTopology = true;
+    const zone = { consistency: "regional", home: "eu-west", residency: ["eu-west"] } as const;
+    await stage.done(stale.client.create("/global/known"));
+    await stage.done(stage.client("eu-west").client.zones.put("/fresh", zone));
+    // On another stream, the global tier takes each write for a possible repetition.
+    await stage.toggle("global", 0);
+    await stage.mend();
+    const part = { kind: "create", path: "/fresh/mark-fresh-2", data: "mark-fresh" } as const;
+    await stage.done(stale.client.create("/fresh/mark-fresh-1", "mark-fresh"));
+    await stage.done(
+      stale.client.multi([{ ...part, path: "/global/b", data: "" }, part]).catch(String),
+    );
+    await stage.done(stale.client.close());
+    must(this.#found("eu-west", "mark-fresh"), () => "the write has not reached its home");
+    must(!this.#found("global", "mark-fresh"), () => "mark-fresh is on a disk of the global tier");
   }
 
   /** What was mirrored everywhere may be in its home only from now on. */

@@ -211,3 +211,67 @@ test("what needs the owner is refused while a region is cut off", async () => {
     expect(await stage.done(refused)).toMatchObject({ code: "UNSUPPORTED" });
   }
 });
+
+test("a write whose condition fails leaves the strict winner alone", async () => {
+  const stage = await stageWith("lww");
+  const [{ client }, { client: other }] = [stage.client("apac"), stage.client("eu-west")];
+  for (const name of ["a", "b", "same"]) await stage.done(client.create(`/late/${name}`, "0"));
+  await cutOff(stage);
+  for (const name of ["a", "b"])
+    await stage.done(other.set(`/late/${name}`, "won", { version: 0 }));
+  await stage.done(other.set("/late/same", "1", { version: 0 }));
+  await stage.done(other.create("/late/new", "won"));
+  await stage.scene.run(1_000);
+  const first = await stage.done(client.set("/late/a", "lost", { version: 0 }));
+  const writes = [
+    first,
+    // The strict write has left the version that this one needs at the owner.
+    await stage.done(client.set("/late/a", "lost too", { version: first.stat.version })),
+    await stage.done(client.delete("/late/b", { version: 0 })),
+    await stage.done(client.set("/late/same", "1", { version: 0 })),
+    await stage.done(client.create("/late/new", "lost")),
+  ];
+  stage.cut("apac", false);
+  for (const write of writes) expect(await settled(stage, write)).toBe("SUPERSEDED");
+  for (const name of ["a", "b", "new"]) {
+    expect((await stage.done(other.get(`/late/${name}`))).text).toBe("won");
+  }
+  expect(await lossesIn(stage)).toHaveLength(5);
+});
+
+test("a thousand writes settle together, while others go on counting", async () => {
+  const stage = await stageWith("counter");
+  const [{ client }, other] = [stage.client("apac"), stage.client("eu-west")];
+  await stage.done(client.create("/late/n", "0"));
+  await cutOff(stage);
+  for (let at = 1; at <= 500; at += 1) {
+    await stage.done(
+      Promise.all([client.set("/late/n", `${at}`), client.create(`/late/${at}`, "1")]),
+    );
+  }
+  let [counted, isOver] = [0, false];
+  const counting = (async () => {
+    for (; !isOver; await other.runtime.pause(20)) {
+      const { text, stat } = await other.client.get("/late/n");
+      const written = other.client.set("/late/n", `${Number(text) + 1}`, { version: stat.version });
+      counted += await written.then(
+        () => 1,
+        () => 0,
+      );
+    }
+  })();
+  const region = stage.group("apac");
+  stage.cut("apac", false);
+  stage.scene.link(region.names, stage.group("global").names, { delayMs: 110 });
+  await stage.scene.until("apac has the global tier", () => region.leader?.isCutOff === false);
+  const fromMs = stage.scene.clock.nowMs();
+  await stage.scene.until(
+    "all is settled",
+    () => region.leader?.tree.provisional.pendingCount === 0,
+  );
+  expect(stage.scene.clock.nowMs() - fromMs).toBeLessThan(10 * 220 * 2);
+  isOver = true;
+  await stage.done(counting);
+  expect((await stage.done(other.client.get("/late/n"))).text).toBe(`${500 + counted}`);
+  expect((await stage.done(other.client.children("/late"))).names).toHaveLength(501);
+});

@@ -11,6 +11,8 @@ export const writerRegions: readonly string[] = ["apac", "eu-west", "us-west"];
 export interface StageShape {
   readonly globalVoters: number;
   readonly regionalVoters: number;
+  /** Observers of each region. Default: none. */
+  readonly observers?: number;
   /** How long the others wait for a region that is away. Default: longer than any run. */
   readonly retention?: Retention;
 }
@@ -145,10 +147,10 @@ export class Stage {
   }
 
   #plans() {
-    const { globalVoters, regionalVoters } = this.#shape;
+    const { globalVoters, regionalVoters, observers = 0 } = this.#shape;
     return [
       { cluster: "global", voters: globalVoters },
-      ...writerRegions.map((cluster) => ({ cluster, voters: regionalVoters })),
+      ...writerRegions.map((cluster) => ({ cluster, voters: regionalVoters, observers })),
     ];
   }
 

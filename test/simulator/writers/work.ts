@@ -4,6 +4,8 @@ import { must } from "../platform/failure.ts";
 import { type Stage, writerRegions } from "./stage.ts";
 
 const deadlineMs = 4_000;
+/** Nodes whose deletion wins against a concurrent write. */
+const buried = ["lww/old-0", "lww/old-1", "siblings/old", "fww/old"].map((name) => `/many/${name}`);
 
 /** How an operation ended: done, certainly not done, or unknown. */
 type Fate = "done" | "failed" | "open";
@@ -68,7 +70,7 @@ export class WritersWork {
     // A region that was given up merges only what it changed in nodes that were there before.
     await client.create("/many/counter/n", "0");
     await client.create("/many/set/tags", "[]");
-    for (let grave = 0; grave < 3; grave += 1) await client.create(`/many/lww/old-${grave}`, "old");
+    for (const path of buried) await client.create(path, "old");
   }
 
   /** Each client does something. `cut`: a region that is cut off from the others. */
@@ -242,16 +244,22 @@ export class WritersWork {
     this.#counter.count("duels");
   }
 
-  /** A region that is cut off writes a node, and another one deletes it after that. */
+  /** A region that is cut off writes a node, and another one deletes it when its policy prefers. */
   async #bury(cut: string, other: string): Promise<void> {
-    const path = `/many/lww/old-${Math.floor(this.#chance() * 3)}`;
+    const path = buried[Math.floor(this.#chance() * buried.length)] ?? "";
     if (this.#graves.has(path)) return;
     this.#graves.add(path);
-    await fateOf(this.#stage.client(cut).client.set(path, "late", { deadlineMs }));
+    const write = async (): Promise<void> => {
+      await fateOf(this.#stage.client(cut).client.set(path, "late", { deadlineMs }));
+    };
+    const isFirstWinning = path.includes("fww");
+    if (!isFirstWinning) await write();
     await this.#stage.client(other).runtime.pause(50);
     const deletion = this.#stage.client(other).client.delete(path, { deadlineMs });
-    if ((await fateOf(deletion)) === "done") this.#counter.count("graves");
-    else this.#graves.delete(path);
+    if ((await fateOf(deletion)) !== "done") return void this.#graves.delete(path);
+    this.#counter.count("graves");
+    await this.#stage.client(other).runtime.pause(50);
+    if (isFirstWinning) await write();
   }
 
   #next(): number {

@@ -1,3 +1,4 @@
+import type { Stat } from "@meridian/client";
 import type { CheckedClient } from "./checked-client.ts";
 import type { Tally } from "./tally.ts";
 
@@ -7,19 +8,26 @@ const childrenMax = 50;
 const bytesMax = 64 * 1024;
 const deadlineMs = 5_000;
 
-/** The state of a node, read from its owner or from a mirror. */
-interface Original {
-  readonly path: string;
-  readonly mzxid: number;
-  readonly version: number;
+/** In an eventual zone, each region counts the changes of a node's children as they reach it. */
+const regional: ReadonlySet<string> = new Set(["cversion", "pzxid"]);
+
+/** A node as its owner or a region shows it. */
+interface Copy {
   readonly data: Uint8Array;
-  /** Whether the node is in an eventual zone. */
-  readonly isShared: boolean;
+  readonly stat: Stat;
+}
+
+/** A node that a region shows otherwise than its owner. */
+interface Difference {
+  readonly original: Copy;
+  readonly copy: Copy | undefined;
+  /** Names of fields of the Stat, or "data". */
+  readonly fields: readonly string[];
 }
 
 /**
- * Walks at random through the tree and compares nodes of the owner with the copies of a region. The
- * region is given the owner's token, so its copy has to be at least as new.
+ * Walks at random through the tree and compares the data and the Stat of nodes between their owner
+ * and a region. In eventual zones the owner is another region.
  */
 export class MirrorCheck {
   readonly #tally: Tally;
@@ -38,13 +46,11 @@ export class MirrorCheck {
     const first = await compare(owner, region, path);
     if (first === "equal") return this.#tally.note("mirrors");
     // The node may have been changed, deleted or given another home meanwhile.
-    const second = first === "gone" ? first : await compare(owner, region, path);
+    const second = first === "changed" ? first : await compare(owner, region, path);
     if (typeof second === "string") return;
-    const { original, copy } = second;
-    const text = `${region.region} holds another value of ${path} than its owner`;
-    const facts = ({ mzxid, version, data }: Original) => ({ mzxid, version, bytes: data.length });
-    const found = copy === undefined ? "no such node" : facts(copy);
-    const evidence = { path, owner: facts(original), copy: found };
+    const { original, copy, fields } = second;
+    const text = `${region.region} and ${owner.region} differ in ${fields.join(", ")} of ${path}`;
+    const evidence = { path, owner: original.stat, copy: copy?.stat ?? "no such node" };
     this.#tally.note("mirrors", { region: region.region, text, evidence });
   }
 
@@ -62,7 +68,9 @@ export class MirrorCheck {
     at: string,
   ): Promise<{ readonly path: string; readonly bytes: number } | undefined> {
     const options = { withStats: true, limit: childrenMax, deadlineMs };
-    const { children } = await owner.children(at, { ...options, consistency: "strict" });
+    const { children } = await newest((consistency) =>
+      owner.children(at, { ...options, consistency }),
+    );
     const child = children[Math.floor(this.#random() * children.length)];
     if (child === undefined) return undefined;
     const path = `${at === "/" ? "" : at}/${child.name}`;
@@ -70,37 +78,71 @@ export class MirrorCheck {
   }
 }
 
-/** Reads a node at its owner, then in a region, which is given the owner's token. */
+/**
+ * Reads a node at its owner, in a region that has seen as much, and at the owner again once that
+ * has seen as much as the region. If it has not changed there, both must show the same.
+ */
 async function compare(
   owner: CheckedClient,
   region: CheckedClient,
   path: string,
-): Promise<
-  "equal" | "gone" | { readonly original: Original; readonly copy: Original | undefined }
-> {
-  const original = await read(owner, path, { consistency: "strict" });
-  // In an eventual zone every region has its own history, so the copies are not comparable.
-  if (original === undefined || original.isShared) return "gone";
+): Promise<"equal" | "changed" | Difference> {
+  let isShared = false;
+  const original = await newest((consistency) => {
+    isShared = consistency === "regional";
+    return read(owner, path, { consistency });
+  });
+  if (original === undefined) return "changed";
   const copy = await read(region, path, { consistency: "regional", after: owner.token });
-  return copy !== undefined && isEqualOrNewer(copy, original) ? "equal" : { original, copy };
+  if (copy === "provisional" || original === "provisional") return "changed";
+  const fields = differences(original, copy).filter((name) => !isShared || !regional.has(name));
+  if (fields.length === 0) return "equal";
+  const again = await newest((consistency) =>
+    read(owner, path, { consistency, after: region.token }),
+  );
+  const isSame = typeof again === "object" && differences(original, again).length === 0;
+  return isSame ? { original, copy, fields } : "changed";
 }
 
-function isEqualOrNewer(copy: Original, original: Original): boolean {
-  if (copy.mzxid !== original.mzxid) return copy.mzxid > original.mzxid;
-  return copy.version === original.version && Buffer.compare(copy.data, original.data) === 0;
+/** The names of the fields in which a copy differs. */
+function differences(original: Copy, copy: Copy | undefined): readonly string[] {
+  if (copy === undefined) return ["existence"];
+  const textOf = ({ stat }: Copy, name: string): string => {
+    const value = stat[name as keyof Stat];
+    return JSON.stringify(
+      Array.isArray(value) ? value.map((each) => JSON.stringify(each)).sort() : value,
+    );
+  };
+  const fields = Object.keys(original.stat).filter(
+    (name) => textOf(original, name) !== textOf(copy, name),
+  );
+  return Buffer.compare(original.data, copy.data) === 0 ? fields : ["data", ...fields];
+}
+
+/** Reads strictly or, in an eventual zone, from the caller's region. */
+async function newest<T>(ask: (consistency: "strict" | "regional") => Promise<T>): Promise<T> {
+  try {
+    return await ask("strict");
+  } catch (error) {
+    if (codeOf(error) !== "UNSUPPORTED") throw error;
+    return await ask("regional");
+  }
 }
 
 async function read(
   client: CheckedClient,
   path: string,
   options: Parameters<CheckedClient["get"]>[1],
-): Promise<Original | undefined> {
+): Promise<Copy | "provisional" | undefined> {
   try {
-    const { data, stat } = await client.get(path, { ...options, deadlineMs });
-    const { mzxid, version, origin } = stat;
-    return { path, data, mzxid, version, isShared: origin !== "" };
+    const { data, stat, receipt } = await client.get(path, { ...options, deadlineMs });
+    return receipt.provisional ? "provisional" : { data, stat };
   } catch (error) {
-    if ((error as { readonly code?: unknown }).code === "NO_NODE") return undefined;
+    if (codeOf(error) === "NO_NODE") return undefined;
     throw error;
   }
+}
+
+function codeOf(error: unknown): unknown {
+  return (error as { readonly code?: unknown }).code;
 }

@@ -11,7 +11,7 @@ import { withMeridian } from "./session.ts";
 const columns: readonly Column<LostValue>[] = [
   { head: "ID", cell: ({ id }) => id },
   { head: "PATH", cell: ({ path }) => path },
-  { head: "VALUE", cell: ({ data }) => briefText(data) },
+  { head: "VALUE", cell: ({ data, isDeletion }) => (isDeletion ? "(deleted)" : briefText(data)) },
   { head: "WRITTEN IN", cell: ({ region }) => region, expendable: 1 },
   { head: "AT", cell: ({ timeMs }) => isoTime(timeMs), expendable: 2 },
   { head: "LOST BECAUSE", cell: causeOf },
@@ -51,9 +51,11 @@ function storyOf(entry: LostValue): string {
   const { path, data, region, timeMs, lostToTimeMs } = entry;
   const at = lostToTimeMs === 0 ? "" : `, at ${isoTime(lostToTimeMs)}`;
   return [
-    line`${region} wrote ${dataText(data)} to ${path}, at ${isoTime(timeMs)}.\n`,
+    entry.isDeletion
+      ? line`${region} deleted ${path}, at ${isoTime(timeMs)}.\n`
+      : line`${region} wrote ${dataText(data)} to ${path}, at ${isoTime(timeMs)}.\n`,
     line`Readers do not see it, because ${causeOf(entry)}${at}.\n`,
-    line`To write it again: meridian journal restore ${entry.id}\n`,
+    line`To do it again: meridian journal restore ${entry.id}\n`,
   ].join("");
 }
 
@@ -84,8 +86,8 @@ export function causeOf({ reason, region, lostTo }: LostValue): string {
 }
 
 function jsonOf(entry: LostValue): object {
-  const { id, path, data, region, timeMs, reason, lostTo, lostToTimeMs } = entry;
+  const { id, path, data, region, timeMs, reason, lostTo, lostToTimeMs, isDeletion } = entry;
   const time = isoTime(timeMs);
   const lostToTime = isoTime(lostToTimeMs);
-  return { id, path, ...encodeData(data), region, time, reason, lostTo, lostToTime };
+  return { id, path, ...encodeData(data), region, time, reason, lostTo, lostToTime, isDeletion };
 }

@@ -26,7 +26,10 @@ export interface ZoneFlags {
 const columns: readonly Column<ZoneSettings>[] = [
   { head: "PREFIX", cell: ({ prefix }) => prefix },
   { head: "CONSISTENCY", cell: ({ consistency }) => consistency },
-  { head: "HOME", cell: ({ home = "" }) => home },
+  {
+    head: "HOME",
+    cell: ({ home = "", moving }) => (moving ? `${home}, moving to ${moving.to}` : home),
+  },
   { head: "CONFLICT", cell: conflictOf },
   {
     head: "DEGRADED",

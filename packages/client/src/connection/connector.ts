@@ -26,7 +26,11 @@ interface ConnectorEvents {
    * twice.
    */
   isIdle(): boolean;
+  /** Whether writes were a notable share of the requests since the last call. */
+  hasWritten(): boolean;
   onWelcome(stream: NodeStream, welcome: IWelcome): void;
+  /** The node at an address has announced a version of the zones. */
+  onZones(version: number, address: string): void;
   onResponse(stream: NodeStream, response: IResponse): void;
   onWatchEvents(stream: NodeStream, events: IWatchEvents): void;
   /**
@@ -49,7 +53,7 @@ export interface ConnectorOptions {
   /** Whether to move to the leader of the cluster, where writes are fastest. */
   readonly followsLeader: boolean;
   candidates(): readonly Place[];
-  refreshTopology(zonesVersion?: number): void;
+  refreshTopology(): Promise<void>;
   readonly events: ConnectorEvents;
 }
 
@@ -83,6 +87,8 @@ export class Connector {
   #hasStalled = false;
   #isClosed = false;
   #isMoving = false;
+  /** The member to which a busy one has sent this client. Only writes take it to the leader. */
+  #assigned: string | undefined;
   #cancelRetry: (() => void) | undefined;
   #cancelMove: (() => void) | undefined;
   #cancelSearch: (() => void) | undefined;
@@ -179,7 +185,7 @@ export class Connector {
     const { runtime, pool, events } = this.#options;
     const place = this.#picker.next(this.#options.candidates(), runtime.nowMs());
     if (place === undefined) {
-      this.#options.refreshTopology();
+      void this.#options.refreshTopology();
       this.#onFailure(new MeridianError("REGION_UNAVAILABLE", "no node is known"));
       return;
     }
@@ -195,7 +201,8 @@ export class Connector {
         onResponse: (from, response) => events.onResponse(from, response),
         onWatchEvents: (from, batch) => events.onWatchEvents(from, batch),
         onDown: (from, error) => this.#onDown(from, error),
-        onZones: (version) => this.#options.refreshTopology(version),
+        onMoveAsked: (from, node) => void this.#moveAsAsked(from, node),
+        onZones: (version) => events.onZones(version, place.address),
         acknowledged: () => events.acknowledged(),
       },
     });
@@ -222,16 +229,32 @@ export class Connector {
       this.#searchLeaderLater(stream, leaderCheckMs);
       return;
     }
-    const nowMs = this.#options.runtime.nowMs();
-    const known = this.#options.candidates().some(({ node }) => node === leader);
-    if (known && !this.#picker.isCooling(leader, nowMs)) {
-      this.#picker.prefer(leader);
-      this.#isMoving = true;
-      if (this.#options.events.isIdle()) this.#exchange();
-      else this.#cancelMove = this.#options.runtime.after(moveMaxMs, () => this.#exchange());
-      return;
-    }
-    this.#searchLeaderLater(stream, leaderSearchMs);
+    const stays = stream.place.node === this.#assigned && !this.#options.events.hasWritten();
+    if (stays || !this.#moveTo(leader)) this.#searchLeaderLater(stream, leaderSearchMs);
+  }
+
+  async #moveAsAsked(stream: NodeStream, node: string): Promise<void> {
+    // The member may be newer than the client's topology.
+    if (!this.#knows(node)) await this.#options.refreshTopology();
+    if (this.#stream !== stream || this.#isMoving || this.#isClosed) return;
+    this.#options.events.hasWritten();
+    this.#assigned = node;
+    this.#moveTo(node);
+  }
+
+  /** Begins to replace the stream by one to a node, unless that is unknown or has just failed. */
+  #moveTo(node: string): boolean {
+    const { runtime, events } = this.#options;
+    if (!this.#knows(node) || this.#picker.isCooling(node, runtime.nowMs())) return false;
+    this.#picker.prefer(node);
+    this.#isMoving = true;
+    if (events.isIdle()) this.#exchange();
+    else this.#cancelMove = runtime.after(moveMaxMs, () => this.#exchange());
+    return true;
+  }
+
+  #knows(wanted: string): boolean {
+    return this.#options.candidates().some(({ node }) => node === wanted);
   }
 
   #exchange(): void {
@@ -292,7 +315,7 @@ export class Connector {
     this.#failedAtMs = runtime.nowMs();
     breaker.failed(runtime.nowMs());
     if (this.isUnreachable) {
-      this.#options.refreshTopology();
+      void this.#options.refreshTopology();
       events.onUnreachable(error);
     }
     if (this.#cancelRetry !== undefined || this.#stream !== undefined) return;

@@ -26,6 +26,8 @@ export interface NodeStreamEvents {
   onDown(stream: NodeStream, error: MeridianError): void;
   /** The zone table has a new version. */
   onZones(version: number): void;
+  /** The node is busy, and names another member of its cluster. */
+  onMoveAsked(stream: NodeStream, node: string): void;
   /** Highest session sequence number up to which every answer has arrived. */
   acknowledged(): number;
 }
@@ -273,6 +275,7 @@ export class NodeStream {
     if (frame.zonesVersion > 0) this.#events.onZones(frame.zonesVersion);
     if (frame.renewal !== undefined) this.#onRenewal(frame.renewal);
     this.#onContent(frame);
+    if (frame.moveTo && !this.#down) this.#events.onMoveAsked(this, frame.moveTo);
     if (frame.farewell === undefined || this.#down) return;
     this.wasDismissed = true;
     this.fail(MeridianError.fromWire(frame.farewell));

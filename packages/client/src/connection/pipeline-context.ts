@@ -30,11 +30,12 @@ export interface PipelineContext {
   readonly region: string;
   /** Positions that the client has seen. Answers move them forward. */
   readonly token: PositionMap;
-  /**
-   * Refreshes the topology, because known nodes do not answer or have changed, or because a node
-   * has told of a new version of the zones.
-   */
-  refreshTopology(zonesVersion?: number): void;
+  /** Refreshes the topology, because known nodes do not answer or have changed. */
+  refreshTopology(): Promise<void>;
+  /** The node at an address has announced a version of the zones. */
+  onZones(version: number, address: string): void;
+  /** The version of the zones that the client has. */
+  zonesVersion(): number;
   /** Whether the caller's region is known to be cut off from the global tier. */
   isCutOff(): Promise<boolean>;
   onSession(cluster: string, state: SessionState, session: number): void;

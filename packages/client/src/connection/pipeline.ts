@@ -36,6 +36,8 @@ export interface PipelineOptions {
   readonly unavailable: "GLOBAL_UNAVAILABLE" | "REGION_UNAVAILABLE";
   /** Nodes to connect to, best first, as currently known. */
   candidates(): readonly Place[];
+  /** Called with the directories in which the session has made ephemeral nodes. */
+  readonly onEphemerals?: (directories: readonly string[]) => void;
 }
 
 /** Ping interval without a session. */
@@ -81,6 +83,7 @@ export class Pipeline {
   readonly name: string;
   readonly #context: PipelineContext;
   readonly #unavailableCode: PipelineOptions["unavailable"];
+  readonly #onEphemerals: PipelineOptions["onEphemerals"];
   readonly #connector: Connector;
   readonly #breaker: CircuitBreaker;
   readonly #session: SessionKeeper | undefined;
@@ -98,6 +101,8 @@ export class Pipeline {
   #behind = 0;
   #refusedOrder = Infinity;
   #refusals = 0;
+  /** Above 0 while more than a tenth of the recent requests are writes. */
+  #writeLead = 0;
   #hold: MeridianError | undefined;
   /** After a refusal, requests go out one at a time until one succeeds. */
   #isCautious = false;
@@ -115,6 +120,7 @@ export class Pipeline {
     this.#context = context;
     this.#outbox = new Outbox(() => runtime.nowMs());
     this.#unavailableCode = options.unavailable;
+    this.#onEphemerals = options.onEphemerals;
     this.#breaker = new CircuitBreaker({
       failuresMin,
       openAfterMs: limits.breakerOpenMs,
@@ -132,14 +138,23 @@ export class Pipeline {
       attachTimeoutMs: limits.attachTimeoutMs,
       followsLeader: options.followsLeader,
       candidates: () => options.candidates(),
-      refreshTopology: (zonesVersion) => context.refreshTopology(zonesVersion),
+      refreshTopology: () => context.refreshTopology(),
       events: {
         hello: () => this.#session?.hello() ?? sessionlessHello(context.region),
         pingIntervalMs: () => this.#session?.pingIntervalMs ?? pingMs,
         acknowledged: () => this.#session?.current.acknowledged ?? 0,
         isWanted: () => this.#isWanted(),
         isIdle: () => this.#outbox.isIdle,
+        hasWritten: () => {
+          const hasWritten = this.#writeLead > 0;
+          this.#writeLead = 0;
+          return hasWritten;
+        },
         onWelcome: (stream, welcome) => this.#session?.onWelcome(stream, welcome),
+        onZones: (version, address) => {
+          this.#session?.onZonesTold(version);
+          context.onZones(version, address);
+        },
         onResponse: (stream, response) => this.#onResponse(stream, response),
         onWatchEvents: (stream, events) => this.#subscriptions.onEvents(stream, events),
         onLost: (stream, error) => this.#onLost(stream, error),
@@ -167,7 +182,7 @@ export class Pipeline {
   /** The session while the cluster has it and it has not expired. */
   get openSession(): ClusterSession | undefined {
     return this.isUsable && this.#session?.current.isOpen === true
-      ? this.#session.current
+      ? this.#session.confirmed
       : undefined;
   }
 
@@ -181,6 +196,11 @@ export class Pipeline {
     this.#session?.watchMove(keeper);
   }
 
+  /** See `SessionKeeper`. */
+  onZonesFollowed(): void {
+    this.#session?.onZonesFollowed();
+  }
+
   /** Submits a request. `settle` is called exactly once, possibly before this method returns. */
   submit(submission: Submission): PendingRequest {
     const pending = new PendingRequest(submission);
@@ -192,6 +212,7 @@ export class Pipeline {
       pending.settle(refusal, undefined, undefined);
       return pending;
     }
+    this.#writeLead += pending.isWrite ? 9 : -1;
     this.#outbox.add(pending);
     this.#deadlines.setNoLaterThan(pending.deadlineAtMs);
     this.#doubtLater();
@@ -385,7 +406,8 @@ export class Pipeline {
       this.#window.answered();
     }
     if (pending.sequence > 0) this.#session?.current.answered(pending);
-    if (pending.sequence > 0 && error === undefined) this.#session?.current.done(pending);
+    const made = pending.sequence > 0 && !error ? this.#session?.current.done(pending) : undefined;
+    if (made !== undefined) this.#onEphemerals?.(made);
     this.#moveToken(stream, response);
     if (pending.isSettled) return;
     pending.isSettled = true;

@@ -49,6 +49,11 @@ export class Pipelines {
       followsLeader: true,
       unavailable: unavailable(cluster),
       candidates: () => this.#directory().candidates({ kind: "cluster", cluster }, "write"),
+      // The answer to a write may come after the table in which its zone moves.
+      onEphemerals: (directories) => {
+        const homes = directories.map((directory) => this.#homeOf(directory));
+        if (homes.some((home) => home.isMoving || home.cluster !== cluster)) this.#followZones();
+      },
     });
   }
 
@@ -75,6 +80,7 @@ export class Pipelines {
   /** The zones may have changed: sessions follow their ephemeral nodes to new homes. */
   #followZones(): void {
     this.#moved.follow(this.sessions(), this.homeOf(zonesPath), (path) => this.#homeOf(path));
+    for (const pipeline of [...this.sessions(), ...this.#moved.all()]) pipeline.onZonesFollowed();
   }
 
   /**

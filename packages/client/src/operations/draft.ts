@@ -101,6 +101,7 @@ export function multiBody(operation: MultiOperation): IMultiOperation {
     set: undefined,
     delete: undefined,
     writtenMs: 0,
+    base: undefined,
   };
   const { path } = operation;
   switch (operation.kind) {
@@ -145,13 +146,6 @@ export function lossesDraft(losses: IListLosses): DraftRequest {
 export function receiptsDraft(receipts: IListReceipts): DraftRequest {
   const request = draftRequest();
   request.receipts = receipts;
-  return request;
-}
-
-/** A request that sums up what a cluster has of a zone. */
-export function zoneDigestDraft(path: string): DraftRequest {
-  const request = draftRequest();
-  request.zoneDigest = { path };
   return request;
 }
 

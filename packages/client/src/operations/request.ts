@@ -80,6 +80,7 @@ export function emptyWrite(): DraftRequest {
     set: undefined,
     delete: undefined,
     writtenMs: 0,
+    base: undefined,
   };
   return multiRequest({ operations: [operation] });
 }

@@ -16,6 +16,7 @@ import type {
   VersionOptions,
 } from "../options.ts";
 import type { OperationOptions, Router } from "../routing/router.ts";
+import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Suspensions } from "../suspensions.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
@@ -46,7 +47,7 @@ export interface RecipeContext {
   /** Knows the zone and the owner of a path. */
   readonly router: Router;
   /** Where the zones are learned from. */
-  readonly topology: { refresh(): Promise<void> };
+  readonly topology: Pick<TopologySource, "refresh" | "reach">;
   /** Knows the session of a cluster. */
   readonly pipelines: Pipelines;
   /** Default deadline of operations, milliseconds. */

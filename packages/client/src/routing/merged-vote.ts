@@ -4,6 +4,7 @@ import {
   type ConflictRule,
   isConflictPolicy,
   isDeleted,
+  lineageOf,
   mergeValues,
   type ReplicatedValue,
   shownValue,
@@ -55,7 +56,7 @@ export function mergedVote(votes: readonly Vote[], policy: ZonePolicy): Vote | u
   if (conflict === "lww") return latest.vote;
   const merged = others.reduce((all, { state }) => mergeValues(all, state), first.state);
   const rule = { conflict, ...(priority !== undefined && { priority }) };
-  return isDeleted(merged) ? deleted(stated) : shown(stated, latest, merged, rule);
+  return isDeleted(rule, merged) ? deleted(stated) : shown(stated, latest, merged, rule);
 }
 
 function deleted(stated: readonly StatedVote[]): Vote | undefined {
@@ -81,7 +82,7 @@ function shown(
   const values = isListed ? concurrentValues(rule, merged) : [];
   const siblings = values.length < 2 ? [] : values.map(siblingOf);
   const vector = [...merged.seen].map(([region, counter]) => ({ region, counter }));
-  const stat = { ...node.stat, vector, dataLength: data.byteLength };
+  const stat = { ...node.stat, ...lineageOf(merged), vector, dataLength: data.byteLength };
   const response: IResponse = { ...live.vote.response, node: { ...node, data, stat, siblings } };
   return { ...live.vote, response };
 }

@@ -1,4 +1,4 @@
-import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { MeridianError } from "@meridian/wire";
 import type { PositionMap } from "../causality/position.ts";
 import type { Settle } from "../connection/pending-request.ts";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
@@ -25,6 +25,7 @@ import {
   readSteps,
   type Step,
 } from "./route.ts";
+import { isUnavailable, passedOn, reasonOf, unanswered, unheld, worse } from "./route-errors.ts";
 import { pause, submitUntil } from "./submission.ts";
 import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
 import type { ZonePolicy } from "./zone-table.ts";
@@ -68,23 +69,9 @@ export interface RouterContext {
   /** Default for eventual reads. */
   readonly hedgeMs: number | "auto" | undefined;
   directory(): Directory;
-  refreshTopology(): void;
+  refreshTopology(): Promise<void>;
 }
 
-/** Errors after which the next step may succeed. */
-const passedOn = new Set<MeridianErrorCode>([
-  "STALE",
-  "NOT_LEADER",
-  "OVERLOADED",
-  "GLOBAL_UNAVAILABLE",
-  "REGION_UNAVAILABLE",
-  "MOVED",
-  "RESIDENCY_DENIED",
-  "UNSUPPORTED",
-  "SESSION_EXPIRED",
-  "DEADLINE",
-  "UNKNOWN",
-]);
 /** The default deadline of a write is extended by up to this while large requests move. */
 const extensionMsMax = 60_000;
 /** How often a write follows a path to another owner. */
@@ -126,7 +113,7 @@ export class Router {
       limits,
       // Not `policyOf`, which throws for a zone that has closed since the write was sent.
       prefixOf: (path) => context.directory().zones.policyOf(path).prefix,
-      refreshTopology: () => context.refreshTopology(),
+      refreshTopology: () => void context.refreshTopology(),
       attempt: (write, owner, isAlone, settle) => {
         this.#attempt(write, owner, isAlone ? redirectsMax : 0, settle);
       },
@@ -169,11 +156,17 @@ export class Router {
     return this.#ownerUnder(this.policyOf(path), path);
   }
 
+  /** Whether a zone's owner is no known region. It may have been added since the last refresh. */
+  #isUnknown(policy: ZonePolicy): boolean {
+    const directory = this.#context.directory();
+    return !directory.has(ownerOf(policy, directory));
+  }
+
   #ownerUnder(policy: ZonePolicy, path: string): string {
     const directory = this.#context.directory();
     const owner = ownerOf(policy, directory);
     if (directory.has(owner)) return owner;
-    this.#context.refreshTopology();
+    void this.#context.refreshTopology();
     throw new MeridianError(
       "REGION_UNAVAILABLE",
       `${path} belongs to ${owner}, which is not a known region`,
@@ -184,10 +177,20 @@ export class Router {
    * Sends a write to the cluster that owns the path. If the zone allows it, the caller's region
    * accepts the write while it is cut off from the owner.
    */
-  write(path: string, request: DraftRequest, options: OperationOptions): Promise<Answer> {
+  write(
+    path: string,
+    request: DraftRequest,
+    options: OperationOptions,
+    isRefreshed: boolean = false,
+  ): Promise<Answer> {
     return new Promise((resolve, reject) => {
       options.signal?.throwIfAborted();
       const policy = this.policyOf(path);
+      if (!isRefreshed && this.#isUnknown(policy)) {
+        return resolve(
+          this.#context.refreshTopology().then(() => this.write(path, request, options, true)),
+        );
+      }
       const owner = this.#ownerUnder(policy, path);
       const isTakenHere = policy.isProvisional && mayBeIn(policy, this.region);
       if (isTakenHere && owner === GLOBAL) {
@@ -287,10 +290,13 @@ export class Router {
   }
 
   /** Reads from the first destination that can answer. */
-  read(reading: Reading): Promise<Answer> {
+  read(reading: Reading, isRefreshed: boolean = false): Promise<Answer> {
     return new Promise((resolve) => {
       reading.signal?.throwIfAborted();
       const policy = this.policyOf(reading.path);
+      if (!isRefreshed && this.#isUnknown(policy)) {
+        return resolve(this.#context.refreshTopology().then(() => this.read(reading, true)));
+      }
       const { consistency } = reading;
       const deadlineAtMs = this.deadlineAtMs(policy, reading);
       if (consistency === "quorum") {
@@ -441,7 +447,7 @@ export class Router {
     signal: AbortSignal | undefined,
   ): Promise<boolean> {
     const { runtime } = this.#context;
-    this.#context.refreshTopology();
+    void this.#context.refreshTopology();
     const waitMs = Math.min(pauseMs * (0.5 + runtime.random() / 2), deadlineAtMs - runtime.nowMs());
     if (waitMs > 0 && signal?.aborted !== true) await pause(runtime, waitMs, signal);
     return runtime.nowMs() < deadlineAtMs && signal?.aborted !== true;
@@ -459,7 +465,7 @@ export class Router {
   }
 
   #nextOwner(error: MeridianError): string | undefined {
-    this.#context.refreshTopology();
+    void this.#context.refreshTopology();
     return this.#context.directory().has(error.hint) ? error.hint : undefined;
   }
 
@@ -651,34 +657,6 @@ interface Begun {
   readonly outcome: Outcome;
 }
 
-/** The write was not done, because no node that could do it was reached. */
-function isUnavailable(error: unknown): boolean {
-  if (!(error instanceof MeridianError)) return false;
-  const { code } = error;
-  return code === "GLOBAL_UNAVAILABLE" || code === "REGION_UNAVAILABLE" || code === "DEADLINE";
-}
-
 function longer(pauseMs: number): number {
   return Math.min(2 * pauseMs, disagreementMaxMs);
-}
-
-/**
- * Replaces the error by the reason of the caller's signal, unless a write may have been applied.
- */
-function reasonOf(error: MeridianError, signal: AbortSignal | undefined): Error {
-  if (signal?.aborted !== true || error.code === "UNKNOWN") return error;
-  return signal.reason as Error;
-}
-
-/** Chooses between two failures. "Too old" says more than "unreachable". */
-function worse(known: MeridianError | undefined, error: MeridianError): MeridianError {
-  return known?.code === "STALE" && passedOn.has(error.code) ? known : error;
-}
-
-function unanswered(): MeridianError {
-  return new MeridianError("CORRUPT", "the answer contains no result");
-}
-
-function unheld(path: string): MeridianError {
-  return new MeridianError("REGION_UNAVAILABLE", `no region that holds ${path} is known`);
 }

@@ -38,6 +38,7 @@ export class TopologySource {
   #region: string | undefined;
   #refreshedAtMs = -Infinity;
   #refreshing: Promise<void> | undefined;
+  #reaching: Promise<void> | undefined;
   #isClosed = false;
   readonly #listeners = new Set<() => void>();
   #cancelTimer: () => void = () => undefined;
@@ -94,10 +95,23 @@ export class TopologySource {
     return this.#refreshing;
   }
 
-  /** Learns a version of the zones of which a node has told. Other nodes may hear of it later. */
-  async reach(zonesVersion: number): Promise<void> {
+  /** The version of the zones in the directory. */
+  get zonesVersion(): number {
+    return this.#snapshot.zonesVersion ?? 0;
+  }
+
+  /**
+   * Learns a version of the zones. The node at `address` has it and is asked at once; other nodes
+   * may hear of it later.
+   */
+  async reach(zonesVersion: number, address?: string): Promise<void> {
+    // The streams of a client and of its siblings announce the same version together.
+    while (this.#reaching !== undefined) await this.#reaching;
+    if (this.zonesVersion >= zonesVersion || this.#isClosed) return;
+    this.#reaching = this.#refreshFrom(address).finally(() => (this.#reaching = undefined));
+    await this.#reaching;
     for (let attempt = 0; attempt < attemptsMax && !this.#isClosed; attempt += 1) {
-      if ((this.#snapshot.zonesVersion ?? 0) >= zonesVersion) return;
+      if (this.zonesVersion >= zonesVersion) return;
       await this.refresh();
     }
   }
@@ -115,15 +129,21 @@ export class TopologySource {
   }
 
   async #refresh(): Promise<void> {
-    const { runtime, pool, endpoints } = this.#options;
+    const { runtime } = this.#options;
     const waitMs = this.#refreshedAtMs + refreshMinMs - runtime.nowMs();
     if (waitMs > 0) await new Promise<void>((resolve) => runtime.after(waitMs, resolve));
     this.#refreshedAtMs = runtime.nowMs();
-    if (this.#isClosed) return;
+    if (!this.#isClosed) await this.#refreshFrom(undefined);
+  }
+
+  /** Asks the nodes that the client knows, the one at `first` before the others. */
+  async #refreshFrom(first: string | undefined): Promise<void> {
+    const { pool, endpoints } = this.#options;
     try {
       const near = { kind: "cluster", cluster: this.directory.region } as const;
       const places = this.directory.candidates(near).map(({ address }) => address);
-      await this.#ask([...new Set([...pool.addresses(), ...endpoints, ...places])]);
+      const known = [...pool.addresses(), ...endpoints, ...places];
+      await this.#ask([...new Set(first === undefined ? known : [first, ...known])]);
     } catch {
       // The known topology stays. Operations that need a node refresh it again.
     }

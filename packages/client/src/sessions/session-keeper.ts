@@ -33,6 +33,8 @@ export class SessionKeeper {
   #incarnation = 0;
   /** While a zone moves away, asks whether the cluster would know if that had ended. */
   #watch: MoveWatch | undefined;
+  /** A version of the zones that the node has announced, and the client lacks; 0: none. */
+  #awaitedZones = 0;
 
   /**
    * `onLapsed` is called when the lease runs out, or when the cluster has lost part of the
@@ -54,6 +56,12 @@ export class SessionKeeper {
 
   /** The current session. */
   get current(): ClusterSession {
+    return this.#current;
+  }
+
+  /** The current session, with its lease brought up to date. */
+  get confirmed(): ClusterSession {
+    if (this.#stream !== undefined) this.#confirm(this.#stream);
     return this.#current;
   }
 
@@ -79,8 +87,7 @@ export class SessionKeeper {
 
   /** Runtime clock: without a confirmation until then, the client declares the session expired. */
   get #expiresAtMs(): number {
-    if (this.#stream !== undefined) this.#confirm(this.#stream);
-    return this.#current.expiresAtMs;
+    return this.confirmed.expiresAtMs;
   }
 
   /**
@@ -97,7 +104,22 @@ export class SessionKeeper {
       keeper === undefined ? undefined : new MoveWatch(this.#context.runtime, keeper, status);
   }
 
+  /**
+   * The node has announced a version of the zones. Until the client has it, the node's answers do
+   * not extend the lease: the ephemeral nodes may have moved to a home that hears nothing.
+   */
+  onZonesTold(version: number): void {
+    if (this.#stream !== undefined) this.#confirm(this.#stream);
+    this.#awaitedZones = version > this.#context.zonesVersion() ? version : 0;
+  }
+
+  /** The client has read the zones, and its sessions have followed their ephemeral nodes. */
+  onZonesFollowed(): void {
+    if (this.#context.zonesVersion() >= this.#awaitedZones) this.#awaitedZones = 0;
+  }
+
   #confirm({ confirmedAtMs, renewedAtMs }: NodeStream): void {
+    if (this.#awaitedZones > 0 && this.#current.ownsEphemerals) return;
     const heardAtMs = Math.max(confirmedAtMs, renewedAtMs);
     this.#current.confirmed(Math.min(heardAtMs, this.#watch?.vouchedAtMs ?? Infinity));
   }

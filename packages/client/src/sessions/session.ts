@@ -31,8 +31,11 @@ export class ClusterSession {
   #isOpen = false;
   #leaseFromMs = Infinity;
   #lastSequence = 0;
-  /** Number of streams that carried the session. */
-  #attachments = 0;
+  /**
+   * Number of streams that carried the session, at any cluster. A zone may return to a cluster that
+   * still has the session, and would refuse a stream with a lower number than its last.
+   */
+  readonly #attachments: { count: number };
   /** Numbered writes in order. Those before `#firstOpen` are answered. */
   #numbered: PendingRequest[] = [];
   #firstOpen = 0;
@@ -44,11 +47,11 @@ export class ClusterSession {
     this.#region = region;
     this.#timeoutMs = moved?.timeoutMs ?? timeoutMs;
     this.directories = moved?.directories ?? new Set();
+    this.#attachments = moved === undefined ? { count: 0 } : moved.#attachments;
     if (moved === undefined) return;
     this.ownsEphemerals = true;
     this.#isOpen = true;
     this.#leaseFromMs = moved.leaseFromMs;
-    this.#attachments = moved.#attachments;
   }
 
   /** The granted timeout, or the requested one until a server has answered. */
@@ -71,14 +74,14 @@ export class ClusterSession {
    */
   hello(nowMs: number): IHello {
     if (!this.wasOffered) this.#leaseFromMs = nowMs;
-    this.#attachments += 1;
+    this.#attachments.count += 1;
     return {
       sessionId: this.id,
       secret: this.#secret,
       timeoutMs: this.#timeoutMs,
       create: !this.#isOpen,
       region: this.#region,
-      attachment: this.#attachments,
+      attachment: this.#attachments.count,
       visitor: undefined,
       awaitsAttachment: false,
     };
@@ -114,10 +117,11 @@ export class ClusterSession {
     if (makesEphemeral(pending.request)) this.ownsEphemerals = true;
   }
 
-  /** A numbered write was done. */
-  done({ request }: PendingRequest): void {
-    if (!this.ownsEphemerals || !makesEphemeral(request)) return;
-    for (const directory of parentsOfEphemerals(request)) {
+  /** A numbered write was done. Returns the directories in which it has made ephemeral nodes. */
+  done({ request }: PendingRequest): readonly string[] | undefined {
+    if (!this.ownsEphemerals || !makesEphemeral(request)) return undefined;
+    const directories = parentsOfEphemerals(request);
+    for (const directory of directories) {
       this.directories.delete(directory);
       this.directories.add(directory);
     }
@@ -125,6 +129,7 @@ export class ClusterSession {
       if (this.directories.size <= directoriesMax) break;
       this.directories.delete(oldest);
     }
+    return directories;
   }
 
   /** A numbered write was answered. */

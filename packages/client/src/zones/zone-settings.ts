@@ -18,6 +18,8 @@ export interface MovedHome {
   readonly fenceBefore?: number;
   /** The old home was gone: what only that one had is in its journal once it is back. */
   readonly isLost?: boolean;
+  /** The `id` of the move. */
+  readonly id?: string;
 }
 
 /** The policy of all paths at or below a prefix. The longest prefix wins. */
@@ -44,6 +46,8 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
     readonly id: string;
     /** The move made this zone out of a template. If the move is taken back, the zone ends. */
     readonly isNew?: boolean;
+    /** The servers drive the move. Absent: a client of an earlier release does. */
+    readonly isDriven?: boolean;
   };
   /** Regional zones: how it came to its present home. */
   readonly moved?: MovedHome;

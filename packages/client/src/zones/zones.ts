@@ -8,12 +8,19 @@ import { hasCode } from "../recipes/waiting/retry.ts";
 import { acksAfter, checkAcks } from "./zone-acks.ts";
 import { edgeAfter } from "./zone-edge.ts";
 import { keepingFence } from "./home-fence.ts";
-import { HomeMover, type HomeMove, type HomeMoveOptions, type HomeMovePlan } from "./home-mover.ts";
+import { followZones } from "./platform-request.ts";
+import {
+  type HomeMove,
+  type HomeMoveOptions,
+  type HomeMovePlan,
+  type LostHome,
+  move,
+  moveLost,
+  planMove,
+} from "./zone-move.ts";
 import { settingsAt } from "./zone-at.ts";
 import { covers, zoneOf } from "./zone-choice.ts";
 import { conflictOf, effectsOf } from "./zone-effects.ts";
-import { type LostHome, LostHomeMover } from "./lost-home.ts";
-import { checkHome } from "./move-refusal.ts";
 import { readZones, zonesWith } from "./zone-file.ts";
 import { zonesPath } from "./zones-path.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
@@ -99,19 +106,19 @@ export class Zones {
    * @throws {MeridianError} BAD_ARGUMENTS, with the cause, when it would be refused.
    */
   planMove(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMovePlan> {
-    return new HomeMover(this.#context, options).plan(prefix, to);
+    return planMove(this.#context, { prefix, to }, options);
   }
 
   /**
    * Moves a regional zone to another home. Writes wait meanwhile, for a second or so. Where a
    * template such as `/users/{region}` rules, `/users/apac` gets a zone of its own with the same
-   * policy. After an interruption the same call goes on, and a move to the old home takes
-   * everything back.
+   * policy. The servers drive the move to its end, also if this client dies. The same call waits
+   * for a move that is under way, and a move to the old home takes it back.
    * @throws {MeridianError} BAD_ARGUMENTS, with the cause, when the zone cannot move there;
    * REGION_UNAVAILABLE when a home does not answer, and the zone stays where it is.
    */
   move(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMove> {
-    return new HomeMover(this.#context, options).move(prefix, to);
+    return move(this.#context, { prefix, to }, options);
   }
 
   /**
@@ -121,7 +128,7 @@ export class Zones {
    * home answers.
    */
   planLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    return new LostHomeMover(this.#context, options).plan(prefix, to);
+    return moveLost(this.#context, { prefix, to: to ?? "", dryRun: true }, options);
   }
 
   /**
@@ -130,7 +137,7 @@ export class Zones {
    * Rejects as `planLost` does.
    */
   moveLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    return new LostHomeMover(this.#context, options).move(prefix, to);
+    return moveLost(this.#context, { prefix, to: to ?? "" }, options);
   }
 
   async #change(
@@ -153,20 +160,10 @@ export class Zones {
         if (!hasCode(error, "BAD_VERSION")) throw aboutZone(prefix, error);
         continue;
       }
-      await this.#follow(options);
+      await followZones(this.#context, options);
       return plan;
     }
     throw new MeridianError("OVERLOADED", `others write ${zonesPath} all the time: try again`);
-  }
-
-  /** Waits until the caller's own region follows the new table, unless it is cut off. */
-  async #follow(options: OperationOptions): Promise<void> {
-    try {
-      await this.#context.client.get(zonesPath, { ...options, consistency: "regional" });
-    } catch (error) {
-      if (!(error instanceof MeridianError)) throw error;
-    }
-    await this.#context.topology.refresh();
   }
 
   async #plan(
@@ -242,6 +239,15 @@ export class Zones {
   }
 }
 
+/** @throws {MeridianError} BAD_ARGUMENTS when the home of a zone is not a region. */
+function checkHome(zone: ZoneSettings | undefined, regions: readonly string[]): void {
+  const { consistency, home = "" } = zone ?? {};
+  // The tree refuses a regional zone without a home, and says what is missing.
+  if (consistency !== "regional" || ["", "{region}", ...regions].includes(home)) return;
+  const message = `there is no region ${home}; regions with a cluster are ${regions.join(", ")}`;
+  throw new MeridianError("BAD_ARGUMENTS", message);
+}
+
 /** The table after a change, as JSON. */
 function tableAfter(zones: readonly ZoneSettings[], { prefix, after }: ZonePlan): string {
   return JSON.stringify(keepingFence(zones, zonesWith(zones, prefix, after), prefix));
@@ -299,6 +305,6 @@ function impliedBy(
 function movesOf(own: ZoneSettings | undefined, home: unknown): Partial<ZoneSettings> {
   const { moving, moved } = own?.home === home ? (own ?? {}) : {};
   // A zone that was changed stays if its move is taken back.
-  const kept = moving && { to: moving.to, id: moving.id };
+  const kept = moving && { ...moving, ...(moving.isNew === true && { isNew: false }) };
   return { moving: kept, moved } as Partial<ZoneSettings>;
 }

@@ -52,13 +52,13 @@ test("a strict read of an eventual zone is refused before anything is sent", asy
   expect(await fleet.runtime.until(codeOf(read))).toBe("UNSUPPORTED");
 });
 
-test("a path of an unknown region is refused at once", async () => {
+test("a path of an unknown region is refused after one look at the topology", async () => {
   const { fleet, client } = await seeded();
   const startMs = fleet.runtime.nowMs();
   expect(await fleet.runtime.until(codeOf(client.get("/regions/nowhere/a")))).toBe(
     "REGION_UNAVAILABLE",
   );
-  expect(fleet.runtime.nowMs()).toBe(startMs);
+  expect(fleet.runtime.nowMs() - startMs).toBeLessThan(10);
 });
 
 test("an edge that is down is replaced by another edge, then by a region", async () => {

@@ -1,5 +1,5 @@
 import { type Clock, partOf, type PartReads, Popularity } from "@meridian/serving";
-import type { Change, Tree } from "@meridian/tree";
+import { type Change, parentOf, type Tree } from "@meridian/tree";
 
 /** The system tables, which are always mirrored. */
 const tables = "/meridian";
@@ -15,6 +15,10 @@ const gainMin = 0.05;
 const partsMax = 1_000;
 /** Initial limit on parts of unknown size per mirror. It grows as more sizes become known. */
 const unknownMin = 32;
+/** Sizes that are remembered. */
+const sizesMax = 10 * partsMax;
+/** A key that was read less often is not worth a place of its own. */
+const keyReadsMin = 2;
 /** Interval between reports of read counts to the upstream region. */
 const reportMs = 20_000;
 
@@ -27,13 +31,15 @@ export interface ChosenParts {
 
 /**
  * Selects the most-read subtrees (parts) that fit in an edge's memory. A new edge starts from the
- * read counts of other edges. Without a memory limit, the selection applies only to on-demand
- * zones, and ignores the size of each part.
+ * read counts of other edges. Of a part that does not fit, it selects the most-read keys. Without a
+ * memory limit, the selection applies only to on-demand zones, and ignores the size of each part.
  */
 export class PartChoice {
   readonly #clock: Clock;
   readonly #bytesMax: number;
   readonly #popularity: Popularity;
+  /** Reads of single keys in parts that are not selected. */
+  readonly #keys: Popularity;
   /** Bytes of each part that was copied before. */
   readonly #sizes = new Map<string, number>();
   /** Reads that were not counted yet. */
@@ -53,6 +59,7 @@ export class PartChoice {
     this.#clock = clock;
     this.#bytesMax = bytesMax === undefined ? Infinity : bytesMax * share;
     this.#popularity = new Popularity(clock);
+    this.#keys = new Popularity(clock);
     this.#reviewedAtMs = clock.nowMs();
     this.#reportedAtMs = this.#reviewedAtMs;
   }
@@ -76,6 +83,7 @@ export class PartChoice {
     const part = partOf(path);
     if (part === undefined || part.startsWith(`${tables}/`)) return;
     this.#reads.set(part, (this.#reads.get(part) ?? 0) + 1);
+    if (this.isLimited && path !== part && !this.#chosen.parts.has(part)) this.#keys.add(path, 1);
     if (this.#reads.size >= partsMax) this.#count();
   }
 
@@ -122,7 +130,7 @@ export class PartChoice {
     for (const { path, data } of nodes) {
       const bytes = nodeBytes + path.length + data.byteLength;
       this.#copiedBytes += bytes;
-      last = partOf(path) ?? last;
+      last = holderOf(this.#chosen, path) ?? last;
       this.#copied.set(last, (this.#copied.get(last) ?? 0) + bytes);
     }
     if (this.#copiedBytes <= this.#bytesMax) return false;
@@ -151,28 +159,55 @@ export class PartChoice {
   /** Reselects the parts if the gain justifies a reload or `mustChange`. Returns true if so. */
   #choose(mustChange = false): boolean {
     const popular = this.#popularity.top(partsMax);
-    const known = [...this.#sizes.values()].filter((bytes) => bytes > 0);
-    const usual = known.reduce((sum, bytes) => sum + bytes, 0) / Math.max(1, known.length);
-    const parts: string[] = [];
+    const known = [...this.#sizes].flatMap(([path, bytes]) =>
+      isPart(path) && bytes > 0 ? [bytes] : [],
+    );
+    const fitting = known.filter((bytes) => bytes <= this.#bytesMax);
+    const usual = fitting.reduce((sum, bytes) => sum + bytes, 0) / Math.max(1, fitting.length);
+    const parts = new Set<string>();
     let unknownLeft = this.isLimited ? Math.max(unknownMin, known.length) : Infinity;
     let leftBytes = this.#bytesMax;
     let gain = 0;
-    let all = 0;
-    for (const { path, reads } of popular) {
-      all += reads;
-      const size = this.#sizes.get(path);
-      const bytes = size ?? usual;
-      const fits = bytes <= leftBytes && (size !== undefined || unknownLeft > 0);
-      if (fits && size === undefined) unknownLeft -= 1;
+    const consider = ({ path, reads }: PartReads, estimate: number, isTried: boolean): void => {
+      const bytes = this.#sizes.get(path) ?? estimate;
+      const fits = bytes <= leftBytes && isTried;
       if (fits) {
-        parts.push(path);
+        parts.add(path);
         leftBytes -= bytes;
       }
       gain += reads * (Number(fits) - Number(this.#chosen.parts.has(path)));
+    };
+    // The keys of an oversized part have its rank. Their reads are among those of the part.
+    const keys = this.#keysByPart();
+    for (const part of popular) {
+      const isKnown = this.#sizes.has(part.path);
+      consider(part, usual, isKnown || unknownLeft > 0);
+      if (!isKnown && parts.has(part.path)) unknownLeft -= 1;
+      if (parts.has(part.path) || !isKnown) continue;
+      for (const key of keys.get(part.path) ?? []) consider(key, nodeBytes + key.path.length, true);
     }
+    const all = popular.reduce((sum, { reads }) => sum + reads, 0);
     if (!mustChange && gain <= all * gainMin) return false;
-    this.#chosen = chosenOf(parts);
+    this.#chosen = chosenOf([...parts]);
+    this.#forgetSizes();
     return true;
+  }
+
+  /** The keys that are read most in each part, the most-read first. */
+  #keysByPart(): ReadonlyMap<string | undefined, readonly PartReads[]> {
+    const keys = new Map<string | undefined, PartReads[]>();
+    for (const key of this.#keys.top(partsMax).filter(({ reads }) => reads >= keyReadsMin)) {
+      const known = keys.get(partOf(key.path)) ?? [];
+      keys.set(partOf(key.path), known);
+      known.push(key);
+    }
+    return keys;
+  }
+
+  #forgetSizes(): void {
+    for (const path of this.#sizes.keys()) {
+      if (this.#sizes.size > sizesMax && !this.#chosen.parts.has(path)) this.#sizes.delete(path);
+    }
   }
 }
 
@@ -181,8 +216,18 @@ function chosenOf(parts: readonly string[]): ChosenParts {
 }
 
 /** Whether an edge with these parts has a path. */
-export function hasPath({ parts }: ChosenParts, path: string): boolean {
-  if (path === tables || path.startsWith(`${tables}/`)) return true;
+export function hasPath(chosen: ChosenParts, path: string): boolean {
+  return path === tables || path.startsWith(`${tables}/`) || holderOf(chosen, path) !== undefined;
+}
+
+/** The selected part or key at or above a path. */
+function holderOf({ parts }: ChosenParts, path: string): string | undefined {
   const part = partOf(path);
-  return part !== undefined && parts.has(part);
+  if (part === undefined || parts.has(part)) return part;
+  for (let key = path; key !== part; key = parentOf(key)) if (parts.has(key)) return key;
+  return undefined;
+}
+
+function isPart(path: string): boolean {
+  return partOf(path) === path;
 }

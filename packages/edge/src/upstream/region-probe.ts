@@ -27,6 +27,11 @@ export class RegionProbe {
     this.#options = options;
   }
 
+  /** The cluster that is probed. */
+  get cluster(): string {
+    return this.#options.cluster;
+  }
+
   /** Cancels any pending probe and probes the next member. */
   look(): void {
     this.stop();

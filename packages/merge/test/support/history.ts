@@ -70,7 +70,7 @@ export class Region {
   }
 
   get isThere(): boolean {
-    return this.state !== undefined && !isDeleted(this.state);
+    return this.state !== undefined && !isDeleted(this.rule, this.state);
   }
 
   get text(): string {

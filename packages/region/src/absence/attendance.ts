@@ -1,5 +1,5 @@
 import type { GroupMember } from "@meridian/replica";
-import { invariant, type Log } from "@meridian/serving";
+import { invariant, type Log, type ClusterCalls } from "@meridian/serving";
 import {
   type Absence,
   absencesPath,
@@ -8,7 +8,6 @@ import {
   type Position,
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import type { OwnerCalls } from "../provisional/owner-calls.ts";
 import type { Puller } from "../puller.ts";
 
 /** Limits on the tombstones retained for an unreachable region. */
@@ -27,7 +26,7 @@ export interface AttendanceOptions {
   readonly region: string;
   readonly member: GroupMember;
   readonly retention: Retention;
-  readonly owner: OwnerCalls;
+  readonly owner: ClusterCalls;
   readonly log: Log;
   /** Pullers by the cluster that they follow. */
   readonly pullers: () => ReadonlyMap<string, Puller>;

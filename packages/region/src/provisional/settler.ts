@@ -1,54 +1,32 @@
-import { mergeLate } from "@meridian/merge";
 import type { Replica } from "@meridian/replica";
-import { type Clock, invariant, type Log } from "@meridian/serving";
 import {
-  globalCluster,
-  type Loss,
-  lossId,
-  type ProvisionalWrite,
-  type Settlement,
-  type Stamp,
-} from "@meridian/tree";
-import {
-  Command,
-  CreateMode,
-  type Encodable,
-  type IMultiOperation,
-  type INode,
-  MeridianError,
-  type MeridianErrorCode,
-} from "@meridian/wire";
-import { isFinal, type OwnerCalls } from "./owner-calls.ts";
+  type Clock,
+  type ClusterCalls,
+  invariant,
+  isFinal,
+  type Log,
+  sleep,
+} from "@meridian/serving";
+import { type Operation, partsOf, type ProvisionalWrite, type Settlement } from "@meridian/tree";
+import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { markerAfter, markerOf, markerPath, outcomeIn } from "./marker.ts";
+import { type OwnedNode, pathsOf, Replay } from "./replay.ts";
 
 /** Options for `Settler`. */
 export interface SettlerOptions {
   readonly region: string;
   readonly replica: Replica;
-  readonly owner: OwnerCalls;
+  readonly owner: ClusterCalls;
   readonly clock: Clock;
   readonly log: Log;
   /** Whether the global tier is reachable. */
   readonly isReachable: () => boolean;
 }
 
-/** The owner's record of the last write that it accepted from this region. */
-interface Marker {
-  readonly index: number;
-  readonly isMerged: boolean;
-  /** Version of its node; undefined if there is none yet. */
-  readonly version: number | undefined;
-}
-
-/** The operation that replaces a conflicting provisional write. */
-interface Replacement {
-  readonly operation: Encodable<IMultiOperation>;
-  /** The values that the merge discards. */
-  readonly losses: readonly Loss[];
-}
-
-/** Maximum operations per batch. The batch size shrinks after a conflict. */
-const batchMax = 32;
-const batchBytesMax = 512 * 1024;
+/** Bounds of one transaction. It has fewer parts after a refusal. Each path takes a read. */
+const partsMax = 500;
+const pathsMax = 250;
+const bytesMax = 512 * 1024;
 /** Errors caused by concurrent writes. */
 const outdated = new Set<MeridianErrorCode>(["BAD_VERSION", "NODE_EXISTS", "NO_NODE", "NOT_EMPTY"]);
 /** Pause between batches, so that a backlog does not starve the owner's other clients. */
@@ -61,16 +39,19 @@ const attemptsMax = 8;
  * Replays a region's provisional writes to the global tier in order, once it is reachable, and
  * records each outcome. Runs only on the region's leader.
  *
- * Each transaction at the owner also updates a marker with the last accepted write. A leader reads
- * the marker to resolve an unknown outcome, so no write is applied twice, even if either side
+ * Each transaction at the owner also updates a marker with the outcomes of its writes. A leader
+ * reads the marker to resolve an unknown outcome, so no write is applied twice, even if either side
  * crashes.
  */
 export class Settler {
   readonly #options: SettlerOptions;
   #isBusy = false;
   #isStopped = false;
-  #batch = batchMax;
-  #marker: Marker | undefined;
+  #partsMax = partsMax;
+  /** Refusals of the oldest write so far. */
+  #attempts = 0;
+  /** The versions in which the last transaction has left the nodes that it wrote. */
+  #written: ReadonlyMap<string, number> = new Map();
   /** Resolves when this index has been applied here. */
   #waiting: { readonly index: number; readonly done: () => void } | undefined;
 
@@ -112,191 +93,135 @@ export class Settler {
   async #work(): Promise<void> {
     while (this.#hasWork) {
       try {
-        await this.#note(await this.#settleSome());
-        await this.#pause(pauseMs);
+        const settlements = await this.#settleSome();
+        if (settlements.length > 0) await this.#note({ settlements });
+        await sleep(this.#options.clock, pauseMs);
       } catch (error) {
-        this.#marker = undefined;
         // The message may name a path, and logs may leave the region.
         const reason = error instanceof MeridianError ? error.code : "UNKNOWN";
         this.#options.log.warn({ reason }, "provisional writes have to wait");
-        await this.#pause(retryMs);
+        await sleep(this.#options.clock, retryMs);
       }
     }
   }
 
   /** Commits outcomes and lost values to the region's log, and waits until they are applied. */
-  async #note(settlements: readonly Settlement[], losses: readonly Loss[] = []): Promise<void> {
+  async #note(noted: Omit<Extract<Operation, { kind: "settle" }>, "kind">): Promise<void> {
     const { replica, clock } = this.#options;
-    const timeMs = Math.floor(clock.wallMs());
-    const index = replica.proposeBytes(Command.encode({ timeMs, settle: { settlements, losses } }));
+    const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: Math.floor(clock.wallMs()) };
+    const operation = { kind: "settle", ...noted } as const;
+    const index = this.#isStopped ? undefined : replica.propose({ ...issued, operation });
     if (index === undefined) throw new Error("the region's log takes nothing now");
     if (replica.tree.appliedIndex >= index) return;
-    invariant(
-      this.#isStopped || this.#waiting === undefined,
-      "a settler awaits one entry at a time",
-    );
+    invariant(this.#waiting === undefined, "a settler awaits one entry at a time");
     await new Promise<void>((done) => {
       this.#waiting = { index, done };
     });
   }
 
+  /** Replays the oldest writes. Returns their outcomes; none if they must be replayed again. */
   async #settleSome(): Promise<readonly Settlement[]> {
-    const marker = this.#marker ?? (await this.#readMarker());
+    const { owner, region } = this.#options;
     const writes = this.#nextWrites();
-    const taken = writes.filter(({ index }) => index <= marker.index);
-    if (taken.length > 0) {
-      return taken.map(({ index }) => {
-        return settled(index, index === marker.index && marker.isMerged ? "MERGED" : "COMMITTED");
-      });
+    const path = markerPath(region);
+    const [marked, nodes] = await Promise.all([
+      owner.read(path),
+      this.#read(writes).catch(asRefusal),
+    ]);
+    const marker = markerOf(marked);
+    const taken: Settlement[] = [];
+    for (const { index } of this.#options.replica.tree.provisional.pending()) {
+      if (index > marker.index) break;
+      taken.push(outcomeIn(marker, index));
     }
+    if (taken.length > 0) return taken;
+    if (nodes instanceof MeridianError) return this.#refused(writes, nodes);
+    const replay = this.#replay(writes, nodes);
+    const { operations, settlements, losses } = replay;
+    // Record the losses first: after a crash the replaced values would be unknown.
+    if (losses.length > 0) await this.#note({ settlements: [], losses });
     try {
-      await this.#write(marker, writes.at(-1)?.index ?? 0, false, writes.flatMap(operationsOf));
-      this.#batch = Math.min(batchMax, 2 * this.#batch);
-      return writes.map(({ index }) => settled(index, "COMMITTED"));
+      await owner.write([markerAfter(path, marker, settlements), ...operations]);
     } catch (error) {
-      if (!isFinal(error)) throw error;
-      // Any write in the batch may have failed. Retry the first one alone.
-      const [first, ...others] = writes;
-      this.#batch = 1;
-      if (others.length > 0) return await this.#settleSome();
-      return first === undefined ? [] : [await this.#merge(first, error)];
+      // The global tier may finalize an upgrade a moment after this region.
+      if (!isFinal(error) || (error.code === "UNSUPPORTED" && operations.some(({ base }) => base)))
+        throw error;
+      return this.#refused(writes.slice(0, settlements.length), error);
     }
+    this.#written = new Map(
+      [...replay.nodes].flatMap(([at, node]) => (node.isOurs ? [[at, node.version]] : [])),
+    );
+    this.#partsMax = Math.min(partsMax, 2 * this.#partsMax);
+    this.#attempts = 0;
+    return settlements;
   }
 
-  /** The oldest pending writes that fit in one batch. */
+  /** Any write of a refused transaction may be at fault. Only one that was alone is rejected. */
+  #refused(
+    writes: readonly ProvisionalWrite[],
+    { code, description }: MeridianError,
+  ): readonly Settlement[] {
+    const [first, ...others] = writes;
+    this.#partsMax = Math.ceil(writes.length / 2);
+    if (first === undefined || others.length > 0) return [];
+    this.#attempts += 1;
+    if (outdated.has(code) && this.#attempts < attemptsMax) return [];
+    this.#attempts = 0;
+    const detail = code === "BAD_VERSION" ? "others write the node all the time" : description;
+    return [{ index: first.index, state: "REJECTED", detail, lostToMs: 0 }];
+  }
+
+  /** The oldest pending writes that fit in one transaction. */
   #nextWrites(): readonly ProvisionalWrite[] {
     const writes: ProvisionalWrite[] = [];
-    let bytes = 0;
-    let parts = 0;
+    const paths = new Set<string>();
+    let [bytes, parts] = [0, 0];
     for (const write of this.#options.replica.tree.provisional.pending()) {
-      const all = [write, ...(write.others ?? [])];
-      bytes += all.reduce((sum, { path, data }) => sum + path.length + data.byteLength, 0);
-      parts += all.length;
-      if (writes.length > 0 && (parts > this.#batch || bytes > batchBytesMax)) break;
+      for (const { path, data, base } of partsOf(write)) {
+        bytes += path.length + data.byteLength + base.byteLength;
+        parts += 1;
+      }
+      for (const path of pathsOf(write)) paths.add(path);
+      const isFull = parts > this.#partsMax || bytes > bytesMax || paths.size > pathsMax;
+      if (writes.length > 0 && isFull) break;
       writes.push(write);
     }
     return writes;
   }
 
-  /** Settles a write that the owner rejected, by merging it if possible. */
-  async #merge(write: ProvisionalWrite, refusal: MeridianError): Promise<Settlement> {
-    const { index, path, others = [] } = write;
-    const { code, description: reason } = refusal;
-    // A multi is atomic, so it fails as a whole instead of being merged.
-    if (others.length > 0)
-      return settled(index, outdated.has(code) ? "SUPERSEDED" : "REJECTED", reason);
-    for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-      const marker = await this.#readMarker();
-      const node = await this.#options.owner.read(path);
-      const late = this.#decide(write, node, reason);
-      if ("state" in late) return late;
-      // Record the losses first: after a crash the replaced value would be unknown.
-      if (late.losses.length > 0) await this.#note([], late.losses);
-      try {
-        await this.#write(marker, index, true, [late.operation]);
-        return settled(index, "MERGED", "others had written meanwhile");
-      } catch (error) {
-        if (!isFinal(error)) throw error;
-        if (error.code !== "BAD_VERSION") return settled(index, "REJECTED", error.description);
-      }
-    }
-    return settled(index, "REJECTED", "others write the node all the time");
-  }
-
-  /** Resolves a conflicting write to a replacement operation or a final outcome. */
-  #decide(
-    write: ProvisionalWrite,
-    node: INode | undefined,
-    reason: string,
-  ): Settlement | Replacement {
-    const { index, path, kind, data, base, timeMs } = write;
-    if (node?.stat === undefined) {
-      if (kind === "delete") return settled(index, "COMMITTED", "it had been deleted already");
-      return settled(index, "REJECTED", kind === "set" ? "the node was deleted" : reason);
-    }
-    const { version, mtimeMs: otherMs, mzxid } = node.stat;
-    const own: Stamp = { ms: timeMs, counter: 0, region: this.#options.region };
-    const other: Stamp = { ms: otherMs, counter: 0, region: globalCluster };
-    const replaced = { path, stamp: other, lostTo: own, id: lossId(path, globalCluster, mzxid) };
-    const superseded = { ...settled(index, "SUPERSEDED", "others wrote it"), lostToMs: otherMs };
-    if (kind === "delete") {
-      if (timeMs <= otherMs) return superseded;
-      const losses = [{ ...replaced, data: node.data, reason: "deletion" } as const];
-      return { operation: { delete: { path, version } }, losses };
-    }
-    const { conflict } = this.#options.replica.tree.ownership(path).zone;
-    if (conflict !== "counter" && Buffer.compare(node.data, data) === 0) {
-      return settled(index, "COMMITTED", "others had written the same");
-    }
-    const late = { base, own: data, ownMs: timeMs, other: node.data, otherMs };
-    const merged = mergeLate(conflict, late);
-    if (merged === undefined) return superseded;
-    const losses: Loss[] = [];
-    if (merged.replaced) {
-      losses.push({ ...replaced, data: merged.replaced, reason: "later write" });
-    }
-    if (merged.lost) {
-      const id = lossId(path, own.region, index);
-      const lost = { id, path, data: merged.lost, stamp: own, lostTo: other };
-      losses.push({ ...lost, reason: "later write" });
-    }
-    const writtenMs = Math.max(timeMs, otherMs);
-    return { operation: { set: { path, data: merged.data, version }, writtenMs }, losses };
-  }
-
-  async #readMarker(): Promise<Marker> {
-    const node = await this.#options.owner.read(this.#markerPath);
-    const [index = "0", kind = ""] = Buffer.from(node?.data ?? "")
-      .toString()
-      .split(" ");
-    const isMerged = kind === "merged";
-    this.#marker = { index: Number(index), isMerged, version: node?.stat?.version };
-    return this.#marker;
-  }
-
-  /** Applies operations at the owner and advances the marker in the same transaction. */
-  async #write(
-    marker: Marker,
-    index: number,
-    isMerged: boolean,
-    operations: readonly Encodable<IMultiOperation>[],
-  ): Promise<void> {
-    const path = this.#markerPath;
-    const data = Buffer.from(`${index} ${isMerged ? "merged" : "committed"}`);
-    const { version } = marker;
-    const note =
-      version === undefined
-        ? { create: { path, data, mode: CreateMode.PERSISTENT, parents: true } }
-        : { set: { path, data, version } };
-    this.#marker = undefined;
-    await this.#options.owner.write([note, ...operations]);
-    this.#marker = { index, isMerged, version: version === undefined ? 0 : version + 1 };
-  }
-
-  get #markerPath(): string {
-    return `/meridian/provisional/${this.#options.region}`;
-  }
-
-  #pause(forMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#options.clock.after(forMs, resolve);
+  /** The nodes at the owner that decide the outcomes of some writes. */
+  async #read(writes: readonly ProvisionalWrite[]): Promise<ReadonlyMap<string, OwnedNode>> {
+    const nodes = new Map<string, OwnedNode>();
+    const reads = [...new Set(writes.flatMap(pathsOf))].map(async (path) => {
+      const { data, stat } = (await this.#options.owner.read(path)) ?? {};
+      if (data === undefined || stat === undefined) return;
+      nodes.set(path, { ...stat, data, isOurs: this.#written.get(path) === stat.version });
     });
+    await Promise.all(reads);
+    return nodes;
+  }
+
+  /** Replays as many of the writes as leave their losses within one entry of the log. */
+  #replay(writes: readonly ProvisionalWrite[], nodes: ReadonlyMap<string, OwnedNode>): Replay {
+    const { region, replica } = this.#options;
+    const replay = new Replay(nodes, {
+      region,
+      policyOf: (path) => replica.tree.ownership(path).zone.conflict,
+      hasDifferences: !replica.lacking().has("conflicts"),
+    });
+    let bytes = 0;
+    for (const write of writes) {
+      const replaced = nodes.get(write.path)?.data.byteLength ?? 0;
+      if (replay.settlements.length > 0 && bytes + replaced > bytesMax) break;
+      replay.add(write);
+      bytes = replay.losses.reduce((sum, { data }) => sum + data.byteLength, 0);
+    }
+    return replay;
   }
 }
 
-function settled(index: number, state: Settlement["state"], detail = ""): Settlement {
-  return { index, state, detail, lostToMs: 0 };
-}
-
-/** The original operations of a write, conditional on the versions that it was based on. */
-function operationsOf(write: ProvisionalWrite): readonly Encodable<IMultiOperation>[] {
-  return [write, ...(write.others ?? [])].map(operationOf);
-}
-
-function operationOf(write: ProvisionalWrite): Encodable<IMultiOperation> {
-  const { kind, path, data, parents, baseVersion: version, timeMs: writtenMs } = write;
-  if (kind === "check") return { check: { path, version } };
-  if (kind === "delete") return { delete: { path, version } };
-  if (kind === "set") return { set: { path, data, version }, writtenMs };
-  return { create: { path, data, mode: CreateMode.PERSISTENT, parents }, writtenMs };
+/** Returns an error that the owner would give again, and throws others. */
+function asRefusal(error: unknown): MeridianError {
+  if (!isFinal(error)) throw error;
+  return error;
 }

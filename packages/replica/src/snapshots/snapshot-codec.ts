@@ -61,7 +61,13 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
     case "header": {
       const { index, incarnation, founding, clock } = record;
       const { ms: clockMs, counter: clockCounter } = clock;
-      return { header: { index, incarnation, bootstrap: founding, clockMs, clockCounter } };
+      const forgotten = [...(record.forgotten ?? [])].map(([region, counter]) => ({
+        region,
+        counter,
+      }));
+      return {
+        header: { index, incarnation, bootstrap: founding, clockMs, clockCounter, forgotten },
+      };
     }
     case "node": {
       const { change, nextSequence } = record;
@@ -89,7 +95,9 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
 
 function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
   const { index, incarnation, bootstrap, clockMs, clockCounter } = header;
+  const forgotten = new Map(header.forgotten.map(({ region, counter }) => [region, counter]));
   return {
+    ...(forgotten.size > 0 && { forgotten }),
     kind: "header",
     index,
     incarnation,

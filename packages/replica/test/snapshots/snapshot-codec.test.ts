@@ -30,6 +30,7 @@ const records: readonly SnapshotRecord[] = [
       baseVersion: -1,
       base: Buffer.from("base"),
       timeMs: 5,
+      isConditional: true,
       state: "PENDING",
       detail: "",
     },

@@ -20,7 +20,7 @@ export interface DoorWays {
  */
 export function platformOf(
   root: string,
-  { region, global, regions }: Pick<NodeConfig, "region" | "global" | "regions">,
+  { region }: Pick<NodeConfig, "region">,
   { member, channelTo }: DoorWays,
   log: Log,
 ): PlatformView {
@@ -32,8 +32,8 @@ export function platformOf(
     return member.tree.cluster === "" ? own : member.tree.ownership(path).cluster;
   };
   const membersOf = (cluster: string): readonly Channel[] => {
-    const members = cluster === globalCluster ? global : (regions[cluster] ?? []);
-    const serving = members.filter(({ role }) => role !== "witness");
+    const members = member.topology.filter((node) => node.cluster === cluster);
+    const serving = members.filter(({ role }) => role !== "witness" && role !== "edge");
     const first = (calls.get(cluster) ?? 0) % Math.max(1, serving.length);
     calls.set(cluster, first + 1);
     const ordered = [...serving.slice(first), ...serving.slice(0, first)];
@@ -44,11 +44,21 @@ export function platformOf(
     }
     return channels;
   };
-  const clusters = [...new Set([own, globalCluster, ...Object.keys(regions)])];
   const arrivalOf = (path: string): number => member.tree.ownership(path).zone.moved?.since ?? 0;
   const has = (path: string): boolean => member.tree.stat(path) !== undefined;
   const zones = (): unknown => member.tree.zonesInForce;
-  return { cluster: own, region, clusters, zones, ownerOf, has, arrivalOf, membersOf };
+  return {
+    cluster: own,
+    get clusters() {
+      return [...new Set([own, globalCluster, ...member.topology.map(({ cluster }) => cluster)])];
+    },
+    region,
+    zones,
+    ownerOf,
+    has,
+    arrivalOf,
+    membersOf,
+  };
 }
 
 /** Warns that another cluster owns a door's root, and logs the round-trip time to it. */

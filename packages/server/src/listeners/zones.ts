@@ -1,6 +1,13 @@
 import type { Meridian, ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
 import type { Caller, Channel, Services, ZoneHandlers } from "@meridian/transport";
-import { type Encodable, type IZone, type IZonePlan, MeridianError } from "@meridian/wire";
+import {
+  type Encodable,
+  type IMoveZoneRequest,
+  type IZone,
+  type IZoneMove,
+  type IZonePlan,
+  MeridianError,
+} from "@meridian/wire";
 
 /** Dependencies of a node's zone methods. */
 export interface ZoneWays {
@@ -10,7 +17,8 @@ export interface ZoneWays {
 }
 
 /**
- * Extends a node's services to list and change zones. The methods use a platform client that has
+ * Extends a node's services to list, change and move zones, and to add and remove regions.
+ * The methods use a platform client that has
  * only the caller's permissions.
  */
 export function withZones(services: Services, ways: ZoneWays): Services {
@@ -57,8 +65,39 @@ export function withZones(services: Services, ways: ZoneWays): Services {
       actingFor(caller, async (client) => {
         return encodePlan(await client.zones.remove(changeOf({ prefix }).prefix));
       }),
+    move: (request, caller) => actingFor(caller, (client) => move(client, request)),
+    addRegion: ({ region, members }, caller) =>
+      actingFor(caller, (client) => client.regions.add(region, members)),
+    removeRegion: ({ region, ...options }, caller) =>
+      actingFor(caller, (client) => client.regions.remove(region, options)),
   };
   return { ...services, admin: { ...admin, zones } };
+}
+
+async function move(
+  { zones }: Meridian,
+  { prefix, to, lost, dryRun, detach }: IMoveZoneRequest,
+): Promise<Encodable<IZoneMove>> {
+  if (lost) {
+    const { kept, ...moved } = await (dryRun
+      ? zones.planLost(prefix, to)
+      : zones.moveLost(prefix, to));
+    const step = dryRun ? "" : "started";
+    return { ...moved, step, kept: { ...kept, cluster: moved.from }, keptAgeMs: kept.ageMs };
+  }
+  if (dryRun) return await zones.planMove(prefix, to);
+  const left = new AbortController();
+  let step = "";
+  const onStep = (done: string): void => {
+    step = done;
+    if (detach) left.abort();
+  };
+  try {
+    return { ...(await zones.move(prefix, to, { onStep, signal: left.signal })), step };
+  } catch (error) {
+    if (error !== left.signal.reason) throw error;
+    return { prefix, to, step };
+  }
 }
 
 /** Wraps a shared channel so that its sessions have a caller's permissions. Never closes it. */

@@ -2,7 +2,14 @@ import { join } from "node:path";
 
 import { AuditTrail } from "@meridian/metrics";
 import { systemClock } from "@meridian/serving";
-import type { AdminHandlers, Caller, Eventually, OnRefusal, Services } from "@meridian/transport";
+import type {
+  AdminHandlers,
+  ZoneHandlers,
+  Caller,
+  Eventually,
+  OnRefusal,
+  Services,
+} from "@meridian/transport";
 
 import { MeridianError } from "@meridian/wire";
 import type { NodeConfig } from "../config/node-config.ts";
@@ -42,17 +49,32 @@ export function refusedInspection(
   };
 }
 
+/** Wraps an operator call so that it is audited once it succeeds. */
+type Recorded = <Request, Answer>(
+  action: string,
+  call: (request: Request, caller: Caller) => Eventually<Answer>,
+  pathOf?: (request: Request) => string,
+) => (request: Request, caller: Caller) => Promise<Answer>;
+
+function auditedZones(zones: ZoneHandlers, recorded: Recorded): ZoneHandlers {
+  const prefixOf = ({ prefix }: { readonly prefix: string }): string => prefix;
+  const regionOf = ({ region }: { readonly region: string }): string => region;
+  return {
+    ...zones,
+    put: recorded("putZone", zones.put.bind(zones), ({ zone }) => zone?.prefix ?? ""),
+    remove: recorded("removeZone", zones.remove.bind(zones), prefixOf),
+    move: recorded("moveZone", zones.move.bind(zones), prefixOf),
+    addRegion: recorded("addRegion", zones.addRegion.bind(zones), regionOf),
+    removeRegion: recorded("removeRegion", zones.removeRegion.bind(zones), regionOf),
+  };
+}
+
 /** Extends a node's services to serve its audit records and to audit operator actions. */
 export function withAudit(services: Services, trail: AuditTrail, config: NodeConfig): Services {
   const { admin } = services;
   if (admin === undefined) return services;
   const cluster = clusterOf(config);
-  /** Wraps an operator call so that it is audited once it succeeds. */
-  const recorded = <Request, Answer>(
-    action: string,
-    call: (request: Request, caller: Caller) => Eventually<Answer>,
-    pathOf: (request: Request) => string = () => "",
-  ): ((request: Request, caller: Caller) => Promise<Answer>) => {
+  const recorded: Recorded = (action, call, pathOf = () => "") => {
     return async (request, caller) => {
       const answer = await call(request, caller);
       const { identities: who = [], address: from } = caller;
@@ -74,21 +96,7 @@ export function withAudit(services: Services, trail: AuditTrail, config: NodeCon
         throw new MeridianError("UNSUPPORTED", "this node promotes no group");
       }),
     }),
-    ...(zones && {
-      zones: {
-        ...zones,
-        put: recorded(
-          "putZone",
-          (request, caller) => zones.put(request, caller),
-          ({ zone }) => zone?.prefix ?? "",
-        ),
-        remove: recorded(
-          "removeZone",
-          (request, caller) => zones.remove(request, caller),
-          ({ prefix }) => prefix,
-        ),
-      },
-    }),
+    ...(zones && { zones: auditedZones(zones, recorded) }),
     ...(roster && {
       roster: {
         list: (request, caller) => roster.list(request, caller),

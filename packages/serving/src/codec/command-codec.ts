@@ -40,10 +40,12 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const command = lacking === undefined ? given : readableBy(given, lacking);
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;
   const { identities } = command;
+  const tracksConflicts = command.hasEarlierMerges !== true;
   const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
   if (large || isLarge(operation)) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    return Buffer.concat(CommandMessage.encodeParts({ ...issued, ...encodeOperation(operation) }));
+    const message = { ...issued, tracksConflicts, ...encodeOperation(operation) };
+    return Buffer.concat(CommandMessage.encodeParts(message));
   }
   // The most frequent command has its own branch, because spreading costs more than all the rest.
   if (operation.kind === "set") {
@@ -54,6 +56,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
       timeMs,
       attachment,
       identities,
+      tracksConflicts,
       set: encodeSet(operation),
     });
   }
@@ -64,6 +67,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
     timeMs,
     attachment,
     identities,
+    tracksConflicts,
     ...encodeOperation(operation),
   });
 }
@@ -79,7 +83,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
     throw new Error("the log holds a command that this version does not know: upgrade this member");
   }
   const { session, sequence, acknowledged, timeMs, attachment, identities } = message;
-  const command = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
+  const issued = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
+  const command = message.tracksConflicts ? issued : { ...issued, hasEarlierMerges: true };
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
   return hasFirstBounds ? { ...command, hasFirstBounds } : command;
 }
@@ -171,7 +176,11 @@ function encodeNodeOperation(operation: NodeOperation): Encodable<IMultiOperatio
         writtenMs: operation.writtenMs ?? 0,
       };
     case "set":
-      return { set: encodeSet(operation), writtenMs: operation.writtenMs ?? 0 };
+      return {
+        set: encodeSet(operation),
+        writtenMs: operation.writtenMs ?? 0,
+        base: operation.base && { data: operation.base },
+      };
     case "delete":
       return { delete: operation };
     case "check":
@@ -231,7 +240,14 @@ function provisionalOf(
 ): Operation | undefined {
   const { create, set, delete: deletion, multi } = write;
   if (multi !== undefined) return provisionalMultiOf(multi);
-  const operation = partOf({ create, set, delete: deletion, check: undefined, writtenMs: 0 });
+  const operation = partOf({
+    create,
+    set,
+    delete: deletion,
+    check: undefined,
+    writtenMs: 0,
+    base: undefined,
+  });
   if (operation === undefined || operation.kind === "check") return undefined;
   return { kind: "provisional", operation };
 }
@@ -270,14 +286,18 @@ function multiOf(parts: readonly IMultiOperation[], isWhole: boolean): Operation
 }
 
 function partOf(part: IMultiOperation): NodeOperation | undefined {
-  const { writtenMs } = part;
+  const { writtenMs, base } = part;
   if (part.check !== undefined) return { kind: "check", ...part.check };
   if (part.create !== undefined) {
     const create = createOf(part.create);
     return writtenMs > 0 && create !== undefined ? { ...create, writtenMs } : create;
   }
   if (part.set !== undefined) {
-    return { ...setOf(part.set), ...(writtenMs > 0 && { writtenMs }) };
+    return {
+      ...setOf(part.set),
+      ...(writtenMs > 0 && { writtenMs }),
+      ...(base && { base: base.data }),
+    };
   }
   return part.delete === undefined ? undefined : { kind: "delete", ...part.delete };
 }

@@ -4,19 +4,22 @@ import type { Encodable, ILoss, IReplicatedValue, IStamp, ITally, IVersion } fro
 
 /** Encodes the state of a value with several writers. */
 export function encodeValue(value: ReplicatedValue): Encodable<IReplicatedValue> {
-  const { seen, latest, versions, tallies } = value;
+  const { seen, latest, versions, tallies, deletions = [], authors = [] } = value;
   return {
     seen: [...seen].map(([region, counter]) => ({ region, counter })),
     latest,
     versions: versions.map(encodeVersion),
     tallies: tallies.map(encodeTally),
+    deletions: deletions.map(encodeVersion),
+    authors,
   };
 }
 
 /** Decodes an entry of the divergence journal. */
-export function decodeLoss({ id, path, data, stamp, reason, lostTo }: ILoss): Loss {
+export function decodeLoss({ id, path, data, stamp, reason, lostTo, isDeletion }: ILoss): Loss {
   const why = reason as LossReason;
-  return { id, path, data, stamp: stampOf(stamp), reason: why, lostTo: stampOf(lostTo) };
+  const loss = { id, path, data, stamp: stampOf(stamp), reason: why, lostTo: stampOf(lostTo) };
+  return isDeletion ? { ...loss, isDeletion } : loss;
 }
 
 function encodeVersion(version: Version): Encodable<IVersion> {
@@ -24,10 +27,18 @@ function encodeVersion(version: Version): Encodable<IVersion> {
   return { stamp: version, count, key, text, data };
 }
 
-function encodeTally({ region, count, sum, deletedCount, deletedSum }: Tally): Encodable<ITally> {
+function encodeTally({
+  region,
+  count,
+  sum,
+  deletedCount,
+  deletedSum,
+  since = 0,
+}: Tally): Encodable<ITally> {
   return {
     region,
     count,
+    since,
     plus: Math.max(sum, 0),
     minus: Math.max(-sum, 0),
     deletedCount,

@@ -47,7 +47,15 @@ export function listLosses(tree: Tree, request: IListLosses, reader: Reader): En
   return { losses: { losses, more: false } };
 }
 
-function encodeLoss({ id, path, data, stamp, reason, lostTo }: Loss): Encodable<ILostValue> {
+function encodeLoss({
+  id,
+  path,
+  data,
+  stamp,
+  reason,
+  lostTo,
+  isDeletion = false,
+}: Loss): Encodable<ILostValue> {
   return {
     id,
     path,
@@ -57,5 +65,6 @@ function encodeLoss({ id, path, data, stamp, reason, lostTo }: Loss): Encodable<
     reason,
     lostTo: lostTo.region,
     lostToTimeMs: lostTo.ms,
+    isDeletion,
   };
 }

@@ -69,6 +69,8 @@ export class Reads {
     if ((request.losses ?? request.receipts ?? request.fitZones) !== undefined) {
       return this.#report(open);
     }
+    if (request.moveZone ?? request.changeRegion) return this.#work(open);
+    if (request.readRate !== undefined) return this.#tellRate(open);
     const tooMany = request.multiRead && refuseMany(request.multiRead);
     if (tooMany !== undefined) return refuse(request, respond, tooMany);
     const path = pathOf(request);
@@ -88,6 +90,23 @@ export class Reads {
     // Without a leader for so long, waiting until the deadline would not help.
     if (!this.#member.serving) return refuse(request, respond, this.#unconfirmed());
     this.#confirm(open);
+  }
+
+  #tellRate({ request, respond }: OpenRead): void {
+    const { readRate: count } = this.#member;
+    if (count === undefined) refuse(request, respond, this.#unconfirmed());
+    else respond({ id: request.id, count: { count: Math.ceil(count) } });
+  }
+
+  #work({ request, reader, deadlineAtMs, respond }: OpenRead): void {
+    const { work, place } = this.#member;
+    if (work === undefined) {
+      const message = `${place.node} does not keep the zone table`;
+      return refuse(request, respond, { code: "MOVED", message });
+    }
+    void work
+      .answer(request, { address: "", ...reader }, deadlineAtMs)
+      .then((response) => respond({ id: request.id, ...response }));
   }
 
   /** Waits for a read index. */
@@ -299,6 +318,8 @@ export class Reads {
       const reached = position.incarnation === incarnation && tree.appliedIndex >= position.index;
       return reached ? "yes" : "behind";
     }
+    // Nothing more comes from a removed region.
+    if (tree.isRemoved(position.cluster)) return "yes";
     const cursor = tree.cursors().get(position.cluster);
     if (cursor === undefined) {
       // At a global node, a cluster without a mirror cannot affect any readable path.

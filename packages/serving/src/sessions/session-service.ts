@@ -109,6 +109,11 @@ export class SessionService implements StreamHost {
     return this.#streams.size + this.#watchers.size;
   }
 
+  /** The streams of clients, with or without a session. */
+  streams(): Iterable<SessionStream> {
+    return this.#streams;
+  }
+
   /** The handlers of the service Coordination. */
   handlers(): CoordinationHandlers {
     return {
@@ -321,12 +326,10 @@ export class SessionService implements StreamHost {
       this.#zones = zones;
       this.#untold = isFirst ? undefined : this.#streams.values();
     }
-    if (this.#untold === undefined) return;
-    const { version } = tree.zones();
     for (let told = 0; this.#untold !== undefined && told < toldPerSweep; told += 1) {
       const { value: stream } = this.#untold.next();
       if (stream === undefined) this.#untold = undefined;
-      else stream.tellZones(version);
+      else stream.tellZones();
     }
   }
 

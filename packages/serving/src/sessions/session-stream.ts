@@ -6,7 +6,7 @@ import {
   type FlowOwner,
   type FrameHandler,
 } from "@meridian/transport";
-import { globalCluster } from "@meridian/tree";
+import { globalCluster, type Zone } from "@meridian/tree";
 import {
   type Encodable,
   type IClientFrame,
@@ -39,6 +39,7 @@ import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { WatchRegistry } from "../watches/watch-registry.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
 import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
+import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, SessionInput } from "./session-input.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
@@ -84,7 +85,7 @@ const openRequestsMax = 16_384;
  * which the client issued them, and its reads wait for the writes before them.
  */
 export class SessionStream
-  implements FrameHandler<IClientFrame>, ScheduledStream, FlowOwner, InputOwner
+  implements FrameHandler<IClientFrame>, ScheduledStream, FlowOwner, InputOwner, ReadingStream
 {
   /** host:port of the client. */
   readonly address: string;
@@ -93,6 +94,10 @@ export class SessionStream
   readonly peer: Partial<Caller>;
   /** The session was opened for this very stream. */
   isFirst = false;
+  /** See `ReadingStream`. */
+  reads = 0;
+  writes = 0;
+  #isAskedToMove = false;
   readonly #host: StreamHost;
   readonly #stream: AcceptedStream<Encodable<IServerFrame>>;
   readonly #order = new SessionOrder();
@@ -109,6 +114,8 @@ export class SessionStream
   /** When the client last heard that its input is delayed. */
   #noticedAtMs = -Infinity;
   #welcomed = false;
+  /** The zone table of which the client was told. */
+  #zones: readonly Zone[] | undefined;
   #open = 0;
   /** Open calls with a span; undefined until there is one. */
   #traced: Set<MeridianCall> | undefined;
@@ -229,7 +236,9 @@ export class SessionStream
     if (isRenewed) member.touch(this.session);
     const [afterMs, atMs] = [nowMs - this.#readAtMs, nowMs - this.#openedAtMs];
     const renewal = { request: this.#readId, afterMs: Math.floor(afterMs), atMs: Math.floor(atMs) };
-    if (!this.#isBlocked) this.#stream.send(isRenewed ? { renewal } : {});
+    if (this.#isBlocked) return;
+    this.#announceZones();
+    this.#stream.send(isRenewed ? { renewal } : {});
   }
 
   /** The client has taken what was sent: the next part follows. */
@@ -264,6 +273,7 @@ export class SessionStream
     if (this.#closed) return;
     this.#packer.welcome(welcome);
     this.#welcomed = true;
+    this.#zones = this.#host.member.tree.zonesInForce;
     // Sent with the stream's next slice, as one turn may open a thousand sessions.
     this.#flushSoon();
   }
@@ -281,10 +291,29 @@ export class SessionStream
     this.#order.afterWrites(run);
   }
 
-  /** Tells the client that the zone table has a new version. A busy one hears of it by itself. */
-  tellZones(zonesVersion: number): void {
-    if (!this.#input.isOpen || !this.#mayAnswer || this.#isBlocked) return;
-    this.#stream.send({ zonesVersion });
+  /** Clients of doors have no way to move, and one that was asked and is still here does not. */
+  get isMovable(): boolean {
+    return this.peer.door === undefined && !this.#isAskedToMove;
+  }
+
+  /** Asks the client to go on at another member, with its session and its watches. */
+  askToMove(node: string): void {
+    if (this.#closed || !this.#mayAnswer || this.#isBlocked) return;
+    this.#isAskedToMove = true;
+    this.#stream.send({ moveTo: node });
+  }
+
+  /** Tells an idle client that the zone table has a new version. */
+  tellZones(): void {
+    if (this.#mayAnswer && !this.#isBlocked) this.#announceZones();
+  }
+
+  /** Comes before all answers under a new table, which the client takes for signs of life. */
+  #announceZones(): void {
+    const { tree } = this.#host.member;
+    if (this.#zones === tree.zonesInForce || !this.#input.isOpen) return;
+    this.#zones = tree.zonesInForce;
+    this.#stream.send({ zonesVersion: tree.zones().version });
   }
 
   /** Ends the stream with a reason that the client can act on. */
@@ -378,6 +407,7 @@ export class SessionStream
   #send(): void {
     const { scheduler } = this.#host;
     while (!this.#packer.isEmpty && !this.#isBlocked) {
+      this.#announceZones();
       const { bytes } = this.#packer;
       const large = this.#stream.sendLarge && this.#packer.takeLarge();
       const roomBytes = scheduler.windowBytes - this.#stream.bufferedBytes;
@@ -418,12 +448,16 @@ export class SessionStream
     const refusal = call.refusal ?? (this.#open >= openRequestsMax ? tooManyOpen : undefined);
     this.#open += 1;
     if (refusal !== undefined) return this.#refuse(call, refusal);
-    if (isWrite(request)) return this.#writes.write(call);
+    if (isWrite(request)) {
+      this.writes += 1;
+      return this.#writes.write(call);
+    }
     if (request.ping !== undefined) {
       if (!request.ping.withBranches) return this.#settle(call, {});
       return this.#settle(call, { branches: this.#host.member.tree.branchesOf(this.session) });
     }
     if (request.addBranch !== undefined) return this.#addBranch(call, request.addBranch.cluster);
+    this.reads += 1;
     const deadlineAtMs = reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
     if (this.#order.isSettled && !this.#paced.isHolding) this.#read(call, deadlineAtMs);
     else this.#readLater(call, deadlineAtMs);

@@ -30,11 +30,6 @@ const unknownWrite: Refusal = {
   message: "expected a write with its sequence number, of a kind known here",
 };
 
-const withheldWrite: Refusal = {
-  code: "UNKNOWN",
-  message: "the write was sent before its zone left this region, where its fate is forgotten",
-};
-
 /**
  * Submits the writes of one session stream in the order of their sequence numbers. When a write is
  * refused for now, all later ones are refused too until the client has repeated it: none overtakes
@@ -161,8 +156,7 @@ export class SessionWrites {
     const refusal = this.#node.writes.check(operation, caller.region);
     // A repeated write may have been applied before its zone moved: only the log knows its fate.
     const isNew = request.sequence >= this.#newFrom;
-    if (refusal?.code !== "MOVED" || isNew) return refusal;
-    return refusal.isWithheld === true ? withheldWrite : undefined;
+    return refusal?.code !== "MOVED" || isNew ? refusal : undefined;
   }
 
   /**
@@ -184,7 +178,7 @@ export class SessionWrites {
     const { request, traceparent } = call;
     const { member, reads } = this.#node;
     const { sequence, session, attachment = 0 } = command;
-    const bytes = encodeCommand(command, member.lacking);
+    const bytes = encodeCommand(member.tree.standInFor(command) ?? command, member.lacking);
     const refused = this.#refuseOvertaking(request) ?? refuseSize(bytes);
     if (refused !== undefined) {
       return this.#end(call, ticket, { error: encodeRefusal(refused) });

@@ -6,6 +6,7 @@ import {
   type Operation,
   type Ownership,
   validatePath,
+  writtenPaths,
   type Zone,
 } from "@meridian/tree";
 import type { Encodable, IResponse } from "@meridian/wire";
@@ -18,8 +19,6 @@ import { isHeldAt } from "../residency.ts";
 export interface WriteRefusal extends Refusal {
   /** In a multi, the index of the part at fault. */
   readonly part?: number;
-  /** The write must not reach the log of this node, which may not hold its data. */
-  readonly isWithheld?: boolean;
 }
 
 /** Pause before a write is tried again in a zone that moves. */
@@ -122,7 +121,7 @@ function refuseOwner(
   const owner = cluster === undefined ? "a regional cluster" : `cluster ${cluster}`;
   const why = isHeld ? `${owner} owns, not ${place.cluster}` : `may not be in ${place.region}`;
   const message = `${path} lies in zone ${zone.prefix}, which ${why}`;
-  return { code: "MOVED", message, hint: cluster ?? "", isWithheld: !isHeld };
+  return { code: "MOVED", message, hint: cluster ?? "" };
 }
 
 /** Refuses a write that a member of an earlier release could not read in the log. */
@@ -167,38 +166,4 @@ export function encodeWriteRefusal(
     return encodePart({ path, stat: undefined, code: "", outcome });
   });
   return { error, multi: { parts } };
-}
-
-/** The paths that a client's write touches, one for each part of a multi. */
-export function writtenPaths(operation: Operation): readonly string[] {
-  switch (operation.kind) {
-    case "create":
-      return [operation.mode.endsWith("sequential") ? `${operation.path}0` : operation.path];
-    case "set":
-    case "delete":
-    case "set-acl":
-      return [operation.path];
-    case "multi":
-      return operation.operations.flatMap((part) =>
-        part.kind === "check" ? [part.path] : writtenPaths(part),
-      );
-    case "values":
-      return operation.operations.flatMap((step) => ("path" in step ? [step.path] : []));
-    case "provisional":
-      return writtenPaths(operation.operation);
-    case "settle":
-    case "forget":
-    case "grow":
-    case "open-session":
-    case "attach-session":
-    case "close-session":
-    case "expire-sessions":
-    case "checkpoint-leases":
-    case "refuse-growth":
-    case "reap":
-    case "bootstrap":
-    case "apply-remote":
-    case "seed-remote":
-      return [];
-  }
 }

@@ -1,5 +1,11 @@
 import { defaultLimits } from "@meridian/consensus";
-import type { Command, Operation, Refused, Result } from "@meridian/tree";
+import {
+  type Command,
+  type Operation,
+  type Refused,
+  type Result,
+  writtenPaths,
+} from "@meridian/tree";
 import { Consistency, type Encodable, type IResponse } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
 import { appliedResponse, encodeResult } from "../codec/answer-codec.ts";
@@ -10,7 +16,7 @@ import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { refuseOutside } from "../residency.ts";
 import type { WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
-import { checkWrite, encodeWriteRefusal, type WriteRefusal, writtenPaths } from "./write-check.ts";
+import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
 
 /** Deadline of operations that name none. */
 export const defaultDeadlineMs = 30_000;

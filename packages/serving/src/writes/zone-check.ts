@@ -7,18 +7,10 @@ import {
   type ZoneTable,
   zonesPath,
 } from "@meridian/tree";
-import type { Encodable, IExecuteResponse, IRequest } from "@meridian/wire";
+import type { OperationChannel } from "../platform/cluster-calls.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { addressFor, type TopologyNode } from "../topology.ts";
 import { faultOfSites, sitesOf } from "./zone-sites.ts";
-
-/** A connection to one node, as far as single operations are concerned. */
-export interface OperationChannel {
-  execute(
-    request: Encodable<IRequest>,
-    options?: { readonly deadlineMs?: number },
-  ): Promise<IExecuteResponse>;
-}
 
 /** What the check of a zone table needs. */
 export interface ZoneCheckOptions {

@@ -1,5 +1,6 @@
 import type { AcceptedStream } from "@meridian/transport";
 import type { Encodable, IClientFrame, IServerFrame } from "@meridian/wire";
+import { Tree } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { Pipeline } from "../../src/pipeline/pipeline.ts";
 import type { ServingNode } from "../../src/serving-node.ts";
@@ -18,6 +19,7 @@ function scene() {
   let isClosed = false;
   const member = {
     vouches: true,
+    tree: new Tree(),
     touch: (id: number) => void (id === session && touchedAtMs.push(clock.nowMs())),
   };
   const pipeline = new Pipeline(member as ServingNode, clock as never, Math.random, {}, {});

@@ -59,12 +59,15 @@ function membershipCalls(handlers: MembershipHandlers): readonly UnaryCall[] {
 }
 
 function zoneCalls(handlers: ZoneHandlers): readonly UnaryCall[] {
-  const { zones, planZone, putZone, removeZone } = AdminService;
+  const { zones, planZone, putZone, removeZone, moveZone, addRegion, removeRegion } = AdminService;
   return [
     unaryCall(zones, (request, caller) => handlers.list(request, caller)),
     unaryCall(planZone, (request, caller) => handlers.plan(request, caller)),
     unaryCall(putZone, (request, caller) => handlers.put(request, caller)),
     unaryCall(removeZone, (request, caller) => handlers.remove(request, caller)),
+    unaryCall(moveZone, (request, caller) => handlers.move(request, caller)),
+    unaryCall(addRegion, (request, caller) => handlers.addRegion(request, caller)),
+    unaryCall(removeRegion, (request, caller) => handlers.removeRegion(request, caller)),
   ];
 }
 

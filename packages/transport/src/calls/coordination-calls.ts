@@ -75,6 +75,7 @@ function hasOperation(request: IRequest): boolean {
   const { setAccess, getAccess, descendants, fitZones, zoneDigest, keepSessions } = request;
   const operations: unknown[] = [create, set, deletion, multi, get, exists, children, sync];
   operations.push(setAccess, getAccess, descendants, fitZones, zoneDigest, keepSessions);
+  operations.push(request.moveZone, request.changeRegion, request.readRate, request.receipts);
   return operations.some((operation) => operation !== undefined);
 }
 

@@ -1,43 +1,56 @@
-import type { ReplicatedValue, Stamp, Tally, Version } from "@meridian/merge";
+import type { ReplicatedValue, Version } from "@meridian/merge";
 
 /**
  * A replicated value in the form that JSON can hold: data as a string with one character per byte.
  */
-export interface ArchivedValue {
+export interface ArchivedValue extends Omit<ReplicatedValue, "seen" | "versions" | "deletions"> {
   readonly seen: readonly (readonly [string, number])[];
-  readonly latest: Stamp;
-  readonly versions: readonly (Omit<Version, "data"> & { readonly data: string })[];
-  readonly tallies: readonly Tally[];
+  readonly versions: readonly ArchivedVersion[];
+  readonly deletions?: readonly ArchivedVersion[];
 }
+
+type ArchivedVersion = Omit<Version, "data"> & { readonly data: string };
 
 /** Characters converted at a time. */
 const runMax = 4_096;
 
 /** Converts a replicated value to a form that JSON can hold. */
-export function archivedValue({ seen, latest, versions, tallies }: ReplicatedValue): ArchivedValue {
-  return {
-    seen: [...seen],
-    latest,
-    versions: versions.map((version) => ({ ...version, data: textOf(version.data) })),
-    tallies,
+export function archivedValue({
+  seen,
+  versions,
+  deletions,
+  ...rest
+}: ReplicatedValue): ArchivedValue {
+  const archived = (version: Version) => ({ ...version, data: textOf(version.data) });
+  const lists = {
+    versions: versions.map(archived),
+    ...(deletions && { deletions: deletions.map(archived) }),
   };
+  return { ...rest, seen: [...seen], ...lists };
 }
 
 /** Restores a replicated value from its archived form. */
-export function restoredValue({ seen, versions, ...rest }: ArchivedValue): ReplicatedValue {
-  return {
-    ...rest,
-    seen: new Map(seen),
-    versions: versions.map((version) => ({
-      ...version,
-      data: Uint8Array.from(version.data, (character) => character.charCodeAt(0)),
-    })),
+export function restoredValue({
+  seen,
+  versions,
+  deletions,
+  ...rest
+}: ArchivedValue): ReplicatedValue {
+  const restored = (version: ArchivedVersion) => ({
+    ...version,
+    data: Uint8Array.from(version.data, (character) => character.charCodeAt(0)),
+  });
+  const lists = {
+    versions: versions.map(restored),
+    ...(deletions && { deletions: deletions.map(restored) }),
   };
+  return { ...rest, seen: new Map(seen), ...lists };
 }
 
 /** Approximate memory of a replicated value, in bytes. */
-export function sizeOfValue({ seen, versions, tallies }: ReplicatedValue): number {
-  let bytes = 64 * (1 + seen.size + tallies.length);
+export function sizeOfValue(value: ReplicatedValue): number {
+  const { seen, versions, tallies, deletions = [], authors = [] } = value;
+  let bytes = 64 * (1 + seen.size + tallies.length + 2 * deletions.length + authors.length);
   for (const { key, text, data } of versions) {
     bytes += 128 + key.length + text.length + data.byteLength;
   }

@@ -1,6 +1,7 @@
 import { accessPath } from "../access/access-table.ts";
 import type { Change } from "../change.ts";
 import { absencesPath } from "../zones/absences.ts";
+import { regionsPath } from "../zones/region-list.ts";
 import type { Loss } from "../zones/journal.ts";
 import type { AccessList } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
@@ -37,6 +38,7 @@ export class Draft {
   #quotasChanged = false;
   #accessChanged = false;
   #absencesChanged = false;
+  #regionsChanged = false;
 
   /**
    * Begins a draft. Set `undoable` only if a step can fail after another one has changed something,
@@ -82,6 +84,11 @@ export class Draft {
   /** Whether the command wrote the list of absent regions. */
   get absencesChanged(): boolean {
     return this.#absencesChanged;
+  }
+
+  /** Whether the list of added and removed regions was written. */
+  get regionsChanged(): boolean {
+    return this.#regionsChanged;
   }
 
   /**
@@ -275,6 +282,7 @@ export class Draft {
     else if (change.path === quotasPath) this.#quotasChanged = true;
     else if (change.path === accessPath) this.#accessChanged = true;
     else if (change.path === absencesPath) this.#absencesChanged = true;
+    else if (change.path === regionsPath) this.#regionsChanged = true;
   }
 
   #touch(node: Znode): void {

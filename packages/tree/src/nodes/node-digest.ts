@@ -137,8 +137,11 @@ function hashOf(node: Znode): Hash {
  * Mixes in the parts of a replicated value that neither the vector, which names all writes, nor the
  * data, which shows some of them, covers.
  */
-export function hashValue(hash: Hash, { versions, tallies }: ReplicatedValue): void {
-  for (const { region, count, key, text, data } of versions) {
+export function hashValue(hash: Hash, value: ReplicatedValue): void {
+  const { versions, tallies, deletions = [], authors = [] } = value;
+  for (const { count, writes } of authors)
+    for (const part of [count, writes]) hashNumber(hash, part);
+  for (const { region, count, key, text, data } of [...versions, ...deletions]) {
     hashText(hash, region);
     hashNumber(hash, count);
     hashText(hash, key);

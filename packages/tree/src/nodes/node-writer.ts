@@ -1,4 +1,4 @@
-import { shownValue, unfitData, unfitWrite, utf8Text } from "@meridian/merge";
+import { mergeLate, shownValue, unfitData, unfitWrite, utf8Text } from "@meridian/merge";
 import { faultOfLockout, refuseByRules, refuseWrite } from "../access/access-check.ts";
 import { accessPath, parseAccess, verbFor } from "../access/access-table.ts";
 import {
@@ -163,7 +163,10 @@ export function refuseForeign(
   if (cluster === state.cluster) {
     return zone.moving === undefined ? undefined : refuseMoving(path, zone.moving);
   }
-  if (cluster === undefined && state.cluster !== "global") return undefined;
+  if (cluster === undefined && state.cluster !== "global") {
+    if (state.mayKeep(path)) return undefined;
+    return { code: "MOVED", message: `${zone.prefix} may not be in ${state.cluster}`, hint: "" };
+  }
   const owner = cluster === undefined ? "a regional cluster" : `cluster ${quote(cluster)}`;
   const message = `${quote(path)} lies in zone ${zone.prefix}, which ${owner} owns`;
   return { code: "MOVED", message: `${message}, not ${state.cluster}`, hint: cluster ?? "" };
@@ -371,10 +374,18 @@ function set(
   draft: Draft,
   issuer: Issuer,
   node: Znode,
-  { data, writtenMs = Infinity }: Extract<NodeOperation, { kind: "set" }>,
+  operation: Extract<NodeOperation, { kind: "set" }>,
   shared: Zone | undefined,
 ): Written | Failure {
   const { path } = node;
+  const { writtenMs = Infinity, base } = operation;
+  const data = base === undefined ? operation.data : rebased(state, node, base, operation.data);
+  if (data === undefined) {
+    return {
+      code: "BAD_ARGUMENTS",
+      message: `${quote(path)} is no counter or set, as the write is`,
+    };
+  }
   const { quotas } = state.nodes;
   const growth = data.byteLength - node.dataLength;
   const refusal =
@@ -386,6 +397,18 @@ function set(
   if (shared === undefined) draft.set(node, data, timeMs);
   else setShared(state, draft, node, data, { timeMs, shared });
   return { path, stat: lastStat(draft) };
+}
+
+/** A counter or set after a write that was based on other data; undefined for other nodes. */
+function rebased(
+  state: State,
+  node: Znode,
+  base: Uint8Array,
+  own: Uint8Array,
+): Uint8Array | undefined {
+  const { conflict } = state.zones.ownership(node.path).zone;
+  if (conflict !== "counter" && conflict !== "set") return undefined;
+  return mergeLate(conflict, { base, own, ownMs: 0, other: node.data, otherMs: 0 })?.data;
 }
 
 /** Sets a node of an eventual zone. */
@@ -453,11 +476,11 @@ function faultOfTable(state: State, table: ZoneTable): string | undefined {
   if (owner !== state.cluster) {
     return `the zone table is kept by ${state.cluster}, and cannot be given to ${owner}`;
   }
-  for (const root of table.roots(state.founding?.regions ?? [])) {
+  for (const root of table.roots(state.regions)) {
     const fault = validatePrefix(root);
     if (fault !== undefined) return fault;
   }
-  return faultOfAcks(table.zones, state.founding?.regions ?? []);
+  return faultOfAcks(table.zones, state.regions);
 }
 
 function remove(

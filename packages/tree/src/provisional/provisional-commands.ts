@@ -57,7 +57,7 @@ export function writeProvisionally(
       const place = draft.parts.length;
       return unchanged(index, isMulti ? failedAt(place, failure, operations) : failed(failure));
     }
-    draft.parts.push(writeOf(draft, index, command.timeMs, part));
+    draft.parts.push(writeOf(draft, index, command, part));
   }
   const [first, ...others] = draft.parts;
   if (first === undefined) return unchanged(index);
@@ -76,10 +76,11 @@ export function writeProvisionally(
 function writeOf(
   draft: Draft,
   index: number,
-  timeMs: number,
+  { timeMs, hasEarlierMerges = false }: Command,
   operation: NodeOperation,
 ): ProvisionalWrite {
   const { path, kind } = operation;
+  const isConditional = kind !== "create" && operation.version !== -1 && !hasEarlierMerges;
   return {
     index,
     path,
@@ -87,7 +88,8 @@ function writeOf(
     data: "data" in operation ? operation.data : nothing,
     parents: kind === "create" && operation.parents,
     baseVersion: versionBefore(draft, path),
-    base: kind === "check" ? nothing : (nodeAt(draft, path)?.data ?? nothing),
+    base: kind === "check" && !isConditional ? nothing : (nodeAt(draft, path)?.data ?? nothing),
+    ...(isConditional && { isConditional }),
     timeMs,
     state: "PENDING",
     detail: "",
@@ -115,9 +117,9 @@ export function settleWrites(
     }
     const isLost = write !== undefined && (fate === "SUPERSEDED" || fate === "REJECTED");
     const reason: LossReason = fate === "REJECTED" ? "refused by the owner" : "provisional";
-    for (const { path, kind, data, timeMs } of isLost ? partsOf(write) : []) {
-      if (kind === "delete" || kind === "check") continue;
+    for (const { path, kind, data, timeMs } of isLost ? journaledOf(state, write) : []) {
       state.journal.add({
+        ...(kind === "delete" && { isDeletion: true }),
         id: lossId(path, state.cluster, settled),
         path,
         data,
@@ -128,6 +130,13 @@ export function settleWrites(
     }
   }
   return unchanged(index);
+}
+
+/** The parts of a write that the journal keeps if it loses. */
+function journaledOf({ eventual }: State, write: ProvisionalWrite): readonly ProvisionalWrite[] {
+  return partsOf(write).filter(({ kind }) => {
+    return kind !== "check" && !(kind === "delete" && eventual.hasEarlierMerges);
+  });
 }
 
 /** The name by which a client asks for the outcome of a provisional write. */

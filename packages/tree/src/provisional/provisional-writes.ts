@@ -48,6 +48,8 @@ export interface ProvisionalWrite {
   /** Version of the node that the write was based on, or -1 if there was no node. */
   readonly baseVersion: number;
   readonly base: Uint8Array;
+  /** Its client has named the version that the node must have. Absent: it has not. */
+  readonly isConditional?: boolean;
   readonly timeMs: number;
   readonly state: ProvisionalState;
   /** Why the outcome differs from the request, or "" if it does not. */

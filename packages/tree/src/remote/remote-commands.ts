@@ -91,14 +91,15 @@ export function forgetDeletions(
  * Demands new snapshots of all regions but one. This region has just replaced its eventual zones by
  * the copy of that one, which may lack what others have written since.
  */
-function copyOthersAnew({ cursors }: State, copied: string): void {
-  for (const [name, cursor] of cursors) {
-    if (name !== globalCluster && name !== copied) cursors.set(name, { ...cursor, index: 0 });
+function copyOthersAnew(state: State, copied: string): void {
+  for (const name of state.cursors.keys()) {
+    if (name !== globalCluster && name !== copied) state.copyAnew(name);
   }
 }
 
 function faultOfCursor(state: State, { origin, incarnation, from, to }: ApplyRemote) {
   if (origin === state.cluster) return "a cluster does not follow itself";
+  if (state.isRemoved(origin)) return `${origin} was removed`;
   if (state.absences.excludes(origin, from)) return excluded(origin);
   const cursor = state.cursors.get(origin);
   const isAtCursor = cursor?.incarnation === incarnation && cursor.index === from && from > 0;
@@ -131,6 +132,7 @@ function faultOfTransactions(
 function faultOfSeed(state: State, seed: SeedRemote): string | undefined {
   const { origin, incarnation, index, last, afterPath, zonesSeen = 0 } = seed;
   if (origin === state.cluster) return "a cluster does not follow itself";
+  if (state.isRemoved(origin)) return `${origin} was removed`;
   if (zonesSeen > 0 && !isUnderOurZones(state, origin, zonesSeen)) {
     return `the snapshot of ${origin} was made under another zone table: begin again`;
   }

@@ -85,6 +85,25 @@ export function endSessions(
   return { ...state.finishOwn(draft), endedSessions };
 }
 
+/**
+ * The sessions that an expiry may end: not those whose ephemeral nodes are on their way here.
+ *
+ * Suppose a zone returns to B, which still has a silent copy of a session from the last stay. The
+ * move finds the session there and goes on. An expiry that B's leader proposed just before would
+ * take the lock of a healthy client. Expiries of earlier releases, without `isWhole`, do that.
+ */
+export function expirable(
+  state: State,
+  { sessions, isWhole }: Extract<Operation, { kind: "expire-sessions" }>,
+): readonly number[] {
+  if (isWhole !== true || !state.zones.isMoving) return sessions;
+  return sessions.filter((id) => {
+    return state.nodes.ownedBy(id).visit(undefined, ({ path }) => {
+      return state.zones.ownership(path).zone.moving?.to !== state.cluster;
+    });
+  });
+}
+
 /** Deletes another portion of the nodes that ended sessions left behind. */
 export function goOnEnding(state: State, draft: Draft): void {
   for (const id of state.sessions.ending()) {

@@ -5,6 +5,7 @@ import type { NodeRecord } from "../nodes/node-view.ts";
 import type { HeaderRecord, SnapshotRecord } from "./snapshot.ts";
 import type { PlainNode } from "../nodes/plain-node.ts";
 import type { State } from "../state.ts";
+import { parseRegions, regionsPath } from "../zones/region-list.ts";
 import { findStrays } from "../zones/strays.ts";
 import { fixRoots, readZones } from "../zones/zone-switch.ts";
 import { Znode } from "../nodes/znode.ts";
@@ -50,6 +51,7 @@ export function restorePlain({ nodes }: State, plain: PlainNode): void {
 
 /** Derives the rest of the state from the records. The history begins after them. */
 export function finishRestore(state: State, sealed: string | undefined): void {
+  state.regionList = parseRegions(state.nodes.get(regionsPath)?.data);
   if (readZones(state)) fixRoots(state);
   state.rules = rulesInForce(state.nodes);
   findStrays(state);
@@ -81,7 +83,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
   state.incarnation = header.incarnation;
   state.founding = header.founding;
   state.cluster = header.founding?.cluster ?? "";
-  state.eventual.restoreClock(header.clock);
+  state.eventual.restore(header.clock, header.forgotten);
 }
 
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {

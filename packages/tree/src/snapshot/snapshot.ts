@@ -17,6 +17,8 @@ export interface HeaderRecord {
   /** Undefined if the cluster has not been founded. */
   readonly founding: Founding | undefined;
   readonly clock: HybridTime;
+  /** See `EventualZones.forgotten`. Absent: nothing. */
+  readonly forgotten?: ReadonlyMap<string, number>;
 }
 
 /**
@@ -104,7 +106,14 @@ interface Head {
 function headOf(state: State): Generator<SnapshotRecord, undefined> {
   const { appliedIndex: index, incarnation, founding, eventual, cursors, sessions, nodes } = state;
   return head({
-    header: { kind: "header", index, incarnation, founding, clock: eventual.clock },
+    header: {
+      kind: "header",
+      index,
+      incarnation,
+      founding,
+      clock: eventual.clock,
+      ...(eventual.forgotten.size > 0 && { forgotten: eventual.forgotten }),
+    },
     quotas: nodes.quotas.records(),
     sessions: sessions.records(),
     ending: sessions.ending(),

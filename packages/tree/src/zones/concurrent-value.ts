@@ -46,29 +46,42 @@ export function stateOf(register: Register, rule: ConflictRule): ReplicatedValue
 }
 
 /**
- * The loss of a value against another register. Undefined if the winning client had seen the value,
- * if both are the same write, or if there was no value to lose.
+ * The loss of a value or deletion against another register. Undefined if the winning client had
+ * seen it, or if both leave the same.
  */
 export function lossOf(lost: Register, won: Register): Loss | undefined {
   const { path, data, stamp, vector, isDeleted } = lost;
   const count = vector?.get(stamp.region) ?? 0;
-  if (isDeleted || (won.vector?.get(stamp.region) ?? 0) >= count) return undefined;
-  if (!won.isDeleted && isEqual(won.data, data)) return undefined;
+  if ((won.vector?.get(stamp.region) ?? 0) >= count) return undefined;
+  if (isDeleted === won.isDeleted && isEqual(won.data, data)) return undefined;
   const reason = won.isDeleted ? "deletion" : "later write";
-  return { id: lossId(path, stamp.region, count), path, data, stamp, reason, lostTo: won.stamp };
+  const id = lossId(path, stamp.region, count);
+  return {
+    id,
+    path,
+    data,
+    stamp,
+    reason,
+    lostTo: won.stamp,
+    ...(isDeleted && { isDeletion: true }),
+  };
 }
 
-/** Values of a replicated state that lost against concurrent writes. */
+/** Values and deletions of a replicated state that lost against concurrent ones. */
 export function lossesIn(path: string, rule: ConflictRule, state: ReplicatedValue): Loss[] {
   const { conflict } = rule;
-  if (state.versions.length < 2) return [];
+  const { versions, deletions = [] } = state;
+  if (versions.length + deletions.length < 2) return [];
   const reason: LossReason =
     conflict === "fww"
       ? "earlier write"
       : conflict === "region-priority"
         ? "region priority"
         : "later write";
-  return lostValues(rule, state).map(([lost, won]) => lossFrom(path, lost, won, reason));
+  return lostValues(rule, state).map(([lost, won]) => {
+    const loss = lossFrom(path, lost, won, deletions.includes(won) ? "deletion" : reason);
+    return deletions.includes(lost) ? { ...loss, isDeletion: true } : loss;
+  });
 }
 
 /** Concurrent values that a client's write now replaces. */

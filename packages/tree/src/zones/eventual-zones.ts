@@ -1,4 +1,5 @@
 import {
+  choosesValue,
   compareStamps,
   compareTimes,
   type HybridTime,
@@ -6,10 +7,13 @@ import {
   type Dot,
   hybridStart,
   isDeleted,
+  lineageOf,
   mergeValues,
+  mergeVectors,
   observe,
   type ReplicatedValue,
   shownValue,
+  signed,
   tick,
   writeValue,
 } from "@meridian/merge";
@@ -35,6 +39,7 @@ import {
 import { hashValue } from "../nodes/node-digest.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import { isWithin, parentOf } from "../nodes/path.ts";
+import type { Stat } from "../nodes/stat.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
 import { lossId } from "./journal.ts";
 import type { Zone } from "./zone.ts";
@@ -58,6 +63,13 @@ export class EventualZones {
   #fixed: ReadonlySet<string> = new Set();
   #region = "";
   #clock: HybridTime = hybridStart;
+  /**
+   * For each region, its last write among the forgotten deletions. A new node's vector includes
+   * them. Otherwise a region that still has the deletion would take both for concurrent.
+   */
+  #forgotten: Vector = new Map();
+  /** Whether the command that is being applied has `hasEarlierMerges`. */
+  hasEarlierMerges = false;
 
   constructor(nodes: NodeStore) {
     this.#nodes = nodes;
@@ -83,9 +95,15 @@ export class EventualZones {
     return this.#tombstones.size;
   }
 
-  /** Restores the clock from a snapshot. */
-  restoreClock(clock: HybridTime): void {
+  /** For each region, its last write among the forgotten deletions. */
+  get forgotten(): Vector {
+    return this.#forgotten;
+  }
+
+  /** Restores the clock and `forgotten` from a snapshot. */
+  restore(clock: HybridTime, forgotten: Vector = new Map()): void {
     this.#clock = clock;
+    this.#forgotten = forgotten;
   }
 
   restoreTombstone(change: Change): void {
@@ -105,7 +123,10 @@ export class EventualZones {
       const isSeen = [...(stat.vector ?? [])].every(([region, count]) => {
         return count <= (seen.get(region) ?? 0);
       });
-      if (isSeen) this.#forget(change);
+      if (!isSeen) continue;
+      this.#forget(change);
+      if (this.hasEarlierMerges || stat.vector === undefined) continue;
+      this.#forgotten = mergeVectors(this.#forgotten, stat.vector);
     }
   }
 
@@ -142,14 +163,16 @@ export class EventualZones {
    * `keep` stores it in the node.
    */
   write(node: Znode, data: Uint8Array, draft: Draft, zone: Zone): ReplicatedValue {
-    const before = this.#stateAt(node.path, node, zone);
-    const after = writeValue(zone, before, this.#dot(before, draft), data);
-    if (before !== undefined) draft.lose(lossesBy(node.path, zone, before, after));
+    const known = this.#stateAt(node.path, node, zone);
+    const before = this.hasEarlierMerges || node.stamp !== undefined ? known : this.#unborn(known);
+    const after = writeValue(zone, before, this.#dot(known, draft), data);
+    if (known !== undefined) draft.lose(lossesBy(node.path, zone, known, after));
     return after;
   }
 
-  /** Stores a replicated value in a node. The caller sets the node's data. */
-  keep(node: Znode, merged: ReplicatedValue, draft: Draft): void {
+  /** Stores what `write` has returned in a node. The caller has set its data and its version. */
+  keep(node: Znode, written: ReplicatedValue, draft: Draft): void {
+    const merged = this.#isTracked(written) ? signed(written, this.#region, node) : written;
     node.vector = merged.seen;
     node.stamp = merged.latest;
     node.merged = merged;
@@ -189,7 +212,7 @@ export class EventualZones {
     const known = node?.stamp ?? before?.stamp;
     if (known !== undefined) {
       const order = compareStamps(stamp, known);
-      if (order !== 0) noteLoss(registerOf(change), registerAt(node, before), order > 0, draft);
+      if (order !== 0) this.#noteLoss(change, registerAt(node, before), order > 0, draft);
       if (order <= 0) return;
     }
     if (change.kind === "deleted") this.#mergeDeletion(change, node, draft);
@@ -238,14 +261,21 @@ export class EventualZones {
    */
   digest(prefix: string): Hash {
     const sum: Hash = { low: 0, high: 0 };
-    for (const { path, stamp, merged } of this.#nodes.values()) {
+    for (const {
+      path,
+      stamp,
+      merged,
+      czxid,
+      mzxid,
+      ctimeMs,
+      mtimeMs,
+      version,
+    } of this.#nodes.values()) {
       // Nodes without a stamp follow from the others.
       if (stamp === undefined || !isWithin(path, prefix)) continue;
-      addHash(sum, hashOf(path, stamp, false));
-      if (merged === undefined) continue;
-      const state = newHash();
-      hashText(state, path);
-      hashValue(state, merged);
+      const state = hashOf(path, stamp, false);
+      for (const field of [czxid, mzxid, ctimeMs, mtimeMs, version]) hashNumber(state, field);
+      if (merged !== undefined) hashValue(state, merged);
       finishHash(state);
       addHash(sum, state);
     }
@@ -266,13 +296,12 @@ export class EventualZones {
     draft.lose(lossesIn(path, zone, merged));
     const common = { ...change, merged, stamp: merged.latest };
     const { seen: vector, latest } = merged;
-    if (isDeleted(merged)) {
+    if (isDeleted(zone, merged)) {
       const deletion = { ...stat, origin: latest.region, vector };
       this.#mergeDeletion({ ...common, kind: "deleted", stat: deletion }, node, draft);
       return;
     }
-    const version = node === undefined ? stat.version : Math.max(node.version + 1, stat.version);
-    const value = { ...stat, version, vector, mtimeMs: latest.ms };
+    const value = statAfter(stat, merged, merged === brought, node);
     const data = shownValue(zone, merged);
     this.#mergeValue({ ...common, kind: "changed", data, stat: value }, node, draft);
   }
@@ -283,9 +312,37 @@ export class EventualZones {
     return register === undefined ? undefined : stateOf(register, zone);
   }
 
+  /** The state on which a new node begins: with what its deletion had seen, and without authors. */
+  #unborn(deleted: ReplicatedValue | undefined): ReplicatedValue {
+    const never = { ms: 0, counter: 0, region: "" };
+    const none = { seen: this.#forgotten, latest: never, versions: [], tallies: [] };
+    return { ...(deleted ?? none), authors: [] };
+  }
+
+  /** Whether a write of this region notes its author and, as a deletion, competes. */
+  #isTracked(state: ReplicatedValue | undefined): boolean {
+    return !this.hasEarlierMerges || state?.authors !== undefined;
+  }
+
+  #noteLoss(change: Change, known: Register | undefined, isWon: boolean, draft: Draft): void {
+    const incoming = registerOf(change);
+    if (incoming === undefined || known === undefined) return;
+    const loss = isWon ? lossOf(known, incoming) : lossOf(incoming, known);
+    if (loss !== undefined && !(loss.isDeletion && this.hasEarlierMerges)) draft.lose([loss]);
+  }
+
+  /** Copies a register to a node. The counters of its children belong to each region. */
+  #take(node: Znode, change: Change): void {
+    takeValue(node, change);
+    if (node.cversion === 0 && !this.hasEarlierMerges) node.pzxid = node.czxid;
+  }
+
   #deleteMerged(node: Znode, draft: Draft, zone: Zone): void {
     const before = this.#stateAt(node.path, node, zone);
-    const merged = deleteValue(before, this.#dot(before, draft));
+    const isTracked = this.#isTracked(before);
+    const deleted = deleteValue(before, this.#dot(before, draft), isTracked && choosesValue(zone));
+    const lineage = { version: node.version + 1, czxid: node.czxid, ctimeMs: node.ctimeMs };
+    const merged = isTracked ? signed(deleted, this.#region, lineage) : deleted;
     if (before !== undefined) draft.lose(lossesBy(node.path, zone, before, merged));
     const deletion = node.deletion(draft.index);
     const stat = { ...deletion.stat, origin: merged.latest.region, vector: merged.seen };
@@ -307,7 +364,7 @@ export class EventualZones {
   #mergeValue(change: Change, node: Znode | undefined, draft: Draft): void {
     this.#exhume(change.path, draft);
     if (node !== undefined) {
-      draft.change(node, change.data, () => takeValue(node, change));
+      draft.change(node, change.data, () => this.#take(node, change));
       return;
     }
     this.#imply(change.path, draft);
@@ -403,11 +460,27 @@ export class EventualZones {
   }
 
   #vector(before: Vector | undefined, index: number): Vector {
-    return new Map(before).set(this.#region, index);
+    const known = before ?? (this.hasEarlierMerges ? undefined : this.#forgotten);
+    return new Map(known).set(this.#region, index);
   }
 }
 
-/** Copies the register's fields to a node. `cversion` and `pzxid` belong to each region. */
+/**
+ * The Stat of a node after a merge. A change that has seen everything here brings its own. After
+ * concurrent writes it follows from the state, so that the order of their arrival does not matter.
+ */
+function statAfter(stat: Stat, merged: ReplicatedValue, isReplaced: boolean, node?: Znode): Stat {
+  const { seen: vector, latest } = merged;
+  const lineage = lineageOf(merged);
+  if (lineage === undefined) {
+    const version = node === undefined ? stat.version : Math.max(node.version + 1, stat.version);
+    return { ...stat, version, vector, mtimeMs: latest.ms };
+  }
+  if (isReplaced) return stat;
+  return { ...stat, ...lineage, vector, mzxid: vector.get(latest.region) ?? 0, mtimeMs: latest.ms };
+}
+
+/** Copies the register's fields to a node. */
 function takeValue(node: Znode, change: Change): void {
   const { stat, mode, stamp, merged } = change;
   node.mode = mode;
@@ -427,17 +500,6 @@ function registerAt(node: Znode | undefined, buried: Change | undefined): Regist
   if (node?.stamp === undefined) return buried === undefined ? undefined : registerOf(buried);
   const { path, data, stamp, vector, merged } = node;
   return { path, data, stamp, vector, merged, isDeleted: false };
-}
-
-function noteLoss(
-  incoming: Register | undefined,
-  known: Register | undefined,
-  isWon: boolean,
-  draft: Draft,
-): void {
-  if (incoming === undefined || known === undefined) return;
-  const loss = isWon ? lossOf(known, incoming) : lossOf(incoming, known);
-  if (loss !== undefined) draft.lose([loss]);
 }
 
 /** Resets a node to the state after `Znode.blank`, except for its count of children. */

@@ -18,6 +18,7 @@ export interface ResidentState {
   readonly region: string;
   readonly isAtEdge: boolean;
   readonly founding: Founding | undefined;
+  readonly regions: readonly string[];
   readonly zones: ZoneTable;
   readonly appliedIndex: number;
   readonly nodes: NodeStore;

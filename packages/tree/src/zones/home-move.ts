@@ -11,6 +11,8 @@ export interface Moving {
   readonly id: string;
   /** The move made this zone out of a template. If the move is taken back, the zone ends. */
   readonly isNew?: boolean;
+  /** The servers drive the move. Absent: a client of an earlier release does. */
+  readonly isDriven?: boolean;
 }
 
 /** How a zone came to its present home. */
@@ -28,6 +30,8 @@ export interface Moved {
   readonly fenceBefore?: number;
   /** The old home was gone. What it wrote after `index` goes to its journal when it returns. */
   readonly isLost?: boolean;
+  /** The `id` of the move, by which a repeated request finds it done. */
+  readonly id?: string;
 }
 
 /** Keys of a regional zone whose home moves or has moved. */
@@ -41,6 +45,28 @@ export interface HomeMoves {
 /** What fencing tokens of a zone add to indexes of its owner. */
 export function fenceOf({ fence = 0, moved }: HomeMoves): number {
   return Math.max(fence, moved?.fence ?? 0);
+}
+
+/** A point in the log of a cluster. */
+interface LogPoint {
+  readonly incarnation: number;
+  readonly index: number;
+}
+
+/** Log indexes in one incarnation, as clients count them in fencing tokens. */
+const indexesPerIncarnation = 2 ** 43;
+
+/** The fencing token of a node that was made at a point, in a zone that adds `fence`. */
+export function tokenAt({ incarnation, index }: LogPoint, fence: number): number {
+  return fence + (incarnation - 1) * indexesPerIncarnation + index;
+}
+
+/**
+ * What the fencing tokens of a zone add to indexes of its new home, so that each is higher than all
+ * that the old home has given. `old` is where that one stopped, and `now` where the new one begins.
+ */
+export function fenceAfter(zone: HomeMoves, old: LogPoint, now: LogPoint): number {
+  return Math.max(0, tokenAt(old, fenceOf(zone)) - tokenAt(now, 0));
 }
 
 /** The fields of a zone that decide where it can move. */

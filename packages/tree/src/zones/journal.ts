@@ -44,6 +44,8 @@ export interface Loss {
   readonly reason: LossReason;
   /** When and where the winning write was made. */
   readonly lostTo: Stamp;
+  /** What lost is a deletion of the node. */
+  readonly isDeletion?: boolean;
 }
 
 /** Bounds of a journal. The oldest entries are dropped to make room. */

@@ -1,10 +1,7 @@
 import type { Draft } from "../nodes/draft.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { fenceOf } from "./home-move.ts";
+import { fenceOf, tokenAt } from "./home-move.ts";
 import type { ZoneTable } from "./zone-table.ts";
-
-/** Log indexes in one incarnation, as clients count them in fencing tokens. */
-const indexesPerIncarnation = 2 ** 43;
 
 /** A cluster with another zone table than before. */
 interface Owner {
@@ -32,6 +29,6 @@ export function keepTokens(owner: Owner, before: ZoneTable, draft: Draft): void 
     if (isOurs ? fenceOf(old.zone) === fenceOf(now.zone) : moved === undefined) continue;
     const fence = isOurs ? fenceOf(old.zone) : (moved?.fenceBefore ?? 0);
     const { incarnation } = isOurs ? owner : (moved ?? owner);
-    draft.keepToken(node, fence + (incarnation - 1) * indexesPerIncarnation + czxid);
+    draft.keepToken(node, tokenAt({ incarnation, index: czxid }, fence));
   }
 }

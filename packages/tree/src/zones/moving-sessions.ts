@@ -12,8 +12,8 @@ interface SessionHome {
 }
 
 /**
- * The sessions that own ephemeral nodes in zones that move away from this cluster, by the new home.
- * That one must know them before it takes over, or their nodes would end.
+ * The sessions that own ephemeral nodes in zones that move from or to this cluster, by the new
+ * home. That one must have them when it takes over, or their nodes would end.
  */
 export function movingSessions({
   cluster,
@@ -27,7 +27,8 @@ export function movingSessions({
     const ownership = zones.ownership(path);
     const to = ownership.zone.moving?.to;
     const session = sessions.get(owner);
-    if (to === undefined || session === undefined || ownership.cluster !== cluster) continue;
+    if (to === undefined || session === undefined) continue;
+    if (ownership.cluster !== cluster && to !== cluster) continue;
     const known = moving.get(to) ?? new Set();
     moving.set(to, known.add(session));
   }

@@ -24,8 +24,7 @@ const unmoved = "data stays where it is: move the zone instead, or make it befor
  * move, or they hold no value of the new policy. Finds ten at most, among the first 100,000 nodes.
  */
 export function misfitsOf(state: State, table: ZoneTable): readonly Misfit[] {
-  const { nodes, founding } = state;
-  const regions = founding?.regions ?? [];
+  const { nodes, regions } = state;
   // Nodes that either table needs have no owner of their own.
   const implied = new Set([...state.fixed, ...table.roots(regions)]);
   const changed = changedPrefixes(state.zones, table)

@@ -25,6 +25,7 @@ export interface ZonedState extends MovingState, LosingState, ResidentState {
   readonly incarnation: number;
   readonly admissions: Admissions;
   readonly cursors: Map<string, Position>;
+  copyAnew(cluster: string): void;
   zones: ZoneTable;
   fixed: ReadonlySet<string>;
 }
@@ -68,7 +69,7 @@ export function ensureRoots(state: ZonedState, draft: Draft): void {
 
 /** Records which nodes the table implies. */
 export function fixRoots(state: ZonedState): void {
-  state.fixed = new Set(state.zones.roots(state.founding?.regions ?? []));
+  state.fixed = new Set(state.zones.roots(state.regions));
   state.eventual.configure(state.cluster, state.fixed);
 }
 
@@ -99,7 +100,7 @@ function endMovedEphemerals(state: ZonedState, before: ZoneTable, draft: Draft):
  * policy may count under the new one, and other regions may still have it.
  */
 function forgetCursors(state: ZonedState, before: ZoneTable): void {
-  const regions = state.founding?.regions ?? [];
+  const { regions } = state;
   // Before that, the changes of the global cluster were ignored like those of any other.
   const isHandedOver = before.ownership(zonesPath).cluster !== globalCluster;
   for (const prefix of changedPrefixes(before, state.zones)) {
@@ -110,9 +111,9 @@ function forgetCursors(state: ZonedState, before: ZoneTable): void {
       // A region that may hold the zone from now on lacks what was withheld from it.
       const isAdmitted = !mayHold(old, state.region) && mayHold(now, state.region);
       if (!isAdmitted && (before.isStructure(path) || isRuledAlike(old, now))) continue;
-      for (const [name, cursor] of state.cursors) {
+      for (const name of state.cursors.keys()) {
         if ((name === globalCluster && !isHandedOver) || (cluster ?? name) !== name) continue;
-        state.cursors.set(name, { ...cursor, index: 0 });
+        state.copyAnew(name);
       }
     }
   }

@@ -62,6 +62,8 @@ export class Cluster {
   tree: Tree;
   index = 0;
   timeMs = 1_000;
+  /** Its commands are those of an earlier release. */
+  hasEarlierMerges = false;
   readonly #done: Transaction[] = [];
 
   constructor(name: string, options: ClusterOptions = {}) {
@@ -82,7 +84,14 @@ export class Cluster {
     this.index += 1;
     this.timeMs += 1;
     const { timeMs = this.timeMs, hasFirstBounds = false } = options;
-    const issued = { session, sequence, acknowledged, timeMs, hasFirstBounds };
+    const issued = {
+      session,
+      sequence,
+      acknowledged,
+      timeMs,
+      hasFirstBounds,
+      hasEarlierMerges: this.hasEarlierMerges,
+    };
     const command = { ...issued, ...(identities && { identities }), operation };
     const applied = this.tree.apply(this.index, term, command);
     this.#done.push(...applied.transactions.filter(({ origin }) => origin === this.name));

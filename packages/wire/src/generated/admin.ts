@@ -5,7 +5,18 @@ import type { Reader, Writer } from "protobufjs/minimal.js";
 import { codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
 import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
-import { readZoneMisfit, type IZoneMisfit, writeZoneMisfit } from "./common.ts";
+import {
+  RegionChange,
+  ZoneMove,
+  readRegionMember,
+  readZoneMisfit,
+  type IRegionChange,
+  type IRegionMember,
+  type IZoneMisfit,
+  type IZoneMove,
+  writeRegionMember,
+  writeZoneMisfit,
+} from "./common.ts";
 
 /** Asks for the state of a node. */
 export type IStatusRequest = Readonly<Record<never, never>>;
@@ -3859,6 +3870,177 @@ export function readLinkUsage(r: Reader): ILinkUsage {
   return { from: fromValue, to: toValue, bytes: bytesValue };
 }
 
+/** Asks for a move of a zone. */
+export interface IMoveZoneRequest {
+  /** The zone. */
+  readonly prefix: string;
+  /** The new home. The present one takes back a move that is under way. Empty with `lost`: the region with the best copy. */
+  readonly to: string;
+  /** Gives the present home up for lost, with the writes that only it has. */
+  readonly lost: boolean;
+  /** Only tells what would be done. */
+  readonly dryRun: boolean;
+  /** Answers as soon as the move has begun. */
+  readonly detach: boolean;
+}
+/** Codec of MoveZoneRequest. */
+export const MoveZoneRequest: Codec<IMoveZoneRequest> = codec(
+  "MoveZoneRequest",
+  writeMoveZoneRequest,
+  readMoveZoneRequest,
+);
+
+export function writeMoveZoneRequest(m: Encodable<IMoveZoneRequest>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.uint32(10).string(m.prefix);
+  }
+  if (m.to !== undefined && m.to !== "") {
+    w.uint32(18).string(m.to);
+  }
+  if (m.lost !== undefined && m.lost !== false) {
+    w.uint32(24).bool(m.lost);
+  }
+  if (m.dryRun !== undefined && m.dryRun !== false) {
+    w.uint32(32).bool(m.dryRun);
+  }
+  if (m.detach !== undefined && m.detach !== false) {
+    w.uint32(40).bool(m.detach);
+  }
+}
+
+export function readMoveZoneRequest(r: Reader): IMoveZoneRequest {
+  let prefixValue = "";
+  let toValue = "";
+  let lostValue = false;
+  let dryRunValue = false;
+  let detachValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        toValue = readString(r);
+        break;
+      case 24:
+        lostValue = r.uint32() !== 0;
+        break;
+      case 32:
+        dryRunValue = r.uint32() !== 0;
+        break;
+      case 40:
+        detachValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    prefix: prefixValue,
+    to: toValue,
+    lost: lostValue,
+    dryRun: dryRunValue,
+    detach: detachValue,
+  };
+}
+
+/** Names a region that joins the platform. */
+export interface IAddRegionRequest {
+  /** The region. */
+  readonly region: string;
+  /** The members of its cluster. */
+  readonly members: readonly IRegionMember[];
+}
+/** Codec of AddRegionRequest. */
+export const AddRegionRequest: Codec<IAddRegionRequest> = codec(
+  "AddRegionRequest",
+  writeAddRegionRequest,
+  readAddRegionRequest,
+);
+
+export function writeAddRegionRequest(m: Encodable<IAddRegionRequest>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.uint32(10).string(m.region);
+  }
+  if (m.members !== undefined)
+    for (const item of m.members) {
+      w.uint32(18).fork();
+      writeRegionMember(item, w);
+      w.ldelim();
+    }
+}
+
+export function readAddRegionRequest(r: Reader): IAddRegionRequest {
+  let regionValue = "";
+  const membersValue: IRegionMember[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      case 18:
+        membersValue.push(readNested(r, readRegionMember));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { region: regionValue, members: membersValue };
+}
+
+/** Names a region that leaves the platform. */
+export interface IRemoveRegionRequest {
+  /** The region. */
+  readonly region: string;
+  /** Only tells what would be done, and what is in the way. */
+  readonly dryRun: boolean;
+  /** Removes it even if it, or another region, does not answer. Writes that only it has are lost. */
+  readonly force: boolean;
+}
+/** Codec of RemoveRegionRequest. */
+export const RemoveRegionRequest: Codec<IRemoveRegionRequest> = codec(
+  "RemoveRegionRequest",
+  writeRemoveRegionRequest,
+  readRemoveRegionRequest,
+);
+
+export function writeRemoveRegionRequest(m: Encodable<IRemoveRegionRequest>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.uint32(10).string(m.region);
+  }
+  if (m.dryRun !== undefined && m.dryRun !== false) {
+    w.uint32(16).bool(m.dryRun);
+  }
+  if (m.force !== undefined && m.force !== false) {
+    w.uint32(24).bool(m.force);
+  }
+}
+
+export function readRemoveRegionRequest(r: Reader): IRemoveRegionRequest {
+  let regionValue = "";
+  let dryRunValue = false;
+  let forceValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      case 16:
+        dryRunValue = r.uint32() !== 0;
+        break;
+      case 24:
+        forceValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { region: regionValue, dryRun: dryRunValue, force: forceValue };
+}
+
 /** For operators and for clients that look for their way. */
 export const AdminService: {
   /** How this node is. */
@@ -3875,6 +4057,12 @@ export const AdminService: {
   readonly putZone: Method<IPutZoneRequest, IZonePlan>;
   /** Ends a zone: the one above it rules its paths. */
   readonly removeZone: Method<IRemoveZoneRequest, IZonePlan>;
+  /** Moves a regional zone to another home. The move goes on if the caller leaves; `Zones` shows it as `moving` until it ends. */
+  readonly moveZone: Method<IMoveZoneRequest, IZoneMove>;
+  /** Makes a running regional cluster a part of the platform. All other clusters follow it, without a restart. */
+  readonly addRegion: Method<IAddRegionRequest, IRegionChange>;
+  /** Closes a region for good. Refused with what still lives there. */
+  readonly removeRegion: Method<IRemoveRegionRequest, IRegionChange>;
   /** Hands the leadership of this node's group to another member. Answered by the leader. */
   readonly transferLeadership: Method<ITransferLeadershipRequest, ITransferLeadershipResponse>;
   /** Sessions of this node's cluster, as this node knows them. Members that keep a tree have them. */
@@ -3965,6 +4153,27 @@ export const AdminService: {
     path: "/meridian.v1.Admin/RemoveZone",
     request: RemoveZoneRequest,
     response: ZonePlan,
+    requestStream: false,
+    responseStream: false,
+  },
+  moveZone: {
+    path: "/meridian.v1.Admin/MoveZone",
+    request: MoveZoneRequest,
+    response: ZoneMove,
+    requestStream: false,
+    responseStream: false,
+  },
+  addRegion: {
+    path: "/meridian.v1.Admin/AddRegion",
+    request: AddRegionRequest,
+    response: RegionChange,
+    requestStream: false,
+    responseStream: false,
+  },
+  removeRegion: {
+    path: "/meridian.v1.Admin/RemoveRegion",
+    request: RemoveRegionRequest,
+    response: RegionChange,
     requestStream: false,
     responseStream: false,
   },

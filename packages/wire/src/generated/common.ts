@@ -2,7 +2,7 @@
 // Generated from protos/meridian/v1/common.proto by packages/wire/generate.mjs. Do not edit.
 
 import type { Reader, Writer } from "protobufjs/minimal.js";
-import { EMPTY, codec, readNested, readString } from "../codec.ts";
+import { EMPTY, codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable } from "../codec.ts";
 import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
 
@@ -658,4 +658,277 @@ export function readZoneMisfit(r: Reader): IZoneMisfit {
     }
   }
   return { path: pathValue, reason: reasonValue };
+}
+
+/** A move of a regional zone to another home. */
+export interface IZoneMove {
+  /** The zone. */
+  readonly prefix: string;
+  /** The old home. */
+  readonly from: string;
+  /** The new home. */
+  readonly to: string;
+  /** Nodes in the zone. */
+  readonly nodes: number;
+  /** Bytes of their data. */
+  readonly bytes: number;
+  /** Ephemeral nodes among them. */
+  readonly ephemerals: number;
+  /** The last step that is done: sealed, drained, switched, started or "taken back". Empty in a dry run. */
+  readonly step: string;
+  /** Names the move, as `Zone.moving.id` does. */
+  readonly id: string;
+  /** Longest time for which writes had to wait, in milliseconds; 0 if the answering node did not stop them itself. */
+  readonly pauseMs: number;
+  /** After the loss of a home: the position in its history up to which the new home has the zone. */
+  readonly kept: IPosition | undefined;
+  /** Age of that copy, in milliseconds. */
+  readonly keptAgeMs: number;
+}
+/** Codec of ZoneMove. */
+export const ZoneMove: Codec<IZoneMove> = codec("ZoneMove", writeZoneMove, readZoneMove);
+
+export function writeZoneMove(m: Encodable<IZoneMove>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.uint32(10).string(m.prefix);
+  }
+  if (m.from !== undefined && m.from !== "") {
+    w.uint32(18).string(m.from);
+  }
+  if (m.to !== undefined && m.to !== "") {
+    w.uint32(26).string(m.to);
+  }
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    writeUint64(w.uint32(32), m.nodes);
+  }
+  if (m.bytes !== undefined && m.bytes !== 0) {
+    writeUint64(w.uint32(40), m.bytes);
+  }
+  if (m.ephemerals !== undefined && m.ephemerals !== 0) {
+    writeUint64(w.uint32(48), m.ephemerals);
+  }
+  if (m.step !== undefined && m.step !== "") {
+    w.uint32(58).string(m.step);
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.uint32(66).string(m.id);
+  }
+  if (m.pauseMs !== undefined && m.pauseMs !== 0) {
+    writeUint64(w.uint32(72), m.pauseMs);
+  }
+  if (m.kept !== undefined) {
+    w.uint32(82).fork();
+    writePosition(m.kept, w);
+    w.ldelim();
+  }
+  if (m.keptAgeMs !== undefined && m.keptAgeMs !== 0) {
+    writeUint64(w.uint32(88), m.keptAgeMs);
+  }
+}
+
+export function readZoneMove(r: Reader): IZoneMove {
+  let prefixValue = "";
+  let fromValue = "";
+  let toValue = "";
+  let nodesValue = 0;
+  let bytesValue = 0;
+  let ephemeralsValue = 0;
+  let stepValue = "";
+  let idValue = "";
+  let pauseMsValue = 0;
+  let keptValue: IPosition | undefined;
+  let keptAgeMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        fromValue = readString(r);
+        break;
+      case 26:
+        toValue = readString(r);
+        break;
+      case 32:
+        nodesValue = readUint64(r);
+        break;
+      case 40:
+        bytesValue = readUint64(r);
+        break;
+      case 48:
+        ephemeralsValue = readUint64(r);
+        break;
+      case 58:
+        stepValue = readString(r);
+        break;
+      case 66:
+        idValue = readString(r);
+        break;
+      case 72:
+        pauseMsValue = readUint64(r);
+        break;
+      case 82:
+        keptValue = readNested(r, readPosition);
+        break;
+      case 88:
+        keptAgeMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    prefix: prefixValue,
+    from: fromValue,
+    to: toValue,
+    nodes: nodesValue,
+    bytes: bytesValue,
+    ephemerals: ephemeralsValue,
+    step: stepValue,
+    id: idValue,
+    pauseMs: pauseMsValue,
+    kept: keptValue,
+    keptAgeMs: keptAgeMsValue,
+  };
+}
+
+/** What adding or removing a region has done, or would do. */
+export interface IRegionChange {
+  /** The region. */
+  readonly region: string;
+  /** Why it cannot be removed, each with what to do first. Only a dry run has any. */
+  readonly obstacles: readonly string[];
+  /** Regions that do not answer. With any, writes that only the leaving region has may be lost. */
+  readonly silent: readonly string[];
+  /** The regions of the platform afterwards. */
+  readonly regions: readonly string[];
+}
+/** Codec of RegionChange. */
+export const RegionChange: Codec<IRegionChange> = codec(
+  "RegionChange",
+  writeRegionChange,
+  readRegionChange,
+);
+
+export function writeRegionChange(m: Encodable<IRegionChange>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.uint32(10).string(m.region);
+  }
+  if (m.obstacles !== undefined)
+    for (const item of m.obstacles) {
+      w.uint32(18).string(item);
+    }
+  if (m.silent !== undefined)
+    for (const item of m.silent) {
+      w.uint32(26).string(item);
+    }
+  if (m.regions !== undefined)
+    for (const item of m.regions) {
+      w.uint32(34).string(item);
+    }
+}
+
+export function readRegionChange(r: Reader): IRegionChange {
+  let regionValue = "";
+  const obstaclesValue: string[] = [];
+  const silentValue: string[] = [];
+  const regionsValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      case 18:
+        obstaclesValue.push(readString(r));
+        break;
+      case 26:
+        silentValue.push(readString(r));
+        break;
+      case 34:
+        regionsValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    region: regionValue,
+    obstacles: obstaclesValue,
+    silent: silentValue,
+    regions: regionsValue,
+  };
+}
+
+/** A member of a region's cluster. */
+export interface IRegionMember {
+  /** Its name. */
+  readonly node: string;
+  /** Its host:port. */
+  readonly address: string;
+  /** Its host:port for callers in certain regions, by region. */
+  readonly addressFrom: Readonly<Record<string, string>>;
+  /** It has no vote. */
+  readonly isObserver: boolean;
+}
+/** Codec of RegionMember. */
+export const RegionMember: Codec<IRegionMember> = codec(
+  "RegionMember",
+  writeRegionMember,
+  readRegionMember,
+);
+
+export function writeRegionMember(m: Encodable<IRegionMember>, w: Writer): void {
+  if (m.node !== undefined && m.node !== "") {
+    w.uint32(10).string(m.node);
+  }
+  if (m.address !== undefined && m.address !== "") {
+    w.uint32(18).string(m.address);
+  }
+  if (m.addressFrom !== undefined)
+    for (const [key, value] of Object.entries(m.addressFrom)) {
+      w.uint32(26)
+        .fork()
+        .uint32(10)
+        .string(key)
+        .uint32(18)
+        .string(value ?? "")
+        .ldelim();
+    }
+  if (m.isObserver !== undefined && m.isObserver !== false) {
+    w.uint32(32).bool(m.isObserver);
+  }
+}
+
+export function readRegionMember(r: Reader): IRegionMember {
+  let nodeValue = "";
+  let addressValue = "";
+  const addressFromValue: Record<string, string> = Object.create(null);
+  let isObserverValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nodeValue = readString(r);
+        break;
+      case 18:
+        addressValue = readString(r);
+        break;
+      case 26:
+        readNested(r, (r) => readMapEntry(r, addressFromValue));
+        break;
+      case 32:
+        isObserverValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    node: nodeValue,
+    address: addressValue,
+    addressFrom: addressFromValue,
+    isObserver: isObserverValue,
+  };
 }

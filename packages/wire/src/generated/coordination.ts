@@ -10,20 +10,29 @@ import {
   readError,
   readNode,
   readPosition,
+  readRegionChange,
+  readRegionMember,
   readStat,
   readZoneMisfit,
+  readZoneMove,
   type IAccessList,
   type IError,
   type INode,
   type IPosition,
+  type IRegionChange,
+  type IRegionMember,
   type IStat,
   type IZoneMisfit,
+  type IZoneMove,
   writeAccessList,
   writeError,
   writeNode,
   writePosition,
+  writeRegionChange,
+  writeRegionMember,
   writeStat,
   writeZoneMisfit,
+  writeZoneMove,
 } from "./common.ts";
 
 /** How a node is created. */
@@ -411,6 +420,12 @@ export interface IRequest {
   readonly multiRead: IMultiRead | undefined;
   /** Notes that the stream's session has a branch at another cluster. */
   readonly addBranch: IAddBranch | undefined;
+  /** Moves a zone to another home. Answered by the cluster that keeps the zone table. */
+  readonly moveZone: IMoveZone | undefined;
+  /** Adds or removes a region. Answered by the cluster that keeps the zone table. */
+  readonly changeRegion: IChangeRegion | undefined;
+  /** Counts the reads that the node serves in a second. Refused by a node that should get no more. */
+  readonly readRate: IReadRate | undefined;
 }
 /** Codec of Request. */
 export const Request: Codec<IRequest> = codec("Request", writeRequest, readRequest);
@@ -564,6 +579,21 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
     writeAddBranch(m.addBranch, w);
     w.ldelim();
   }
+  if (m.moveZone !== undefined) {
+    w.uint32(746).fork();
+    writeMoveZone(m.moveZone, w);
+    w.ldelim();
+  }
+  if (m.changeRegion !== undefined) {
+    w.uint32(754).fork();
+    writeChangeRegion(m.changeRegion, w);
+    w.ldelim();
+  }
+  if (m.readRate !== undefined) {
+    w.uint32(762).fork();
+    writeReadRate(m.readRate, w);
+    w.ldelim();
+  }
 }
 
 export function readRequest(r: Reader): IRequest {
@@ -704,6 +734,18 @@ export function readRequest(r: Reader): IRequest {
         operation = readNested(r, readAddBranch);
         operationIs = 92;
         break;
+      case 746:
+        operation = readNested(r, readMoveZone);
+        operationIs = 93;
+        break;
+      case 754:
+        operation = readNested(r, readChangeRegion);
+        operationIs = 94;
+        break;
+      case 762:
+        operation = readNested(r, readReadRate);
+        operationIs = 95;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -767,6 +809,9 @@ export function readRequest(r: Reader): IRequest {
     keepSessions: operationIs === 83 ? (operation as IKeepSessions) : undefined,
     multiRead: operationIs === 91 ? (operation as IMultiRead) : undefined,
     addBranch: operationIs === 92 ? (operation as IAddBranch) : undefined,
+    moveZone: operationIs === 93 ? (operation as IMoveZone) : undefined,
+    changeRegion: operationIs === 94 ? (operation as IChangeRegion) : undefined,
+    readRate: operationIs === 95 ? (operation as IReadRate) : undefined,
   };
 }
 
@@ -1610,6 +1655,8 @@ export interface IMultiOperation {
   readonly delete: IDelete | undefined;
   /** Settled provisional writes: when the client wrote, milliseconds since 1970. 0: now. */
   readonly writtenMs: number;
+  /** Settled provisional writes of counters and sets: `set` applies the difference between this and its data. */
+  readonly base: IBase | undefined;
 }
 /** Codec of MultiOperation. */
 export const MultiOperation: Codec<IMultiOperation> = codec(
@@ -1642,12 +1689,18 @@ export function writeMultiOperation(m: Encodable<IMultiOperation>, w: Writer): v
   if (m.writtenMs !== undefined && m.writtenMs !== 0) {
     writeUint64(w.uint32(40), m.writtenMs);
   }
+  if (m.base !== undefined) {
+    w.uint32(50).fork();
+    writeBase(m.base, w);
+    w.ldelim();
+  }
 }
 
 export function readMultiOperation(r: Reader): IMultiOperation {
   let operationIs = 0;
   let operation: unknown;
   let writtenMsValue = 0;
+  let baseValue: IBase | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1670,6 +1723,9 @@ export function readMultiOperation(r: Reader): IMultiOperation {
       case 40:
         writtenMsValue = readUint64(r);
         break;
+      case 50:
+        baseValue = readNested(r, readBase);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1680,7 +1736,37 @@ export function readMultiOperation(r: Reader): IMultiOperation {
     set: operationIs === 3 ? (operation as ISetData) : undefined,
     delete: operationIs === 4 ? (operation as IDelete) : undefined,
     writtenMs: writtenMsValue,
+    base: baseValue,
   };
+}
+
+/** The data on which a write was based. */
+export interface IBase {
+  /** The data. */
+  readonly data: Uint8Array;
+}
+/** Codec of Base. */
+export const Base: Codec<IBase> = codec("Base", writeBase, readBase);
+
+export function writeBase(m: Encodable<IBase>, w: Writer): void {
+  if (m.data !== undefined && m.data.length > 0) {
+    w.uint32(10).bytes(m.data);
+  }
+}
+
+export function readBase(r: Reader): IBase {
+  let dataValue: Uint8Array = EMPTY;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        dataValue = r.bytes();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { data: dataValue };
 }
 
 /** Reads a node. */
@@ -2019,6 +2105,8 @@ export interface IServerFrame {
   readonly zonesVersion: number;
   /** The server has renewed the session without a heartbeat. */
   readonly renewal: IRenewal | undefined;
+  /** This node is busy, and asks the client to go on at the named member of its cluster. The client may stay. */
+  readonly moveTo: string;
 }
 /** Codec of ServerFrame. */
 export const ServerFrame: Codec<IServerFrame> = codec(
@@ -2058,6 +2146,9 @@ export function writeServerFrame(m: Encodable<IServerFrame>, w: Writer): void {
     writeRenewal(m.renewal, w);
     w.ldelim();
   }
+  if (m.moveTo !== undefined && m.moveTo !== "") {
+    w.uint32(58).string(m.moveTo);
+  }
 }
 
 export function readServerFrame(r: Reader): IServerFrame {
@@ -2067,6 +2158,7 @@ export function readServerFrame(r: Reader): IServerFrame {
   let farewellValue: IError | undefined;
   let zonesVersionValue = 0;
   let renewalValue: IRenewal | undefined;
+  let moveToValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2088,6 +2180,9 @@ export function readServerFrame(r: Reader): IServerFrame {
       case 50:
         renewalValue = readNested(r, readRenewal);
         break;
+      case 58:
+        moveToValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2099,6 +2194,7 @@ export function readServerFrame(r: Reader): IServerFrame {
     farewell: farewellValue,
     zonesVersion: zonesVersionValue,
     renewal: renewalValue,
+    moveTo: moveToValue,
   };
 }
 
@@ -2356,6 +2452,8 @@ export interface IResponse {
   readonly reads: IReadResults | undefined;
   /** Ping. */
   readonly branches: IBranches | undefined;
+  /** MoveZone, ChangeRegion. */
+  readonly platform: IPlatformResult | undefined;
 }
 /** Codec of Response. */
 export const Response: Codec<IResponse> = codec("Response", writeResponse, readResponse);
@@ -2464,6 +2562,11 @@ export function writeResponse(m: Encodable<IResponse>, w: Writer): void {
     writeBranches(m.branches, w);
     w.ldelim();
   }
+  if (m.platform !== undefined) {
+    w.uint32(746).fork();
+    writePlatformResult(m.platform, w);
+    w.ldelim();
+  }
 }
 
 export function readResponse(r: Reader): IResponse {
@@ -2568,6 +2671,10 @@ export function readResponse(r: Reader): IResponse {
         result = readNested(r, readBranches);
         resultIs = 91;
         break;
+      case 746:
+        result = readNested(r, readPlatformResult);
+        resultIs = 93;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2615,6 +2722,7 @@ export function readResponse(r: Reader): IResponse {
     zoneFit: resultIs === 82 ? (result as IZoneFit) : undefined,
     reads: resultIs === 90 ? (result as IReadResults) : undefined,
     branches: resultIs === 91 ? (result as IBranches) : undefined,
+    platform: resultIs === 93 ? (result as IPlatformResult) : undefined,
   };
 }
 
@@ -2896,6 +3004,8 @@ export interface ILostValue {
   readonly lostTo: string;
   /** When, likewise. */
   readonly lostToTimeMs: number;
+  /** What lost is a deletion of the node. */
+  readonly isDeletion: boolean;
 }
 /** Codec of LostValue. */
 export const LostValue: Codec<ILostValue> = codec("LostValue", writeLostValue, readLostValue);
@@ -2925,6 +3035,9 @@ export function writeLostValue(m: Encodable<ILostValue>, w: Writer): void {
   if (m.lostToTimeMs !== undefined && m.lostToTimeMs !== 0) {
     writeUint64(w.uint32(64), m.lostToTimeMs);
   }
+  if (m.isDeletion !== undefined && m.isDeletion !== false) {
+    w.uint32(72).bool(m.isDeletion);
+  }
 }
 
 export function readLostValue(r: Reader): ILostValue {
@@ -2936,6 +3049,7 @@ export function readLostValue(r: Reader): ILostValue {
   let reasonValue = "";
   let lostToValue = "";
   let lostToTimeMsValue = 0;
+  let isDeletionValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2963,6 +3077,9 @@ export function readLostValue(r: Reader): ILostValue {
       case 64:
         lostToTimeMsValue = readUint64(r);
         break;
+      case 72:
+        isDeletionValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2976,6 +3093,7 @@ export function readLostValue(r: Reader): ILostValue {
     reason: reasonValue,
     lostTo: lostToValue,
     lostToTimeMs: lostToTimeMsValue,
+    isDeletion: isDeletionValue,
   };
 }
 
@@ -4070,6 +4188,225 @@ export function readWatchResponse(r: Reader): IWatchResponse {
     }
   }
   return { events: eventsValue };
+}
+
+/** Starts a move of a zone, or waits for its next step. The servers drive a move to its end, whether anybody waits or not. */
+export interface IMoveZone {
+  /** The zone. */
+  readonly prefix: string;
+  /** The new home. The present one takes back a move that is under way. Empty with `lost`: the region with the best copy. */
+  readonly to: string;
+  /** Gives the present home up for lost. */
+  readonly lost: boolean;
+  /** Only tells what would be done. */
+  readonly dryRun: boolean;
+  /** A random name for the move, so that the request can be repeated. */
+  readonly id: string;
+  /** The last step that the caller knows of; the answer waits a while for a later one. Empty: starts the move. */
+  readonly step: string;
+}
+/** Codec of MoveZone. */
+export const MoveZone: Codec<IMoveZone> = codec("MoveZone", writeMoveZone, readMoveZone);
+
+export function writeMoveZone(m: Encodable<IMoveZone>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.uint32(10).string(m.prefix);
+  }
+  if (m.to !== undefined && m.to !== "") {
+    w.uint32(18).string(m.to);
+  }
+  if (m.lost !== undefined && m.lost !== false) {
+    w.uint32(24).bool(m.lost);
+  }
+  if (m.dryRun !== undefined && m.dryRun !== false) {
+    w.uint32(32).bool(m.dryRun);
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.uint32(42).string(m.id);
+  }
+  if (m.step !== undefined && m.step !== "") {
+    w.uint32(50).string(m.step);
+  }
+}
+
+export function readMoveZone(r: Reader): IMoveZone {
+  let prefixValue = "";
+  let toValue = "";
+  let lostValue = false;
+  let dryRunValue = false;
+  let idValue = "";
+  let stepValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        toValue = readString(r);
+        break;
+      case 24:
+        lostValue = r.uint32() !== 0;
+        break;
+      case 32:
+        dryRunValue = r.uint32() !== 0;
+        break;
+      case 42:
+        idValue = readString(r);
+        break;
+      case 50:
+        stepValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    prefix: prefixValue,
+    to: toValue,
+    lost: lostValue,
+    dryRun: dryRunValue,
+    id: idValue,
+    step: stepValue,
+  };
+}
+
+/** Adds a region to the platform, or removes one for good. */
+export interface IChangeRegion {
+  /** The region. */
+  readonly region: string;
+  /** The members of a region to add. Empty: the region is removed. */
+  readonly members: readonly IRegionMember[];
+  /** Only tells what would be done. */
+  readonly dryRun: boolean;
+  /** Removes the region even if it, or another one, does not answer. */
+  readonly force: boolean;
+}
+/** Codec of ChangeRegion. */
+export const ChangeRegion: Codec<IChangeRegion> = codec(
+  "ChangeRegion",
+  writeChangeRegion,
+  readChangeRegion,
+);
+
+export function writeChangeRegion(m: Encodable<IChangeRegion>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.uint32(10).string(m.region);
+  }
+  if (m.members !== undefined)
+    for (const item of m.members) {
+      w.uint32(18).fork();
+      writeRegionMember(item, w);
+      w.ldelim();
+    }
+  if (m.dryRun !== undefined && m.dryRun !== false) {
+    w.uint32(24).bool(m.dryRun);
+  }
+  if (m.force !== undefined && m.force !== false) {
+    w.uint32(32).bool(m.force);
+  }
+}
+
+export function readChangeRegion(r: Reader): IChangeRegion {
+  let regionValue = "";
+  const membersValue: IRegionMember[] = [];
+  let dryRunValue = false;
+  let forceValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      case 18:
+        membersValue.push(readNested(r, readRegionMember));
+        break;
+      case 24:
+        dryRunValue = r.uint32() !== 0;
+        break;
+      case 32:
+        forceValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { region: regionValue, members: membersValue, dryRun: dryRunValue, force: forceValue };
+}
+
+/** The outcome of work on the platform. */
+export interface IPlatformResult {
+  /** Why it failed. Unlike the error of a response, it is final: another node would say the same. */
+  readonly failure: IError | undefined;
+  /** MoveZone. */
+  readonly move: IZoneMove | undefined;
+  /** ChangeRegion. */
+  readonly region: IRegionChange | undefined;
+}
+/** Codec of PlatformResult. */
+export const PlatformResult: Codec<IPlatformResult> = codec(
+  "PlatformResult",
+  writePlatformResult,
+  readPlatformResult,
+);
+
+export function writePlatformResult(m: Encodable<IPlatformResult>, w: Writer): void {
+  if (m.failure !== undefined) {
+    w.uint32(10).fork();
+    writeError(m.failure, w);
+    w.ldelim();
+  }
+  if (m.move !== undefined) {
+    w.uint32(18).fork();
+    writeZoneMove(m.move, w);
+    w.ldelim();
+  }
+  if (m.region !== undefined) {
+    w.uint32(26).fork();
+    writeRegionChange(m.region, w);
+    w.ldelim();
+  }
+}
+
+export function readPlatformResult(r: Reader): IPlatformResult {
+  let failureValue: IError | undefined;
+  let moveValue: IZoneMove | undefined;
+  let regionValue: IRegionChange | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        failureValue = readNested(r, readError);
+        break;
+      case 18:
+        moveValue = readNested(r, readZoneMove);
+        break;
+      case 26:
+        regionValue = readNested(r, readRegionChange);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { failure: failureValue, move: moveValue, region: regionValue };
+}
+
+/** Asks how many reads a node serves in a second. */
+export type IReadRate = Readonly<Record<never, never>>;
+/** Codec of ReadRate. */
+export const ReadRate: Codec<IReadRate> = codec("ReadRate", writeReadRate, readReadRate);
+
+export function writeReadRate(_m: Encodable<IReadRate>, _w: Writer): void {}
+
+export function readReadRate(r: Reader): IReadRate {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
 }
 
 /** The service that clients use. The stream is the fast path; the unary methods are for simple tools. */

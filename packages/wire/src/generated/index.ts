@@ -124,6 +124,12 @@ export {
   type IOperationCount,
   LinkUsage,
   type ILinkUsage,
+  MoveZoneRequest,
+  type IMoveZoneRequest,
+  AddRegionRequest,
+  type IAddRegionRequest,
+  RemoveRegionRequest,
+  type IRemoveRegionRequest,
   AdminService,
 } from "./admin.ts";
 export {
@@ -174,6 +180,12 @@ export {
   type ISibling,
   ZoneMisfit,
   type IZoneMisfit,
+  ZoneMove,
+  type IZoneMove,
+  RegionChange,
+  type IRegionChange,
+  RegionMember,
+  type IRegionMember,
 } from "./common.ts";
 export {
   CreateMode,
@@ -229,6 +241,8 @@ export {
   type IMulti,
   MultiOperation,
   type IMultiOperation,
+  Base,
+  type IBase,
   Get,
   type IGet,
   Exists,
@@ -311,6 +325,14 @@ export {
   type IWatchRequest,
   WatchResponse,
   type IWatchResponse,
+  MoveZone,
+  type IMoveZone,
+  ChangeRegion,
+  type IChangeRegion,
+  PlatformResult,
+  type IPlatformResult,
+  ReadRate,
+  type IReadRate,
   CoordinationService,
 } from "./coordination.ts";
 export {
@@ -397,6 +419,8 @@ export {
   type IChange,
   ReplicatedValue,
   type IReplicatedValue,
+  Author,
+  type IAuthor,
   Version,
   type IVersion,
   Tally,

@@ -307,6 +307,11 @@ export interface ICommand {
   readonly identities: readonly string[];
   /** A multi: quotas look at what all its parts together leave, not at each part. */
   readonly asWhole: boolean;
+  /**
+   * Resolves conflicts as releases with the ability `conflicts` do. Without it, a deletion loses against every concurrent
+   * write under policies other than lww, and provisional writes do not note their conditions.
+   */
+  readonly tracksConflicts: boolean;
   /** Exceeds the sizes that releases without the ability `sizes` take. Without it their bounds apply. */
   readonly large: boolean;
   /** Creates a node. */
@@ -377,6 +382,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
     }
   if (m.asWhole !== undefined && m.asWhole !== false) {
     w.uint32(56).bool(m.asWhole);
+  }
+  if (m.tracksConflicts !== undefined && m.tracksConflicts !== false) {
+    w.uint32(64).bool(m.tracksConflicts);
   }
   if (m.large !== undefined && m.large !== false) {
     w.uint32(72).bool(m.large);
@@ -498,6 +506,7 @@ export function readCommand(r: Reader): ICommand {
   let attachmentValue = 0;
   const identitiesValue: string[] = [];
   let asWholeValue = false;
+  let tracksConflictsValue = false;
   let largeValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -522,6 +531,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 56:
         asWholeValue = r.uint32() !== 0;
+        break;
+      case 64:
+        tracksConflictsValue = r.uint32() !== 0;
         break;
       case 72:
         largeValue = r.uint32() !== 0;
@@ -623,6 +635,7 @@ export function readCommand(r: Reader): ICommand {
       attachment: attachmentValue,
       identities: identitiesValue,
       asWhole: asWholeValue,
+      tracksConflicts: tracksConflictsValue,
       large: largeValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
@@ -635,6 +648,7 @@ export function readCommand(r: Reader): ICommand {
       attachment: attachmentValue,
       identities: identitiesValue,
       asWhole: asWholeValue,
+      tracksConflicts: tracksConflictsValue,
       large: largeValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
@@ -660,6 +674,7 @@ export function readCommand(r: Reader): ICommand {
     attachment: attachmentValue,
     identities: identitiesValue,
     asWhole: asWholeValue,
+    tracksConflicts: tracksConflictsValue,
     large: largeValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
@@ -907,6 +922,8 @@ export interface IProvisionalWrite {
   readonly detail: string;
   /** The other parts of a multi. */
   readonly others: readonly IProvisionalWrite[];
+  /** Its client has named the version that the node must have. */
+  readonly isConditional: boolean;
 }
 /** Codec of ProvisionalWrite. */
 export const ProvisionalWrite: Codec<IProvisionalWrite> = codec(
@@ -952,6 +969,9 @@ export function writeProvisionalWrite(m: Encodable<IProvisionalWrite>, w: Writer
       writeProvisionalWrite(item, w);
       w.ldelim();
     }
+  if (m.isConditional !== undefined && m.isConditional !== false) {
+    w.uint32(96).bool(m.isConditional);
+  }
 }
 
 export function readProvisionalWrite(r: Reader): IProvisionalWrite {
@@ -966,6 +986,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
   let stateValue = "";
   let detailValue = "";
   const othersValue: IProvisionalWrite[] = [];
+  let isConditionalValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1002,6 +1023,9 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
       case 90:
         othersValue.push(readNested(r, readProvisionalWrite));
         break;
+      case 96:
+        isConditionalValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1018,6 +1042,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
     state: stateValue,
     detail: detailValue,
     others: othersValue,
+    isConditional: isConditionalValue,
   };
 }
 
@@ -2075,6 +2100,10 @@ export interface IReplicatedValue {
   readonly versions: readonly IVersion[];
   /** Counters: what each region has added. */
   readonly tallies: readonly ITally[];
+  /** Deletions that no included write has replaced, under policies that choose one value. They have no key and no data. */
+  readonly deletions: readonly IVersion[];
+  /** The regions that have written since the node was created. */
+  readonly authors: readonly IAuthor[];
 }
 /** Codec of ReplicatedValue. */
 export const ReplicatedValue: Codec<IReplicatedValue> = codec(
@@ -2107,6 +2136,18 @@ export function writeReplicatedValue(m: Encodable<IReplicatedValue>, w: Writer):
       writeTally(item, w);
       w.ldelim();
     }
+  if (m.deletions !== undefined)
+    for (const item of m.deletions) {
+      w.uint32(42).fork();
+      writeVersion(item, w);
+      w.ldelim();
+    }
+  if (m.authors !== undefined)
+    for (const item of m.authors) {
+      w.uint32(50).fork();
+      writeAuthor(item, w);
+      w.ldelim();
+    }
 }
 
 export function readReplicatedValue(r: Reader): IReplicatedValue {
@@ -2114,6 +2155,8 @@ export function readReplicatedValue(r: Reader): IReplicatedValue {
   let latestValue: IStamp | undefined;
   const versionsValue: IVersion[] = [];
   const talliesValue: ITally[] = [];
+  const deletionsValue: IVersion[] = [];
+  const authorsValue: IAuthor[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2129,11 +2172,95 @@ export function readReplicatedValue(r: Reader): IReplicatedValue {
       case 34:
         talliesValue.push(readNested(r, readTally));
         break;
+      case 42:
+        deletionsValue.push(readNested(r, readVersion));
+        break;
+      case 50:
+        authorsValue.push(readNested(r, readAuthor));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { seen: seenValue, latest: latestValue, versions: versionsValue, tallies: talliesValue };
+  return {
+    seen: seenValue,
+    latest: latestValue,
+    versions: versionsValue,
+    tallies: talliesValue,
+    deletions: deletionsValue,
+    authors: authorsValue,
+  };
+}
+
+/** What one region has written to a node. */
+export interface IAuthor {
+  /** The region. */
+  readonly region: string;
+  /** Number of its last write. */
+  readonly count: number;
+  /** How many writes it has made. The sum of all regions gives the version. */
+  readonly writes: number;
+  /** The creation of the node, as the region knew it then. */
+  readonly czxid: number;
+  /** Likewise. */
+  readonly ctimeMs: number;
+}
+/** Codec of Author. */
+export const Author: Codec<IAuthor> = codec("Author", writeAuthor, readAuthor);
+
+export function writeAuthor(m: Encodable<IAuthor>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.uint32(10).string(m.region);
+  }
+  if (m.count !== undefined && m.count !== 0) {
+    writeUint64(w.uint32(16), m.count);
+  }
+  if (m.writes !== undefined && m.writes !== 0) {
+    writeUint64(w.uint32(24), m.writes);
+  }
+  if (m.czxid !== undefined && m.czxid !== 0) {
+    writeUint64(w.uint32(32), m.czxid);
+  }
+  if (m.ctimeMs !== undefined && m.ctimeMs !== 0) {
+    writeUint64(w.uint32(40), m.ctimeMs);
+  }
+}
+
+export function readAuthor(r: Reader): IAuthor {
+  let regionValue = "";
+  let countValue = 0;
+  let writesValue = 0;
+  let czxidValue = 0;
+  let ctimeMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      case 16:
+        countValue = readUint64(r);
+        break;
+      case 24:
+        writesValue = readUint64(r);
+        break;
+      case 32:
+        czxidValue = readUint64(r);
+        break;
+      case 40:
+        ctimeMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    region: regionValue,
+    count: countValue,
+    writes: writesValue,
+    czxid: czxidValue,
+    ctimeMs: ctimeMsValue,
+  };
 }
 
 /** One value that a region wrote. */
@@ -2219,6 +2346,8 @@ export interface ITally {
   readonly deletedPlus: number;
   /** Likewise. */
   readonly deletedMinus: number;
+  /** Number of the write with which the sum began. Deletions that had seen only earlier writes do not count. */
+  readonly since: number;
 }
 /** Codec of Tally. */
 export const Tally: Codec<ITally> = codec("Tally", writeTally, readTally);
@@ -2245,6 +2374,9 @@ export function writeTally(m: Encodable<ITally>, w: Writer): void {
   if (m.deletedMinus !== undefined && m.deletedMinus !== 0) {
     writeUint64(w.uint32(56), m.deletedMinus);
   }
+  if (m.since !== undefined && m.since !== 0) {
+    writeUint64(w.uint32(64), m.since);
+  }
 }
 
 export function readTally(r: Reader): ITally {
@@ -2255,6 +2387,7 @@ export function readTally(r: Reader): ITally {
   let deletedCountValue = 0;
   let deletedPlusValue = 0;
   let deletedMinusValue = 0;
+  let sinceValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2279,6 +2412,9 @@ export function readTally(r: Reader): ITally {
       case 56:
         deletedMinusValue = readUint64(r);
         break;
+      case 64:
+        sinceValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2291,6 +2427,7 @@ export function readTally(r: Reader): ITally {
     deletedCount: deletedCountValue,
     deletedPlus: deletedPlusValue,
     deletedMinus: deletedMinusValue,
+    since: sinceValue,
   };
 }
 
@@ -2308,6 +2445,8 @@ export interface ILoss {
   readonly reason: string;
   /** When and where that was written which it lost to. */
   readonly lostTo: IStamp | undefined;
+  /** What lost is a deletion. */
+  readonly isDeletion: boolean;
 }
 /** Codec of Loss. */
 export const Loss: Codec<ILoss> = codec("Loss", writeLoss, readLoss);
@@ -2335,6 +2474,9 @@ export function writeLoss(m: Encodable<ILoss>, w: Writer): void {
     writeStamp(m.lostTo, w);
     w.ldelim();
   }
+  if (m.isDeletion !== undefined && m.isDeletion !== false) {
+    w.uint32(56).bool(m.isDeletion);
+  }
 }
 
 export function readLoss(r: Reader): ILoss {
@@ -2344,6 +2486,7 @@ export function readLoss(r: Reader): ILoss {
   let stampValue: IStamp | undefined;
   let reasonValue = "";
   let lostToValue: IStamp | undefined;
+  let isDeletionValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2365,6 +2508,9 @@ export function readLoss(r: Reader): ILoss {
       case 50:
         lostToValue = readNested(r, readStamp);
         break;
+      case 56:
+        isDeletionValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2376,6 +2522,7 @@ export function readLoss(r: Reader): ILoss {
     stamp: stampValue,
     reason: reasonValue,
     lostTo: lostToValue,
+    isDeletion: isDeletionValue,
   };
 }
 
@@ -2798,6 +2945,8 @@ export interface ISnapshotHeader {
   readonly historyFloor: number;
   /** The cluster's incarnation. */
   readonly incarnation: number;
+  /** For each region, its last write among the deletions that were forgotten. */
+  readonly forgotten: readonly IVectorEntry[];
 }
 /** Codec of SnapshotHeader. */
 export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
@@ -2827,6 +2976,12 @@ export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): v
   if (m.incarnation !== undefined && m.incarnation !== 0) {
     writeUint64(w.uint32(48), m.incarnation);
   }
+  if (m.forgotten !== undefined)
+    for (const item of m.forgotten) {
+      w.uint32(58).fork();
+      writeVectorEntry(item, w);
+      w.ldelim();
+    }
 }
 
 export function readSnapshotHeader(r: Reader): ISnapshotHeader {
@@ -2836,6 +2991,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   let clockCounterValue = 0;
   let historyFloorValue = 0;
   let incarnationValue = 0;
+  const forgottenValue: IVectorEntry[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2857,6 +3013,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 48:
         incarnationValue = readUint64(r);
         break;
+      case 58:
+        forgottenValue.push(readNested(r, readVectorEntry));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2868,6 +3027,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     clockCounter: clockCounterValue,
     historyFloor: historyFloorValue,
     incarnation: incarnationValue,
+    forgotten: forgottenValue,
   };
 }
 

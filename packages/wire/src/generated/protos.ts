@@ -17,6 +17,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 PlanZone: { requestType: "PlanZoneRequest", responseType: "ZonePlan" },
                 PutZone: { requestType: "PutZoneRequest", responseType: "ZonePlan" },
                 RemoveZone: { requestType: "RemoveZoneRequest", responseType: "ZonePlan" },
+                MoveZone: { requestType: "MoveZoneRequest", responseType: "ZoneMove" },
+                AddRegion: { requestType: "AddRegionRequest", responseType: "RegionChange" },
+                RemoveRegion: { requestType: "RemoveRegionRequest", responseType: "RegionChange" },
                 TransferLeadership: {
                   requestType: "TransferLeadershipRequest",
                   responseType: "TransferLeadershipResponse",
@@ -451,6 +454,28 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 bytes: { type: "uint64", id: 3 },
               },
             },
+            MoveZoneRequest: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                to: { type: "string", id: 2 },
+                lost: { type: "bool", id: 3 },
+                dryRun: { type: "bool", id: 4, protoName: "dry_run" },
+                detach: { type: "bool", id: 5 },
+              },
+            },
+            AddRegionRequest: {
+              fields: {
+                region: { type: "string", id: 1 },
+                members: { rule: "repeated", type: "RegionMember", id: 2 },
+              },
+            },
+            RemoveRegionRequest: {
+              fields: {
+                region: { type: "string", id: 1 },
+                dryRun: { type: "bool", id: 2, protoName: "dry_run" },
+                force: { type: "bool", id: 3 },
+              },
+            },
             Position: {
               fields: {
                 cluster: { type: "string", id: 1 },
@@ -559,6 +584,42 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             },
             ZoneMisfit: {
               fields: { path: { type: "string", id: 1 }, reason: { type: "string", id: 2 } },
+            },
+            ZoneMove: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                from: { type: "string", id: 2 },
+                to: { type: "string", id: 3 },
+                nodes: { type: "uint64", id: 4 },
+                bytes: { type: "uint64", id: 5 },
+                ephemerals: { type: "uint64", id: 6 },
+                step: { type: "string", id: 7 },
+                id: { type: "string", id: 8 },
+                pauseMs: { type: "uint64", id: 9, protoName: "pause_ms" },
+                kept: { type: "Position", id: 10 },
+                keptAgeMs: { type: "uint64", id: 11, protoName: "kept_age_ms" },
+              },
+            },
+            RegionChange: {
+              fields: {
+                region: { type: "string", id: 1 },
+                obstacles: { rule: "repeated", type: "string", id: 2 },
+                silent: { rule: "repeated", type: "string", id: 3 },
+                regions: { rule: "repeated", type: "string", id: 4 },
+              },
+            },
+            RegionMember: {
+              fields: {
+                node: { type: "string", id: 1 },
+                address: { type: "string", id: 2 },
+                addressFrom: {
+                  keyType: "string",
+                  type: "string",
+                  id: 3,
+                  protoName: "address_from",
+                },
+                isObserver: { type: "bool", id: 4, protoName: "is_observer" },
+              },
             },
             Changes: {
               methods: {
@@ -737,6 +798,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 attachment: { type: "uint64", id: 5 },
                 identities: { rule: "repeated", type: "string", id: 6 },
                 asWhole: { type: "bool", id: 7, protoName: "as_whole" },
+                tracksConflicts: { type: "bool", id: 8, protoName: "tracks_conflicts" },
                 large: { type: "bool", id: 9 },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
@@ -805,6 +867,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 state: { type: "string", id: 9 },
                 detail: { type: "string", id: 10 },
                 others: { rule: "repeated", type: "ProvisionalWrite", id: 11 },
+                isConditional: { type: "bool", id: 12, protoName: "is_conditional" },
               },
             },
             WriteValues: {
@@ -942,6 +1005,17 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 latest: { type: "Stamp", id: 2 },
                 versions: { rule: "repeated", type: "Version", id: 3 },
                 tallies: { rule: "repeated", type: "Tally", id: 4 },
+                deletions: { rule: "repeated", type: "Version", id: 5 },
+                authors: { rule: "repeated", type: "Author", id: 6 },
+              },
+            },
+            Author: {
+              fields: {
+                region: { type: "string", id: 1 },
+                count: { type: "uint64", id: 2 },
+                writes: { type: "uint64", id: 3 },
+                czxid: { type: "uint64", id: 4 },
+                ctimeMs: { type: "uint64", id: 5, protoName: "ctime_ms" },
               },
             },
             Version: {
@@ -962,6 +1036,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 deletedCount: { type: "uint64", id: 5, protoName: "deleted_count" },
                 deletedPlus: { type: "uint64", id: 6, protoName: "deleted_plus" },
                 deletedMinus: { type: "uint64", id: 7, protoName: "deleted_minus" },
+                since: { type: "uint64", id: 8 },
               },
             },
             Loss: {
@@ -972,6 +1047,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stamp: { type: "Stamp", id: 4 },
                 reason: { type: "string", id: 5 },
                 lostTo: { type: "Stamp", id: 6, protoName: "lost_to" },
+                isDeletion: { type: "bool", id: 7, protoName: "is_deletion" },
               },
             },
             Transaction: {
@@ -1041,6 +1117,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 clockCounter: { type: "uint32", id: 4, protoName: "clock_counter" },
                 historyFloor: { type: "uint64", id: 5, protoName: "history_floor" },
                 incarnation: { type: "uint64", id: 6 },
+                forgotten: { rule: "repeated", type: "VectorEntry", id: 7 },
               },
             },
             SnapshotNode: {
@@ -1153,6 +1230,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "keepSessions",
                     "multiRead",
                     "addBranch",
+                    "moveZone",
+                    "changeRegion",
+                    "readRate",
                   ],
                 },
               },
@@ -1190,6 +1270,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 keepSessions: { type: "KeepSessions", id: 83, protoName: "keep_sessions" },
                 multiRead: { type: "MultiRead", id: 91, protoName: "multi_read" },
                 addBranch: { type: "AddBranch", id: 92, protoName: "add_branch" },
+                moveZone: { type: "MoveZone", id: 93, protoName: "move_zone" },
+                changeRegion: { type: "ChangeRegion", id: 94, protoName: "change_region" },
+                readRate: { type: "ReadRate", id: 95, protoName: "read_rate" },
               },
             },
             MultiRead: { fields: { parts: { rule: "repeated", type: "ReadPart", id: 1 } } },
@@ -1297,8 +1380,10 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 set: { type: "SetData", id: 3 },
                 delete: { type: "Delete", id: 4 },
                 writtenMs: { type: "uint64", id: 5, protoName: "written_ms" },
+                base: { type: "Base", id: 6 },
               },
             },
+            Base: { fields: { data: { type: "bytes", id: 1 } } },
             Get: {
               fields: {
                 path: { type: "string", id: 1 },
@@ -1350,6 +1435,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 farewell: { type: "Error", id: 4 },
                 zonesVersion: { type: "uint32", id: 5, protoName: "zones_version" },
                 renewal: { type: "Renewal", id: 6 },
+                moveTo: { type: "string", id: 7, protoName: "move_to" },
               },
             },
             Renewal: {
@@ -1393,6 +1479,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "zoneFit",
                     "reads",
                     "branches",
+                    "platform",
                   ],
                 },
               },
@@ -1421,6 +1508,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 zoneFit: { type: "ZoneFit", id: 82, protoName: "zone_fit" },
                 reads: { type: "ReadResults", id: 90 },
                 branches: { type: "Branches", id: 91 },
+                platform: { type: "PlatformResult", id: 93 },
               },
             },
             ReadResults: { fields: { parts: { rule: "repeated", type: "ReadResult", id: 1 } } },
@@ -1463,6 +1551,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 reason: { type: "string", id: 6 },
                 lostTo: { type: "string", id: 7, protoName: "lost_to" },
                 lostToTimeMs: { type: "uint64", id: 8, protoName: "lost_to_time_ms" },
+                isDeletion: { type: "bool", id: 9, protoName: "is_deletion" },
               },
             },
             AccessResult: {
@@ -1571,6 +1660,32 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             SyncRequest: { fields: { sync: { type: "Sync", id: 1 } } },
             WatchRequest: { fields: { watch: { type: "Watch", id: 1 } } },
             WatchResponse: { fields: { events: { type: "WatchEvents", id: 1 } } },
+            MoveZone: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                to: { type: "string", id: 2 },
+                lost: { type: "bool", id: 3 },
+                dryRun: { type: "bool", id: 4, protoName: "dry_run" },
+                id: { type: "string", id: 5 },
+                step: { type: "string", id: 6 },
+              },
+            },
+            ChangeRegion: {
+              fields: {
+                region: { type: "string", id: 1 },
+                members: { rule: "repeated", type: "RegionMember", id: 2 },
+                dryRun: { type: "bool", id: 3, protoName: "dry_run" },
+                force: { type: "bool", id: 4 },
+              },
+            },
+            PlatformResult: {
+              fields: {
+                failure: { type: "Error", id: 1 },
+                move: { type: "ZoneMove", id: 2 },
+                region: { type: "RegionChange", id: 3 },
+              },
+            },
+            ReadRate: { fields: {} },
             LocalPlatform: {
               methods: {
                 Inspect: { requestType: "InspectRequest", responseType: "InspectResponse" },

@@ -1,12 +1,16 @@
 /** Marked data of a restricted zone is looked for on every disk and in every log elsewhere. */
+import { randomBytes, randomInt } from "node:crypto";
 import { type Dirent, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 
 import type { Meridian } from "@meridian/client";
+import { openChannel } from "@meridian/transport";
+import { errorCodeName } from "@meridian/wire";
 import { expect, test } from "vitest";
 
 import { until } from "../../support/condition.ts";
+import { pythonWith, succeeds } from "../../support/installed.ts";
 import { platform } from "./platform.ts";
 
 const home = "eu-west";
@@ -32,6 +36,34 @@ test("restricted data stays in its region, whatever happens to the others", asyn
   expect([text, receipt.servedBy.region]).toEqual([`${secret}-far`, home]);
   await until("a mirror elsewhere has what may be there", 60_000, () => found(plain)[0]);
   expect(found(secret)).toEqual([]);
+});
+
+test("no way in takes restricted data elsewhere, whatever its client believes", async () => {
+  const zone = { consistency: "regional", home, residency: [home, "eu-central"] } as const;
+  const [stale, operator] = [await platform().connect("apac"), await platform().connect(home)];
+  await stale.create("/global/stale-", "", { sequential: true });
+  const closed = `/regions/apac/etcd/closed`;
+  for (const prefix of ["/clinic", closed]) await operator.zones.put(prefix, zone);
+  const mark = "canary-stale";
+  const part = { create: { path: `/clinic/${mark}-multi`, data: Buffer.from(mark) } };
+  // A session that is resumed makes every node take its writes for repetitions.
+  for (const [cluster, address] of await addressesOutside()) {
+    const codes = await resumedWrites(address, [
+      { create: { path: `/clinic/${mark}`, data: Buffer.from(mark) } },
+      { multi: { operations: [{ check: { path: "/", version: -1 } }, part] } },
+      { ...part, provisional: true },
+    ]);
+    expect([cluster, codes]).toEqual([cluster, ["MOVED", "MOVED", "MOVED"]]);
+  }
+  await stale.create(`/clinic/${mark}`, mark);
+  const { etcd, zookeeper } = platform().doorsOf("apac");
+  succeeds("etcdctl", "--endpoints", etcd, "put", `/closed/${mark}-etcd`, mark);
+  succeeds("etcdctl", "--endpoints", etcd, "del", "--prefix", `/closed/${mark}-etcd`);
+  const kazoo = `from kazoo.client import KazooClient as K; k = K("${zookeeper}"); k.start(30)`;
+  const python = pythonWith("kazoo");
+  const create = `${kazoo}; k.create("/etcd/closed/${mark}", b"${mark}")`;
+  expect(python === undefined || succeeds(python, "-c", create)).toBe(true);
+  expect(found(mark).filter((file) => !file.includes("/eu-central"))).toEqual([]);
 });
 
 test("a late restriction removes what other regions had, from their disks as well", async () => {
@@ -83,6 +115,46 @@ test.each([
   const { code, stderr } = await platform().run("zone", "put", ...flags);
   expect([code, stderr]).toEqual([2, expect.stringContaining(cause)]);
 });
+
+/** A voter of the global tier and one of apac. */
+async function addressesOutside(): Promise<readonly (readonly [string, string])[]> {
+  const { nodes } = await platform().status();
+  return ["global", "apac"].map((name) => {
+    const node = nodes.find(({ cluster, role }) => cluster === name && role.endsWith("voter"));
+    return [name, node?.address ?? ""];
+  });
+}
+
+/** Opens a session, resumes it on another stream, and returns the codes of its writes there. */
+async function resumedWrites(address: string, writes: readonly object[]): Promise<string[]> {
+  const channel = openChannel(address);
+  const session = { sessionId: 1 + randomInt(2 ** 40), secret: randomBytes(16), timeoutMs: 10_000 };
+  const codes: string[] = [];
+  try {
+    for (const create of [true, false]) {
+      let isWelcome = false;
+      const stream = channel.session({
+        onFrame({ welcome, responses }) {
+          isWelcome ||= welcome !== undefined;
+          codes.push(...responses.map(({ error }) => (error ? errorCodeName(error.code) : "")));
+        },
+        onClose: () => undefined,
+      });
+      const requests = create
+        ? []
+        : writes.map((write, at) => ({ ...write, id: at + 1, sequence: at + 1 }));
+      stream.send({ hello: { ...session, create, attachment: create ? 1 : 2 }, requests });
+      await until(
+        "answers",
+        20_000,
+        () => (isWelcome && codes.length === requests.length) || undefined,
+      );
+    }
+    return codes;
+  } finally {
+    channel.close();
+  }
+}
 
 async function restrict(zone: string, ...flags: readonly string[]): Promise<void> {
   await platform().ok("zone", "put", zone, ...flags, "--residency", home);

@@ -4,6 +4,7 @@ import { askRegions } from "../../routing/ask-regions.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
+import { hasCode } from "../waiting/retry.ts";
 import { editValue } from "./edit-value.ts";
 import { type JsonValue, textOf } from "./parts.ts";
 
@@ -23,6 +24,8 @@ export interface LostValue {
   /** Region that wrote what it lost to, and when. */
   readonly lostTo: string;
   readonly lostToTimeMs: number;
+  /** What lost is a deletion of the node, and `data` is empty. */
+  readonly isDeletion: boolean;
 }
 
 /** Which values to list. */
@@ -85,13 +88,21 @@ export class DivergenceJournal {
 
   /**
    * Writes a value that lost to its node again, which makes it the latest; a field of a map goes
-   * back into the map. Gives what was restored. Rejects as `get` and `Meridian.set` do.
+   * back into the map, and a deletion deletes the node. Gives what was restored. Rejects as `get`
+   * and `Meridian.set` do.
    */
   async restore(id: string, options: JournalOptions = {}): Promise<LostValue> {
     const { client, router, runtime } = this.#context;
     const next = sharedDeadline(runtime, options);
     const loss = await this.get(id, next());
     const { path, data } = loss;
+    if (loss.isDeletion) {
+      const { deadlineMs, signal } = next();
+      await client.delete(path, { deadlineMs, signal }).catch((error: unknown) => {
+        if (!hasCode(error, "NO_NODE")) throw error;
+      });
+      return loss;
+    }
     const text = new TextDecoder().decode(data);
     if (router.policyOf(path).conflict === "map") {
       await editValue(this.#context, path, (now) => withFields(now, text), next());

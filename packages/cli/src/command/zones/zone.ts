@@ -1,12 +1,12 @@
 import { conflictPolicies } from "@meridian/merge";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import type { DataOptions } from "../data/options.ts";
-import type { ZoneFlags } from "../fleet/zone.ts";
-import type { MoveFlags } from "../fleet/zone-move.ts";
-import { dataCommand } from "./data-command.ts";
+import type { DataOptions } from "../../data/options.ts";
+import type { ZoneFlags } from "../../fleet/zone.ts";
+import type { MoveFlags } from "../../fleet/zone-move.ts";
+import { dataCommand } from "../data-command.ts";
 
-const load = () => import("../fleet/zone.ts");
+const load = () => import("../../fleet/zone.ts");
 
 /** Adds `zone …`, which shows and changes the consistency policy of path prefixes. */
 export function addZoneCommands(program: Command): void {
@@ -63,7 +63,7 @@ Examples:
     .option("--lost", "the home is gone: the best copy takes over, and tells what is lost")
     .option("--yes", "with --lost: agree to the loss")
     .action(async (prefix: string, options: DataOptions & MoveFlags) => {
-      const { move } = await import("../fleet/zone-move.ts");
+      const { move } = await import("../../fleet/zone-move.ts");
       process.exitCode = await move(prefix, options, options);
     });
   dataCommand(zone, "rm <prefix>", "end a zone: the one above it rules its paths", [

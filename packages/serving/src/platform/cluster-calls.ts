@@ -1,4 +1,3 @@
-import type { OperationChannel } from "@meridian/serving";
 import { secretAbroad, type Session } from "@meridian/tree";
 import {
   Consistency,
@@ -12,8 +11,18 @@ import {
   MeridianError,
   type MeridianErrorCode,
 } from "@meridian/wire";
+import { addressFor, type TopologyNode } from "../topology.ts";
 
-const deadlineMs = 5_000;
+/** A connection to one node, as far as single operations are concerned. */
+export interface OperationChannel {
+  execute(
+    request: Encodable<IRequest>,
+    options?: { readonly deadlineMs?: number },
+  ): Promise<IExecuteResponse>;
+}
+
+/** Time for one node to answer. */
+const answerMaxMs = 5_000;
 
 /** Errors caused by the operation itself rather than by the node that served it. */
 const final = new Set<MeridianErrorCode>([
@@ -36,8 +45,22 @@ export function isFinal(error: unknown): error is MeridianError {
   return error instanceof MeridianError && final.has(error.code);
 }
 
-/** A client for the global tier or another owning cluster. Switches nodes after a failure. */
-export class OwnerCalls {
+/** Calls to the members of a cluster that keep a tree, those in the caller's `region` first. */
+export function callsTo(
+  cluster: string | undefined,
+  topology: readonly TopologyNode[],
+  region: string,
+  operate: (address: string) => OperationChannel,
+): ClusterCalls {
+  const channels = topology
+    .filter((node) => node.cluster === cluster && node.role !== "witness" && node.role !== "edge")
+    .sort((a, b) => Number(b.region === region) - Number(a.region === region))
+    .map((node) => operate(addressFor(node, region)));
+  return new ClusterCalls(channels, region);
+}
+
+/** A node's own calls to a cluster. It switches to another member after a failure. */
+export class ClusterCalls {
   readonly #channels: readonly OperationChannel[];
   /** Selects the current channel. Incremented after each retryable failure. */
   #place = 0;
@@ -53,7 +76,7 @@ export class OwnerCalls {
   /** Reads a node with strict consistency, or returns undefined if it does not exist. */
   async read(path: string): Promise<INode | undefined> {
     try {
-      const answer = await this.#execute({ get: { path }, consistency: Consistency.STRICT });
+      const answer = await this.execute({ get: { path }, consistency: Consistency.STRICT });
       return answer.response?.node;
     } catch (error) {
       if (error instanceof MeridianError && error.code === "NO_NODE") return undefined;
@@ -63,35 +86,41 @@ export class OwnerCalls {
 
   /** Fetches the owner's digest of the zone that contains `path`. */
   async digest(path: string): Promise<IZoneDigest | undefined> {
-    const answer = await this.#execute({ zoneDigest: { path }, consistency: Consistency.STRICT });
+    const answer = await this.execute({ zoneDigest: { path }, consistency: Consistency.STRICT });
     return answer.response?.zoneDigest;
   }
 
   /** Applies operations atomically. Rejects with UNKNOWN if they may have been applied. */
   async write(operations: readonly Encodable<IMultiOperation>[]): Promise<void> {
-    await this.#execute({ multi: { operations } });
+    await this.execute({ multi: { operations } });
   }
 
   /** Keeps this cluster's sessions alive at the owner. With `open`, creates missing ones. */
   async keep(sessions: readonly Session[], open: boolean): Promise<void> {
-    await this.#execute({ keepSessions: { sessions: sessions.map(keptOf), open } });
+    await this.execute({ keepSessions: { sessions: sessions.map(keptOf), open } });
   }
 
   /** Closes this cluster's sessions at the owner. */
   async close(sessions: readonly Session[]): Promise<void> {
-    await this.#execute({ keepSessions: { closed: sessions.map(keptOf) } });
+    await this.execute({ keepSessions: { closed: sessions.map(keptOf) } });
   }
 
-  async #execute(request: Encodable<IRequest>): Promise<IExecuteResponse> {
-    const channel = this.#channels[this.#place % this.#channels.length];
+  /** Tries a request once, at one member. */
+  async execute(
+    request: Encodable<IRequest>,
+    deadlineMs: number = answerMaxMs,
+  ): Promise<IExecuteResponse> {
+    const place = this.#place;
+    const channel = this.#channels[place % this.#channels.length];
     if (channel === undefined) {
-      throw new MeridianError("GLOBAL_UNAVAILABLE", "no node of the global tier is known");
+      throw new MeridianError("REGION_UNAVAILABLE", "no node of the cluster is known");
     }
     try {
       const own = { ...request, region: this.#region, ownWork: true };
-      return await channel.execute(own, { deadlineMs });
+      return await channel.execute(own, { deadlineMs: Math.min(deadlineMs, answerMaxMs) });
     } catch (error) {
-      if (!isFinal(error)) this.#place += 1;
+      // Calls that fail together at one member move on by one.
+      if (!isFinal(error) && this.#place === place) this.#place += 1;
       throw error;
     }
   }

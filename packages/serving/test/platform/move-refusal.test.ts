@@ -1,17 +1,16 @@
 import { expect, test } from "vitest";
-import { movableZone } from "../../src/zones/move-refusal.ts";
-import { settingsAt, zoneAt } from "../../src/zones/zone-at.ts";
-import type { ZoneSettings } from "../../src/zones/zone-settings.ts";
+import { movableZone } from "../../src/platform/move-refusal.ts";
+import { zoneAt, type ZoneEntry } from "../../src/platform/zone-entries.ts";
 
 const regions = ["apac", "eu-west", "us-west"];
-const users: ZoneSettings = {
+const users: ZoneEntry = {
   prefix: "/users/{region}",
   consistency: "regional",
   home: "{region}",
   residency: ["{region}", "eu-west"],
   acks: 1,
 };
-const table: readonly ZoneSettings[] = [
+const table: readonly ZoneEntry[] = [
   { prefix: "/", consistency: "strict" },
   users,
   { prefix: "/users/us-west", consistency: "regional", home: "eu-west" },
@@ -29,7 +28,6 @@ test("a template stands for a zone of each region, with its policy filled in", (
   const residency = ["apac", "eu-west"];
   const apac = { ...users, prefix: "/users/apac", home: "apac", residency };
   expect(zoneAt(table, "/users/apac")).toEqual(apac);
-  expect(settingsAt(table, "/users/apac/ada")).toEqual({ ...apac, prefix: users.prefix });
   expect(zoneAt(table, "/users/us-west")).toBe(table[2]);
   expect(zoneAt(table, "/users/{region}")).toEqual(users);
   for (const path of ["/users", "/users/", "/users/apac/ada", "/users/apac/", "users/apac"]) {

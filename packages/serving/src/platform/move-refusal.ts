@@ -1,11 +1,9 @@
+import { zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { zoneAt } from "./zone-at.ts";
-import { template, zoneOf } from "./zone-choice.ts";
-import { zonesPath } from "./zones-path.ts";
-import type { ZoneSettings } from "./zone-settings.ts";
+import { entryOf, template, zoneAt, type ZoneEntry } from "./zone-entries.ts";
 
 /** A regional zone that can move. */
-export type HomedZone = ZoneSettings & { readonly home: string };
+export type HomedZone = ZoneEntry & { readonly home: string };
 
 /**
  * The zone of a prefix, if its home can move to a region. The prefix may be one that a template
@@ -13,7 +11,7 @@ export type HomedZone = ZoneSettings & { readonly home: string };
  * @throws {MeridianError} BAD_ARGUMENTS, or RESIDENCY_DENIED, with the cause why it cannot.
  */
 export function movableZone(
-  zones: readonly ZoneSettings[],
+  zones: readonly ZoneEntry[],
   prefix: string,
   to: string,
   regions: readonly string[],
@@ -22,7 +20,7 @@ export function movableZone(
   if (zone === undefined) {
     throw refused(`there is no zone ${prefix}${hintOf(zones, prefix, regions)}`);
   }
-  const { consistency, home = "", moving, residency = "all" } = zone;
+  const { consistency, home = "", moving, residency } = zone;
   if (consistency === "strict") {
     throw refused(
       `${prefix} is strict: the global tier owns it, and it has no home that could move`,
@@ -35,13 +33,13 @@ export function movableZone(
     const one = oneOf(prefix, regions);
     throw refused(`the home of ${prefix} follows from the path: move one region's, such as ${one}`);
   }
-  const above = zoneOf(zones, prefix);
+  const above = entryOf(zones, prefix);
   if (above?.prefix !== prefix) checkExpansion(above, home, regions);
-  if (above === zoneOf(zones, zonesPath)) {
+  if (above === entryOf(zones, zonesPath)) {
     throw refused(`${prefix} has the zone table itself, which stays in ${home}`);
   }
   checkRegion(to, regions);
-  if (residency !== "all" && !residency.includes(to)) {
+  if (residency?.includes(to) === false) {
     const message = `the data of ${prefix} may only be in ${residency.join(", ")}, not in ${to}`;
     throw new MeridianError("RESIDENCY_DENIED", message);
   }
@@ -53,13 +51,6 @@ export function movableZone(
   return { ...zone, home };
 }
 
-/** @throws {MeridianError} BAD_ARGUMENTS when the home of a zone is not a region. */
-export function checkHome(zone: ZoneSettings | undefined, regions: readonly string[]): void {
-  const { consistency, home = "" } = zone ?? {};
-  // The tree refuses a regional zone without a home, and says what is missing.
-  if (consistency === "regional" && home !== "" && home !== "{region}") checkRegion(home, regions);
-}
-
 function checkRegion(name: string, regions: readonly string[]): void {
   if (regions.includes(name)) return;
   throw refused(`there is no region ${name}; regions with a cluster are ${regions.join(", ")}`);
@@ -67,7 +58,7 @@ function checkRegion(name: string, regions: readonly string[]): void {
 
 /** Refuses a zone that a template does not stand for after all, or that moves with all others. */
 function checkExpansion(
-  { prefix = "", moving }: Partial<ZoneSettings> = {},
+  { prefix = "", moving }: Partial<ZoneEntry> = {},
   home: string,
   regions: readonly string[],
 ): void {
@@ -78,16 +69,12 @@ function checkExpansion(
 }
 
 /** Says which zone rules a path at which none begins, and what can be moved instead. */
-function hintOf(
-  zones: readonly ZoneSettings[],
-  prefix: string,
-  regions: readonly string[],
-): string {
+function hintOf(zones: readonly ZoneEntry[], prefix: string, regions: readonly string[]): string {
   const below = zones.find((zone) => zone.prefix === `${prefix}/${template}`);
   if (below !== undefined) {
     return `, only ${below.prefix}: move one region's, such as ${oneOf(below.prefix, regions)}`;
   }
-  const above = zoneOf(zones, prefix);
+  const above = entryOf(zones, prefix);
   if (above === undefined) return "";
   if (above.consistency !== "regional") {
     return `: ${above.prefix} rules it, which is ${above.consistency} and has no home`;

@@ -1,11 +1,11 @@
 import type { Command } from "commander";
 
-import type { DataOptions } from "../data/options.ts";
-import type { CreateFlags, ListFlags, MoveFlags } from "../fleet/homes.ts";
-import { dataCommand } from "./data-command.ts";
-import { wholeNumber } from "./options.ts";
+import type { DataOptions } from "../../data/options.ts";
+import type { CreateFlags, ListFlags, MoveFlags } from "../../fleet/homes.ts";
+import { dataCommand } from "../data-command.ts";
+import { wholeNumber } from "../options.ts";
 
-const load = () => import("../fleet/homes.ts");
+const load = () => import("../../fleet/homes.ts");
 
 /** Adds `homes …`, which manages the home region of each user in a directory. */
 export function addHomesCommands(program: Command): void {

@@ -1,0 +1,64 @@
+import type { RegionChange, RegionMember } from "@meridian/client";
+import { line } from "@meridian/input";
+
+import type { DataOptions } from "../data/options.ts";
+import { withMeridian } from "../data/session.ts";
+import { usageError } from "../failure/command-error.ts";
+import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { note, print, printJson } from "../output/print.ts";
+import { askTopology } from "./fleet.ts";
+
+/** Options of `region remove`. */
+export interface RemoveFlags {
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+}
+
+/** `meridian region add`: adds the region of the node at an address, with all its members. */
+export async function add(name: string, address: string, options: DataOptions): Promise<ExitCode> {
+  const { nodes } = await askTopology({ ...options, endpoints: address, region: undefined });
+  const members = nodes
+    .filter(({ cluster, role }) => cluster === name && role !== "edge")
+    .map(({ node, address: own, addressFrom, role }): RegionMember => {
+      return { node, address: own, addressFrom, isObserver: role === "regional-observer" };
+    });
+  if (members.length === 0) throw usageError(`the node at ${address} knows no region ${name}`);
+  const added = await withMeridian(options, ({ regions }) => regions.add(name, members));
+  if (added.silent.length > 0) note(`${added.silent.join(", ")} will learn of it when back`);
+  return await tell(added, "was added", options);
+}
+
+/** `meridian region remove`: closes a region, or names what has to be done first. */
+export async function remove(
+  name: string,
+  { dryRun = false, yes = false }: RemoveFlags,
+  options: DataOptions,
+): Promise<ExitCode> {
+  const change = await withMeridian(options, async ({ regions }) => {
+    const plan = await regions.remove(name, { dryRun: true });
+    const { obstacles, silent } = plan;
+    if (obstacles.length > 0) throw usageError(`${name} stays: ${obstacles.join("; ")}`);
+    const loss = `no answer from ${silent.join(", ")}: writes that only ${name} has are lost`;
+    if (silent.length > 0 && !yes && !dryRun) throw usageError(`${loss}; to agree, say --yes`);
+    if (silent.length > 0) note(loss);
+    if (dryRun) return plan;
+    if (!silent.includes(name))
+      note(`${name} stops taking writes, and the others get its last ones`);
+    return await regions.remove(name, { force: yes });
+  });
+  return await tell(
+    change,
+    dryRun ? "can be removed" : "was removed, and its nodes can be stopped",
+    options,
+  );
+}
+
+async function tell(
+  change: RegionChange,
+  what: string,
+  { output }: DataOptions,
+): Promise<ExitCode> {
+  if (output === "json") await printJson(change);
+  else await print(line`${change.region} ${what}\n`);
+  return exitCodes.ok;
+}

@@ -1,0 +1,46 @@
+import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+
+/** Errors after which the next step may succeed. */
+export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCode>([
+  "STALE",
+  "NOT_LEADER",
+  "OVERLOADED",
+  "GLOBAL_UNAVAILABLE",
+  "REGION_UNAVAILABLE",
+  "MOVED",
+  "RESIDENCY_DENIED",
+  "UNSUPPORTED",
+  "SESSION_EXPIRED",
+  "DEADLINE",
+  "UNKNOWN",
+]);
+
+/** The write was not done, because no node that could do it was reached. */
+export function isUnavailable(error: unknown): boolean {
+  if (!(error instanceof MeridianError)) return false;
+  const { code } = error;
+  return code === "GLOBAL_UNAVAILABLE" || code === "REGION_UNAVAILABLE" || code === "DEADLINE";
+}
+
+/**
+ * Replaces the error by the reason of the caller's signal, unless a write may have been applied.
+ */
+export function reasonOf(error: MeridianError, signal: AbortSignal | undefined): Error {
+  if (signal?.aborted !== true || error.code === "UNKNOWN") return error;
+  return signal.reason as Error;
+}
+
+/** Chooses between two failures. "Too old" says more than "unreachable". */
+export function worse(known: MeridianError | undefined, error: MeridianError): MeridianError {
+  return known?.code === "STALE" && passedOn.has(error.code) ? known : error;
+}
+
+/** The error of an answer without a result. */
+export function unanswered(): MeridianError {
+  return new MeridianError("CORRUPT", "the answer contains no result");
+}
+
+/** The error of a read without any step. */
+export function unheld(path: string): MeridianError {
+  return new MeridianError("REGION_UNAVAILABLE", `no region that holds ${path} is known`);
+}

@@ -1,0 +1,45 @@
+import { type IPlatformResult, type IRequest, MeridianError } from "@meridian/wire";
+import { draftRequest } from "../operations/request.ts";
+import type { RecipeContext } from "../recipes/recipe-context.ts";
+import { hasCode } from "../recipes/waiting/retry.ts";
+import type { OperationOptions } from "../routing/router.ts";
+import { zonesPath } from "./zones-path.ts";
+
+/** Asks the cluster that keeps the zone table to move a zone or to change a region. */
+export async function askPlatform(
+  { router }: RecipeContext,
+  work: Pick<IRequest, "moveZone"> | Pick<IRequest, "changeRegion">,
+  { deadlineMs, signal }: OperationOptions,
+): Promise<Partial<IPlatformResult>> {
+  try {
+    const { response } = await router.readOwner({
+      path: zonesPath,
+      consistency: "strict",
+      maxStalenessMs: undefined,
+      deadlineMs,
+      signal,
+      draft: () => ({ ...draftRequest(), ...work }),
+    });
+    return response.platform ?? {};
+  } catch (cause) {
+    // Servers of an earlier release do not know the request, and look for a path.
+    if (!hasCode(cause, "BAD_PATH")) throw cause;
+    const message =
+      "the servers run an earlier release: upgrade them, or use that release's client";
+    throw new MeridianError("UNSUPPORTED", message, { cause });
+  }
+}
+
+/** Waits until the caller's own region follows a new zone table, unless it is cut off. */
+export async function followZones(
+  { client, topology }: RecipeContext,
+  { deadlineMs, signal }: OperationOptions,
+): Promise<void> {
+  try {
+    const { stat } = await client.get(zonesPath, { deadlineMs, signal, consistency: "regional" });
+    await topology.reach(stat.version);
+  } catch (error) {
+    if (!(error instanceof MeridianError)) throw error;
+    await topology.refresh();
+  }
+}

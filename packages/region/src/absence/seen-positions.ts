@@ -1,0 +1,42 @@
+import type { Position, Tree } from "@meridian/tree";
+import type { Puller } from "../puller.ts";
+
+/**
+ * Of each region, up to where every other one has taken it over; undefined while a region has not
+ * said what it has. `without`: regions that are not waited for, because they copy another one when
+ * they return.
+ */
+export function seenByAll(
+  tree: Tree,
+  pullers: ReadonlyMap<string, Puller>,
+  without: readonly string[],
+): readonly Position[] | undefined {
+  const { regions, cluster: own } = tree;
+  const seen: Position[] = [];
+  for (const cluster of regions) {
+    const indexes = regions
+      .filter((by) => by !== cluster && !without.includes(by))
+      .map((by) => {
+        return by === own
+          ? (tree.cursors().get(cluster)?.index ?? 0)
+          : pullers.get(by)?.seenOf(cluster);
+      });
+    if (indexes.includes(undefined)) return undefined;
+    // No other region has to see the writes of one that is alone.
+    const most = cluster === own ? tree.appliedIndex : Infinity;
+    const index = Math.min(most, ...(indexes as readonly number[]));
+    const { incarnation } = tree.cursors().get(cluster) ?? tree;
+    seen.push({ cluster, incarnation, index });
+  }
+  return seen;
+}
+
+/**
+ * All writes of removed regions count as seen. Those of a lost one do so once it was removed before
+ * `beforeMs`, as the other regions may need until then to get them from each other.
+ */
+export function seenOfRemoved({ regionList }: Tree, beforeMs: number): readonly Position[] {
+  return regionList
+    .filter(({ state, isLost, sinceMs }) => state === "removed" && (!isLost || sinceMs < beforeMs))
+    .map(({ region }) => ({ cluster: region, incarnation: 1, index: Number.MAX_SAFE_INTEGER }));
+}

@@ -1,0 +1,49 @@
+import type { Settlement } from "@meridian/tree";
+import { CreateMode, type Encodable, type IMultiOperation, type INode } from "@meridian/wire";
+
+/**
+ * The owner's record of the last transaction that it took from a region. As text: the index of the
+ * last write, `committed` or `merged` for that one, and the outcomes other than COMMITTED as JSON.
+ */
+export interface Marker {
+  readonly index: number;
+  readonly outcomes: readonly Settlement[];
+  /** Version of its node; undefined if there is none yet. */
+  readonly version: number | undefined;
+}
+
+/** The node of a region's marker. */
+export function markerPath(region: string): string {
+  return `/meridian/provisional/${region}`;
+}
+
+/** Reads a marker. Those of earlier releases have no list of outcomes. */
+export function markerOf(node: INode | undefined): Marker {
+  const [, last = "0", kind, list] =
+    /^(\d+) (\w+) ?(.*)$/su.exec(Buffer.from(node?.data ?? "").toString()) ?? [];
+  const index = Number(last);
+  const only =
+    kind === "merged" ? [{ index, state: "MERGED", detail: "", lostToMs: 0 } as const] : [];
+  const outcomes = list ? (JSON.parse(list) as readonly Settlement[]) : only;
+  return { index, outcomes, version: node?.stat?.version };
+}
+
+/** The outcome of a write that a marker covers. */
+export function outcomeIn({ outcomes }: Marker, index: number): Settlement {
+  const known = outcomes.find((outcome) => outcome.index === index);
+  return known ?? { index, state: "COMMITTED", detail: "", lostToMs: 0 };
+}
+
+/** The operation that moves a marker on, on the condition that no other one has. */
+export function markerAfter(
+  path: string,
+  { version }: Marker,
+  settlements: readonly Settlement[],
+): Encodable<IMultiOperation> {
+  const { index = 0, state } = settlements.at(-1) ?? {};
+  const outcomes = JSON.stringify(settlements.filter((each) => each.state !== "COMMITTED"));
+  const data = Buffer.from(`${index} ${state === "MERGED" ? "merged" : "committed"} ${outcomes}`);
+  return version === undefined
+    ? { create: { path, data, mode: CreateMode.PERSISTENT, parents: true } }
+    : { set: { path, data, version } };
+}

@@ -1,0 +1,225 @@
+import { choosesValue, type ConflictPolicy, mergeLate } from "@meridian/merge";
+import {
+  globalCluster,
+  type Loss,
+  lossId,
+  parentOf,
+  partsOf,
+  type ProvisionalWrite,
+  type Settlement,
+} from "@meridian/tree";
+import { CreateMode, type Encodable, type IMultiOperation } from "@meridian/wire";
+
+/** A node at the owner. */
+export interface OwnedNode {
+  readonly data: Uint8Array;
+  readonly version: number;
+  readonly mtimeMs: number;
+  readonly mzxid: number;
+  readonly numChildren: number;
+  /** Its last write is a provisional one of this region. */
+  readonly isOurs: boolean;
+}
+
+/** What a replay needs to know of its region. */
+export interface ReplayOptions {
+  readonly region: string;
+  readonly policyOf: (path: string) => ConflictPolicy;
+  /** The owner can apply the difference that a write makes to a counter or a set. */
+  readonly hasDifferences: boolean;
+}
+
+type Outcome = Omit<Settlement, "index">;
+
+const nothing = new Uint8Array(0);
+
+/** The paths whose nodes decide the outcome of a write. */
+export function pathsOf(write: ProvisionalWrite): readonly string[] {
+  return partsOf(write).flatMap(({ kind, path }) =>
+    kind === "create" ? [path, parentOf(path)] : [path],
+  );
+}
+
+/**
+ * Replays provisional writes in their order on the nodes as they were read at the owner. The result
+ * is one transaction, on the condition that these nodes have not changed, and an outcome for each
+ * write.
+ *
+ * A write with a version, or a create, holds only if the node is as its client saw it. Otherwise it
+ * is superseded, unless the zone merges both sides. The version alone does not tell: suppose a
+ * region has set version 0 to "b" and then version 1 to "c", while a strict write set version 0 to
+ * "x". The second write finds its version, but not its data.
+ */
+export class Replay {
+  readonly operations: Encodable<IMultiOperation>[] = [];
+  readonly settlements: Settlement[] = [];
+  /** Values that the transaction replaces or leaves out. */
+  readonly losses: Loss[] = [];
+  /** The nodes as the transaction leaves them. */
+  nodes: Map<string, OwnedNode>;
+  readonly #options: ReplayOptions;
+
+  /** `nodes` has those of the writes' `pathsOf` that exist. */
+  constructor(nodes: ReadonlyMap<string, OwnedNode>, options: ReplayOptions) {
+    this.nodes = new Map(nodes);
+    this.#options = options;
+  }
+
+  /** Replays the next write. */
+  add(write: ProvisionalWrite): void {
+    const parts = partsOf(write);
+    const outcome = parts.length > 1 ? this.#multi(parts) : this.#single(write);
+    this.settlements.push({ index: write.index, ...outcome });
+  }
+
+  /** A multi is atomic, so it fails as a whole instead of being merged. */
+  #multi(parts: readonly ProvisionalWrite[]): Outcome {
+    const [nodes, length] = [new Map(this.nodes), this.operations.length];
+    for (const part of parts) {
+      if (this.#holds(part) && this.#obstacleOf(part) === undefined) {
+        this.#apply(part, part.data);
+        continue;
+      }
+      this.nodes = nodes;
+      this.operations.length = length;
+      return superseded(nodes.get(part.path));
+    }
+    return outcomeOf("COMMITTED");
+  }
+
+  #single(write: ProvisionalWrite): Outcome {
+    const { kind, path, data, baseVersion } = write;
+    const node = this.nodes.get(path);
+    if (this.#holds(write)) {
+      const obstacle = this.#obstacleOf(write);
+      if (obstacle !== undefined) return outcomeOf("REJECTED", obstacle);
+      this.#apply(write, data);
+      return (node?.version ?? -1) === baseVersion ? outcomeOf("COMMITTED") : merged;
+    }
+    if (kind === "check") return superseded(node);
+    if (kind === "delete") return this.#delete(write, node);
+    if (node === undefined) return outcomeOf("REJECTED", "the node was deleted");
+    const conflict = this.#options.policyOf(path);
+    const isCondition = write.isConditional === true || kind === "create";
+    return isCondition && choosesValue({ conflict })
+      ? superseded(node)
+      : this.#merge(write, node, conflict);
+  }
+
+  /** Deletes a node that others have written meanwhile, if the delete is later. */
+  #delete(write: ProvisionalWrite, node: OwnedNode | undefined): Outcome {
+    if (write.isConditional === true) return superseded(node);
+    if (node === undefined) return outcomeOf("COMMITTED", "it had been deleted already");
+    if (write.timeMs <= node.mtimeMs) return superseded(node);
+    const obstacle = this.#obstacleOf(write);
+    if (obstacle !== undefined) return outcomeOf("REJECTED", obstacle);
+    this.#replace(write, node, node.data, "deletion");
+    this.#apply(write, nothing);
+    return merged;
+  }
+
+  #merge(write: ProvisionalWrite, node: OwnedNode, conflict: ConflictPolicy): Outcome {
+    const { index, path, data: own, base, timeMs: ownMs } = write;
+    const { data: other, mtimeMs: otherMs } = node;
+    if (conflict !== "counter" && Buffer.compare(other, own) === 0) {
+      return outcomeOf("COMMITTED", "others had written the same");
+    }
+    const late = mergeLate(conflict, { base, own, ownMs, other, otherMs });
+    if (late === undefined) return superseded(node);
+    if (late.replaced) this.#replace(write, node, late.replaced, "later write");
+    if (late.lost) {
+      const { region } = this.#options;
+      const [stamp, lostTo] = [stampOf(ownMs, region), stampOf(otherMs, globalCluster)];
+      const id = lossId(path, region, index);
+      this.losses.push({ id, path, data: late.lost, stamp, lostTo, reason: "later write" });
+    }
+    const timeMs = Math.max(ownMs, otherMs);
+    this.#apply({ ...write, kind: "set", timeMs }, late.data);
+    if (this.#options.hasDifferences && (conflict === "counter" || conflict === "set")) {
+      // Without a condition, it settles while others go on writing the node.
+      const set = { path, data: own, version: -1 };
+      this.operations.splice(-1, 1, { set, base: { data: base } });
+    }
+    return merged;
+  }
+
+  /** Whether the node is as the write's client saw it. */
+  #holds({ kind, path, base, baseVersion, isConditional = false }: ProvisionalWrite): boolean {
+    const node = this.nodes.get(path);
+    if (kind === "create" || node === undefined) return kind === "create" && node === undefined;
+    if (kind === "check" && !isConditional) return node.version === baseVersion;
+    return (node.version === baseVersion || node.isOurs) && Buffer.compare(node.data, base) === 0;
+  }
+
+  /** Why the tree would refuse a write whatever its condition. */
+  #obstacleOf({ kind, path, parents }: ProvisionalWrite): string | undefined {
+    if (kind === "create" && !parents && !this.nodes.has(parentOf(path))) {
+      return "its parent was deleted";
+    }
+    const hasChildren = kind === "delete" && (this.nodes.get(path)?.numChildren ?? 0) > 0;
+    return hasChildren ? "the node has children" : undefined;
+  }
+
+  #apply({ kind, path, parents, timeMs: writtenMs }: ProvisionalWrite, data: Uint8Array): void {
+    const node = this.nodes.get(path);
+    const version = node?.version ?? -1;
+    if (kind === "check") return void this.operations.push({ check: { path, version } });
+    if (kind === "delete") {
+      this.operations.push({ delete: { path, version } });
+      this.nodes.delete(path);
+      return this.#countChild(parentOf(path), -1);
+    }
+    const create = { path, data, mode: CreateMode.PERSISTENT, parents };
+    this.operations.push(
+      node ? { set: { path, data, version }, writtenMs } : { create, writtenMs },
+    );
+    const written = { data, version: (version + 1) % 2 ** 31, mtimeMs: writtenMs, isOurs: true };
+    this.nodes.set(path, { mzxid: 0, numChildren: 0, ...node, ...written });
+    if (node === undefined) this.#countChild(parentOf(path), 1);
+  }
+
+  #countChild(path: string, change: number): void {
+    const made = { data: nothing, version: 0, mtimeMs: 0, mzxid: 0, numChildren: 0, isOurs: true };
+    const parent = this.nodes.get(path) ?? (change > 0 ? made : undefined);
+    if (parent === undefined) return;
+    this.nodes.set(path, { ...parent, numChildren: parent.numChildren + change });
+  }
+
+  /** Notes a value of the owner's other clients that a write replaces. */
+  #replace(
+    write: ProvisionalWrite,
+    node: OwnedNode,
+    data: Uint8Array,
+    reason: Loss["reason"],
+  ): void {
+    const { path, timeMs } = write;
+    const [stamp, lostTo] = [
+      stampOf(node.mtimeMs, globalCluster),
+      stampOf(timeMs, this.#options.region),
+    ];
+    // Several writes may each replace another field of one map.
+    const name = node.isOurs ? `${path} ${write.index}` : path;
+    this.losses.push({
+      id: lossId(name, globalCluster, node.mzxid),
+      path,
+      data,
+      stamp,
+      lostTo,
+      reason,
+    });
+  }
+}
+
+const merged = outcomeOf("MERGED", "others had written meanwhile");
+
+function outcomeOf(state: Outcome["state"], detail = ""): Outcome {
+  return { state, detail, lostToMs: 0 };
+}
+
+function superseded(node: OwnedNode | undefined): Outcome {
+  return { state: "SUPERSEDED", detail: "others wrote it", lostToMs: node?.mtimeMs ?? 0 };
+}
+
+function stampOf(ms: number, region: string): Loss["stamp"] {
+  return { ms, counter: 0, region };
+}

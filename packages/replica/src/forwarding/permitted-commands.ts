@@ -1,0 +1,18 @@
+import { decodeCommand, encodeCommand } from "@meridian/serving";
+import type { Lacking, Tree } from "@meridian/tree";
+
+/**
+ * Commands as the leader's log may hold them. The member that took a write may not have known yet
+ * that its zone is restricted to other regions.
+ */
+export function permittedCommands(
+  commands: readonly Uint8Array[],
+  tree: Tree,
+  lacking: Lacking,
+): readonly Uint8Array[] {
+  if (!tree.isRestricted) return commands;
+  return commands.map((bytes) => {
+    const standIn = tree.standInFor(decodeCommand(bytes));
+    return standIn === undefined ? bytes : encodeCommand(standIn, lacking);
+  });
+}

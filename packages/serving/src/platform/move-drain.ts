@@ -1,0 +1,109 @@
+import { MeridianError } from "@meridian/wire";
+import { type Clock, sleep } from "../clock.ts";
+import { reachedBy, type RegionsAsked, type ZoneCopy } from "./regions-asked.ts";
+
+/** A zone, its two homes, and the way to ask them. */
+export interface Homes {
+  readonly prefix: string;
+  readonly from: string;
+  readonly to: string;
+  readonly asked: RegionsAsked;
+  readonly clock: Clock;
+}
+
+/** What both homes had when nothing changed any more. */
+export interface Drained {
+  readonly old: ZoneCopy;
+  readonly copy: ZoneCopy;
+}
+
+/** Longest time for the new home to catch up. Then the old one takes writes again. */
+export const drainMaxMs = 10_000;
+/** Writes are stopped only when the new home is at most this far behind the old one. */
+const behindMaxMs = 3_000;
+/** Time between two comparisons of the homes: so much, and more where they take long. */
+const comparedMs = 25;
+const nodesPerMs = 5_000;
+/** Comparisons under way at a time. Those of the first second may all wait for the seal. */
+const comparisonsMax = 64;
+
+/**
+ * Waits, while writes go on, until the new home is close behind the old one. Returns the zone as
+ * the old one has it.
+ * @throws {MeridianError} REGION_UNAVAILABLE if that is not so by `untilMs`.
+ */
+export async function approach(homes: Homes, untilMs: number): Promise<ZoneCopy> {
+  const { prefix, from, to, asked, clock } = homes;
+  for (;;) {
+    const sinceMs = clock.nowMs();
+    const old = await asked.copy(from, prefix, untilMs);
+    while (!isCaughtUp(await asked.copy(to, prefix, untilMs), old, from)) {
+      if (clock.nowMs() > untilMs) throw farBehind(to, clock.nowMs() - sinceMs);
+      await sleep(clock, comparedMs + old.nodes / nodesPerMs);
+    }
+    const behindMs = clock.nowMs() - sinceMs;
+    if (behindMs <= behindMaxMs) return old;
+    if (clock.nowMs() > untilMs) throw farBehind(to, behindMs);
+  }
+}
+
+/**
+ * Compares the homes of a sealed zone until they are equal; undefined once `isOver`. The next
+ * comparison does not wait for the answers to the last one, which may come from far away while
+ * writes wait. `nodes` is the size of the zone, if it is known.
+ */
+export function drain(
+  { prefix, from, to, asked, clock }: Homes,
+  nodes: number,
+  isOver: () => boolean,
+): Promise<Drained | undefined> {
+  const untilMs = clock.nowMs() + drainMaxMs;
+  return new Promise((resolve, reject) => {
+    let [open, size] = [0, nodes];
+    let cancel = (): void => undefined;
+    const end = (settle: () => void): void => {
+      cancel();
+      settle();
+    };
+    const compare = async (): Promise<void> => {
+      open += 1;
+      const [old, copy] = await Promise.all([
+        asked.copy(from, prefix, untilMs),
+        asked.copy(to, prefix, untilMs),
+      ]);
+      [open, size] = [open - 1, old.nodes];
+      // The new home would end the ephemeral nodes of sessions that it does not know.
+      if (copy.strangers === 0 && old.digest === copy.digest) end(() => resolve({ old, copy }));
+      else if (clock.nowMs() > untilMs) end(() => reject(unequal(from, to, { old, copy })));
+    };
+    const next = (): void => {
+      if (isOver()) return resolve(undefined);
+      cancel = clock.after(comparedMs + size / nodesPerMs, next);
+      if (open < (size === 0 ? 1 : comparisonsMax))
+        compare().catch((error: unknown) => end(() => reject(error as Error)));
+    };
+    next();
+  });
+}
+
+/** Whether a copy has everything that its original had when it was asked. */
+function isCaughtUp(copy: ZoneCopy, old: ZoneCopy, home: string): boolean {
+  const { incarnation, index } = reachedBy(copy, home);
+  return (
+    copy.digest === old.digest ||
+    incarnation > old.incarnation ||
+    (incarnation === old.incarnation && index >= old.index)
+  );
+}
+
+function farBehind(to: string, behindMs: number): MeridianError {
+  const seconds = Math.ceil(behindMs / 1_000);
+  const message = `${to} is ${seconds} s behind; try again when it has caught up`;
+  return new MeridianError("REGION_UNAVAILABLE", message);
+}
+
+function unequal(from: string, to: string, { old, copy }: Drained): MeridianError {
+  const found = `${copy.nodes} of ${old.nodes} nodes like ${from}`;
+  const unknown = copy.strangers === 0 ? "" : `, ${copy.strangers} of unknown sessions`;
+  return new MeridianError("REGION_UNAVAILABLE", `${to} has only ${found}${unknown}`);
+}

@@ -1,0 +1,152 @@
+import { fenceAfter, fenceOf, zonesPath } from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
+import type { AuditedCaller } from "../access/call-audit.ts";
+import { drain, type Drained, drainMaxMs, type Homes } from "./move-drain.ts";
+import type { PlatformContext } from "./platform-context.ts";
+import type { ZoneCopy } from "./regions-asked.ts";
+import { type Tables, theNode } from "./tables.ts";
+import { zoneAt, zonesRejoined, zonesWith } from "./zone-entries.ts";
+
+/** The last step of a move that is done. */
+export type MoveStep = "sealed" | "drained" | "switched" | "started" | "taken back";
+
+/** A move that the zone table records. */
+export interface SealedMove extends Pick<Homes, "prefix" | "from" | "to"> {
+  readonly id: string;
+  /** Size of the zone; 0 if it is not known. */
+  readonly nodes: number;
+}
+
+/**
+ * Drives a sealed move to its end. Several members may drive the same move, because each step is a
+ * compare-and-set of the zone table on the condition that it still has the move.
+ *
+ * 1. Drain: the copy at the new home becomes equal to the sealed original, by their digests. The
+ *    old home makes the sessions that own ephemeral nodes known at the new one.
+ * 2. Switch: the table names the new home. If the drain has failed, it loses `moving` instead, and
+ *    the old home takes writes again.
+ * 3. Start: the new home takes writes as soon as its own log has that table.
+ */
+export class MoveRun {
+  readonly move: SealedMove;
+  step: MoveStep = "sealed";
+  /** When this node began to seal the zone; undefined if another one did. */
+  sinceMs: number | undefined;
+  /** The zone at its new home, and the longest wait of a write, once it has started there. */
+  outcome: { readonly copy: ZoneCopy; readonly pauseMs: number } | undefined;
+  /** Why the run has ended without a start. */
+  failure: MeridianError | undefined;
+  readonly #context: PlatformContext;
+  readonly #homes: Homes;
+  readonly #waiters = new Set<() => void>();
+
+  constructor(context: PlatformContext, move: SealedMove) {
+    this.#context = context;
+    this.move = move;
+    this.#homes = { ...move, asked: context.asking(), clock: context.clock };
+    this.#run().catch((error: unknown) => {
+      if (!(error instanceof MeridianError)) throw error;
+      this.failure = error;
+      this.#reach(this.step);
+    });
+  }
+
+  /**
+   * Resolves when the run has a step beyond `known` or has failed, and at the latest in `forMs`.
+   */
+  async beyond(known: string, forMs: number): Promise<void> {
+    if (this.step !== known || this.failure !== undefined) return;
+    await new Promise<void>((resolve) => {
+      const done = (): void => {
+        cancel();
+        this.#waiters.delete(done);
+        resolve();
+      };
+      const cancel = this.#context.clock.after(forMs, done);
+      this.#waiters.add(done);
+    });
+  }
+
+  async #run(): Promise<void> {
+    const { clock, tables, member, log } = this.#context;
+    const { prefix, from, to, id, nodes } = this.move;
+    const isOver = (): boolean => member.tree.ownership(prefix).zone.moving?.id !== id;
+    let why = "the move was taken back";
+    try {
+      const drained = await drain(this.#homes, nodes, isOver);
+      if (drained !== undefined) await this.#switch(drained);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      why = error.description;
+      await takeBack(tables, theNode, prefix, id);
+    }
+    if (zoneAt(tables.zones, prefix)?.home !== to) {
+      log.warn({ zone: prefix, from, to, why }, "a move of a zone was taken back");
+      this.step = "taken back";
+      const message = `${prefix} stays in ${from}, which takes writes again: ${why}`;
+      throw new MeridianError("REGION_UNAVAILABLE", message);
+    }
+    this.#reach("switched");
+    const copy = await this.#homes.asked.copy(to, prefix, clock.nowMs() + drainMaxMs);
+    const { sinceMs } = this;
+    const pauseMs = sinceMs === undefined ? 0 : Math.max(1, Math.ceil(clock.nowMs() - sinceMs));
+    log.info({ zone: prefix, from, to }, "a zone has moved");
+    if (copy.strangers === 0) await this.#rejoin();
+    this.outcome = { copy, pauseMs };
+    this.#reach("started");
+  }
+
+  /** Names the new home in the table, unless the move has ended meanwhile. */
+  async #switch({ old, copy }: Drained): Promise<void> {
+    const { tables } = this.#context;
+    const { prefix, from, to, id } = this.move;
+    this.#reach("drained");
+    await tables.edit(theNode, () => {
+      const { zones } = tables;
+      const known = zones.find((zone) => zone.prefix === prefix);
+      if (known?.moving?.id !== id) return undefined;
+      const { moving: _, ...zone } = known;
+      const fences = { fence: fenceAfter(known, old, copy), fenceBefore: fenceOf(known) };
+      const { incarnation, index } = old;
+      const moved = { from, incarnation, index, since: copy.index, ...fences, id };
+      return { [zonesPath]: zonesWith(zones, prefix, { ...zone, home: to, moved }) };
+    });
+  }
+
+  /**
+   * Ends the zone of a region that is back where its template has it, once all regions know that it
+   * is. If one is silent, the zone stays, with the same meaning.
+   */
+  async #rejoin(): Promise<void> {
+    const { tables, member } = this.#context;
+    const { prefix, asked } = this.#homes;
+    if (zonesRejoined(tables.zones, prefix) === undefined) return;
+    const copies = member.tree.regions.map((region) => asked.copyIfAny(region, prefix));
+    if ((await Promise.all(copies)).includes(undefined)) return;
+    await tables.edit(theNode, () => {
+      const zones = zonesRejoined(tables.zones, prefix);
+      return zones && { [zonesPath]: zones };
+    });
+  }
+
+  #reach(step: MoveStep): void {
+    this.step = step;
+    for (const done of this.#waiters) done();
+  }
+}
+
+/** Lets the old home of a zone take writes again, unless the move `id` has ended. */
+export async function takeBack(
+  tables: Tables,
+  caller: AuditedCaller,
+  prefix: string,
+  id: string,
+): Promise<void> {
+  await tables.edit(caller, () => {
+    const { zones } = tables;
+    const zone = zones.find((each) => each.prefix === prefix);
+    if (zone?.moving?.id !== id) return undefined;
+    const { moving, ...open } = zone;
+    return { [zonesPath]: zonesWith(zones, prefix, moving.isNew === true ? undefined : open) };
+  });
+}

@@ -1,0 +1,101 @@
+import { refuseByRules, zonesPath } from "@meridian/tree";
+import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
+import type { AuditedCaller } from "../access/call-audit.ts";
+import { type Clock, inStep } from "../clock.ts";
+import type { Log } from "../log.ts";
+import type { Pipeline } from "../pipeline/pipeline.ts";
+import { isPassing } from "../redirect.ts";
+import { encodeRefusal, type Refusal } from "../refusal.ts";
+import type { ServingNode } from "../serving-node.ts";
+import type { TopologyNode } from "../topology.ts";
+import { callsTo, type OperationChannel } from "./cluster-calls.ts";
+import type { PlatformContext } from "./platform-context.ts";
+import { RegionChanges } from "./region-changes.ts";
+import { RegionsAsked } from "./regions-asked.ts";
+import { Tables } from "./tables.ts";
+import { ZoneMoves } from "./zone-moves.ts";
+
+/** What a member needs to work on the platform. */
+export interface PlatformWorkOptions {
+  readonly member: ServingNode;
+  readonly pipeline: Pipeline;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly topology: () => readonly TopologyNode[];
+  readonly operate: (address: string) => OperationChannel;
+}
+
+const lookPeriodMs = 500;
+/** Share of a caller's time that the work may take. The rest is for the way back. */
+const workShare = 0.8;
+
+/** Moves zones and changes regions, at a member of the cluster that keeps the zone table. */
+export class PlatformWork {
+  readonly #context: PlatformContext;
+  readonly #pipeline: Pipeline;
+  readonly #moves: ZoneMoves;
+  readonly #regions: RegionChanges;
+  /** Ends the periodic work. */
+  readonly stop: () => void;
+
+  constructor({ member, pipeline, clock, log, topology, operate }: PlatformWorkOptions) {
+    const tables = new Tables(member, pipeline, clock);
+    const asking = (nodes = topology()): RegionsAsked => {
+      const calls = (region: string) => callsTo(region, nodes, member.place.region, operate);
+      return new RegionsAsked(calls, () => tables.position, clock);
+    };
+    this.#context = { member, tables, clock, log, topology, asking };
+    this.#pipeline = pipeline;
+    this.#moves = new ZoneMoves(this.#context);
+    this.#regions = new RegionChanges(this.#context);
+    this.stop = inStep(clock, lookPeriodMs, () => {
+      if (member.leader !== member.place.node || this.#refuseElsewhere() !== undefined) return;
+      this.#moves.look();
+      this.#regions.look();
+    });
+  }
+
+  /** Answers a request to move a zone or to change a region. */
+  async answer(
+    request: IRequest,
+    caller: AuditedCaller,
+    deadlineAtMs: number,
+  ): Promise<Encodable<IResponse>> {
+    const { member, tables, clock } = this.#context;
+    const untilMs = clock.nowMs() + workShare * (deadlineAtMs - clock.nowMs());
+    const { moveZone, changeRegion } = request;
+    try {
+      await tables.sync();
+      const refusal = this.#refuseElsewhere() ?? this.#refuseCaller(request, caller);
+      if (refusal !== undefined) return { error: encodeRefusal(refusal) };
+      const platform = moveZone
+        ? await this.#moves.answer(moveZone, caller, untilMs)
+        : { region: changeRegion && (await this.#regions.answer(changeRegion, caller)) };
+      return { index: member.tree.appliedIndex, platform };
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      const failure = error.toWire();
+      return isPassing(error) ? { error: failure } : { platform: { failure } };
+    }
+  }
+
+  #refuseElsewhere(): Refusal | undefined {
+    const { tree, place } = this.#context.member;
+    const { cluster: hint = "" } = tree.ownership(zonesPath);
+    if (hint === place.cluster) return undefined;
+    return { code: "MOVED", message: `${hint} keeps the zone table, not ${place.cluster}`, hint };
+  }
+
+  /** All work takes the right to write the zone table. A dry run of a move needs only to read. */
+  #refuseCaller({ moveZone }: IRequest, caller: AuditedCaller): Refusal | undefined {
+    const { rules } = this.#context.member.tree;
+    const refusal = rules && refuseByRules(rules, caller.identities, "admin", zonesPath);
+    if (rules === undefined || refusal === undefined) return undefined;
+    const paths = moveZone?.dryRun === true ? [zonesPath, moveZone.prefix] : [];
+    const isRead =
+      paths.length > 0 && paths.every((at) => rules.permits(caller.identities, "read", at));
+    if (isRead) return undefined;
+    this.#pipeline.audit?.refuse(caller, "set", zonesPath);
+    return refusal;
+  }
+}

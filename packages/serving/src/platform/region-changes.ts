@@ -1,0 +1,135 @@
+import { faultOfRegion, zonesPath } from "@meridian/tree";
+import {
+  type Encodable,
+  type IChangeRegion,
+  type IRegionChange,
+  MeridianError,
+} from "@meridian/wire";
+import type { AuditedCaller } from "../access/call-audit.ts";
+import { topologyWith } from "../topology.ts";
+import type { PlatformContext } from "./platform-context.ts";
+import { listWith, refuseObstacles, refuseSilent, RegionRemoval } from "./region-removal.ts";
+import { silentMs } from "./regions-asked.ts";
+import { theNode } from "./tables.ts";
+
+/**
+ * Time that the leader leaves to the member that was asked for a removal, which tells its caller.
+ */
+const askedMaxMs = 20_000;
+/** Most members of an added region. */
+const membersMax = 256;
+
+/** Adds regions to the platform and removes them. The record is the list of regions. */
+export class RegionChanges {
+  readonly #context: PlatformContext;
+  /** Since when the leader has seen a region leave; Infinity while it drives that. */
+  #leavingSinceMs: number | undefined;
+
+  constructor(context: PlatformContext) {
+    this.#context = context;
+  }
+
+  /** On the leader, periodically: drives a removal to its end whose member has died. */
+  look(): void {
+    const { member, clock, log } = this.#context;
+    const { region } = member.tree.regionList.find(({ state }) => state === "leaving") ?? {};
+    this.#leavingSinceMs =
+      region === undefined ? undefined : (this.#leavingSinceMs ?? clock.nowMs());
+    if (region === undefined || clock.nowMs() - (this.#leavingSinceMs ?? 0) < askedMaxMs) return;
+    this.#leavingSinceMs = Infinity;
+    void new RegionRemoval(this.#context, region)
+      .finish(theNode)
+      .catch((error: unknown) => log.warn({ error: String(error) }, "a region was not removed"))
+      .finally(() => (this.#leavingSinceMs = undefined));
+  }
+
+  /** Answers a caller. This node must have the present tables. */
+  async answer(request: IChangeRegion, caller: AuditedCaller): Promise<Encodable<IRegionChange>> {
+    const { region, members } = request;
+    const found = await (members.length > 0
+      ? this.#add(request, caller)
+      : this.#remove(request, caller));
+    const others = this.#context.member.tree.regions.filter((name) => name !== region);
+    return {
+      region,
+      ...found,
+      regions: [...others, ...(members.length > 0 ? [region] : [])].sort(),
+    };
+  }
+
+  async #remove(
+    { region, dryRun, force }: IChangeRegion,
+    caller: AuditedCaller,
+  ): Promise<Encodable<IRegionChange>> {
+    const { tree } = this.#context.member;
+    if (tree.isRemoved(region)) return {};
+    if (!tree.regions.includes(region)) {
+      throw refused(`there is no region ${region}; the regions are ${tree.regions.join(", ")}`);
+    }
+    const removal = new RegionRemoval(this.#context, region);
+    const survey = await removal.survey();
+    const other = tree.regionList.find(
+      (entry) => entry.state === "leaving" && entry.region !== region,
+    );
+    const waits = other === undefined ? [] : [`${other.region} is leaving: let that end first`];
+    const obstacles = [...survey.obstacles, ...waits];
+    if (dryRun) return { ...survey, obstacles };
+    refuseObstacles(obstacles);
+    if (!force) refuseSilent(survey.silent, region);
+    await removal.begin(caller, force);
+    await removal.finish(caller);
+    return survey;
+  }
+
+  async #add(
+    { region, members, dryRun }: IChangeRegion,
+    caller: AuditedCaller,
+  ): Promise<Encodable<IRegionChange>> {
+    const { member, tables, clock, topology, asking, log } = this.#context;
+    const refuse = (): void => {
+      const fault = faultOfRegion(region) ?? this.#faultOfNew(region, members);
+      if (fault !== undefined) throw refused(fault);
+    };
+    refuse();
+    const entry = { region, state: "added", members, isLost: false } as const;
+    const asked = asking(topologyWith([], [{ ...entry, sinceMs: 0 }]));
+    // The answer shows that the cluster runs, and follows this platform.
+    const request = { zoneDigest: { path: zonesPath }, after: [tables.position] };
+    const { servedBy } = await asked.ask(region, request, clock.nowMs() + 3 * silentMs);
+    if (servedBy?.cluster !== region) {
+      throw refused(`${servedBy?.node} belongs to ${servedBy?.cluster}, not to ${region}`);
+    }
+    if (dryRun) return {};
+    await tables.edit(caller, () => {
+      refuse();
+      // A new version of the zones makes all clients read the topology.
+      return { ...listWith(this.#context, entry), [zonesPath]: tables.zones };
+    });
+    const others = member.tree.regions.filter((name) => name !== region);
+    const all = asking(topology());
+    const copies = await Promise.all(others.map((name) => all.copyIfAny(name, zonesPath)));
+    log.info({ region }, "a region was added");
+    return { silent: others.filter((_, at) => copies[at] === undefined) };
+  }
+
+  #faultOfNew(region: string, members: IChangeRegion["members"]): string | undefined {
+    const { member, topology } = this.#context;
+    const { state = "added" } = member.tree.regionList.find((at) => at.region === region) ?? {};
+    if (state === "leaving") return `${region} is leaving`;
+    if (state === "removed")
+      return `${region} was removed, and a name is used once: choose another`;
+    if (members.length > membersMax) return `a region may have ${membersMax} members`;
+    if (members.every(({ isObserver }) => isObserver)) return `${region} needs a voter`;
+    const taken = new Set(topology().flatMap((at) => (at.cluster === region ? [] : [at.node])));
+    for (const { node, address } of members) {
+      if (node === "" || !/^\S+:\d+$/.test(address)) return "a member needs a name and host:port";
+      if (taken.has(node)) return `there is a node ${node} already`;
+      taken.add(node);
+    }
+    return undefined;
+  }
+}
+
+function refused(message: string): MeridianError {
+  return new MeridianError("BAD_ARGUMENTS", message);
+}

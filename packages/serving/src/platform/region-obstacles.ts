@@ -1,0 +1,76 @@
+import { faultOfAcks, mayHold, type Zone, zonesPath, ZoneTable } from "@meridian/tree";
+import type { TopologyNode } from "../topology.ts";
+import { template, zoneAt, type ZoneEntry } from "./zone-entries.ts";
+
+/** The platform as the cluster that keeps the tables knows it. */
+export interface Platform {
+  readonly zones: readonly Zone[];
+  readonly regions: readonly string[];
+  readonly topology: readonly TopologyNode[];
+}
+
+/** Why a region cannot be removed, whatever data it has. Each says what to do first. */
+export function obstaclesOf(region: string, { zones, regions, topology }: Platform): string[] {
+  const others = regions.filter((name) => name !== region);
+  if (others.length === 0) return [`${region} is the last region: add another one first`];
+  const voters = topology.filter((node) => {
+    return node.region === region && (node.role === "global-voter" || node.role === "witness");
+  });
+  const names = voters.map(({ node }) => node).join(", ");
+  const keeper = new ZoneTable(zones).ownership(zonesPath).cluster;
+  const acks = faultOfAcks(zones, others);
+  return [
+    ...(keeper === region ? [`${region} keeps the zone table: start a global tier first`] : []),
+    ...(voters.length === 0
+      ? []
+      : [`the global tier has ${names} there: replace them with \`meridian member\` first`]),
+    ...zones.flatMap((zone) => obstaclesIn(zone, region, others)),
+    ...(acks === undefined ? [] : [`without ${region}, ${acks}: lower its --acks first`]),
+  ];
+}
+
+function obstaclesIn(zone: Zone, region: string, others: readonly string[]): readonly string[] {
+  const { prefix, home, moving, residency = [] } = zone;
+  if (moving !== undefined && [home, moving.to].includes(region)) {
+    return [`${prefix} is moving from ${home} to ${moving.to}: let that end first`];
+  }
+  if (home === region) return [adviceFor(zone, region, others)];
+  const isOnlyThere = residency.includes(region) && !residency.includes(template);
+  if (!isOnlyThere || others.some((other) => mayHold(zone, other))) return [];
+  return [`${prefix} may be in no other region: widen its --residency, or end the zone, first`];
+}
+
+/** The zones that templates give a region, and that no other region would keep. */
+export function zonesOnlyIn(zones: readonly ZoneEntry[], region: string): readonly ZoneEntry[] {
+  return zones.flatMap(({ prefix, home, residency }) => {
+    const path = prefix.replace(template, () => region);
+    const isOwn = home === template || String(residency) === template;
+    if (!isOwn || zones.some((zone) => zone.prefix === path)) return [];
+    return zoneAt(zones, path) ?? [];
+  });
+}
+
+/** Says that a zone lives in a region, and how to get it out. */
+export function adviceFor(zone: ZoneEntry, region: string, others: readonly string[]): string {
+  const to = others.find((other) => mayHold(zone, other));
+  const lives = `${zone.prefix} is at home in ${region}`;
+  if (zone.prefix === "/") return `${lives}, and cannot move`;
+  if (to === undefined || zone.consistency !== "regional") {
+    return `${lives} and may be nowhere else: empty it, or widen its --residency and move it`;
+  }
+  return `${lives}: run \`meridian zone move ${zone.prefix} --to ${to}\` first`;
+}
+
+/** A zone table that no longer lists a region anywhere. */
+export function zonesWithout(zones: readonly ZoneEntry[], region: string): readonly ZoneEntry[] {
+  const without = (names: readonly string[]) => names.filter((name) => name !== region);
+  return zones.map((zone) => {
+    const { residency, priority, replicate } = zone;
+    return {
+      ...zone,
+      ...(residency && { residency: without(residency) }),
+      ...(priority && { priority: without(priority) }),
+      ...(typeof replicate === "object" && { replicate: without(replicate) }),
+    };
+  });
+}

@@ -1,0 +1,164 @@
+import { absencesPath, type RegionEntry, regionsPath, zonesPath } from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
+import type { AuditedCaller } from "../access/call-audit.ts";
+import type { PlatformContext } from "./platform-context.ts";
+import { adviceFor, obstaclesOf, zonesOnlyIn, zonesWithout } from "./region-obstacles.ts";
+import { type RegionsAsked, silentMs } from "./regions-asked.ts";
+import type { TableEdit } from "./tables.ts";
+
+/** What stands against the removal of a region. */
+export interface Survey {
+  readonly obstacles: readonly string[];
+  /** Regions that do not answer. */
+  readonly silent: readonly string[];
+}
+
+/** Time for the other regions to get the last writes of one that leaves. */
+const drainMaxMs = 10_000;
+
+/**
+ * Removes a region without losing a write that it has acknowledged.
+ *
+ * 1. The list of regions says `leaving`, and the region stops taking writes.
+ * 2. Its own zones must still be empty, and all other regions get its last writes. If not, the
+ *    list is put back.
+ * 3. The list says `removed`, in one write with a zone table that no longer names the region.
+ *
+ * Several members may drive the same removal, as they may a move.
+ */
+export class RegionRemoval {
+  readonly #context: PlatformContext;
+  readonly #region: string;
+  readonly #asked: RegionsAsked;
+
+  constructor(context: PlatformContext, region: string) {
+    this.#context = context;
+    this.#region = region;
+    this.#asked = context.asking();
+  }
+
+  /** Asks all regions what still lives in this one. */
+  async survey(): Promise<Survey> {
+    const { regions } = this.#context.member.tree;
+    const found = await Promise.all(regions.map((region) => this.#livingIn(region)));
+    const silent = regions.filter((_, at) => found[at] === undefined);
+    const living = new Set(found.flatMap((each) => each ?? []));
+    return { obstacles: [...this.#obstacles, ...living], silent };
+  }
+
+  /** Step 1. With `isLost`, regions that do not answer are not waited for. */
+  async begin(caller: AuditedCaller, isLost: boolean): Promise<void> {
+    await this.#context.tables.edit(caller, () => {
+      return this.#entry?.state === "removed" ? undefined : this.#listWith("leaving", isLost);
+    });
+  }
+
+  /**
+   * Steps 2 and 3.
+   * @throws {MeridianError} with the cause, if the region stays.
+   */
+  async finish(caller: AuditedCaller): Promise<void> {
+    const { tables, member, log } = this.#context;
+    const region = this.#region;
+    let cause = new MeridianError("BAD_VERSION", "its removal was taken back meanwhile");
+    const since = this.#entry?.sinceMs;
+    const isOver = (): boolean => this.#entry?.state !== "leaving" || this.#entry.sinceMs !== since;
+    try {
+      const isLost = await this.#drain();
+      await tables.edit(caller, () => {
+        if (isOver()) return undefined;
+        refuseObstacles(this.#obstacles);
+        const away = member.tree.absences.filter((absence) => absence.region !== region);
+        return {
+          ...this.#listWith("removed", isLost),
+          [zonesPath]: zonesWithout(tables.zones, region),
+          ...(away.length < member.tree.absences.length && { [absencesPath]: away }),
+        };
+      });
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      cause = error;
+      await tables.edit(caller, () => (isOver() ? undefined : this.#listWith("added", false)));
+    }
+    if (member.tree.isRemoved(region)) return log.info({ region }, "a region was removed");
+    throw new MeridianError(cause.code, `${region} stays: ${cause.description}`, { cause });
+  }
+
+  /** Returns whether some region may lack writes of the leaving one. */
+  async #drain(): Promise<boolean> {
+    const { member, clock } = this.#context;
+    const { obstacles, silent } = await this.survey();
+    refuseObstacles(obstacles);
+    if (this.#entry?.isLost !== true) refuseSilent(silent, this.#region);
+    if (silent.includes(this.#region)) return true;
+    const untilMs = clock.nowMs() + drainMaxMs;
+    const { incarnation, index } = await this.#asked.copy(this.#region, zonesPath, untilMs);
+    const last = [{ cluster: this.#region, incarnation, index }];
+    const others = member.tree.regions.filter((name) => ![this.#region, ...silent].includes(name));
+    try {
+      await Promise.all(others.map((other) => this.#asked.copy(other, zonesPath, untilMs, last)));
+      return silent.length > 0;
+    } catch (error) {
+      if (error instanceof MeridianError && this.#entry?.isLost === true) return true;
+      throw error;
+    }
+  }
+
+  /** What lives in the leaving region, as a region knows it; undefined if that one is silent. */
+  async #livingIn(asked: string): Promise<readonly string[] | undefined> {
+    const { tables, member, clock } = this.#context;
+    const region = this.#region;
+    const others = member.tree.regions.filter((name) => name !== region);
+    const zones = zonesOnlyIn(tables.zones, region);
+    const paths = [zonesPath, ...zones.map(({ prefix }) => prefix)];
+    const [own, ...copies] = await Promise.all(paths.map((at) => this.#asked.copyIfAny(asked, at)));
+    if (own === undefined || copies.includes(undefined)) return undefined;
+    const filled = zones.filter((_, at) => (copies[at]?.nodes ?? 0) > 1 || copies[at]?.bytes !== 0);
+    const living = filled.map((zone) => adviceFor(zone, region, others));
+    if (asked !== region) return living;
+    const request = { receipts: { limit: 1 } };
+    const { response } = await this.#asked.ask(region, request, clock.nowMs() + silentMs);
+    // Provisional writes settle in their order, and the newest comes first.
+    if (response?.receipts?.receipts[0]?.state !== "PENDING") return living;
+    return [
+      ...living,
+      `${region} has provisional writes: wait until \`meridian receipts\` has none`,
+    ];
+  }
+
+  get #obstacles(): readonly string[] {
+    const { member, topology } = this.#context;
+    const { zonesInForce: zones, regions } = member.tree;
+    return obstaclesOf(this.#region, { zones, regions, topology: topology() });
+  }
+
+  get #entry(): RegionEntry | undefined {
+    return this.#context.member.tree.regionList.find(({ region }) => region === this.#region);
+  }
+
+  #listWith(state: RegionEntry["state"], isLost: boolean): TableEdit {
+    const members = state === "removed" ? [] : (this.#entry?.members ?? []);
+    return listWith(this.#context, { region: this.#region, state, members, isLost });
+  }
+}
+
+/** The list of regions with a new entry for one. */
+export function listWith(
+  { member, clock }: PlatformContext,
+  entry: Omit<RegionEntry, "sinceMs">,
+): TableEdit {
+  const others = member.tree.regionList.filter(({ region }) => region !== entry.region);
+  return { [regionsPath]: [...others, { ...entry, sinceMs: Math.floor(clock.wallMs()) }] };
+}
+
+/** @throws {MeridianError} BAD_ARGUMENTS if there are obstacles. */
+export function refuseObstacles(obstacles: readonly string[]): void {
+  if (obstacles.length > 0) throw new MeridianError("BAD_ARGUMENTS", obstacles.join("; "));
+}
+
+/** @throws {MeridianError} REGION_UNAVAILABLE if any region is silent. */
+export function refuseSilent(silent: readonly string[], region: string): void {
+  if (silent.length === 0) return;
+  const lost = `writes that only ${region} has would be lost; force the removal to agree`;
+  throw new MeridianError("REGION_UNAVAILABLE", `no answer from ${silent.join(", ")}: ${lost}`);
+}

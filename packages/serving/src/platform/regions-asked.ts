@@ -1,0 +1,98 @@
+import type { Position } from "@meridian/tree";
+import {
+  type Encodable,
+  type IExecuteResponse,
+  type IPosition,
+  type IRequest,
+  type IZoneDigest,
+  MeridianError,
+} from "@meridian/wire";
+import { type Clock, sleep } from "../clock.ts";
+import { type ClusterCalls, isFinal } from "./cluster-calls.ts";
+
+/** What one cluster has of a zone, and how far its log is. */
+export interface ZoneCopy extends Omit<IZoneDigest, "zonesVersion"> {
+  readonly incarnation: number;
+  readonly index: number;
+  /** Age of the copy at most, in milliseconds; 0 at home. */
+  readonly ageMs: number;
+  /** How far the cluster has followed the others. */
+  readonly positions: readonly IPosition[];
+}
+
+/** Time for a region to answer before it counts as gone. */
+export const silentMs = 3_000;
+const retryMs = 100;
+const noZone = { digest: "", nodes: 0, bytes: 0, ephemerals: 0, strangers: 0 };
+
+/** Asks regions, for one piece of work. Each answers once it knows the present zone table. */
+export class RegionsAsked {
+  readonly #calls = new Map<string, ClusterCalls>();
+  readonly #callsTo: (region: string) => ClusterCalls;
+  readonly #table: () => Position;
+  readonly #clock: Clock;
+
+  /** `table` gives the position of the present zone table. */
+  constructor(callsTo: (region: string) => ClusterCalls, table: () => Position, clock: Clock) {
+    this.#callsTo = callsTo;
+    this.#table = table;
+    this.#clock = clock;
+  }
+
+  /**
+   * What a region has of a zone, once it has reached the positions `after` too.
+   * @throws {MeridianError} REGION_UNAVAILABLE if it does not answer by `untilMs`.
+   */
+  async copy(
+    region: string,
+    path: string,
+    untilMs: number,
+    after: readonly Position[] = [],
+  ): Promise<ZoneCopy> {
+    const request = { zoneDigest: { path }, after: [this.#table(), ...after] };
+    const { response, servedBy } = await this.ask(region, request, untilMs);
+    const { index = 0, positions = [], stalenessMs: ageMs = 0, zoneDigest } = response ?? {};
+    const incarnation = servedBy?.incarnation ?? 1;
+    return { ...(zoneDigest ?? noZone), incarnation, index, ageMs, positions };
+  }
+
+  /** Like `copy`, but undefined if the region is silent. */
+  async copyIfAny(region: string, path: string): Promise<ZoneCopy | undefined> {
+    try {
+      return await this.copy(region, path, this.#clock.nowMs() + silentMs);
+    } catch (error) {
+      if (error instanceof MeridianError && error.code === "REGION_UNAVAILABLE") return undefined;
+      throw error;
+    }
+  }
+
+  /** Asks one member of a region after the other. Rejects as `copy` does. */
+  async ask(
+    region: string,
+    request: Encodable<IRequest>,
+    untilMs: number,
+  ): Promise<IExecuteResponse> {
+    const calls = this.#calls.get(region) ?? this.#callsTo(region);
+    this.#calls.set(region, calls);
+    // A member that hangs must leave time for the next one.
+    const deadlineMs = Math.max(silentMs / 3, Math.ceil((untilMs - this.#clock.nowMs()) / 3));
+    for (;;) {
+      try {
+        return await calls.execute(request, deadlineMs);
+      } catch (cause) {
+        if (isFinal(cause) || !(cause instanceof MeridianError)) throw cause;
+        if (this.#clock.nowMs() + retryMs >= untilMs) {
+          const message = `${region} does not answer (${cause.description})`;
+          throw new MeridianError("REGION_UNAVAILABLE", message, { cause });
+        }
+      }
+      await sleep(this.#clock, retryMs);
+    }
+  }
+}
+
+/** How far a copy has followed a cluster. Index 0: not at all. */
+export function reachedBy({ positions }: ZoneCopy, cluster: string): Position {
+  const known = positions.find((position) => position.cluster === cluster);
+  return known ?? { cluster, incarnation: 0, index: 0 };
+}

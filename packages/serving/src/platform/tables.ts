@@ -1,0 +1,116 @@
+import { utf8Bytes, utf8Text } from "@meridian/merge";
+import { type NodeOperation, type Position, zonesPath } from "@meridian/tree";
+import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import type { AuditedCaller } from "../access/call-audit.ts";
+import type { Clock } from "../clock.ts";
+import type { Pipeline } from "../pipeline/pipeline.ts";
+import { noLeader } from "../redirect.ts";
+import type { Refusal } from "../refusal.ts";
+import type { ServingNode } from "../serving-node.ts";
+import type { UnnumberedOutcome } from "../writes/writes.ts";
+import type { ZoneEntry } from "./zone-entries.ts";
+
+/** New contents of tables, by path. Each becomes JSON. */
+export type TableEdit = Readonly<Record<string, unknown>>;
+
+/** The caller of what a node does on its own. */
+export const theNode: AuditedCaller = { identities: ["super:node"], address: "" };
+
+/** Time for the node's own cluster to confirm a read or to take a write. */
+const clusterMaxMs = 5_000;
+const attemptsMax = 16;
+/** After these errors the tables are read again, which shows whether the write was applied. */
+const raced = new Set<MeridianErrorCode>(["BAD_VERSION", "NODE_EXISTS", "UNKNOWN"]);
+
+/** Reads and edits the tables below `/meridian` at a member of the cluster that keeps them. */
+export class Tables {
+  readonly #member: ServingNode;
+  readonly #pipeline: Pipeline;
+  readonly #clock: Clock;
+
+  constructor(member: ServingNode, pipeline: Pipeline, clock: Clock) {
+    this.#member = member;
+    this.#pipeline = pipeline;
+    this.#clock = clock;
+  }
+
+  /** The zone table as this node has it. The tree accepts only a sound one. */
+  get zones(): readonly ZoneEntry[] {
+    const data = this.#member.tree.get(zonesPath)?.data;
+    return data === undefined ? [] : (JSON.parse(utf8Text(data)) as readonly ZoneEntry[]);
+  }
+
+  /** The position that a cluster must have reached to know the zone table of this node. */
+  get position(): Position {
+    const { place, incarnation, tree } = this.#member;
+    return { cluster: place.cluster, incarnation, index: tree.stat(zonesPath)?.mzxid ?? 0 };
+  }
+
+  /** Waits until this node has the present tables. */
+  sync(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#member.barrier(this.#clock.nowMs() + clusterMaxMs, (passed) => {
+        if (passed) resolve();
+        else reject(errorOf(noLeader(this.#member)));
+      });
+    });
+  }
+
+  /**
+   * Writes tables by compare-and-set, with the rights of `caller`. `edit` reads this node's tree,
+   * and is called again if that was out of date. If it returns undefined, nothing is written.
+   */
+  async edit(caller: AuditedCaller, edit: () => TableEdit | undefined): Promise<void> {
+    for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
+      const tables = edit();
+      if (tables === undefined) return;
+      const refusal = await this.#write(caller, tables);
+      if (refusal === undefined) return;
+      if (!raced.has(refusal.code)) throw errorOf(refusal);
+      await this.sync();
+    }
+    throw new MeridianError("OVERLOADED", `others write ${zonesPath} all the time: try again`);
+  }
+
+  async #write(caller: AuditedCaller, tables: TableEdit): Promise<Refusal | undefined> {
+    const { tree, place } = this.#member;
+    const operations = Object.entries(tables).map(([path, table]): NodeOperation => {
+      const data = utf8Bytes(JSON.stringify(table));
+      const version = tree.stat(path)?.version;
+      return version === undefined
+        ? { kind: "create", path, data, mode: "persistent", ttlMs: 0, parents: false }
+        : { kind: "set", path, data, version };
+    });
+    const operation = { kind: "multi", operations, isWhole: true } as const;
+    const write = { operation, identities: caller.identities, region: place.region };
+    const outcome = await new Promise<UnnumberedOutcome>((done) => {
+      this.#pipeline.writes.propose(write, this.#clock.nowMs() + clusterMaxMs, done);
+    });
+    const refusal = this.#refusalOf(outcome);
+    if (refusal !== undefined) return refusal;
+    for (const { kind, path } of operations) {
+      this.#pipeline.audit?.wrote(caller, kind, path, this.#member.tree.stat(path)?.mzxid);
+    }
+    return undefined;
+  }
+
+  #refusalOf(outcome: UnnumberedOutcome): Refusal | undefined {
+    switch (outcome.kind) {
+      case "applied":
+      case "short":
+        return outcome.applied.result.kind === "failed" ? outcome.applied.result : undefined;
+      case "refused":
+        return outcome.refusal;
+      case "failed":
+        return outcome;
+      case "unavailable":
+        return noLeader(this.#member);
+      case "unknown":
+        return { code: "UNKNOWN", message: "the write of the tables had no outcome in time" };
+    }
+  }
+}
+
+function errorOf({ code, message }: Refusal): MeridianError {
+  return new MeridianError(code, message.replace(/^part \d+: /, ""));
+}

@@ -1,0 +1,62 @@
+import { fenceOf, type Zone, ZoneTable } from "@meridian/tree";
+
+/** An entry of the zone table as it is written. Keys with their default may be missing. */
+export type ZoneEntry = Partial<Zone> & Pick<Zone, "prefix" | "consistency">;
+
+/** Component of a prefix that stands for any region. */
+export const template = "{region}";
+
+/** The entry that rules a path; undefined if none does. */
+export function entryOf(zones: readonly ZoneEntry[], path: string): ZoneEntry | undefined {
+  const { zone } = new ZoneTable(zones as readonly Zone[]).ownership(path);
+  return zones.includes(zone) && path.startsWith("/") ? zone : undefined;
+}
+
+/**
+ * The zone that begins at a path: that of the table, or one that a template stands for. Undefined
+ * if no zone begins there.
+ *
+ * With the template `/users/{region}`, a zone with the home `apac` begins at `/users/apac`. None
+ * begins at `/users` or `/users/apac/ada`.
+ */
+export function zoneAt(zones: readonly ZoneEntry[], path: string): ZoneEntry | undefined {
+  const zone = entryOf(zones, path);
+  if (zone === undefined || zone.prefix === path) return zone;
+  const [parts, names] = [zone.prefix.split("/"), path.split("/")];
+  const region = names[parts.indexOf(template)];
+  if (region === undefined || region === "" || names.length !== parts.length) return undefined;
+  const fill = (_: string, value: unknown): unknown => (value === template ? region : value);
+  return JSON.parse(JSON.stringify({ ...zone, prefix: path }), fill) as ZoneEntry;
+}
+
+/** A table with another entry for a prefix. `after` undefined: the entry goes. */
+export function zonesWith(
+  zones: readonly ZoneEntry[],
+  prefix: string,
+  after: ZoneEntry | undefined,
+): readonly ZoneEntry[] {
+  const own = after === undefined ? [] : [after];
+  if (!zones.some((zone) => zone.prefix === prefix)) return [...zones, ...own];
+  return zones.flatMap((zone) => (zone.prefix === prefix ? own : [zone]));
+}
+
+/**
+ * The table without an entry that says the same as its template; undefined if it says more. The
+ * template takes over what the entry added to fencing tokens.
+ */
+export function zonesRejoined(
+  zones: readonly ZoneEntry[],
+  prefix: string,
+): readonly ZoneEntry[] | undefined {
+  const own = zones.find((zone) => zone.prefix === prefix);
+  const others = zonesWith(zones, prefix, undefined);
+  const [implied, above] = [zoneAt(others, prefix), entryOf(others, prefix)];
+  if (own === undefined || implied === undefined || above === undefined) return undefined;
+  if (policyOf(own) !== policyOf(implied)) return undefined;
+  if (fenceOf(above) >= fenceOf(own)) return others;
+  return zonesWith(others, above.prefix, { ...above, fence: fenceOf(own) });
+}
+
+function policyOf(zone: ZoneEntry): string {
+  return JSON.stringify({ ...zone, moved: undefined, fence: undefined });
+}

@@ -1,0 +1,168 @@
+import { type Zone, zonesPath } from "@meridian/tree";
+import {
+  type Encodable,
+  type IMoveZone,
+  type IPlatformResult,
+  type IZoneMove,
+  MeridianError,
+} from "@meridian/wire";
+import type { AuditedCaller } from "../access/call-audit.ts";
+import { moveLost } from "./lost-home.ts";
+import { approach, drainMaxMs } from "./move-drain.ts";
+import { movableZone } from "./move-refusal.ts";
+import { MoveRun, type SealedMove, takeBack } from "./move-run.ts";
+import type { PlatformContext } from "./platform-context.ts";
+import type { ZoneCopy } from "./regions-asked.ts";
+import { zoneAt, zonesWith } from "./zone-entries.ts";
+
+/** Longest wait of a caller for the next step, before it hears that there is none yet. */
+const stepMaxMs = 2_000;
+/** A client of an earlier release drives its move itself, and gives up within this time. */
+const clientMaxMs = drainMaxMs + 5_000;
+/** Runs whose outcome a caller can still ask for. */
+const runsMax = 1_024;
+
+/**
+ * Moves regional zones to other homes. The record of a move is `moving` in the zone table: while a
+ * zone has it, its home takes no writes. The member that is asked drives the move, and so does the
+ * leader, so it ends whichever caller or member dies.
+ */
+export class ZoneMoves {
+  readonly #context: PlatformContext;
+  readonly #runs = new Map<string, MoveRun>();
+  /** When the leader first saw each move of the table. */
+  #seenAtMs: ReadonlyMap<string, number> = new Map();
+
+  constructor(context: PlatformContext) {
+    this.#context = context;
+  }
+
+  /** On the leader, periodically: drives each move of the table. */
+  look(): void {
+    const { member, clock } = this.#context;
+    const nowMs = clock.nowMs();
+    const seenAtMs = new Map<string, number>();
+    for (const zone of member.tree.zonesInForce) {
+      if (zone.moving === undefined) continue;
+      const { id, isDriven = false } = zone.moving;
+      const sinceMs = this.#seenAtMs.get(id) ?? nowMs;
+      seenAtMs.set(id, sinceMs);
+      if (isDriven || nowMs - sinceMs > clientMaxMs) this.#join(zone);
+    }
+    this.#seenAtMs = seenAtMs;
+  }
+
+  /** Answers a caller by `untilMs`. This node must have the present zone table. */
+  async answer(
+    request: IMoveZone,
+    caller: AuditedCaller,
+    untilMs: number,
+  ): Promise<Encodable<IPlatformResult>> {
+    if (request.lost) return { move: await moveLost(this.#context, request, caller) };
+    if (request.dryRun) return { move: await this.#plan(request, untilMs) };
+    if (request.step === "") return { move: await this.#start(request, caller, untilMs) };
+    return await this.#follow(request, untilMs);
+  }
+
+  /** Waits for the next step of a move, which another member may have started. */
+  async #follow(request: IMoveZone, untilMs: number): Promise<Encodable<IPlatformResult>> {
+    const { member, clock } = this.#context;
+    const { prefix, to, id, step } = request;
+    const { zone, cluster = "" } = member.tree.ownership(prefix);
+    const from = cluster === to ? (zone.moved?.from ?? "") : cluster;
+    const known = zone.moving?.id === id ? this.#join(zone) : this.#runs.get(id);
+    const run = known ?? this.#drive({ prefix, from, to, id, nodes: 0 });
+    await run.beyond(step, Math.min(stepMaxMs, untilMs - clock.nowMs()));
+    const { copy, pauseMs = 0 } = run.outcome ?? {};
+    const move = { ...run.move, ...sizeOf(copy), step: run.step, pauseMs };
+    // While the table has the move, a failure is this node's own, and the leader goes on.
+    const isOpen = member.tree.ownership(prefix).zone.moving?.id === id;
+    return { move, failure: isOpen ? undefined : run.failure?.toWire() };
+  }
+
+  async #plan({ prefix, to }: IMoveZone, untilMs: number): Promise<Encodable<IZoneMove>> {
+    const { tables, member, asking } = this.#context;
+    const { home: from } = movableZone(tables.zones, prefix, to, member.tree.regions);
+    return { prefix, from, to, ...sizeOf(await asking().copy(from, prefix, untilMs)) };
+  }
+
+  /** Seals the zone once the new home is close behind, or finds it sealed. */
+  async #start(
+    request: IMoveZone,
+    caller: AuditedCaller,
+    untilMs: number,
+  ): Promise<Encodable<IZoneMove>> {
+    const { tables, member, clock, asking } = this.#context;
+    const { prefix, to } = request;
+    const { home, moving, moved } = zoneAt(tables.zones, prefix) ?? {};
+    if (moving !== undefined && home === to) return await this.#cancel(request, moving.id, caller);
+    if (moved?.id === request.id) return { ...request, from: moved.from, step: "switched" };
+    const { home: from } = movableZone(tables.zones, prefix, to, member.tree.regions);
+    const homes = { prefix, from, to, asked: asking(), clock };
+    const size = sizeOf(
+      await approach(homes, Math.min(untilMs, clock.nowMs() + drainMaxMs)).catch(unmoved(homes)),
+    );
+    const sinceMs = clock.nowMs();
+    let id = request.id;
+    await tables.edit(caller, () => {
+      const { zones } = tables;
+      // A write of unknown outcome was applied, and the leader has driven it to its end.
+      if (zoneAt(zones, prefix)?.moved?.id === id) return undefined;
+      const zone = movableZone(zones, prefix, to, member.tree.regions);
+      id = zone.moving?.id ?? id;
+      if (zone.moving !== undefined) return undefined;
+      const isNew = !zones.some((each) => each.prefix === prefix);
+      const sealed = { ...zone, moving: { to, id, isDriven: true, ...(isNew && { isNew }) } };
+      return { [zonesPath]: zonesWith(zones, prefix, sealed) };
+    });
+    const move = { prefix, from, to, id, ...size };
+    const run = this.#runs.get(id) ?? this.#drive(move);
+    if (moving === undefined && id === request.id) run.sinceMs = sinceMs;
+    return { ...move, step: "sealed" };
+  }
+
+  async #cancel(
+    { prefix, to }: IMoveZone,
+    id: string,
+    caller: AuditedCaller,
+  ): Promise<Encodable<IZoneMove>> {
+    const { tables, asking } = this.#context;
+    await takeBack(tables, caller, prefix, id);
+    if (zoneAt(tables.zones, prefix)?.home !== to) {
+      throw new MeridianError("BAD_VERSION", `the move of ${prefix} had ended before`);
+    }
+    const size = sizeOf(await asking().copyIfAny(to, prefix));
+    return { prefix, from: to, to, id, ...size, step: "taken back" };
+  }
+
+  /** The run of a zone's move. One that has failed, and left the zone sealed, begins anew. */
+  #join({ prefix, home: from, moving }: Zone): MoveRun {
+    const { to = "", id = "" } = moving ?? {};
+    const known = this.#runs.get(id);
+    const isRunning = known !== undefined && (known.failure ?? known.outcome) === undefined;
+    return isRunning ? known : this.#drive({ prefix, from, to, id, nodes: 0 });
+  }
+
+  #drive(move: SealedMove): MoveRun {
+    const run = new MoveRun(this.#context, move);
+    this.#runs.delete(move.id);
+    this.#runs.set(move.id, run);
+    const [oldest] = this.#runs.keys();
+    if (this.#runs.size > runsMax && oldest !== undefined) this.#runs.delete(oldest);
+    return run;
+  }
+}
+
+function sizeOf(copy: ZoneCopy | undefined): Pick<IZoneMove, "nodes" | "bytes" | "ephemerals"> {
+  const { nodes = 0, bytes = 0, ephemerals = 0 } = copy ?? {};
+  return { nodes, bytes, ephemerals };
+}
+
+/** Says of an error before the seal that it has changed nothing. */
+function unmoved({ prefix, from }: Pick<SealedMove, "prefix" | "from">): (cause: unknown) => never {
+  return (cause) => {
+    if (!(cause instanceof MeridianError)) throw cause;
+    const message = `${prefix} stays in ${from}, and no write has waited: ${cause.description}`;
+    throw new MeridianError(cause.code, message, { cause });
+  };
+}

@@ -1,0 +1,108 @@
+import { MeridianError } from "@meridian/wire";
+import { type Clock, inStep } from "../clock.ts";
+import type { OperationChannel } from "../platform/cluster-calls.ts";
+import type { Place } from "../serving-node.ts";
+import { addressFor, type TopologyNode } from "../topology.ts";
+
+/** A client's stream, as far as it reads. */
+export interface ReadingStream {
+  /** Requests since the balance last set them to 0. */
+  reads: number;
+  writes: number;
+  /** Whether its client may follow a request to move. */
+  readonly isMovable: boolean;
+  askToMove(node: string): void;
+}
+
+/** What the balance needs of its member. */
+export interface BalanceOptions {
+  readonly place: Place;
+  readonly clock: Clock;
+  readonly streams: () => Iterable<ReadingStream>;
+  readonly topology: () => readonly TopologyNode[];
+  readonly operate: (address: string) => OperationChannel;
+}
+
+const periodMs = 2_000;
+/** Reads in a second below which a node is not busy, and asks no other node. */
+const busyRate = 100;
+/** A node sheds readers while it has this many times the reads of an observer. */
+const imbalance = 1.5;
+/** Share of a node's readers that is asked to move in one period. */
+const movedShare = 0.1;
+/** A client with more writes among its requests is better off at the leader. */
+const writeShare = 0.05;
+
+/**
+ * Spreads readers over the observers of a region. Clients choose a node when they connect, and
+ * would never find an observer that was added later. So a busy member asks the observers for their
+ * load, and asks a few of its readers to move to the one with the least.
+ */
+export class ReaderBalance {
+  /** Reads in a second, during the last period. */
+  rate = 0;
+  /** Ends the periodic work. */
+  readonly stop: () => void;
+  readonly #options: BalanceOptions;
+  #sinceMs: number;
+
+  constructor(options: BalanceOptions) {
+    this.#options = options;
+    this.#sinceMs = options.clock.nowMs();
+    this.stop = inStep(options.clock, periodMs, () => void this.#look());
+  }
+
+  async #look(): Promise<void> {
+    const readers = this.#measure();
+    if (this.rate < busyRate) return;
+    const [idlest] = (await this.#observers()).toSorted((a, b) => a.rate - b.rate);
+    if (idlest === undefined || this.rate <= imbalance * idlest.rate) return;
+    // A reader whose move would only turn the imbalance around stays.
+    let excess = (this.rate - idlest.rate) / 2;
+    let left = Math.ceil(movedShare * readers.size);
+    for (const [stream, rate] of readers) {
+      if (rate > excess) continue;
+      stream.askToMove(idlest.node);
+      excess -= rate;
+      if ((left -= 1) === 0) break;
+    }
+  }
+
+  /** Ends a period. Returns the streams that could move, with their reads in a second. */
+  #measure(): ReadonlyMap<ReadingStream, number> {
+    const nowMs = this.#options.clock.nowMs();
+    const seconds = Math.max(nowMs - this.#sinceMs, periodMs / 2) / 1_000;
+    const readers = new Map<ReadingStream, number>();
+    this.#sinceMs = nowMs;
+    this.rate = 0;
+    for (const stream of this.#options.streams()) {
+      const { reads, writes } = stream;
+      this.rate += reads / seconds;
+      if (stream.isMovable && writes < writeShare * reads) readers.set(stream, reads / seconds);
+      stream.reads = stream.writes = 0;
+    }
+    return readers;
+  }
+
+  /** The other observers of this node's cluster and region that take readers, with their load. */
+  async #observers(): Promise<readonly { readonly node: string; readonly rate: number }[]> {
+    const { place, topology, operate } = this.#options;
+    const observers = topology().filter(({ node, role, cluster, region }) => {
+      const isNear = cluster === place.cluster && region === place.region;
+      return isNear && role === "regional-observer" && node !== place.node;
+    });
+    const answers = observers.map(async (observer) => {
+      try {
+        const channel = operate(addressFor(observer, place.region));
+        const request = { readRate: {}, ownWork: true };
+        const { response } = await channel.execute(request, { deadlineMs: periodMs / 2 });
+        return [{ node: observer.node, rate: response?.count?.count ?? Infinity }];
+      } catch (error) {
+        // It is down, behind, or of an earlier release.
+        if (error instanceof MeridianError) return [];
+        throw error;
+      }
+    });
+    return (await Promise.all(answers)).flat();
+  }
+}

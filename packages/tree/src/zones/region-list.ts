@@ -1,0 +1,78 @@
+import { utf8Text } from "@meridian/merge";
+
+/** Node that lists the regions which an operator has added or removed, as JSON. */
+export const regionsPath = "/meridian/regions";
+
+/** A member of the cluster of an added region. */
+export interface RegionMember {
+  readonly node: string;
+  /** host:port, and the same for callers in certain regions. */
+  readonly address: string;
+  readonly addressFrom: Readonly<Record<string, string>>;
+  readonly isObserver: boolean;
+}
+
+/**
+ * A region that the configurations of the nodes need not name, or still name.
+ *
+ * - `added`: the other clusters follow it at the addresses of `members`.
+ * - `leaving`: it takes no writes, while the others get its last ones.
+ * - `removed`: the others neither follow it nor wait for it. Its name is not used again.
+ */
+export interface RegionEntry {
+  readonly region: string;
+  readonly state: "added" | "leaving" | "removed";
+  /** Wall clock when the state began, in milliseconds since 1970. */
+  readonly sinceMs: number;
+  readonly members: readonly RegionMember[];
+  /** The other regions may have different parts of its last writes, so they copy each other. */
+  readonly isLost: boolean;
+}
+
+const states: readonly unknown[] = ["added", "leaving", "removed"];
+
+/** Reads the list. Entries that are not valid are left out: they have no effect. */
+export function parseRegions(data: Uint8Array | undefined): readonly RegionEntry[] {
+  let list: unknown;
+  try {
+    list = data && JSON.parse(utf8Text(data));
+  } catch {
+    return [];
+  }
+  return Array.isArray(list) ? list.flatMap(entryOf) : [];
+}
+
+/** The state of a region in a list; undefined if the list does not have it. */
+export function stateIn(
+  list: readonly RegionEntry[],
+  region: string,
+): RegionEntry["state"] | undefined {
+  return list.find((entry) => entry.region === region)?.state;
+}
+
+function entryOf(entry: unknown): readonly RegionEntry[] {
+  const { region, state, sinceMs, members, isLost } = fieldsOf(entry);
+  if (typeof region !== "string" || !states.includes(state)) return [];
+  return [
+    {
+      region,
+      state: state as RegionEntry["state"],
+      sinceMs: typeof sinceMs === "number" ? sinceMs : 0,
+      members: Array.isArray(members) ? members.flatMap(memberOf) : [],
+      isLost: isLost === true,
+    },
+  ];
+}
+
+function memberOf(member: unknown): readonly RegionMember[] {
+  const { node, address, addressFrom: others, isObserver } = fieldsOf(member);
+  if (typeof node !== "string" || typeof address !== "string") return [];
+  const addressFrom = Object.fromEntries(
+    Object.entries(fieldsOf(others)).map(([region, other]) => [region, String(other)]),
+  );
+  return [{ node, address, addressFrom, isObserver: isObserver === true }];
+}
+
+function fieldsOf(value: unknown): Record<string, unknown> {
+  return typeof value === "object" && value !== null ? { ...value } : {};
+}

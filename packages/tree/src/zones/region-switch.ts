@@ -1,0 +1,34 @@
+import type { Draft } from "../nodes/draft.ts";
+import { parseRegions, type RegionEntry, regionsPath, stateIn } from "./region-list.ts";
+import { fixRoots, type ZonedState } from "./zone-switch.ts";
+import { globalCluster } from "./zone-table.ts";
+
+/** The part of a cluster's state that depends on the list of regions, and the list itself. */
+interface ListedState extends ZonedState {
+  regionList: readonly RegionEntry[];
+  isRemoved(region: string): boolean;
+}
+
+/**
+ * Puts a newly written list of regions in force. The roots that templates gave a removed region go.
+ * Its cursor stays, because watchers and causal tokens still name positions in its history.
+ *
+ * Suppose c was lost when a had its writes up to 100, and b up to 90. Regions pass on only their
+ * own writes, so b would never get the last ten. It takes a new snapshot of a, which has them.
+ */
+export function switchRegions(state: ListedState, draft: Draft): void {
+  const { regionList: before, fixed: roots } = state;
+  state.regionList = parseRegions(state.nodes.get(regionsPath)?.data);
+  if (state.founding === undefined) return;
+  const removed = state.regionList.filter(({ region }) => {
+    return state.isRemoved(region) && stateIn(before, region) !== "removed";
+  });
+  if (removed.length === 0) return;
+  fixRoots(state);
+  for (const path of [...roots].reverse()) {
+    const node = state.fixed.has(path) ? undefined : state.nodes.get(path);
+    if (node?.numChildren === 0 && node.dataLength === 0) draft.delete(node, node.deletion(0));
+  }
+  if (!removed.some(({ isLost }) => isLost)) return;
+  for (const name of state.cursors.keys()) if (name !== globalCluster) state.copyAnew(name);
+}

@@ -1,0 +1,86 @@
+import type { Command, Operation } from "../command.ts";
+import { pathOf } from "../keys/key-path.ts";
+import { mayHold } from "./residency.ts";
+import { globalCluster, type ZoneTable } from "./zone-table.ts";
+
+/** The paths that a client's write touches, one for each part of a multi. */
+export function writtenPaths(operation: Operation): readonly string[] {
+  switch (operation.kind) {
+    case "create":
+      return [operation.mode.endsWith("sequential") ? `${operation.path}0` : operation.path];
+    case "set":
+    case "delete":
+    case "set-acl":
+      return [operation.path];
+    case "multi":
+      return operation.operations.flatMap((part) =>
+        part.kind === "check" ? [part.path] : writtenPaths(part),
+      );
+    case "values":
+      return operation.operations.flatMap((step) => ("path" in step ? [step.path] : []));
+    case "provisional":
+      return writtenPaths(operation.operation);
+    case "settle":
+    case "forget":
+    case "grow":
+    case "open-session":
+    case "attach-session":
+    case "close-session":
+    case "expire-sessions":
+    case "checkpoint-leases":
+    case "refuse-growth":
+    case "reap":
+    case "bootstrap":
+    case "apply-remote":
+    case "seed-remote":
+      return [];
+  }
+}
+
+/**
+ * The command to put into the log of a cluster in place of a write that names a path which the log
+ * may not hold; undefined if there is no such path.
+ *
+ * The write may be a repetition of one that was applied before its zone left, and only the log
+ * knows that. The stand-in has the same number, so it gets the remembered answer. Otherwise it is
+ * refused with MOVED, because it deletes the root of the zone, whose name all regions have.
+ */
+export function standInFor(
+  zones: ZoneTable,
+  cluster: string,
+  command: Command,
+): Command | undefined {
+  if (!zones.isRestricted) return undefined;
+  const { operation, session, sequence, acknowledged, timeMs, attachment = 0 } = command;
+  for (const named of namedPaths(zones, operation)) {
+    const ownership = zones.ownership(named);
+    const isHeld =
+      cluster === globalCluster
+        ? ownership.residency === undefined || ownership.cluster === globalCluster
+        : mayHold(ownership, cluster);
+    if (isHeld) continue;
+    const path = named.split("/", ownership.zone.prefix.split("/").length).join("/");
+    if (operation.kind === "delete" && named === path) return undefined;
+    const issued = { session, sequence, acknowledged, timeMs, attachment };
+    // No access rule may turn the answer into another one.
+    return {
+      ...issued,
+      identities: ["super:node"],
+      operation: { kind: "delete", path, version: -1 },
+    };
+  }
+  return undefined;
+}
+
+/** Paths of which a write tells, also by a range of keys that lies in one zone. */
+function namedPaths(zones: ZoneTable, operation: Operation): readonly string[] {
+  if (operation.kind !== "values") return writtenPaths(operation);
+  return operation.operations.flatMap((step) => {
+    if ("path" in step) return [step.path];
+    if ("spans" in step) return step.spans.map(({ parent }) => parent);
+    const [from = "", to] = [step.range.from, step.range.to].map(
+      (key) => key && pathOf(step.root, key),
+    );
+    return from && to && zones.ownership(from).zone === zones.ownership(to).zone ? [from] : [];
+  });
+}

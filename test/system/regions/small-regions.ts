@@ -1,0 +1,117 @@
+import { join } from "node:path";
+
+import { connect, type Meridian } from "@meridian/client";
+
+import { Server } from "../support/cluster.ts";
+import { until } from "../support/condition.ts";
+import { type Ended, meridian } from "../support/program.ts";
+import { claimPorts, type Scratch } from "../support/scratch.ts";
+
+/** Ports of a region: its node, its two doors and its metrics. */
+const portsPerRegion = 4;
+
+/**
+ * Regions of one voter each, with both doors at the root `/doors`. The first region is its home,
+ * and has a global tier of one voter. Each node is a process of its own.
+ */
+export class SmallRegions implements AsyncDisposable {
+  readonly servers = new Map<string, Server>();
+  readonly #scratch: Scratch;
+  readonly #port: number;
+  readonly #names: string[];
+  readonly #clients: Meridian[] = [];
+
+  private constructor(scratch: Scratch, port: number, names: readonly string[]) {
+    this.#scratch = scratch;
+    this.#port = port;
+    this.#names = [...names];
+  }
+
+  static async start(scratch: Scratch, names: readonly string[]): Promise<SmallRegions> {
+    const regions = new SmallRegions(scratch, await claimPorts("servers"), names);
+    for (const name of ["global", ...names]) regions.#start(name);
+    for (const name of names) {
+      await until(`${name} follows the others`, 30_000, async () => {
+        const { mirrors } = await regions.server(name).status();
+        return mirrors.filter(({ connected }) => connected).length === names.length || undefined;
+      });
+    }
+    return regions;
+  }
+
+  /** Starts another region, of which the configurations of the others know nothing. */
+  join(name: string): Server {
+    this.#names.push(name);
+    return this.#start(name);
+  }
+
+  server(cluster: string): Server {
+    const server = this.servers.get(cluster);
+    if (server === undefined) throw new Error(`there is no cluster ${cluster}`);
+    return server;
+  }
+
+  /** host:port of a region's listener. */
+  address(region: string, listener: "node" | "zookeeper" | "etcd" | "metrics" = "node"): string {
+    const offset = ["node", "zookeeper", "etcd", "metrics"].indexOf(listener);
+    const first = region === "global" ? 0 : 1 + portsPerRegion * this.#names.indexOf(region);
+    return `127.0.0.1:${this.#port + first + offset}`;
+  }
+
+  async client(region: string): Promise<Meridian> {
+    const client = await connect({ region, endpoints: [this.address(region)] });
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** The environment in which the command reaches the first region. */
+  get environment(): Readonly<Record<string, string>> {
+    return { MERIDIAN_ENDPOINTS: this.address(this.#names[0] ?? "") };
+  }
+
+  run(...args: readonly string[]): Promise<Ended> {
+    return meridian(args, { environment: this.environment });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#clients.map((client) => client.close()));
+    await Promise.all([...this.servers.values()].map((server) => server.stop()));
+  }
+
+  #start(cluster: string): Server {
+    const memberOf = (name: string) => {
+      const own = { node: `${name}-1`, address: this.address(name) };
+      if (name !== "global") return { ...own, region: name, role: "regional-voter" };
+      return { ...own, region: this.#names[0], role: "global-voter", group: "primary" };
+    };
+    const { address, ...own } = memberOf(cluster);
+    const door = (kind: "zookeeper" | "etcd") => ({
+      listen: this.address(cluster, kind),
+      root: "/doors",
+    });
+    const listeners = {
+      doors: { zookeeper: door("zookeeper"), etcd: door("etcd") },
+      metrics: { listen: this.address(cluster, "metrics") },
+    };
+    const config = {
+      ...own,
+      listen: address,
+      data: join(this.#scratch.path, own.node),
+      cluster: [memberOf(cluster)],
+      global: [memberOf("global")],
+      regions: Object.fromEntries(this.#names.map((name) => [name, [memberOf(name)]])),
+      zones: [
+        { prefix: "/", consistency: "strict" },
+        { prefix: "/regions/{region}", consistency: "regional", home: "{region}" },
+        { prefix: "/shared", consistency: "eventual" },
+        { prefix: "/doors", consistency: "regional", home: this.#names[0] },
+      ],
+      limits: { reserveBytes: 0 },
+      ...(cluster !== "global" && listeners),
+    };
+    const server = new Server(this.#scratch, { name: own.node, address }, JSON.stringify(config));
+    this.servers.set(cluster, server);
+    server.start();
+    return server;
+  }
+}
