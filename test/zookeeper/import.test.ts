@@ -3,9 +3,9 @@ import { spawn } from "node:child_process";
 
 import { java, zookeeperClassPath, zookeeperInstallation } from "@meridian/bench";
 import { nullData } from "@meridian/client";
-import { readZookeeper } from "@meridian/connectors";
 import { expect, test } from "vitest";
 
+import { snapshotAt } from "../system/backends/sources.ts";
 import { until } from "../system/support/condition.ts";
 import { Scratch } from "../system/support/scratch.ts";
 import { hasZookeeper, ZookeeperServer } from "./zookeeper-server.ts";
@@ -17,7 +17,7 @@ const commands = [
   "create -s /app/q/item- one",
   "create -s /app/q/item- two",
   "create -e /app/live x",
-  "create /app/own x auth::rw",
+  "create /app/own x auth::rwa",
   "create /app/last",
 ];
 
@@ -25,8 +25,7 @@ test("a subtree comes with its access control lists and marked ephemerals", asyn
   context.skip(!hasZookeeper, `needs ZooKeeper: ${zookeeperInstallation}`);
   await using scratch = new Scratch("import");
   await using server = await ZookeeperServer.start(scratch, { isDurable: false });
-  const [host = "", port] = server.address.split(":");
-  const source = { host, port: Number(port), root: "/app", auth: "digest:ann:secret" };
+  const source = `zookeeper://${server.address}/app`;
   // The scratch directory on the command line lets the scratch end it.
   const options = ["-cp", zookeeperClassPath, `-Djava.io.tmpdir=${scratch.path}`];
   const program = "org.apache.zookeeper.ZooKeeperMain";
@@ -35,10 +34,15 @@ test("a subtree comes with its access control lists and marked ephemerals", asyn
   });
   client.stdin.write(`${commands.join("\n")}\n`);
   const nodes = await until("ZooKeeper's own client has written all", 30_000, async () => {
-    const found = await readZookeeper(source, "/copy", () => {});
+    const { nodes: found } = await snapshotAt(source, { auth: "digest:ann:secret" });
     return found.some(({ path }) => path === "/copy/last") ? found : undefined;
   });
-  const told = nodes.map(({ data, ...node }) => ({ ...node, text: Buffer.from(data).toString() }));
+  const told = nodes.map(({ path, data, ephemeral, access }) => ({
+    path,
+    ephemeral,
+    access,
+    text: Buffer.from(data).toString(),
+  }));
   expect(told.toSorted((a, b) => (a.path < b.path ? -1 : 1))).toEqual([
     { path: "/copy", text: "top" },
     { path: "/copy/last", text: "" },
@@ -46,7 +50,7 @@ test("a subtree comes with its access control lists and marked ephemerals", asyn
     {
       path: "/copy/own",
       text: "x",
-      access: [{ scheme: "digest", id: expect.stringMatching(/^ann:/), permissions: 3 }],
+      access: [{ scheme: "digest", id: expect.stringMatching(/^ann:/), permissions: 19 }],
     },
     { path: "/copy/q", text: "" },
     { path: "/copy/q/item-0000000000", text: "one" },
@@ -54,6 +58,6 @@ test("a subtree comes with its access control lists and marked ephemerals", asyn
   ]);
   const nulls = nodes.filter(({ data }) => data === nullData).map(({ path }) => path);
   expect(nulls.toSorted()).toEqual(["/copy/last", "/copy/q"]);
-  const stranger = readZookeeper({ ...source, auth: undefined }, "/copy", () => {});
+  const stranger = snapshotAt(source);
   await expect(stranger).rejects.toThrow("/app/own may not be read");
 });

@@ -1,6 +1,6 @@
-import { InputError, listens, readPem } from "@meridian/input";
+import { InputError, readPem } from "@meridian/input";
 
-import type { SourceTls } from "./sources/source-place.ts";
+import type { Server, SourcePlace } from "./sources/source-place.ts";
 
 /** Another system, and which part of it to copy. */
 export interface ImportSource {
@@ -9,11 +9,6 @@ export interface ImportSource {
   readonly servers: readonly Server[];
   /** Chroot or key prefix; "" for everything. */
   readonly part: string;
-}
-
-interface Server {
-  readonly host: string;
-  readonly port: number;
 }
 
 /** Credentials for reading from a source system. */
@@ -29,8 +24,6 @@ const ports = { zookeeper: 2181, etcd: 2379, consul: 8500 } as const;
 /** The expected source address format, for messages. */
 export const sourceForm =
   "zookeeper://HOST:PORT,…/CHROOT, or etcd:// or consul:// with HOST:PORT,…/PREFIX";
-/** Connect timeout for a server, after which the next one is tried. */
-const answerMsMax = 3_000;
 
 /** Reads an address such as `zookeeper://10.0.0.7:2181/app`. @throws {InputError} */
 export function parseSource(text: string): ImportSource {
@@ -65,22 +58,16 @@ function meantSource(text: string): string | undefined {
   return kind === undefined ? undefined : `${kind}://${address}`;
 }
 
-/** Returns connection settings for the first reachable server, or else for the first one listed. */
-export async function placeOf(
+/** Returns the connection settings, with the certificates read from their files. */
+export function placeOf(
   { servers }: ImportSource,
   { auth, cacert, cert, key }: SourceOptions,
-): Promise<Server & { readonly auth: string | undefined; readonly tls: SourceTls | undefined }> {
+): SourcePlace {
+  if ((cacert ?? cert ?? key) === undefined) return { servers, auth };
   const read = (file: string | undefined): Buffer | undefined =>
     file === undefined ? undefined : readPem(file);
-  const isSecure = (cacert ?? cert ?? key) !== undefined;
-  const tls = isSecure ? { ca: read(cacert), cert: read(cert), key: read(key) } : undefined;
-  const [first] = servers;
-  if (first === undefined) throw new InputError(`the source is ${sourceForm}`);
-  for (const server of servers.length === 1 ? [] : servers) {
-    const host = server.host.includes(":") ? `[${server.host}]` : server.host;
-    if (await listens(`${host}:${server.port}`, answerMsMax)) return { ...server, auth, tls };
-  }
-  return { ...first, auth, tls };
+  const tls = { ca: read(cacert), cert: read(cert), key: read(key), allowPartialTrustChain: true };
+  return { servers, auth, tls };
 }
 
 /** The default target: the path at which the region's door serves the data under its old names. */

@@ -1,8 +1,9 @@
 import { isInstalled, startEtcd } from "@meridian/doors/harness";
 import { expect, test } from "vitest";
 
-import { pathsOf, readEtcd } from "../src/index.ts";
-import { rangeOf } from "../src/sources/etcd-source.ts";
+import { parseSource } from "../src/address.ts";
+import { followSystem, snapshotOf } from "../src/index.ts";
+import { pathsOf, rangeOf } from "../src/sources/etcd-source.ts";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
@@ -26,9 +27,12 @@ test("keys of a real etcd come page by page, with the paths of a door", async (c
     await call("lease/grant", { TTL: 600, ID: 7 });
     await call("kv/put", put("/live", { lease: 7 }));
     await call("kv/put", put("plain"));
-    const [host = "", port] = etcd.address.split(":");
-    const source = { host, port: Number(port), prefix: "" };
-    const all = await readEtcd(source, "/etcd", () => {});
+    const read = async (prefix: string) => {
+      const source = parseSource(`etcd://${etcd.address}${prefix}`);
+      const options = { onRead: () => {} };
+      return (await snapshotOf((signal) => followSystem(source, "/etcd", options, signal))).nodes;
+    };
+    const all = await read("");
     expect(all.map(({ path }) => path)).toEqual([
       "/etcd/live",
       ...numbers.map((key) => `/etcd${key}`),
@@ -37,7 +41,7 @@ test("keys of a real etcd come page by page, with the paths of a door", async (c
     expect(all.filter(({ ephemeral }) => ephemeral).map(({ path }) => path)).toEqual([
       "/etcd/live",
     ]);
-    const part = await readEtcd({ ...source, prefix: "/many/59" }, "/etcd", () => {});
+    const part = await read("/many/59");
     expect(part).toHaveLength(10);
   } finally {
     await etcd.close();

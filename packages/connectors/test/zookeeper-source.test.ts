@@ -13,8 +13,9 @@ import {
 } from "@meridian/doors/zookeeper-protocol";
 import { expect, test } from "vitest";
 
-import { followZookeeper, type SourceEvent } from "../src/index.ts";
+import type { SourceEvent } from "../src/index.ts";
 import { ZookeeperConnection } from "../src/sources/zookeeper-connection.ts";
+import { followZookeeper } from "../src/sources/zookeeper-source.ts";
 
 /** Stands before a door, and knows no watches of subtrees, like a server before 3.6. */
 async function openOldServer(door: string) {
@@ -63,7 +64,7 @@ test.each(["present", "old"])(
     await create("/app");
     await create("/app/a");
     const stop = new AbortController();
-    const source = { ...(age === "old" ? { host, port: old.port } : door), root: "/app" };
+    const source = { servers: [age === "old" ? { host, port: old.port } : door], part: "/app" };
     const events = followZookeeper(source, "/copy", () => undefined, stop.signal);
     const next = async (kind: SourceEvent["kind"]) => {
       for await (const event of { [Symbol.asyncIterator]: () => ({ next: () => events.next() }) }) {

@@ -3,7 +3,8 @@ import type { SourceEvent } from "@meridian/connectors";
 
 import { MigrationError } from "./migration-error.ts";
 import type { Mirror } from "./mirror.ts";
-import { followSource, type Move, sourceEvents } from "./move.ts";
+import { followSource, type Move, readSource } from "./move.ts";
+import { refusePartial } from "./partial-source.ts";
 
 /** Options of a cutover. */
 export interface CutoverOptions {
@@ -48,6 +49,7 @@ export class Cutover {
     let nodes: number | undefined;
     const listener = {
       onApplied: async (event: SourceEvent, mirror: Mirror, written: number) => {
+        if (event.kind === "whole") refusePartial(event, this.#move.to, "nothing was cut over");
         refuseDifferences(mirror);
         if (!(await this.#isDone(event, mirror, written))) return false;
         await mirror.setAccess();
@@ -88,12 +90,9 @@ export class Cutover {
 
   /** Rereads the whole source and returns the number of nodes that had to be written. */
   async #compare(mirror: Mirror): Promise<number> {
-    const stop = new AbortController();
-    for await (const event of sourceEvents(this.#move, stop.signal)) {
-      stop.abort();
-      return await mirror.apply(event);
-    }
-    return 0;
+    const snapshot = await readSource(this.#move);
+    refusePartial(snapshot, this.#move.to, "nothing was cut over");
+    return await mirror.apply(snapshot);
   }
 
   async #awaitWriters(): Promise<void> {

@@ -1,10 +1,12 @@
 import type { RestoreResult } from "@meridian/backup";
 import { type ChildList, type Meridian, nullData } from "@meridian/client";
-import { type CopiedNode, readSource, startOf } from "@meridian/connectors";
+import { type CopiedNode, followSystem, startOf } from "@meridian/connectors";
 import { parseSource, type SourceOptions, usualTarget } from "@meridian/connectors/address";
-import { hasCode, InputError, OperatorError } from "@meridian/input";
+import { hasCode, InputError } from "@meridian/input";
 
 import { MigrationError } from "./migration-error.ts";
+import { readSource } from "./move.ts";
+import { refusePartial } from "./partial-source.ts";
 import { restoreGuarded } from "./restore.ts";
 
 /** Options of an import. */
@@ -26,7 +28,8 @@ export interface Imported extends RestoreResult {
 
 /**
  * Copies the data of another system once. `target` defaults to the root of the region's door.
- * @throws {MigrationError} IO if the source cannot be read.
+ * @throws {MigrationError} IO if the source cannot be read; CONFLICT if a node cannot be copied, or
+ * if `delete` would rely on a source that is empty or incomplete.
  */
 export async function importSource(
   meridian: Meridian,
@@ -37,12 +40,16 @@ export async function importSource(
   const source = parseSource(address);
   const to = target ?? usualTarget(source, meridian.region ?? "");
   if (!to.startsWith("/")) throw new InputError(`the path begins with a slash; found "${to}"`);
-  const nodes = await readSource(source, to, options, options.onRead).catch((error: unknown) => {
-    if (error instanceof OperatorError) throw error;
-    const { message } = error as Error;
-    throw new MigrationError("IO", `${address}: ${message}`);
-  });
-  const records = nodes.map(({ data, ...node }) => {
+  const events = (signal: AbortSignal) => followSystem(source, to, options, signal);
+  const snapshot = await readSource({ address, events });
+  if (options.delete === true) refusePartial(snapshot, to, "nothing was copied or deleted");
+  const { nodes } = snapshot;
+  const refused = nodes.find(({ refusal, ephemeral }) => refusal !== undefined && !ephemeral);
+  if (refused !== undefined) {
+    throw new MigrationError("CONFLICT", `nothing was copied: ${refused.path} ${refused.refusal}`);
+  }
+  const records = nodes.map(({ path, data, ephemeral, access }) => {
+    const node = { path, ...(ephemeral && { ephemeral }), ...(access && { access }) };
     const flags = data === nullData ? { null: true as const } : {};
     return { ...node, ...flags, data: Buffer.from(data).toString("base64") };
   });

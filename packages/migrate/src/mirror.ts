@@ -6,6 +6,7 @@ import { dataBytesMax } from "@meridian/tree";
 import { MigrationError } from "./migration-error.ts";
 import { setAccessLists } from "./access-lists.ts";
 import { passNumbers } from "./child-numbers.ts";
+import { refusePartial } from "./partial-source.ts";
 import {
   encodeRecord,
   isInternal,
@@ -117,8 +118,7 @@ export class Mirror implements AsyncDisposable {
       if (node.ephemeral === true) ofSessions.push(node.path);
       else nodes.set(node.path, { data: node.data, digest: digestOf(node.data) });
     }
-    const gone = event.kind === "whole" ? this.#goneSince(nodes) : [...event.gone];
-    gone.push(...ofSessions);
+    const gone = [...this.#goneIn(event, nodes), ...ofSessions];
     const steps: Step[] = [];
     const going = new Map<string, number>();
     const holding: string[] = [];
@@ -141,6 +141,9 @@ export class Mirror implements AsyncDisposable {
       const value = nodes.get(path) as Value;
       this.wanted.set(path, value.digest);
       steps.push(...this.#writes(path, value, made));
+    }
+    for (const { path, refusal, ephemeral } of event.nodes) {
+      if (refusal !== undefined && ephemeral !== true) this.#keep(path, refusal);
     }
     await this.#write(steps);
     for (const path of holding) await this.#vacate(path);
@@ -184,6 +187,18 @@ export class Mirror implements AsyncDisposable {
     return this.#copy;
   }
 
+  #goneIn(
+    event: Exclude<SourceEvent, { kind: "current" }>,
+    present: ReadonlyMap<string, Value>,
+  ): readonly string[] {
+    if (event.kind === "changes") return event.gone;
+    const gone = this.#goneSince(present);
+    if (gone.some((path) => this.#isCopy(path))) {
+      refusePartial(event, this.#options.to, "nothing was deleted from the copy");
+    }
+    return gone;
+  }
+
   /** Returns the paths that have been deleted from the source. */
   #goneSince(present: ReadonlyMap<string, Value>): string[] {
     if (this.wanted.size > 0) return [...this.wanted.keys()].filter((path) => !present.has(path));
@@ -206,6 +221,11 @@ export class Mirror implements AsyncDisposable {
     }
     this.#isFresh = false;
     return gone;
+  }
+
+  /** Whether a target node was copied from the source, and no other client has changed it. */
+  #isCopy(path: string): boolean {
+    return this.#target.nodes.get(path)?.isEphemeral === false && !this.#isForeign(path);
   }
 
   /** Whether a target path is in the part of the tree that the source maps to. */

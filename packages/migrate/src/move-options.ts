@@ -1,12 +1,6 @@
 import type { Meridian } from "@meridian/client";
-import { followConsul, followEtcd, followZookeeper, type SourceEvent } from "@meridian/connectors";
-import {
-  type ImportSource,
-  parseSource,
-  placeOf,
-  type SourceOptions,
-  usualTarget,
-} from "@meridian/connectors/address";
+import { followSystem, type SourceEvent } from "@meridian/connectors";
+import { parseSource, type SourceOptions, usualTarget } from "@meridian/connectors/address";
 import { InputError } from "@meridian/input";
 
 import type { Move } from "./move.ts";
@@ -32,23 +26,7 @@ export function moveOf(
   const to = path ?? usualTarget(source, meridian.region);
   if (to === "/") throw new InputError("the whole tree cannot be a target: name a path below it");
   const events = (signal: AbortSignal): AsyncIterable<SourceEvent> => {
-    return eventsOf(source, to, choice, onRead, signal);
+    return followSystem(source, to, { ...choice, onRead }, signal);
   };
   return { address, source, to, overwrite, events };
-}
-
-async function* eventsOf(
-  source: ImportSource,
-  to: string,
-  options: SourceOptions,
-  onRead: (count: number) => void,
-  signal: AbortSignal,
-): AsyncGenerator<SourceEvent, undefined> {
-  const { kind, part } = source;
-  const place = await placeOf(source, options);
-  if (kind === "consul") {
-    yield* followConsul({ ...place, prefix: part }, to, onRead, signal);
-  } else if (kind === "etcd") yield* followEtcd({ ...place, prefix: part }, to, onRead, signal);
-  else yield* followZookeeper({ ...place, root: part || "/" }, to, onRead, signal);
-  return undefined;
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Meridian } from "@meridian/client";
-import { type SourceEvent, startOf } from "@meridian/connectors";
+import { type Snapshot, snapshotOf, type SourceEvent, startOf } from "@meridian/connectors";
 import type { ImportSource } from "@meridian/connectors/address";
 import { diagnose, hasCode, OperatorError } from "@meridian/input";
 
@@ -138,7 +138,7 @@ async function openMirror(
  * @throws {MigrationError} with the source's address, if it cannot be read.
  */
 export async function* sourceEvents(
-  { address, events }: Move,
+  { address, events }: Pick<Move, "address" | "events">,
   signal: AbortSignal,
 ): AsyncGenerator<SourceEvent, undefined> {
   const all = events(signal)[Symbol.asyncIterator]();
@@ -154,6 +154,14 @@ export async function* sourceEvents(
   } finally {
     await all.return?.();
   }
+}
+
+/**
+ * Reads the source once.
+ * @throws {MigrationError} with the source's address, if it cannot be read.
+ */
+export function readSource(move: Pick<Move, "address" | "events">): Promise<Snapshot> {
+  return snapshotOf((signal) => sourceEvents(move, signal));
 }
 
 /** The source cannot be read. */

@@ -1,9 +1,8 @@
 import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
-import type { SourceNode } from "@meridian/connectors";
 import { dataBytesMax, isWithin, validatePath } from "@meridian/tree";
 
-import { type Move, sourceEvents } from "./move.ts";
+import { type Move, readSource } from "./move.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
 
 /** A node that cannot be copied, and why. */
@@ -31,14 +30,15 @@ const pauseMsMin = 5_000;
 /** Reads the whole source and finds the nodes that cannot be copied. Writes nothing. */
 export async function survey(meridian: Meridian, move: Move): Promise<Survey> {
   const startedMs = performance.now();
-  const nodes = await firstState(move);
+  const { nodes } = await readSource(move);
   const pauseMs = pauseMsMin + performance.now() - startedMs;
   await using target = await TargetCopy.watch(meridian, move.to);
   const lasting = nodes.filter(({ ephemeral }) => ephemeral !== true);
-  const misfits = lasting.flatMap(({ path, data }): readonly Misfit[] => {
+  const misfits = lasting.flatMap(({ path, data, refusal }): readonly Misfit[] => {
     const present = target.nodes.get(path)?.digest;
     const reason =
       validatePath(path) ??
+      (refusal && `it ${refusal}`) ??
       (data.byteLength > dataBytesMax
         ? `it has ${data.byteLength} bytes; ${dataBytesMax} are the most`
         : present !== undefined && present !== digestOf(data)
@@ -54,15 +54,6 @@ export async function survey(meridian: Meridian, move: Move): Promise<Survey> {
     misfits,
     pauseMs: Math.round(pauseMs),
   };
-}
-
-async function firstState(move: Move): Promise<readonly SourceNode[]> {
-  const stop = new AbortController();
-  for await (const event of sourceEvents(move, stop.signal)) {
-    stop.abort();
-    if (event.kind === "whole") return event.nodes;
-  }
-  return [];
 }
 
 /** Reports a quota that covers the target and that the migration would exceed. */

@@ -57,6 +57,16 @@ const whole = (data: Readonly<Record<string, string>>): SourceEvent => {
   return { kind: "whole", nodes: nodesOf(data) };
 };
 
+test("a source that comes back empty deletes nothing", async () => {
+  const { meridian, settled } = await region();
+  const mirror = await settled(open(meridian, "etcd"));
+  await settled(mirror.apply(whole({ "/a": "1" })));
+  await expect(settled(mirror.apply(whole({})))).rejects.toThrow("the source is empty");
+  const resumed = await settled(open(meridian, "etcd"));
+  await expect(settled(resumed.apply(whole({})))).rejects.toThrow("the source is empty");
+  expect((await settled(meridian.get(`${to}/a`))).text).toBe("1");
+});
+
 /** What the target has, without the record. */
 async function held(meridian: Meridian): Promise<Readonly<Record<string, string>>> {
   const found: Record<string, string> = {};

@@ -6,6 +6,7 @@ export {
   type BackendNode,
   type BackendNote,
   type BackendWrite,
+  RefusedNodesError,
   type StoredNote,
   SupersededError,
 } from "./backend/backend.ts";

@@ -10,6 +10,7 @@ import type { TakenPosition } from "@meridian/transport";
 import { otherHolders, type Tree, writtenPaths } from "@meridian/tree";
 import type { Backend } from "./backend/backend.ts";
 import { backendPrefix, type OwnBackend } from "./backend/backends.ts";
+import { pathFingerprint } from "./backend/seen-nodes.ts";
 
 /** The member whose writes wait for acknowledgements. */
 export interface AckingMember {
@@ -139,7 +140,8 @@ export class WriteAcks {
     const zones = demands.filter((demand) => !isOfBackends(demand));
     const acks = zones.map((demand) => this.#count(demand, outcome.applied.index));
     if (demands.every((demand) => this.#count(demand, outcome.applied.index) >= demand.count)) {
-      answer(one, acks.length === 0 ? outcome : { ...outcome, acks: Math.min(...acks) });
+      const whole = acks.length === 0 ? outcome : { ...outcome, acks: Math.min(...acks) };
+      answer(one, this.#refusalOf(one) ?? whole);
       return true;
     }
     // Reachability is unknown until the leader's first report.
@@ -149,6 +151,27 @@ export class WriteAcks {
     if (this.#taken.size === 0 || !demands.some(isHopeless)) return false;
     this.#fail(one, "cannot be reached");
     return true;
+  }
+
+  /** The outcome of a write if a backend that has passed it refused one of its nodes. */
+  #refusalOf({ write, outcome: { applied }, demands }: Waiting): WriteOutcome | undefined {
+    for (const { prefix, holders } of demands.filter(isOfBackends)) {
+      const acting = holders.find((holder) => this.#isReached(holder)) ?? "";
+      const { refused = [] } = this.#taken.get(acting) ?? {};
+      if (refused.length === 0) continue;
+      // A repeated write has no changes, and a sequential node another path than was asked for.
+      const changed = applied.transactions.flatMap(({ changes }) =>
+        changes.map(({ path }) => path),
+      );
+      const paths = [...writtenPaths(decodeCommand(write.bytes).operation), ...changed];
+      const path = paths.find((each) => refused.includes(pathFingerprint(each)));
+      if (path === undefined) continue;
+      const message =
+        `the write is on disk in ${this.#member.place.region}, but ${prefix} refuses ${path}: ` +
+        "`meridian backends check` says why";
+      return { kind: "short", applied, message };
+    }
+    return undefined;
   }
 
   #fail(one: Waiting, why: string): void {

@@ -187,6 +187,87 @@ test("a value that is too long for the backend stays when the leader is lost", a
   expect(system.values).toEqual({ ...values, [`${root}/a`]: "short" });
 });
 
+test("a node that the backend refuses fails its own write, and no other", async () => {
+  const { scene, system, group, client } = await start(21);
+  system.readOnly.add(`${root}/locked`);
+  const writes = [
+    client.create(`${root}/a`, "1"),
+    client.create(`${root}/locked`, "2"),
+    client.create(`${root}/long`, "x".repeat(600)),
+    client.create(`${root}/b`, "3"),
+  ];
+  await scene.answered(...writes);
+  expect(writes.map(codeOf)).toEqual(["", "UNKNOWN", "UNKNOWN", ""]);
+  expect(writes[1]?.response?.error?.message).toContain(`memory refuses ${root}/locked`);
+  expect(system.values).toEqual({ [`${root}/a`]: "1", [`${root}/b`]: "3" });
+  const kept = () => group.leader?.status().backends?.[0]?.kept?.map(({ path }) => path);
+  expect(kept()?.toSorted()).toEqual([`${root}/locked`, `${root}/long`]);
+
+  const short = client.set(`${root}/long`, "short");
+  await scene.answered(short);
+  expect(codeOf(short)).toBe("");
+  expect(kept()).toEqual([`${root}/locked`]);
+});
+
+test("a refused node outlives leaders, and arrives once the backend takes it", async () => {
+  const { scene, system, group, client, isSame } = await start(22, { isAwaited: false });
+  system.readOnly.add(`${root}/locked`);
+  await scene.answered(client.create(`${root}/locked`, "1"));
+  await scene.run(100);
+  await scene.answered(client.create(`${root}/later`, "2"));
+  for (let round = 0; round < 2; round += 1) {
+    await scene.run(100);
+    system.setAway(true);
+    await scene.run(100);
+    system.setAway(false);
+    await scene.run(2_000);
+    expect(valuesOf(group).map(([path]) => path)).toEqual([`${root}/later`, `${root}/locked`]);
+  }
+  system.readOnly.clear();
+  group.crash(group.leader?.place.node ?? "");
+  await group.led();
+  await scene.until("the backend has it", isSame);
+  expect(system.values).toHaveProperty([`${root}/locked`], "1");
+});
+
+test("nodes that the backend hides stay as they are, and the others go on", async () => {
+  const old = { secret: "1", "secret/below": "2", open: "3" };
+  const { scene, system, group, isSame } = await start(23, { old, hasFolders: true });
+  await scene.until("the region has them", isSame);
+  system.setAway(true);
+  system.unreadable.add(`${root}/secret`);
+  system.put(`${root}/open`, "4");
+  await scene.run(100);
+  system.setAway(false);
+  await scene.run(2_000);
+  expect(Object.fromEntries(valuesOf(group))).toEqual(system.values);
+  expect(Object.keys(system.values)).toHaveLength(3);
+  expect(group.leader?.status().backends?.[0]).toMatchObject({
+    state: "connected",
+    kept: [{ path: `${root}/secret`, reason: "may not be read" }],
+  });
+});
+
+test("status says how a region that has lost its data imports it again", async () => {
+  const { scene, system, group, isSame } = await start(24);
+  system.setAway(true);
+  system.put(`${root}/a`, "1");
+  const note = {
+    cluster: "eu-west",
+    incarnation: group.leader?.incarnation ?? 0,
+    term: 9,
+    index: 90,
+  };
+  system.note = { note, revision: system.revision };
+  await scene.run(100);
+  system.setAway(false);
+  await scene.run(2_000);
+  expect(group.leader?.status().backends?.[0]?.reason).toContain("delete the note there");
+  system.note = undefined;
+  await scene.until("the region has the data", isSame);
+  expect(valuesOf(group)).toEqual([[`${root}/a`, "1"]]);
+});
+
 test("many nodes are taken over at first", async () => {
   const old = Object.fromEntries(Array.from({ length: 1_000 }, (_, place) => [`m/${place}`, "1"]));
   const { scene, isSame } = await start(12, { old });

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
-import { callEtcd } from "../../system/doors/real-etcd.ts";
+import { callEtcd } from "../../system/backends/real-etcd.ts";
 import { until } from "../../system/support/condition.ts";
 import { Scratch } from "../../system/support/scratch.ts";
 import type { ApiClient } from "./api-client.ts";

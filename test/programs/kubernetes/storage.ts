@@ -1,14 +1,11 @@
 import { existsSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
 
+import { buildControl, control } from "../../system/backends/real-etcd.ts";
 import { until } from "../../system/support/condition.ts";
 import { program } from "../../system/support/program.ts";
 import { claimPorts, type Scratch } from "../../system/support/scratch.ts";
 import { flagsOf, LoggedProcess } from "../logged-process.ts";
-
-const control = join(homedir(), ".cache/meridian-programs/etcd-3.6/bin/etcd");
-const buildControl = `go build -C packages/doors/test/etcd/support/etcd-server -o ${control}`;
 
 /** What Kubernetes keeps its objects in: the door, or etcd as the control. */
 export const storageKinds = ["Meridian", "etcd"] as const;

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { afterEach, expect, test } from "vitest";
 
-import { callEtcd } from "../../system/doors/real-etcd.ts";
+import { callEtcd } from "../../system/backends/real-etcd.ts";
 import { until, withinMs } from "../../system/support/condition.ts";
 import { printFigure, printTimes, timed } from "../../system/support/figures.ts";
 import { releasePorts, Scratch } from "../../system/support/scratch.ts";

@@ -104,6 +104,9 @@ class Run {
   async #move(first: Fault): Promise<void> {
     const from = this.#zone.home;
     const to = this.#draw(writerRegions.filter((region) => region !== from));
+    // The new home may hear the last writes later than the keeper of the table hears of the seal.
+    const [old, next] = [this.#stage.group(from).names, this.#stage.group(to).names];
+    this.#stage.scene.link(old, next, { delayMs: this.#draw([0, 0, 300]) });
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       const fault = attempt === 0 ? first : this.#draw<Fault>(["nothing", ...faults]);
       // Now and then an operator changes their mind.

@@ -12,11 +12,13 @@ export const homePlants: readonly Plant[] = [
     seedsMax: 20,
   },
   {
-    name: "moved-session-copies-a-stale-lease",
+    name: "moved-session-has-a-stale-lease",
     what: "a session goes on at a new home with the lease that its idle client last looked at",
-    file: "packages/client/src/connection/pipeline.ts",
-    find: "      ? this.#session.confirmed",
-    replace: "      ? this.#session.current",
+    file: "packages/client/src/sessions/session-keeper.ts",
+    find: "    const heardAtMs = Math.max(confirmedAtMs, renewedAtMs);",
+    replace:
+      "    if (this.#context.runtime.nowMs() < this.#current.expiresAtMs) return;\n" +
+      "    const heardAtMs = Math.max(confirmedAtMs, renewedAtMs);",
     scenario: "homes",
     seedsMax: 40,
   },

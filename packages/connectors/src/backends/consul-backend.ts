@@ -15,11 +15,13 @@ import {
   type ConsulListing,
   type ConsulPair,
   consulPath,
-  escapedKey,
-  listConsul,
+  encodeWithFlags,
+  hasChanged,
+  listKeys,
+  readKey,
   valueOf,
-} from "../sources/consul-source.ts";
-import { type BackendOptions, decodeNote, encodeNote } from "./note.ts";
+} from "../sources/consul-keys.ts";
+import { type BackendOptions, decodeNote, encodeNote, naming } from "./note.ts";
 import { backendOf } from "./opening.ts";
 
 /** Consul allows 64 operations per transaction, one of which writes the note. */
@@ -36,9 +38,17 @@ const pageMax = 500;
 export function consulBackend(options: BackendOptions): Backend {
   const keys = new Keys(options.root, options.part);
   const holds = (path: string): boolean => keys.at(path) !== undefined;
-  const traits = { nodesMax, bytesMax, dataBytesMax: bytesMax, hasFolders: false, holds };
+  const notePlace = `key ${keys.note}`;
+  const traits = {
+    nodesMax,
+    bytesMax,
+    dataBytesMax: bytesMax,
+    hasFolders: false,
+    holds,
+    notePlace,
+  };
   return backendOf(options, traits, {
-    connect: (place) => new ConsulConnection(place),
+    connect: (place) => ConsulConnection.open(place),
     async begin(connection, listener) {
       const link = new ConsulLink(connection, keys, listener);
       await link.begin();
@@ -83,12 +93,18 @@ function textOf(key: Key): string | undefined {
   return bytes.equals(Buffer.from(text)) ? text : undefined;
 }
 
+type KnownKey = Pick<ConsulPair, "ModifyIndex" | "Flags">;
+
+function knownOf(pairs: readonly ConsulPair[]): Map<string, KnownKey> {
+  return new Map(pairs.map(({ Key, ModifyIndex, Flags }) => [Key, { ModifyIndex, Flags }]));
+}
+
 class ConsulLink implements BackendConnection {
   readonly #connection: ConsulConnection;
   readonly #keys: Keys;
   readonly #listener: BackendListener;
-  /** Last seen `ModifyIndex` of each key. */
-  #known = new Map<string, number>();
+  /** Each key as it was last seen. */
+  #known = new Map<string, KnownKey>();
   #noteIndex = 0;
   /** Incremented with each note, because Consul ignores a write that changes nothing. */
   #notes = 0;
@@ -102,8 +118,8 @@ class ConsulLink implements BackendConnection {
 
   /** Starts reporting changes to the listener. */
   async begin(): Promise<void> {
-    const { pairs, index } = await this.#list(0);
-    this.#known = new Map(pairs.map(({ Key, ModifyIndex }) => [Key, ModifyIndex]));
+    const { pairs, index } = await this.#list();
+    this.#known = knownOf(pairs);
     this.#follow(index).catch((error: unknown) => {
       if (!this.#isClosed) this.#listener.onLost(error as Error);
       this.#isClosed = true;
@@ -112,15 +128,15 @@ class ConsulLink implements BackendConnection {
 
   async readNote(): Promise<StoredNote | undefined> {
     const { note } = this.#keys;
-    const found = await this.#get(note);
+    const found = await this.#get(note).catch(naming(`key ${note}`));
     this.#noteIndex = found?.ModifyIndex ?? 0;
-    this.#notes = found?.Flags ?? 0;
+    this.#notes = Number(found?.Flags ?? 0);
     if (found === undefined) return undefined;
     return { note: decodeNote(valueOf(found), `key ${note}`), revision: found.ModifyIndex };
   }
 
   async *readAll(): AsyncGenerator<readonly BackendNode[], undefined> {
-    const { pairs } = await this.#list(0);
+    const { pairs } = await this.#list();
     for (let from = 0; from < pairs.length; from += pageMax) {
       yield pairs.slice(from, from + pageMax).map((pair) => this.#nodeOf(pair));
     }
@@ -139,14 +155,16 @@ class ConsulLink implements BackendConnection {
 
   async write(writes: readonly BackendWrite[], note: BackendNote): Promise<boolean> {
     const text = encodeNote(note).toString("base64");
-    const [Key, Index, Flags] = [this.#keys.note, this.#noteIndex, this.#notes + 1];
+    const [Key, Index, Flags] = [this.#keys.note, this.#noteIndex, `${this.#notes + 1}`];
     const noted = { Verb: "cas", Key, Value: text, Index, Flags };
     const changes = writes.map((write) => {
       const Key = this.#keys.at(write.path) ?? "";
       if (write.kind !== "put") return { Verb: "delete", Key };
-      return { Verb: "set", Key, Value: Buffer.from(write.data).toString("base64") };
+      // A write without flags would clear those of Consul's own clients.
+      const { Flags = "0" } = this.#known.get(Key) ?? {};
+      return { Verb: "set", Key, Value: Buffer.from(write.data).toString("base64"), Flags };
     });
-    const body = JSON.stringify([noted, ...changes].map((KV) => ({ KV })));
+    const body = encodeWithFlags([noted, ...changes].map((KV) => ({ KV })));
     const answer = await this.#connection.ask("/v1/txn", { method: "PUT", body });
     if (answer.status === 409) {
       const { ModifyIndex = 0 } = (await this.#get(this.#keys.note)) ?? {};
@@ -157,10 +175,10 @@ class ConsulLink implements BackendConnection {
       readonly Results: readonly { readonly KV: ConsulPair }[];
     };
     this.#noteIndex = Results[0]?.KV.ModifyIndex ?? 0;
-    this.#notes = Flags;
-    for (const { Verb, Key } of changes) {
-      if (Verb === "set") this.#known.set(Key, this.#noteIndex);
-      else this.#known.delete(Key);
+    this.#notes += 1;
+    for (const { Key, Flags } of changes) {
+      if (Flags === undefined) this.#known.delete(Key);
+      else this.#known.set(Key, { ModifyIndex: this.#noteIndex, Flags });
     }
     return true;
   }
@@ -173,13 +191,14 @@ class ConsulLink implements BackendConnection {
   /** Long-polls the prefix and reports the keys that changed. */
   async #follow(from: number): Promise<void> {
     for (let last = from; !this.#isClosed;) {
-      const { pairs, index } = await this.#list(last);
-      // The index can go backwards after a restore. Reset it if so.
-      last = index < last ? 0 : index;
-      const before = this.#known;
-      const now = new Map(pairs.map(({ Key, ModifyIndex }) => [Key, ModifyIndex]));
+      if (!(await hasChanged(this.#connection, this.#keys.part, last, waitMs))) continue;
+      const { pairs, index } = await this.#list();
+      last = index;
+      const [before, now] = [this.#known, knownOf(pairs)];
       this.#known = now;
-      for (const [key, changed] of now) if (before.get(key) !== changed) this.#tell(key);
+      for (const [key, { ModifyIndex }] of now) {
+        if (before.get(key)?.ModifyIndex !== ModifyIndex) this.#tell(key);
+      }
       for (const key of before.keys()) if (!now.has(key)) this.#tell(key);
     }
   }
@@ -188,15 +207,14 @@ class ConsulLink implements BackendConnection {
     this.#listener.onChanged(this.#keys.pathOf(key));
   }
 
-  async #list(from: number): Promise<ConsulListing> {
+  async #list(): Promise<ConsulListing> {
     const { part, note } = this.#keys;
-    const { pairs, index } = await listConsul(this.#connection, part, from, waitMs);
+    const { pairs, index } = await listKeys(this.#connection, part);
     return { pairs: pairs.filter(({ Key }) => Key !== note), index };
   }
 
-  async #get(key: string): Promise<ConsulPair | undefined> {
-    const { status, body } = await this.#connection.ask(`/v1/kv/${escapedKey(key)}?consistent`);
-    return status === 404 ? undefined : (JSON.parse(body.toString()) as ConsulPair[])[0];
+  #get(key: string): Promise<ConsulPair | undefined> {
+    return readKey(this.#connection, key);
   }
 
   #nodeOf(pair: ConsulPair): BackendNode {

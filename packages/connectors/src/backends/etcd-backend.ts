@@ -7,7 +7,6 @@ import {
   type KeyValue,
   numberOf,
   pathOf,
-  type RangeRequest,
   type RequestOperation,
   type WatchResponse,
 } from "@meridian/doors/etcd-protocol";
@@ -24,14 +23,13 @@ import {
 
 import { EtcdConnection, refusalOf } from "../sources/etcd-connection.ts";
 import { rangeOf } from "../sources/etcd-source.ts";
-import { type BackendOptions, decodeNote, encodeNote } from "./note.ts";
+import { type BackendOptions, decodeNote, encodeNote, naming } from "./note.ts";
 import { backendOf } from "./opening.ts";
 
 /** etcd allows 128 operations per transaction by default, one of which writes the note. */
 const nodesMax = 120;
 /** etcd limits requests to 1.5 MiB by default. */
 const bytesMax = 1 << 20;
-const pageMax = 500;
 /** Maximum revisions tracked for this link's writes while their watch events are pending. */
 const ownMax = 10_000;
 /** Maximum attempts at a write whose keys gain or lose leases concurrently. */
@@ -46,9 +44,17 @@ const [modRevision, leaseId] = [2, 4];
 export function etcdBackend(options: BackendOptions): Backend {
   const keys = new Keys(options.root, options.part);
   const holds = (path: string): boolean => keys.at(path) !== undefined;
-  const traits = { nodesMax, bytesMax, dataBytesMax: bytesMax, hasFolders: false, holds };
+  const notePlace = `key ${keys.note.toString()}`;
+  const traits = {
+    nodesMax,
+    bytesMax,
+    dataBytesMax: bytesMax,
+    hasFolders: false,
+    holds,
+    notePlace,
+  };
   return backendOf(options, traits, {
-    connect: (place) => EtcdConnection.open(place),
+    connect: (place) => EtcdConnection.open(place, rangeOf(keys.part).key),
     begin: (connection, listener) => EtcdLink.open(connection, keys, listener),
   });
 }
@@ -125,44 +131,29 @@ class EtcdLink implements BackendConnection {
           end(new Error(response.cancel_reason || "the server ended the watch"));
         } else link.#onEvents(response);
       });
-      link.#stream.write({ create_request: rangeOf(keys.part) });
+      link.#stream.write({ create_request: { ...rangeOf(keys.part), fragment: true } });
     });
     return link;
   }
 
   async readNote(): Promise<StoredNote | undefined> {
     const { note: key } = this.#keys;
-    const { kvs } = await this.#connection.range({ key, range_end: Buffer.alloc(0) });
-    const [found] = kvs;
+    const [found] = await this.#connection.get([key]).catch(naming(`key ${key.toString()}`));
     this.#noteRevision = numberOf(found?.mod_revision);
     if (found === undefined) return undefined;
     return { note: decodeNote(found.value, `key ${key.toString()}`), revision: this.#noteRevision };
   }
 
   async *readAll(): AsyncGenerator<readonly BackendNode[], undefined> {
-    const { key: first, range_end } = rangeOf(this.#keys.part);
-    let key: Uint8Array = first;
-    let revision = 0;
-    for (;;) {
-      const answer = await this.#connection.range({ key, range_end, limit: pageMax, revision });
-      revision ||= numberOf(answer.header.revision);
-      yield answer.kvs.flatMap((each) => this.#nodeOf(each) ?? []);
-      const last = answer.kvs.at(-1);
-      if (!answer.more || last === undefined) return undefined;
-      key = Buffer.concat([last.key, Buffer.alloc(1)]);
+    for await (const { kvs } of this.#connection.pages(rangeOf(this.#keys.part))) {
+      yield kvs.flatMap((each) => this.#nodeOf(each) ?? []);
     }
+    return undefined;
   }
 
   async read(paths: readonly string[]): Promise<readonly (BackendNode | undefined)[]> {
-    const asked = paths.map((path): RequestOperation => {
-      const request_range: RangeRequest = { key: this.#keyOf(path), range_end: nothing };
-      return { request_range };
-    });
-    const { responses } = await this.#connection.txn({ compare: [], success: asked, failure: [] });
-    return responses.map(({ response_range: found }) => {
-      const [only] = found?.kvs ?? [];
-      return only && this.#nodeOf(only);
-    });
+    const found = await this.#connection.get(paths.map((path) => this.#keyOf(path)));
+    return found.map((each) => each && this.#nodeOf(each));
   }
 
   async write(writes: readonly BackendWrite[], note: BackendNote): Promise<boolean> {

@@ -10,7 +10,7 @@ export interface BackendOptions {
   readonly root: string;
   /** Key prefix or path to sync in the backend, or "" for everything. */
   readonly part: string;
-  /** Returns a server to connect to. Called for each connection. */
+  /** Returns the servers and credentials. Called for each connection. */
   readonly place: () => Promise<SourcePlace>;
 }
 
@@ -41,4 +41,14 @@ export function decodeNote(data: Uint8Array, place: string): BackendNote {
   const numbers = [incarnation, term, index, revision ?? 0];
   if (numbers.some((number) => !Number.isSafeInteger(number))) throw new Error(fault);
   return read as BackendNote;
+}
+
+/** Returns an error handler that names the note, which needs permissions of its own. */
+export function naming(place: string): (cause: unknown) => never {
+  return (cause) => {
+    const { message } = cause as Error;
+    if (!/permission denied/i.test(message)) throw cause;
+    const remedy = `allow reading and writing ${place}, where Meridian keeps its checkpoint`;
+    throw new Error(`${message}: ${remedy}`, { cause });
+  };
 }

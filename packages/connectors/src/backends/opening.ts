@@ -1,11 +1,11 @@
 import type { Backend, BackendConnection, BackendListener } from "@meridian/region";
 
-import type { SourcePlace } from "../sources/source-place.ts";
+import { connectToAny, type ServerPlace } from "../sources/source-place.ts";
 import type { BackendOptions } from "./note.ts";
 
 /** The steps for connecting to one kind of backend. */
 export interface Opening<Connection extends Disposable> {
-  readonly connect: (place: SourcePlace) => Connection | Promise<Connection>;
+  readonly connect: (place: ServerPlace) => Promise<Connection>;
   /** Wraps the connection and starts reporting changes to `listener`. */
   readonly begin: (connection: Connection, listener: BackendListener) => Promise<BackendConnection>;
 }
@@ -21,7 +21,7 @@ export function backendOf<Connection extends Disposable>(
     root,
     ...traits,
     async connect(listener) {
-      const connection = await connect(await place());
+      const connection = await connectToAny(await place(), connect);
       try {
         return await begin(connection, listener);
       } catch (error) {

@@ -16,6 +16,7 @@ import {
   type BackendNode,
   type BackendNote,
   type BackendWrite,
+  RefusedNodesError,
   type StoredNote,
   SupersededError,
 } from "@meridian/region";
@@ -38,12 +39,15 @@ const system = "/zookeeper";
 const notes = "/meridian-backend";
 /** ZooKeeper's `AddWatchMode` for a node and all below it. */
 const recursive = 1;
+/** Characters that ZooKeeper rejects in a path. */
+const forbidden = /[\p{Cc}\u{e000}-\u{f8ff}\u{fff0}-\u{10ffff}]/u;
 
 /** Uses a ZooKeeper ensemble as a region's backend. Its path `part` maps to `root`. */
 export function zookeeperBackend(options: BackendOptions): Backend {
   const paths = new Paths(options.root, options.part);
   const holds = (path: string): boolean => paths.there(path) !== undefined;
-  const traits = { nodesMax, bytesMax, dataBytesMax, hasFolders: true, holds };
+  const notePlace = `node ${paths.note}`;
+  const traits = { nodesMax, bytesMax, dataBytesMax, hasFolders: true, holds, notePlace };
   return backendOf(options, traits, {
     connect: (place) => ZookeeperConnection.open(place),
     async begin(connection, listener) {
@@ -140,7 +144,7 @@ class ZookeeperLink implements BackendConnection {
       const portion = waiting.splice(0, openMax);
       const found = await Promise.all(portion.map((path) => this.#visit(path)));
       yield found.flatMap(({ node }) => node ?? []);
-      waiting.push(...found.flatMap(({ below }) => below));
+      for (const { below } of found) for (const path of below) waiting.push(path);
     }
     return undefined;
   }
@@ -148,14 +152,21 @@ class ZookeeperLink implements BackendConnection {
   async read(paths: readonly string[]): Promise<readonly (BackendNode | undefined)[]> {
     return await Promise.all(
       paths.map(async (path) => {
-        const found = await this.#get(this.#paths.there(path) ?? system);
-        return found && nodeOf(path, found);
+        const there = this.#paths.there(path);
+        if (there === undefined || forbidden.test(there)) return undefined;
+        return (await this.#nodeAt(there))?.node;
       }),
     );
   }
 
   async write(writes: readonly BackendWrite[], note: BackendNote): Promise<boolean> {
-    const parts = await this.#partsOf(writes);
+    const isValid = ({ path }: BackendWrite) => !forbidden.test(this.#paths.there(path) ?? "");
+    const invalid = writes.filter((write) => write.kind !== "delete" && !isValid(write));
+    if (invalid.length > 0) {
+      const paths = invalid.map(({ path }) => path);
+      throw new RefusedNodesError(paths, "has a character in its path that ZooKeeper forbids");
+    }
+    const parts = await this.#partsOf(writes.filter(isValid));
     const { note: path } = this.#paths;
     const data = encodeNote(note);
     const version = this.#noteVersion;
@@ -175,16 +186,19 @@ class ZookeeperLink implements BackendConnection {
       return true;
     }
     for (const part of parts) this.#expect(part.path, -1);
-    return await this.#judge(outcomes, all);
+    return await this.#judge(outcomes, all, writes);
   }
 
   close(): void {
-    this.#connection.onLost = () => undefined;
     this.#connection[Symbol.dispose]();
   }
 
   /** Classifies a failed transaction. Returns false on a write conflict, and throws otherwise. */
-  async #judge(outcomes: readonly { readonly error: number }[], parts: readonly MultiPart[]) {
+  async #judge(
+    outcomes: readonly { readonly error: number }[],
+    parts: readonly MultiPart[],
+    writes: readonly BackendWrite[],
+  ) {
     const stat = await this.#exists(this.#paths.note);
     if (stat?.version !== this.#noteVersion) {
       throw new SupersededError("another process writes there for this region");
@@ -193,9 +207,15 @@ class ZookeeperLink implements BackendConnection {
     const place = outcomes.findIndex(({ error }) => isReal(error));
     const error = outcomes[place]?.error ?? errorCode.systemError;
     if (races.has(error)) return false;
-    const path = parts[place]?.path ?? "";
-    const why = error === errorCode.noAuth ? "may not be written" : `is refused with ${error}`;
-    throw new Error(`${path} ${why}`);
+    const { path = "", kind } = parts[place] ?? {};
+    const why = refusals.get(error);
+    // The first part writes the note.
+    if (place <= 0 || why === undefined) throw new Error(`${path} ${why ?? `fails with ${error}`}`);
+    // A node that cannot be created takes those below it along.
+    const top = this.#paths.here(path);
+    const isHit = (each: string) =>
+      each === top || (kind === "create" && each.startsWith(`${top}/`));
+    throw new RefusedNodesError(writes.map((write) => write.path).filter(isHit), why);
   }
 
   /** Builds the multi operations that apply `writes` to the nodes' current state. */
@@ -244,17 +264,31 @@ class ZookeeperLink implements BackendConnection {
   }
 
   async #visit(path: string) {
-    const found = await this.#get(path);
-    if (found === undefined) return { node: undefined, below: [] };
-    const isTop = path === this.#paths.top;
-    const node = isTop ? undefined : nodeOf(this.#paths.here(path), found);
-    if (found.stat.numChildren === 0) return { node, below: [] };
+    const found = await this.#nodeAt(path);
+    const node = path === this.#paths.top ? undefined : found?.node;
+    if (found?.hasChildren !== true) return { node, below: [] };
     const listed = await this.#optional(() => {
       return this.#connection.ask(opcode.getChildren, [pathWatch, { path, watch: false }], names);
     });
     const base = path === "/" ? "" : path;
     const below = (listed?.names ?? []).map((name) => `${base}/${name}`);
     return { node, below: below.filter((each) => !isInternal(each)) };
+  }
+
+  /** Reads the node at a ZooKeeper path. One whose ACL forbids that counts as childless. */
+  async #nodeAt(there: string): Promise<{ node: BackendNode; hasChildren: boolean } | undefined> {
+    const [path, none] = [this.#paths.here(there), new Uint8Array(0)];
+    try {
+      const found = await this.#get(there);
+      if (found === undefined) return undefined;
+      const node = { path, data: found.data ?? none, revision: found.stat.mzxid };
+      return { node, hasChildren: found.stat.numChildren > 0 };
+    } catch (error) {
+      if (!isRefusal(error, errorCode.noAuth)) throw error;
+      const unreadable = "may not be read in ZooKeeper: give the backend an `auth` that may";
+      if (there === this.#paths.top) throw new Error(`${there} ${unreadable}`, { cause: error });
+      return { node: { path, data: none, revision: 0, unreadable }, hasChildren: false };
+    }
   }
 
   #get(path: string) {
@@ -315,15 +349,15 @@ const races: ReadonlySet<number> = new Set([
   errorCode.badVersion,
 ]);
 
+/** Errors that concern one node, which no retry mends. */
+const refusals: ReadonlyMap<number, string> = new Map([
+  [errorCode.noAuth, "may not be written in ZooKeeper: give the backend an `auth` that may"],
+  [errorCode.noChildrenForEphemerals, "lies below a node that is ephemeral in ZooKeeper"],
+  [errorCode.badArguments, "has a path that ZooKeeper rejects"],
+]);
+
 function isRefusal(error: unknown, code: number): boolean {
   return error instanceof ZookeeperError && error.error === code;
-}
-
-function nodeOf(
-  path: string,
-  { data, stat }: { readonly data: Uint8Array | undefined; readonly stat: { mzxid: number } },
-): BackendNode {
-  return { path, data: data ?? new Uint8Array(0), revision: stat.mzxid };
 }
 
 function parentOf(path: string): string {

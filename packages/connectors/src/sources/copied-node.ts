@@ -8,6 +8,8 @@ export interface CopiedNode {
   readonly ephemeral?: true;
   /** The node's ACL. Absent if it is unrestricted. */
   readonly access?: readonly IAccessEntry[];
+  /** Set if the node cannot be copied faithfully: the cause and the remedy, to follow its path. */
+  readonly refusal?: string;
 }
 
 /** Progress callback, called with the number of nodes read so far. */

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { checkServerIdentity } from "node:tls";
+import { checkServerIdentity, createSecureContext } from "node:tls";
 
 import {
   type ChannelCredentials,
@@ -11,7 +11,9 @@ import {
   status,
 } from "@grpc/grpc-js";
 import {
+  type KeyValue,
   loadMethods,
+  numberOf,
   type Method,
   type RangeRequest,
   type RangeResponse,
@@ -21,24 +23,37 @@ import {
   type WatchResponse,
 } from "@meridian/doors/etcd-protocol";
 
-import type { SourcePlace, SourceTls } from "./source-place.ts";
+import { addressOf, proofMsMax, type ServerPlace, type SourceTls } from "./source-place.ts";
 
 const answerMsMax = 30_000;
 const answerBytesMax = 64 << 20;
 /** Keepalive interval. etcd closes connections that ping too often. */
 const keepaliveMs = 10_000;
+/** Maximum keys per range response. etcd has no limit in bytes. */
+const pageMax = 500;
+/** Errors after which etcd's own client logs in again. */
+const staleToken = /invalid auth token|revision of auth store is old/;
+
+/** One response of a range that is read at one revision. */
+export interface RangePage {
+  readonly kvs: readonly KeyValue[];
+  readonly revision: number;
+}
 
 /** A connection to an etcd server. */
 export class EtcdConnection implements Disposable {
   readonly #client: Client;
   readonly #methods = loadMethods();
   readonly #metadata = new Metadata();
+  readonly #auth: string | undefined;
 
-  private constructor(host: string, port: number, tls: SourceTls | undefined) {
-    const address = host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  private constructor({ host, port, auth, tls }: ServerPlace) {
+    this.#auth = auth;
+    // A member without a leader then refuses calls and ends watches, instead of falling silent.
+    this.#metadata.set("hasleader", "true");
     // SNI does not allow an IP address, although the certificate may list one.
     const isNamed = isIP(host) === 0;
-    this.#client = new Client(address, credentialsFor(host, tls), {
+    this.#client = new Client(addressOf({ host, port }), credentialsFor(host, tls), {
       ...(tls !== undefined && !isNamed && { "grpc.ssl_target_name_override": "etcd" }),
       "grpc.max_receive_message_length": answerBytesMax,
       "grpc.keepalive_time_ms": keepaliveMs,
@@ -47,14 +62,16 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Connects, and logs in with `USER:PASSWORD` if the server has authentication enabled.
-   * @throws {Error} if the server is unreachable or rejects the credentials.
+   * Connects, logs in with `USER:PASSWORD` if the server has authentication enabled, and proves by
+   * a linearizable read of `key` that the server has a quorum.
+   * @throws {Error} if the server is unreachable, has no quorum or rejects the credentials.
    */
-  static async open({ host, port, auth, tls }: SourcePlace): Promise<EtcdConnection> {
-    const connection = new EtcdConnection(host, port, tls);
-    if (auth === undefined) return connection;
+  static async open(place: ServerPlace, key: Uint8Array): Promise<EtcdConnection> {
+    const connection = new EtcdConnection(place);
     try {
-      await connection.#prove(auth);
+      await connection.#logIn(proofMsMax);
+      const request: RangeRequest = { key, range_end: Buffer.alloc(0), count_only: true };
+      await connection.#call("KV/Range", request, proofMsMax);
       return connection;
     } catch (error) {
       connection[Symbol.dispose]();
@@ -67,24 +84,81 @@ export class EtcdConnection implements Disposable {
     return this.#ask("KV/Range", request);
   }
 
+  /** Reads a range at one revision, in pages that shrink if they exceed the size of a response. */
+  async *pages(
+    range: Pick<RangeRequest, "key" | "range_end">,
+  ): AsyncGenerator<RangePage, undefined> {
+    let { key } = range;
+    let [revision, limit] = [0, pageMax];
+    for (;;) {
+      const answer = await this.range({ ...range, key, limit, revision }).catch(
+        (error: unknown) => {
+          if (limit === 1 || !isTooLarge(error)) throw error;
+          limit = Math.ceil(limit / 2);
+          return undefined;
+        },
+      );
+      if (answer === undefined) continue;
+      revision ||= numberOf(answer.header.revision);
+      yield { kvs: answer.kvs, revision };
+      const last = answer.kvs.at(-1);
+      if (!answer.more || last === undefined) return undefined;
+      key = Buffer.concat([last.key, Buffer.alloc(1)]);
+    }
+  }
+
+  /** Reads single keys, in order, with undefined for each missing one. */
+  async get(keys: readonly Uint8Array[]): Promise<readonly (KeyValue | undefined)[]> {
+    const success = keys.map((key) => ({ request_range: { key, range_end: Buffer.alloc(0) } }));
+    try {
+      const { responses } = await this.txn({ compare: [], success, failure: [] });
+      return responses.map(({ response_range: found }) => found?.kvs[0]);
+    } catch (error) {
+      if (keys.length === 1 || !isTooLarge(error)) throw error;
+      const half = Math.ceil(keys.length / 2);
+      return [...(await this.get(keys.slice(0, half))), ...(await this.get(keys.slice(half)))];
+    }
+  }
+
   /** Runs a transaction. @throws {Error} when the server cannot be reached or refuses. */
   txn(request: TxnRequest): Promise<TxnResponse> {
     return this.#ask("KV/Txn", request);
   }
 
-  async #prove(auth: string): Promise<void> {
-    const [name = "", ...password] = auth.split(":");
+  async #logIn(withinMs: number): Promise<void> {
+    if (this.#auth === undefined) return;
+    const [name = "", ...password] = this.#auth.split(":");
     const request = { name, password: password.join(":") };
+    this.#metadata.remove("token");
     try {
-      const { token } = await this.#ask<object, { token: string }>("Auth/Authenticate", request);
-      this.#metadata.set("token", token);
+      const answer = await this.#call<object, { token: string }>(
+        "Auth/Authenticate",
+        request,
+        withinMs,
+      );
+      this.#metadata.set("token", answer.token);
     } catch (error) {
       // With authentication disabled, no token is needed.
       if (!(error as Error).message.includes("authentication is not enabled")) throw error;
     }
   }
 
-  #ask<Asked extends object, Answered>(name: string, request: Asked): Promise<Answered> {
+  /** Calls a method. A call that is refused for its token had no effect, and is repeated. */
+  async #ask<Asked extends object, Answered>(name: string, request: Asked): Promise<Answered> {
+    try {
+      return await this.#call(name, request, answerMsMax);
+    } catch (error) {
+      if (this.#auth === undefined || !staleToken.test((error as Error).message)) throw error;
+      await this.#logIn(answerMsMax);
+      return await this.#call(name, request, answerMsMax);
+    }
+  }
+
+  #call<Asked extends object, Answered>(
+    name: string,
+    request: Asked,
+    withinMs: number,
+  ): Promise<Answered> {
     const { path, encode, decode } = this.#codec<Asked, Answered>(name);
     return new Promise((resolve, reject) => {
       this.#client.makeUnaryRequest(
@@ -93,7 +167,7 @@ export class EtcdConnection implements Disposable {
         decode,
         request,
         this.#metadata,
-        { deadline: Date.now() + answerMsMax },
+        { deadline: Date.now() + withinMs },
         (error: ServiceError | null, answer?: Answered) => {
           if (answer === undefined) reject(refusalOf(error));
           else resolve(answer);
@@ -125,8 +199,7 @@ export class EtcdConnection implements Disposable {
 
 function credentialsFor(host: string, tls: SourceTls | undefined): ChannelCredentials {
   if (tls === undefined) return credentials.createInsecure();
-  const { ca = null, key = null, cert = null } = tls;
-  return credentials.createSsl(ca, key, cert, {
+  return credentials.createFromSecureContext(createSecureContext(tls), {
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
   });
 }
@@ -137,10 +210,17 @@ interface Codec<Asked, Answered> {
   readonly decode: (bytes: Buffer) => Answered;
 }
 
+function isTooLarge(error: unknown): boolean {
+  const { code, details = "" } = ((error as Error).cause ?? {}) as Partial<ServiceError>;
+  return code === status.RESOURCE_EXHAUSTED && details.includes("larger than max");
+}
+
 /** Converts a gRPC error to an error with a readable message. */
 export function refusalOf(error: unknown): Error {
-  const { code, details } = (error ?? {}) as Partial<ServiceError>;
+  const { code, details = "it gives no answer" } = (error ?? {}) as Partial<ServiceError>;
   const isAway = code === status.UNAVAILABLE || code === status.DEADLINE_EXCEEDED;
-  const reason = isAway ? "no etcd server answers there" : (details ?? "it gives no answer");
+  if (!isAway || details.startsWith("etcdserver: ")) return new Error(details, { cause: error });
+  const [, tls] = /Last error: (?:Error[^:]*: )?(.*?certificate[^.]*)/.exec(details) ?? [];
+  const reason = tls === undefined ? "no etcd server answers there" : `TLS fails: ${tls}`;
   return new Error(reason, { cause: error });
 }

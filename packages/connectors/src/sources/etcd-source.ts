@@ -12,56 +12,48 @@ import {
 import type { CopiedNode, OnRead } from "./copied-node.ts";
 import { EtcdConnection, refusalOf } from "./etcd-connection.ts";
 import type { SourceEvent } from "./source-change.ts";
-import type { SourcePlace } from "./source-place.ts";
+import { connectToAny, type SourcePart } from "./source-place.ts";
 
-/** Maximum keys per range response. */
-const pageMax = 500;
 /** Interval between watch progress requests. */
 const progressMs = 250;
 
-/** The etcd server and key prefix to read. */
-export interface EtcdSource extends SourcePlace {
-  /** Key prefix, or "" for all keys. */
-  readonly prefix: string;
-}
-
-/**
- * Reads the keys of an etcd cluster at one revision, and maps them to paths as a door at `root`
- * does. Keys with a lease are marked as ephemeral.
- * @throws {Error} if the server is unreachable or rejects a request.
- */
-export async function readEtcd(
-  source: EtcdSource,
-  root: string,
-  onRead: OnRead,
-): Promise<readonly CopiedNode[]> {
-  using connection = await EtcdConnection.open(source);
-  return (await readAll(connection, source, root, onRead)).nodes;
-}
-
 /**
  * Yields a snapshot of all keys at one revision, then each later change. Yields a new snapshot if
- * the watch's revision is compacted. Returns when `signal` aborts.
- * @throws {Error} if the server is unreachable or rejects a request.
+ * the watch's revision is compacted. Keys get the paths of a door at `root`, and those with a lease
+ * are marked as ephemeral. Returns when `signal` aborts.
+ * @throws {Error} if no server is reachable, or one rejects a request.
  */
 export async function* followEtcd(
-  source: EtcdSource,
+  source: SourcePart,
   root: string,
   onRead: OnRead,
   signal: AbortSignal,
 ): AsyncGenerator<SourceEvent, undefined> {
-  using connection = await EtcdConnection.open(source);
+  const range = rangeOf(source.part);
+  using connection = await connectToAny(source, (place) => EtcdConnection.open(place, range.key));
   while (!signal.aborted) {
-    const { nodes, revision } = await readAll(connection, source, root, onRead);
+    const nodes: CopiedNode[] = [];
+    let revision = 0;
+    for await (const page of connection.pages(range)) {
+      revision = page.revision;
+      nodes.push(...page.kvs.map((each) => nodeOf(each, root)));
+      onRead(nodes.length);
+    }
     yield { kind: "whole", nodes };
-    yield* watch(connection, source, root, revision + 1, signal);
+    // The token may have expired while the snapshot was copied. A read renews it.
+    await connection.get([range.key]);
+    if (!signal.aborted) yield* watch(connection, source, root, revision, signal);
   }
   return undefined;
 }
 
+/**
+ * Yields the changes after `revision`. The watch starts at `revision` itself, because etcd answers
+ * no progress request while a watch starts in the future.
+ */
 async function* watch(
   connection: EtcdConnection,
-  { prefix }: EtcdSource,
+  { part }: SourcePart,
   root: string,
   revision: number,
   signal: AbortSignal,
@@ -70,14 +62,19 @@ async function* watch(
   const stop = (): void => stream.cancel();
   signal.addEventListener("abort", stop, { once: true });
   const asking = setInterval(() => stream.write({ progress_request: {} }), progressMs);
-  stream.write({ create_request: { ...rangeOf(prefix), start_revision: revision } });
+  stream.write({ create_request: { ...rangeOf(part), start_revision: revision, fragment: true } });
   try {
     for await (const response of stream as AsyncIterable<WatchResponse>) {
       // The revision has been compacted.
       if (numberOf(response.compact_revision) !== 0) return undefined;
       if (response.canceled === true)
         throw new Error(response.cancel_reason || "it ends the watch");
-      if (response.created !== true) yield eventOf(response, root);
+      if (response.created === true) continue;
+      const { events = [] } = response;
+      const later = events.filter(({ kv }) => numberOf(kv.mod_revision) > revision);
+      // A response without events is a progress notification.
+      if (events.length === 0) yield { kind: "current" };
+      else if (later.length > 0) yield changesOf(later, root);
     }
     if (!signal.aborted) throw new Error("the server ended the watch");
     return undefined;
@@ -92,9 +89,8 @@ async function* watch(
   }
 }
 
-/** The final state of each changed key. A response without events is a progress notification. */
-function eventOf({ events = [] }: WatchResponse, root: string): SourceEvent {
-  if (events.length === 0) return { kind: "current" };
+/** The final state of each changed key. */
+function changesOf(events: NonNullable<WatchResponse["events"]>, root: string): SourceEvent {
   const last = new Map(events.map(({ type, kv }) => [keyOf(kv.key), { type, kv }]));
   const nodes: CopiedNode[] = [];
   const gone: string[] = [];
@@ -103,27 +99,6 @@ function eventOf({ events = [] }: WatchResponse, root: string): SourceEvent {
     else gone.push(pathOf(root, key));
   }
   return { kind: "changes", nodes, gone };
-}
-
-async function readAll(
-  connection: EtcdConnection,
-  { prefix }: EtcdSource,
-  root: string,
-  onRead: OnRead,
-): Promise<{ readonly nodes: readonly CopiedNode[]; readonly revision: number }> {
-  const nodes: CopiedNode[] = [];
-  const { key: first, range_end } = rangeOf(prefix);
-  let key = first;
-  let revision = 0;
-  for (;;) {
-    const answer = await connection.range({ key, range_end, limit: pageMax, revision });
-    revision ||= numberOf(answer.header.revision);
-    nodes.push(...answer.kvs.map((each) => nodeOf(each, root)));
-    onRead(nodes.length);
-    const last = answer.kvs.at(-1);
-    if (!answer.more || last === undefined) return { nodes, revision };
-    key = Buffer.concat([last.key, Buffer.alloc(1)]);
-  }
 }
 
 /** The etcd range for a prefix. A zero byte at either end means unbounded. */

@@ -6,10 +6,17 @@ export interface SourceNode extends CopiedNode {
   readonly nextSequence?: number;
 }
 
+/** All nodes of a source. Replaces all earlier events. */
+export interface Snapshot {
+  readonly kind: "whole";
+  readonly nodes: readonly SourceNode[];
+  /** Set if the source may have hidden nodes without saying so: the cause and the remedy. */
+  readonly incomplete?: string;
+}
+
 /** An event from a followed system, delivered in source order. */
 export type SourceEvent =
-  /** A full snapshot, which replaces all earlier events. */
-  | { readonly kind: "whole"; readonly nodes: readonly SourceNode[] }
+  | Snapshot
   /** The present state of nodes that changed, and the paths of nodes that are gone. */
   | {
       readonly kind: "changes";

@@ -1,11 +1,29 @@
-/** The address and credentials for a server of another system. */
-export interface SourcePlace {
+/** A server of another system. */
+export interface Server {
   readonly host: string;
   readonly port: number;
+}
+
+/** How to authenticate with another system, and how to verify it. */
+interface Credentials {
   /** `USER:PASSWORD` for etcd, `scheme:proof` for ZooKeeper, a token for Consul, or none. */
   readonly auth?: string | undefined;
   /** Certificates as PEM; undefined: plain text. */
   readonly tls?: SourceTls | undefined;
+}
+
+/** One server of another system, with credentials. */
+export interface ServerPlace extends Server, Credentials {}
+
+/** The servers of one cluster of another system, with credentials. */
+export interface SourcePlace extends Credentials {
+  readonly servers: readonly Server[];
+}
+
+/** A part of another system. */
+export interface SourcePart extends SourcePlace {
+  /** Chroot or key prefix; "" for everything. */
+  readonly part: string;
 }
 
 /** The trusted CAs and the client certificate. */
@@ -14,4 +32,37 @@ export interface SourceTls {
   readonly ca?: Buffer | undefined;
   readonly cert?: Buffer | undefined;
   readonly key?: Buffer | undefined;
+  /** Trusts an intermediate in `ca` without its root, as the systems' own clients do. */
+  readonly allowPartialTrustChain?: boolean;
+}
+
+/** Time that a server has to prove that it has a quorum, before the next one is tried. */
+export const proofMsMax = 5_000;
+
+/**
+ * Connects to the first server for which `open` succeeds. `open` must prove that the server has a
+ * quorum: one that is cut off from the others still accepts connections.
+ * @throws {Error} with the reason of each server, if none serves.
+ */
+export async function connectToAny<Connection>(
+  { servers, auth, tls }: SourcePlace,
+  open: (place: ServerPlace) => Promise<Connection>,
+): Promise<Connection> {
+  const failures: { readonly server: Server; readonly error: Error }[] = [];
+  for (const server of servers) {
+    try {
+      return await open({ ...server, auth, tls });
+    } catch (error) {
+      failures.push({ server, error: error as Error });
+    }
+  }
+  const first = failures[0]?.error ?? new Error("no server is listed");
+  if (failures.every(({ error }) => error.message === first.message)) throw first;
+  const reasons = failures.map(({ server, error }) => `${addressOf(server)}: ${error.message}`);
+  throw new Error(reasons.join("; "), { cause: first });
+}
+
+/** Formats a server as `HOST:PORT`. */
+export function addressOf({ host, port }: Server): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -16,7 +16,7 @@ import {
   xid,
 } from "@meridian/doors/zookeeper-protocol";
 
-import type { SourcePlace } from "./source-place.ts";
+import type { ServerPlace } from "./source-place.ts";
 
 /** Maximum response size. ZooKeeper's limit is 1 MiB, but operators may have raised it. */
 const answerBytesMax = 64 << 20;
@@ -48,6 +48,8 @@ export class ZookeeperConnection implements Disposable {
   readonly #waiting = new Map<number, (answer: Buffer | Error) => void>();
   readonly #pinging: NodeJS.Timeout;
   #last = 0;
+  /** Why the connection has ended. */
+  #failure: Error | undefined;
   #heardMs = performance.now();
   #onGreeted: ((packet: Buffer) => void) | undefined;
 
@@ -61,7 +63,7 @@ export class ZookeeperConnection implements Disposable {
    * Opens a session. `auth` is `scheme:proof`, such as `digest:ann:secret`.
    * @throws {Error} when the server cannot be reached, or takes no clients.
    */
-  static async open({ host, port, auth, tls }: SourcePlace): Promise<ZookeeperConnection> {
+  static async open({ host, port, auth, tls }: ServerPlace): Promise<ZookeeperConnection> {
     const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls });
     return await new Promise((resolve, reject) => {
       const silent = new Error("no ZooKeeper server answers there");
@@ -78,7 +80,8 @@ export class ZookeeperConnection implements Disposable {
         socket.once("close", () => fail());
         connection.#onGreeted = (packet) => {
           const { sessionId } = connectResponse.read(new JuteReader(packet));
-          if (sessionId === 0) fail(new Error("the server refuses a session"));
+          const refuse = (error: Error): void => void socket.destroy(error);
+          if (sessionId === 0) refuse(new Error("the server refuses a session"));
           else if (auth === undefined) resolve(connection);
           else connection.#prove(auth).then(() => resolve(connection), reject);
         };
@@ -90,6 +93,7 @@ export class ZookeeperConnection implements Disposable {
   /**
    * Sends a request and decodes its response.
    * @throws {ZookeeperError} with the server's error code.
+   * @throws {Error} if the connection has ended.
    */
   async ask<Asked, Answered>(
     type: number,
@@ -102,8 +106,8 @@ export class ZookeeperConnection implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#pinging);
-    this.#socket.removeAllListeners("close");
+    this.onLost = () => undefined;
+    this.#fail(new Error("the connection was closed"));
     this.#send(this.#last + 1, opcode.closeSession);
     this.#socket.end();
   }
@@ -133,6 +137,7 @@ export class ZookeeperConnection implements Disposable {
   }
 
   #request(number: number, type: number, write: (to: JuteWriter) => void): Promise<Buffer> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
     return new Promise((resolve, reject) => {
       this.#waiting.set(number, (answer) => {
         if (answer instanceof Error) reject(answer);
@@ -181,6 +186,7 @@ export class ZookeeperConnection implements Disposable {
   }
 
   #fail(reason: Error): void {
+    this.#failure ??= reason;
     clearInterval(this.#pinging);
     for (const answer of this.#waiting.values()) answer(reason);
     this.#waiting.clear();

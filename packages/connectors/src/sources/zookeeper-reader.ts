@@ -18,6 +18,8 @@ import { type ZookeeperConnection, ZookeeperError } from "./zookeeper-connection
 const openMax = 64;
 /** ZooKeeper's own nodes. */
 const system = "/zookeeper";
+/** The ACL schemes that clients of a door can satisfy. */
+const schemes: ReadonlySet<string> = new Set(["world", "digest", "sasl", "ip", "x509"]);
 
 /** State of some nodes. */
 interface Changed {
@@ -90,7 +92,9 @@ export class ZookeeperReader {
         return;
       }
       const base = path === "/" ? "" : path;
-      waiting.push(...found.names.map((name) => `${base}/${name}`).filter((it) => !isSystem(it)));
+      for (const name of found.names) {
+        if (!isSystem(`${base}/${name}`)) waiting.push(`${base}/${name}`);
+      }
       if (found.mzxid !== before.get(path)) nodes.push(found.node);
       known.set(path, found.mzxid);
       onRead(known.size);
@@ -130,7 +134,7 @@ export class ZookeeperReader {
           ...node,
           data: data ?? nullData,
           ...(stat.ephemeralOwner === 0 ? {} : { ephemeral: true as const }),
-          ...(isOpen(access) ? {} : { access }),
+          ...accessOf(access),
           // `cversion` counts each existing child once and each deleted child twice.
           nextSequence: (stat.cversion + stat.numChildren) / 2,
         },
@@ -152,6 +156,16 @@ function isSystem(path: string): boolean {
   return path === system || path.startsWith(`${system}/`);
 }
 
-function isOpen([first, ...others]: readonly Access[]): boolean {
-  return others.length === 0 && first?.scheme === "world" && first.permissions === 31;
+/** A node's ACL, unless it is unrestricted or cannot be copied. */
+function accessOf(access: readonly Access[]): Pick<SourceNode, "access" | "refusal"> {
+  const [first, ...others] = access;
+  if (others.length === 0 && first?.scheme === "world" && first.permissions === 31) return {};
+  // ZooKeeper masks the hash of a password for callers without the admin permission.
+  if (access.some(({ scheme, id }) => scheme === "digest" && id.endsWith(":x"))) {
+    const remedy = "pass --auth digest:USER:PASSWORD of its admin, or of the super user";
+    return { refusal: `has an ACL that ZooKeeper hides: ${remedy}` };
+  }
+  const unknown = access.find(({ scheme }) => !schemes.has(scheme));
+  if (unknown === undefined) return { access };
+  return { refusal: `has an ACL with the unsupported scheme ${unknown.scheme}: change it there` };
 }

@@ -1,8 +1,8 @@
 import { addWatchRequest, errorCode, nothing, opcode } from "@meridian/doors/zookeeper-protocol";
 
-import type { CopiedNode, OnRead } from "./copied-node.ts";
+import type { OnRead } from "./copied-node.ts";
 import type { SourceEvent } from "./source-change.ts";
-import type { SourcePlace } from "./source-place.ts";
+import { connectToAny, type SourcePart } from "./source-place.ts";
 import { ZookeeperConnection, ZookeeperError } from "./zookeeper-connection.ts";
 import { ZookeeperReader } from "./zookeeper-reader.ts";
 
@@ -18,46 +18,26 @@ const walkMsMin = 1_000;
 /** Interval between full reloads, since ACLs and sequence counters trigger no watch events. */
 const renewMs = 3_600_000;
 
-/** The ZooKeeper server and subtree to read. */
-export interface ZookeeperSource extends SourcePlace {
-  /** Node whose subtree is read: a chroot. */
-  readonly root: string;
-}
-
 /**
- * Reads a subtree of a ZooKeeper ensemble and maps its root to `to`. Nodes created or deleted
- * during the scan may be missing. ZooKeeper does not expose container or TTL modes to clients.
- * @throws {Error} if read access to a node is denied or the connection is lost.
- */
-export async function readZookeeper(
-  source: ZookeeperSource,
-  to: string,
-  onRead: OnRead,
-): Promise<readonly CopiedNode[]> {
-  using connection = await ZookeeperConnection.open(source);
-  const nodes = await new ZookeeperReader(connection, source.root, to).readAll(onRead);
-  return nodes.map((node) => {
-    const { nextSequence: _, ...copied } = node;
-    return copied;
-  });
-}
-
-/**
- * Yields a snapshot of a ZooKeeper subtree, then its changes. Returns when `signal` aborts.
+ * Yields a snapshot of a ZooKeeper subtree, with its root mapped to `to`, then its changes. Nodes
+ * created or deleted during the scan may be missing from the snapshot. ZooKeeper does not expose
+ * container or TTL modes to clients. Returns when `signal` aborts.
  * @throws {Error} if read access to a node is denied or the connection is lost.
  */
 export async function* followZookeeper(
-  source: ZookeeperSource,
+  source: SourcePart,
   to: string,
   onRead: OnRead,
   signal: AbortSignal,
 ): AsyncGenerator<SourceEvent, undefined> {
+  const root = source.part || "/";
+  const connect = () => connectToAny(source, (place) => ZookeeperConnection.open(place));
   const changed = new ChangedPaths();
-  using first = await ZookeeperConnection.open(source);
-  const isWatched = await watch(first, source.root, changed);
+  using first = await connect();
+  const isWatched = await watch(first, root, changed);
   // An old server closes the connection after an unknown opcode.
-  using second = isWatched ? undefined : await ZookeeperConnection.open(source);
-  const reader = new ZookeeperReader(second ?? first, source.root, to);
+  using second = isWatched ? undefined : await connect();
+  const reader = new ZookeeperReader(second ?? first, root, to);
   let walkMs = walkMsMin;
   while (!signal.aborted) {
     yield { kind: "whole", nodes: await reader.readAll(onRead) };

@@ -7,9 +7,11 @@ import {
   type BackendNode,
   type BackendNote,
   type BackendWrite,
+  RefusedNodesError,
   SupersededError,
 } from "./backend.ts";
 import { Comparison, type Progress } from "./comparison.ts";
+import { KeptNodes } from "./kept-nodes.ts";
 import { concerns, isSame, ownNode, writeOf } from "./own-nodes.ts";
 import { seenMax, type SeenNode, SeenNodes } from "./seen-nodes.ts";
 
@@ -43,7 +45,7 @@ export interface BackendState {
   readonly reason: string;
   /** Number of nodes not yet written to the backend. */
   readonly waiting: number;
-  /** Paths that cannot be synced, with the reason. Limited to `keptMax` entries. */
+  /** Paths that cannot be synced, with the reason. Limited in size. */
   readonly kept: ReadonlyMap<string, string>;
 }
 
@@ -55,7 +57,6 @@ const commands: readonly Operation[] = [
 ];
 /** Batch size for reading changed nodes from the backend. */
 const readMax = 100;
-const keptMax = 500;
 /**
  * Maximum entries by which the note may lag behind the log. Local deletes since the note can be
  * found only while the history reaches back to it.
@@ -77,11 +78,11 @@ export class BackendLink {
   #ours = new Set<string>();
   /** Paths changed in the backend and not yet read. */
   #theirs = new Set<string>();
-  readonly #kept = new Map<string, string>();
+  readonly #kept: KeptNodes;
   #state: BackendState["state"] = "connecting";
   #reason = "";
   /** How far the backend has caught up with the log. */
-  #progress: Progress = { index: 0, seen: SeenNodes.named() };
+  #progress: Progress = { index: 0, seen: SeenNodes.named(), refused: [] };
   /** Whether a write to the backend is in flight. */
   #isWriting = false;
   #isCompared = false;
@@ -93,11 +94,12 @@ export class BackendLink {
 
   constructor(options: BackendLinkOptions) {
     this.#options = options;
+    this.#kept = new KeptNodes(options.log);
     void this.#run();
   }
 
   get state(): BackendState {
-    const [state, reason, kept] = [this.#state, this.#reason, this.#kept];
+    const [state, reason, kept] = [this.#state, this.#reason, this.#kept.reasons];
     return { state, reason, kept, waiting: this.#ours.size };
   }
 
@@ -106,6 +108,11 @@ export class BackendLink {
     if (this.#state === "away") return 0;
     const isCurrent = this.#isCompared && this.#ours.size === 0 && !this.#isWriting;
     return isCurrent ? this.#options.tree().appliedIndex : Math.max(1, this.#progress.index);
+  }
+
+  /** Fingerprints of the paths whose change the backend lacks although `writtenIndex` covers it. */
+  get refused(): readonly string[] {
+    return [...new Set([...this.#progress.refused, ...this.#kept.refusedAfter([])])];
   }
 
   /** Queues the changes of an applied entry for the backend. */
@@ -188,7 +195,7 @@ export class BackendLink {
     this.#ours = new Set();
     this.#kept.clear();
     const stored = await connection.readNote();
-    refuseOthers(stored?.note, { cluster, incarnation, term });
+    refuseOthers(stored?.note, { cluster, incarnation, term }, backend.notePlace);
     const compared = { tree: tree(), clock, changed: this.#ours, isFinal };
     const comparison = new Comparison(backend, compared, stored);
     this.#progress = comparison.known;
@@ -201,6 +208,7 @@ export class BackendLink {
       for (const path of ours) this.#ours.add(path);
       await recordLosses({ ...this.#options, tree: tree() }, lost);
       for (const path of theirs) this.#theirs.add(path);
+      this.#kept.keepUnreadable(nodes);
       count += nodes.length;
     }
     const { ours, gone } = await comparison.rest();
@@ -230,13 +238,15 @@ export class BackendLink {
     for (let from = 0; from < paths.length; from += readMax) {
       nodes.push(...(await connection.read(paths.slice(from, from + readMax))));
     }
+    this.#kept.keepUnreadable(nodes);
     const adopted: Adopted[] = [];
     for (const [place, path] of paths.entries()) {
       const node = nodes[place];
       const own = ownNode(tree(), backend, path);
       // A newer local write wins, and is sent to the backend next.
-      if (isSame(own, node) || this.#ours.has(path)) continue;
-      adopted.push({ path, data: node?.data, own });
+      if (node?.unreadable !== undefined || this.#ours.has(path)) continue;
+      if (isSame(own, node)) this.#kept.forget(path);
+      else adopted.push({ path, data: node?.data, own });
     }
     if (adopted.length === 0) return;
     // List them in the note first, so that a later leader does not mistake them for client writes.
@@ -251,11 +261,13 @@ export class BackendLink {
     const present = nodes.filter(({ data }) => data !== undefined).sort(byPath);
     const ordered = [...gone.toReversed(), ...present];
     await adopt({ clock, random, submit, lacking }, ordered, (path, reason) =>
-      this.#keep(path, reason),
+      this.#kept.keep(path, reason),
     );
     for (const { path, data } of nodes) {
       const theirs = data === undefined ? undefined : { path, data, revision: 0 };
-      if (isSame(ownNode(tree(), backend, path), theirs)) this.#ours.delete(path);
+      if (!isSame(ownNode(tree(), backend, path), theirs)) continue;
+      this.#ours.delete(path);
+      this.#kept.forget(path);
     }
   }
 
@@ -267,8 +279,52 @@ export class BackendLink {
     connection: BackendConnection,
     taken: readonly Adopted[] = [],
   ): Promise<"all" | "some" | "none"> {
+    const { appliedIndex } = this.#options.tree();
+    const writes = this.#nextWrites();
+    const isWhole = this.#ours.size === 0;
+    const progress = isWhole
+      ? { index: appliedIndex, seen: SeenNodes.named().with(taken, []), refused: [] }
+      : { ...this.#progress, seen: this.#progress.seen.with(taken, writes.map(seenOf)) };
+    this.#isWriting = true;
+    try {
+      if (!(await this.#send(connection, writes, progress))) return "none";
+      this.#progress = progress;
+      return isWhole ? "all" : "some";
+    } catch (error) {
+      // Without this, the failed changes would count as written until the connection has closed.
+      this.#isCompared = false;
+      throw error;
+    } finally {
+      this.#isWriting = false;
+      this.#options.onNews();
+    }
+  }
+
+  /** Returns false, with the writes queued again, if the backend takes none of them. */
+  async #send(
+    connection: BackendConnection,
+    writes: readonly BackendWrite[],
+    progress: Progress,
+  ): Promise<boolean> {
+    let refused: ReadonlySet<string> = new Set();
+    try {
+      if (await connection.write(writes, this.#noteOf(progress, writes))) {
+        for (const { path } of writes) this.#kept.forget(path);
+        return true;
+      }
+    } catch (error) {
+      if (!(error instanceof RefusedNodesError)) throw error;
+      for (const path of error.paths) this.#kept.refuse(path, error.message);
+      refused = new Set(error.paths);
+    }
+    for (const { path } of writes) if (!refused.has(path)) this.#ours.add(path);
+    if (refused.size === 0) await this.#pause(raceMs);
+    return false;
+  }
+
+  /** Takes as many pending local changes as fit into one write. */
+  #nextWrites(): readonly BackendWrite[] {
     const { backend, tree } = this.#options;
-    const { appliedIndex } = tree();
     const writes: BackendWrite[] = [];
     let bytes = 0;
     for (const path of this.#ours) {
@@ -280,31 +336,15 @@ export class BackendLink {
       this.#ours.delete(path);
       if (write.kind === "put" && write.data.byteLength > backend.dataBytesMax) {
         const most = `${backend.dataBytesMax} are the most there`;
-        this.#keep(path, `has ${write.data.byteLength} bytes, ${most}`);
+        this.#kept.refuse(path, `has ${write.data.byteLength} bytes, ${most}`);
         continue;
       }
       // The node could not be imported, so leave the backend's version alone.
-      if (write.kind === "folder" && this.#kept.has(path)) continue;
+      if (write.kind === "folder" && this.#kept.isForeign(path)) continue;
       writes.push(write);
       bytes += size;
     }
-    const isWhole = this.#ours.size === 0;
-    const progress = isWhole
-      ? { index: appliedIndex, seen: SeenNodes.named().with(taken, []) }
-      : { ...this.#progress, seen: this.#progress.seen.with(taken, writes.map(seenOf)) };
-    this.#isWriting = true;
-    try {
-      if (!(await connection.write(writes, this.#noteOf(progress)))) {
-        for (const { path } of writes) this.#ours.add(path);
-        await this.#pause(raceMs);
-        return "none";
-      }
-    } finally {
-      this.#isWriting = false;
-    }
-    this.#progress = progress;
-    this.#options.onNews();
-    return isWhole ? "all" : "some";
+    return writes;
   }
 
   /** Whether changes are pending in either direction. */
@@ -316,19 +356,18 @@ export class BackendLink {
     return this.#options.tree().appliedIndex - this.#progress.index >= unnotedMax;
   }
 
-  #noteOf({ seen, ...position }: Progress): BackendNote {
+  #noteOf(
+    { seen, refused: earlier, ...position }: Progress,
+    writes: readonly BackendWrite[] = [],
+  ): BackendNote {
     const { cluster, incarnation, term } = this.#options;
     const { fingerprints } = seen;
-    const named = fingerprints.length === 0 ? {} : { seen: fingerprints };
+    const refused = [...new Set([...earlier, ...this.#kept.refusedAfter(writes)])];
+    const named = {
+      ...(fingerprints.length > 0 && { seen: fingerprints }),
+      ...(refused.length > 0 && { refused }),
+    };
     return { cluster, incarnation, term, ...position, ...named };
-  }
-
-  #keep(path: string, reason: string): void {
-    if (this.#kept.size >= keptMax) return;
-    if (!this.#kept.has(path)) {
-      this.#options.log.warn({ path, reason }, "this node differs from that of the backend");
-    }
-    this.#kept.set(path, reason);
   }
 
   /** Waits until there is something to do. */
@@ -365,12 +404,15 @@ function byPath(one: Adopted, other: Adopted): number {
 function refuseOthers(
   note: BackendNote | undefined,
   { cluster, incarnation, term }: Pick<BackendNote, "cluster" | "incarnation" | "term">,
+  place: string,
 ): void {
   if (note === undefined) return;
   if (note.cluster !== cluster) {
     throw new SupersededError(`it is the backend of region ${note.cluster} already`);
   }
   const isSame = note.incarnation === incarnation;
-  if (isSame ? note.term > term : note.incarnation > incarnation)
-    throw new SupersededError("a later leader of this region writes there");
+  if (isSame ? note.term > term : note.incarnation > incarnation) {
+    const remedy = `if the region has lost its data instead, delete ${place} there to import it`;
+    throw new SupersededError(`a later leader of this region writes there; ${remedy}`);
+  }
 }

@@ -4,6 +4,8 @@ export interface BackendNode {
   readonly data: Uint8Array;
   /** Backend revision of the node's last change. */
   readonly revision: number;
+  /** Set if the node exists but cannot be read, and why. Its descendants are unknown then. */
+  readonly unreadable?: string;
 }
 
 /** A write to a backend: put a value, ensure that a folder exists, or delete a node. */
@@ -25,6 +27,8 @@ export interface BackendNote {
   readonly revision?: number;
   /** Fingerprints of `SeenNodes`. Absent: none, as in notes of earlier releases. */
   readonly seen?: readonly string[];
+  /** Fingerprints of the paths whose change up to `index` the backend has refused. */
+  readonly refused?: readonly string[];
 }
 
 /** A note read from the backend, with its revision. */
@@ -47,6 +51,8 @@ export interface Backend {
   readonly name: string;
   /** Root of the subtree that the backend may store. */
   readonly root: string;
+  /** Where the backend stores the note, for messages: `key NAME` or `node PATH`. */
+  readonly notePlace: string;
   /** Maximum nodes per write. `bytesMax` limits their size. */
   readonly nodesMax: number;
   readonly bytesMax: number;
@@ -75,6 +81,7 @@ export interface BackendConnection {
    * Atomically applies `writes` and stores the note. Returns false, with nothing written, if the
    * nodes were changed concurrently.
    * @throws {SupersededError} if another process has written the note.
+   * @throws {RefusedNodesError} with nothing written, if the backend cannot hold some of the nodes.
    */
   write(writes: readonly BackendWrite[], note: BackendNote): Promise<boolean>;
   close(): void;
@@ -83,4 +90,16 @@ export interface BackendConnection {
 /** Another leader, of this cluster or a different one, has taken over the backend. */
 export class SupersededError extends Error {
   override readonly name = "SupersededError";
+}
+
+/** The backend refuses some nodes of a write, and would take the others. */
+export class RefusedNodesError extends Error {
+  override readonly name = "RefusedNodesError";
+  readonly paths: readonly string[];
+
+  /** `reason` reads on after a path. */
+  constructor(paths: readonly string[], reason: string) {
+    super(reason);
+    this.paths = paths;
+  }
 }

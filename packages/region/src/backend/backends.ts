@@ -43,8 +43,8 @@ export class Backends {
   /** The position of each awaited backend, with index 0 if it is unreachable. */
   look(): readonly TakenPosition[] {
     const { incarnation } = this.#options;
-    const taken = this.#links.map(({ writtenIndex: index }, place) => {
-      return { cluster: `${backendPrefix}${place}`, incarnation, index };
+    const taken = this.#links.map(({ writtenIndex: index, refused }, place) => {
+      return { cluster: `${backendPrefix}${place}`, incarnation, index, refused };
     });
     this.#noteActing(taken);
     return taken.filter((_, place) => this.#own[place]?.isAwaited);

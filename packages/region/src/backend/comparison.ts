@@ -1,8 +1,8 @@
 import { type Clock, inTurn } from "@meridian/serving";
-import type { Tree } from "@meridian/tree";
+import { isWithin, type Tree } from "@meridian/tree";
 import type { Backend, BackendNode, BackendNote, StoredNote } from "./backend.ts";
 import { dataOf, isSame, isTooLong, type OwnNode, ownNode, ownPaths } from "./own-nodes.ts";
-import { SeenNodes } from "./seen-nodes.ts";
+import { pathFingerprint, SeenNodes } from "./seen-nodes.ts";
 
 /** The local state that a comparison reads. */
 export interface ComparedCluster {
@@ -27,6 +27,8 @@ export interface Difference {
 /** How far a backend has caught up with the local log. */
 export interface Progress extends Pick<BackendNote, "index" | "revision"> {
   readonly seen: SeenNodes;
+  /** See `BackendNote`. */
+  readonly refused: readonly string[];
 }
 
 /** Maximum paths scanned before yielding to the event loop. */
@@ -49,6 +51,10 @@ export class Comparison {
   readonly #since: ReadonlySet<string> | undefined;
   /** Paths that were compared. */
   readonly #compared = new Set<string>();
+  /** Fingerprints of the local changes up to the checkpoint that the backend has refused. */
+  readonly #refused: ReadonlySet<string>;
+  /** Backend nodes that cannot be read. What the backend has below them is unknown. */
+  readonly #unreadable: string[] = [];
 
   constructor(backend: Backend, cluster: ComparedCluster, stored: StoredNote | undefined) {
     const { tree } = cluster;
@@ -59,13 +65,14 @@ export class Comparison {
     this.#known = isComparable && note.index > 0 ? note : undefined;
     this.#revision = note?.revision ?? stored?.revision ?? 0;
     this.#seen = SeenNodes.named(isComparable ? note.seen : []);
+    this.#refused = new Set(isComparable ? note.refused : []);
     this.#since = this.#known && changedSince(tree, backend, this.#known.index);
   }
 
   /** The progress that the note must retain until the backend has caught up. */
   get known(): Progress {
     const { index = 0 } = this.#known ?? {};
-    return { index, revision: this.#revision, seen: this.#seen };
+    return { index, revision: this.#revision, seen: this.#seen, refused: [...this.#refused] };
   }
 
   /** Compares a batch of backend nodes with the tree. */
@@ -77,6 +84,11 @@ export class Comparison {
       const { path } = node;
       this.#compared.add(path);
       const own = ownNode(this.#cluster.tree, this.#backend, path);
+      if (node.unreadable !== undefined) {
+        this.#unreadable.push(path);
+        if (this.#isChanged(path)) ours.push(path);
+        continue;
+      }
       if (isSame(own, node)) continue;
       if (this.#isOurs(path, own, node)) {
         ours.push(path);
@@ -104,7 +116,9 @@ export class Comparison {
       if (this.#compared.has(path)) continue;
       const own = ownNode(tree, this.#backend, path);
       if (own === undefined) continue;
-      if (this.#isOurs(path, own, undefined)) ours.push(path);
+      if (this.#unreadable.some((top) => isWithin(path, top))) {
+        if (this.#isChanged(path)) ours.push(path);
+      } else if (this.#isOurs(path, own, undefined)) ours.push(path);
       else gone.push(path);
     }
     return { ours, gone };
@@ -116,14 +130,26 @@ export class Comparison {
     if (changed.has(path)) return true;
     // The backend had this node too, so what it has now is newer.
     if (this.#seen.has({ path, data: own && dataOf(own) })) return false;
-    // An oversized node never reached the backend, even if the checkpoint covers it.
+    // A refused change never reached the backend, even if the checkpoint covers it.
     const isNews = theirs !== undefined && this.#isNews(theirs);
-    if (isTooLong(this.#backend, own) && !isNews) return true;
+    if ((isTooLong(this.#backend, own) || this.#wasRefused(path)) && !isNews) return true;
     if (this.#known === undefined) return theirs === undefined;
     // The backend's write was acknowledged and the local write was not, so the backend wins.
     if (isFinal && isNews) return false;
     if (own === undefined || this.#since !== undefined) return this.#since?.has(path) === true;
     return own.mzxid > this.#known.index;
+  }
+
+  /** Whether the local node is known to have a change that the backend lacks. */
+  #isChanged(path: string): boolean {
+    if (this.#cluster.changed.has(path) || this.#wasRefused(path)) return true;
+    const own = ownNode(this.#cluster.tree, this.#backend, path);
+    if (this.#seen.has({ path, data: own && dataOf(own) })) return false;
+    return this.#since?.has(path) === true;
+  }
+
+  #wasRefused(path: string): boolean {
+    return this.#refused.size > 0 && this.#refused.has(pathFingerprint(path));
   }
 
   /** Whether an external client has written a backend node since the last sync. */

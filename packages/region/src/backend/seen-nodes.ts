@@ -55,6 +55,11 @@ export class SeenNodes {
   }
 }
 
+/** Names a path in a note or a message, in a bounded size. */
+export function pathFingerprint(path: string): string {
+  return fingerprint({ path, data: undefined });
+}
+
 /** Eight bytes of a hash, in 11 characters. */
 function fingerprint({ path, data }: SeenNode): string {
   const hash = createHash("sha256").update(path);

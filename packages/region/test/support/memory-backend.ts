@@ -5,6 +5,7 @@ import {
   type BackendNode,
   type BackendNote,
   type BackendWrite,
+  RefusedNodesError,
   SupersededError,
 } from "@meridian/region";
 
@@ -23,6 +24,10 @@ export class MemoryBackend {
   note: { readonly note: BackendNote; readonly revision: number } | undefined;
   revision = 0;
   isAway = false;
+  /** Paths that may not be written. */
+  readonly readOnly: Set<string> = new Set();
+  /** Paths that may not be read, nor listed. */
+  readonly unreadable: Set<string> = new Set();
   /** How long each call takes. */
   delayMs = 2;
 
@@ -36,6 +41,7 @@ export class MemoryBackend {
     return {
       name: "memory",
       root,
+      notePlace: "the note",
       nodesMax: 5,
       bytesMax: 1_000,
       dataBytesMax: 500,
@@ -117,21 +123,31 @@ class Link implements BackendConnection {
   }
 
   async *readAll() {
-    const paths = [...this.#system.nodes.keys()].sort();
+    const hidden = [...this.#system.unreadable];
+    const paths = [...this.#system.nodes.keys()]
+      .filter((path) => !hidden.some((top) => path.startsWith(`${top}/`)))
+      .sort();
     for (let from = 0; from < paths.length; from += 3) {
       await this.#system.wait();
-      yield paths.slice(from, from + 3).flatMap((path) => this.#system.nodes.get(path) ?? []);
+      yield paths.slice(from, from + 3).flatMap((path) => this.#nodeAt(path) ?? []);
     }
   }
 
   async read(paths: readonly string[]) {
     await this.#system.wait();
-    return paths.map((path) => this.#system.nodes.get(path));
+    return paths.map((path) => this.#nodeAt(path));
+  }
+
+  #nodeAt(path: string): BackendNode | undefined {
+    if (!this.#system.unreadable.has(path)) return this.#system.nodes.get(path);
+    return { path, data: new Uint8Array(0), revision: 0, unreadable: "may not be read" };
   }
 
   async write(writes: readonly BackendWrite[], note: BackendNote) {
     await this.#system.wait();
     if ((this.#system.note?.revision ?? 0) !== this.#revision) throw new SupersededError("fenced");
+    const refused = writes.find(({ path }) => this.#system.readOnly.has(path));
+    if (refused !== undefined) throw new RefusedNodesError([refused.path], "may not be written");
     this.#system.revision += 1;
     this.#revision = this.#system.revision;
     for (const write of writes) this.#system.change(write);

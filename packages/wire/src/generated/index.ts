@@ -489,6 +489,8 @@ export {
   type IRefoundRequest,
   RefoundResponse,
   type IRefoundResponse,
+  TakenPosition,
+  type ITakenPosition,
   PeerService,
 } from "./peer.ts";
 export {

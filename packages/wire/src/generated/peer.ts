@@ -13,7 +13,6 @@ import {
 } from "../integers.ts";
 import { readLogEntry, type ILogEntry, writeLogEntry } from "./log.ts";
 import { readOriginAge, type IOriginAge, writeOriginAge } from "./changes.ts";
-import { readPosition, type IPosition, writePosition } from "./common.ts";
 
 /** Type of a Raft message. */
 export const RaftMessageType = {
@@ -849,7 +848,7 @@ export interface ILivenessAnswer {
   /** The wall time that the leader goes by; 0 from members that do not tell. */
   readonly wallMs: number;
   /** How far each other region has this cluster on disk, where zones ask for it. Index 0: it cannot be reached. */
-  readonly taken: readonly IPosition[];
+  readonly taken: readonly ITakenPosition[];
   /** One for each session in `asked`. */
   readonly silences: readonly ISessionSilence[];
   /** Why the cluster takes no writes that add data; empty if it does. */
@@ -884,7 +883,7 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
   if (m.taken !== undefined)
     for (const item of m.taken) {
       w.uint32(482).fork();
-      writePosition(item, w);
+      writeTakenPosition(item, w);
       w.ldelim();
     }
   if (m.silences !== undefined)
@@ -904,7 +903,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   let partitionStateValue = 0;
   let safeIndexValue = 0;
   let wallMsValue = 0;
-  const takenValue: IPosition[] = [];
+  const takenValue: ITakenPosition[] = [];
   const silencesValue: ISessionSilence[] = [];
   let growthRefusalValue = "";
   while (r.pos < r.len) {
@@ -926,7 +925,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
         wallMsValue = readUint64(r);
         break;
       case 482:
-        takenValue.push(readNested(r, readPosition));
+        takenValue.push(readNested(r, readTakenPosition));
         break;
       case 50:
         silencesValue.push(readNested(r, readSessionSilence));
@@ -1647,6 +1646,72 @@ export function readRefoundResponse(r: Reader): IRefoundResponse {
     }
   }
   return { refusal: refusalValue, last: lastValue, snapshot: snapshotValue, term: termValue };
+}
+
+/** How far another region, or a backend, has a cluster's log. Begins with the fields of Position. */
+export interface ITakenPosition {
+  /** The other region, or the backend. */
+  readonly cluster: string;
+  /** Incarnation of the cluster whose log it is. */
+  readonly incarnation: number;
+  /** Index in that log; 0 while the other one cannot be reached. */
+  readonly index: number;
+  /** Of a backend: fingerprints of the paths whose change it has refused. */
+  readonly refused: readonly string[];
+}
+/** Codec of TakenPosition. */
+export const TakenPosition: Codec<ITakenPosition> = codec(
+  "TakenPosition",
+  writeTakenPosition,
+  readTakenPosition,
+);
+
+export function writeTakenPosition(m: Encodable<ITakenPosition>, w: Writer): void {
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.uint32(10).string(m.cluster);
+  }
+  if (m.incarnation !== undefined && m.incarnation !== 0) {
+    writeUint64(w.uint32(16), m.incarnation);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    writeUint64(w.uint32(24), m.index);
+  }
+  if (m.refused !== undefined)
+    for (const item of m.refused) {
+      w.uint32(34).string(item);
+    }
+}
+
+export function readTakenPosition(r: Reader): ITakenPosition {
+  let clusterValue = "";
+  let incarnationValue = 0;
+  let indexValue = 0;
+  const refusedValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clusterValue = readString(r);
+        break;
+      case 16:
+        incarnationValue = readUint64(r);
+        break;
+      case 24:
+        indexValue = readUint64(r);
+        break;
+      case 34:
+        refusedValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    cluster: clusterValue,
+    incarnation: incarnationValue,
+    index: indexValue,
+    refused: refusedValue,
+  };
 }
 
 /** Between the members of one Raft group. Not for clients. */

@@ -1877,7 +1877,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 partitionState: { type: "uint32", id: 3, protoName: "partition_state" },
                 safeIndex: { type: "uint64", id: 4, protoName: "safe_index" },
                 wallMs: { type: "uint64", id: 5, protoName: "wall_ms" },
-                taken: { rule: "repeated", type: "Position", id: 60 },
+                taken: { rule: "repeated", type: "TakenPosition", id: 60 },
                 silences: { rule: "repeated", type: "SessionSilence", id: 6 },
                 growthRefusal: { type: "string", id: 7, protoName: "growth_refusal" },
               },
@@ -1965,6 +1965,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 last: { type: "LogPoint", id: 2 },
                 snapshot: { type: "LogPoint", id: 3 },
                 term: { type: "uint64", id: 4 },
+              },
+            },
+            TakenPosition: {
+              fields: {
+                cluster: { type: "string", id: 1 },
+                incarnation: { type: "uint64", id: 2 },
+                index: { type: "uint64", id: 3 },
+                refused: { rule: "repeated", type: "string", id: 4 },
               },
             },
           },

@@ -1,7 +1,7 @@
 /** The doors with a strict root that the platform opens in each region. */
 import { expect, test } from "vitest";
 
-import { callEtcd } from "../../doors/real-etcd.ts";
+import { callEtcd } from "../../backends/real-etcd.ts";
 import { ZookeeperFrames, zookeeperRequest } from "../../support/zookeeper-frames.ts";
 import { platform } from "./platform.ts";
 

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { connect } from "@meridian/client";
-import { consulBackend, etcdBackend, zookeeperBackend } from "@meridian/connectors";
+import { systemAt } from "@meridian/connectors";
 import { expect, test } from "vitest";
 
 import { hasZookeeper, ZookeeperServer } from "../../zookeeper/zookeeper-server.ts";
@@ -13,45 +13,45 @@ import { killNow, processesNaming } from "../support/process-table.ts";
 import { meridian } from "../support/program.ts";
 import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
-import { startConsul } from "./real-consul.ts";
-import { callEtcd, EtcdWriters, startEtcd } from "./real-etcd.ts";
+import { consulInstallation, hasConsul, startConsul } from "./real-consul.ts";
+import { callEtcd, etcdReleases, EtcdWriters, startEtcd } from "./real-etcd.ts";
 
 const hasEtcd = succeeds("etcd", "--version");
 const root = "/regions/us-west/app";
 
-function optionsOf(address: string, part: string) {
-  const [host = "", port] = address.split(":");
-  const place = () => Promise.resolve({ host, port: Number(port) });
-  return { name: address, root, part, place };
+function backendAt(address: string) {
+  return systemAt(address, root, () => Promise.resolve({}));
 }
 
-const systems = {
-  etcd: {
-    isThere: hasEtcd,
-    start: async (scratch: Scratch) => etcdBackend(optionsOf(await startEtcd(scratch), "/app/")),
-    root: `${root}/app`,
+const systems = [
+  ...etcdReleases.map(({ program, ...release }) => ({
+    ...release,
+    start: async (scratch: Scratch) => `etcd://${await startEtcd(scratch, { program })}/app/`,
+    top: `${root}/app`,
+  })),
+  {
+    name: "Consul",
+    isThere: hasConsul,
+    remedy: consulInstallation,
+    start: async (scratch: Scratch) => `consul://${await startConsul(scratch)}/app/`,
+    top: `${root}/app`,
   },
-  Consul: {
-    isThere: succeeds("consul", "version"),
-    start: async (scratch: Scratch) => {
-      return consulBackend(optionsOf(await startConsul(scratch), "/app/"));
-    },
-    root: `${root}/app`,
-  },
-  ZooKeeper: {
+  {
+    name: "ZooKeeper",
     isThere: hasZookeeper,
+    remedy: "apt-get install zookeeper",
     start: async (scratch: Scratch) => {
       const { address } = await ZookeeperServer.start(scratch, { isDurable: false });
-      return zookeeperBackend(optionsOf(address, "/app"));
+      return `zookeeper://${address}/app`;
     },
-    root,
+    top: root,
   },
-};
+];
 
-test.for(Object.entries(systems))("%s does what a region needs", async ([name, each], context) => {
-  context.skip(!each.isThere, `needs ${name} on the PATH, or as Debian installs it`);
+test.for(systems)("$name does what a region needs", async ({ top, ...each }, context) => {
+  context.skip(!each.isThere, `needs ${each.name}: ${each.remedy}`);
   await using scratch = new Scratch("backend");
-  const [system, top] = [await each.start(scratch), each.root];
+  const system = backendAt(await each.start(scratch));
   const told: string[] = [];
   const listener = { onChanged: (path: string) => void told.push(path), onLost: () => undefined };
   const connection = await system.connect(listener);
@@ -85,7 +85,7 @@ test.for(Object.entries(systems))("%s does what a region needs", async ([name, e
   });
   const longest = { ...put, data: Buffer.alloc(system.dataBytesMax, 1) };
   const seen = Array.from({ length: 300 }, (_, place) => `${place}`.padStart(11, "x"));
-  expect(await second.write([longest], { ...note, seen })).toBe(true);
+  expect(await second.write([longest], { ...note, seen, refused: seen.slice(100) })).toBe(true);
   // The first one is shut out from now on.
   await expect(connection.write([put], note)).rejects.toThrow("another process writes there");
   connection.close();
@@ -99,7 +99,7 @@ test("a key of etcd keeps its lease when its value is written here", async (cont
   const [key, value] = ["/app/a", "1"].map((text) => Buffer.from(text).toString("base64"));
   await callEtcd(address, "lease/grant", { TTL: 60, ID: 7 });
   await callEtcd(address, "kv/put", { key, value, lease: 7 });
-  const system = etcdBackend(optionsOf(address, "/app/"));
+  const system = backendAt(`etcd://${address}/app/`);
   const connection = await system.connect({ onChanged: () => undefined, onLost: () => undefined });
   const puts = ["a", "b"].map((name) => {
     return { kind: "put", path: `${root}/app/${name}`, data: Buffer.from("2") } as const;
@@ -214,7 +214,7 @@ test("a ZooKeeper takes the place of an etcd that is lost", async (context) => {
   expect(stderr).toContain("no etcd server answers there");
   const { stdout: events } = await run("events");
   expect(events).toContain(`writes below ${root} wait for zookeeper://${zookeeper.address}/app`);
-  const there = zookeeperBackend(optionsOf(zookeeper.address, "/app"));
+  const there = backendAt(`zookeeper://${zookeeper.address}/app`);
   const connection = await there.connect({ onChanged: () => undefined, onLost: () => undefined });
   const [count] = await connection.read([`${root}/count`]);
   connection.close();

@@ -1,0 +1,15 @@
+import type { Snapshot } from "@meridian/connectors";
+
+import { MigrationError } from "./migration-error.ts";
+
+/**
+ * Guards a step that treats whatever a snapshot lacks as deleted. A wrong prefix, a wiped server
+ * and missing permissions all look like an empty source. `outcome` says what is left undone.
+ * @throws {MigrationError} CONFLICT if the snapshot is empty, or may be incomplete.
+ */
+export function refusePartial({ nodes, incomplete }: Snapshot, to: string, outcome: string): void {
+  // ZooKeeper always has the root.
+  const isEmpty = nodes.every(({ path, data }) => path === to && data.byteLength === 0);
+  const reason = isEmpty ? "the source is empty: check its address and --auth" : incomplete;
+  if (reason !== undefined) throw new MigrationError("CONFLICT", `${outcome}, because ${reason}`);
+}

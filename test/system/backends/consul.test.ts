@@ -1,0 +1,101 @@
+/** The connector of Consul. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+
+import { systemAt } from "@meridian/connectors";
+import { expect, test } from "vitest";
+
+import { Cluster } from "../support/cluster.ts";
+import { Proxies } from "../support/proxy.ts";
+import { Scratch } from "../support/scratch.ts";
+import { consulInstallation, hasConsul, startConsul } from "./real-consul.ts";
+import { Follower, snapshotAt } from "./sources.ts";
+
+const master = "0b7f3c1e-5a64-4d2b-9c11-7e0f4a9d2c55";
+
+async function call(address: string, method: string, path: string, body?: string): Promise<string> {
+  const request = { method, headers: { "x-consul-token": master }, ...(body && { body }) };
+  const response = await fetch(`http://${address}/v1/${path}`, request);
+  if (!response.ok) throw new Error(await response.text());
+  return await response.text();
+}
+
+test("what Consul hides is not taken for deleted", async (context) => {
+  context.skip(!hasConsul, `needs Consul: ${consulInstallation}`);
+  await using scratch = new Scratch("consul-acl");
+  const address = await startConsul(scratch, master);
+  await using cluster = await Cluster.start(scratch, 1);
+  const [source, to] = [`consul://${address}/app/`, "/regions/local/copy"];
+  for (const key of ["app/open", "app/secret"]) await call(address, "PUT", `kv/${key}`, "1");
+  expect((await cluster.run(["import", source, to, "--auth", master])).code).toBe(0);
+
+  const denied = await cluster.run(["import", source, to, "--delete"]);
+  expect(denied.stderr).toContain("pass a token with --auth");
+
+  // Callers without a token may read a part now, and Consul does not tell them of the rest.
+  const Rules = 'key_prefix "app/" { policy = "read" } key "app/secret" { policy = "deny" }';
+  await call(address, "PUT", "acl/policy", JSON.stringify({ Name: "part", Rules }));
+  const anonymous = "acl/token/00000000-0000-0000-0000-000000000002";
+  await call(address, "PUT", anonymous, JSON.stringify({ Policies: [{ Name: "part" }] }));
+  for (const command of [
+    ["import", source, to, "--delete"],
+    ["migrate", "cutover", source, to, "--yes", "--overwrite"],
+  ]) {
+    const refused = await cluster.run(command);
+    expect(refused).toMatchObject({ code: 5, stderr: expect.stringContaining("hides keys") });
+  }
+
+  await call(address, "DELETE", "kv/app/?recurse");
+  const empty = await cluster.run(["import", source, to, "--delete", "--auth", master]);
+  expect(empty).toMatchObject({ code: 5, stderr: expect.stringContaining("source is empty") });
+  expect((await cluster.run(["get", `${to}/app/secret`])).stdout).toBe("1");
+});
+
+test("a list that Consul marks as filtered is refused", async () => {
+  // Releases since 1.11 send the header.
+  const server = createServer((_, response) => {
+    response.writeHead(200, { "X-Consul-Index": 5, "X-Consul-Results-Filtered-By-ACLs": "true" });
+    response.end('[{"Key":"app/a","Value":null,"Flags":0,"ModifyIndex":5}]');
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const source = `consul://127.0.0.1:${(server.address() as AddressInfo).port}/app/`;
+  await expect(snapshotAt(source, { auth: "token" })).rejects.toThrow("hides keys from this token");
+  server.close();
+});
+
+test("locks stay behind, flags stay, and a quiet source costs no values", async (context) => {
+  context.skip(!hasConsul, `needs Consul: ${consulInstallation}`);
+  await using scratch = new Scratch("consul-keys");
+  const address = await startConsul(scratch);
+  const flags = "3304740253564472344";
+  await call(address, "PUT", `kv/app/large?flags=${flags}`, "x".repeat(200_000));
+  const created = await call(address, "PUT", "session/create", '{"Checks":[]}');
+  const { ID } = JSON.parse(created) as { readonly ID: string };
+  await call(address, "PUT", `kv/app/lock?acquire=${ID}`, "me");
+  let bytes = 0;
+  await using proxies = await Proxies.before([address], () => ({
+    fromClient() {},
+    fromServer(chunk, pass) {
+      bytes += chunk.byteLength;
+      pass(chunk);
+      return true;
+    },
+  }));
+  await using follower = new Follower(`consul://${proxies.addressOf(address)}/app/`);
+  const whole = await follower.next("whole");
+  expect(whole).toMatchObject({ nodes: [{}, { path: "/copy/app/lock", ephemeral: true }] });
+  expect(whole).not.toHaveProperty("incomplete");
+  bytes = 0;
+  for (let round = 0; round < 3; round += 1) await follower.next("current");
+  expect(bytes).toBeLessThan(5_000);
+
+  const system = systemAt(`consul://${address}/app/`, "/", () => Promise.resolve({}));
+  const connection = await system.connect({ onChanged: () => undefined, onLost: () => undefined });
+  await connection.readNote();
+  const write = { kind: "put", path: "/app/large", data: Buffer.from("small") } as const;
+  await connection.write([write], { cluster: "us-west", incarnation: 1, term: 1, index: 7 });
+  connection.close();
+  expect(await call(address, "GET", "kv/app/large")).toContain(`"Flags":${flags},`);
+  expect(await follower.next("changes")).toMatchObject({ nodes: [{ data: write.data }] });
+});

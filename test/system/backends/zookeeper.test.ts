@@ -1,0 +1,105 @@
+/** The connector of ZooKeeper. */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+
+import { systemAt } from "@meridian/connectors";
+import type { BackendNode } from "@meridian/region";
+import { beforeEach, expect, test } from "vitest";
+
+import { hasZookeeper, ZookeeperServer } from "../../zookeeper/zookeeper-server.ts";
+import { Cluster } from "../support/cluster.ts";
+import { pythonWith } from "../support/installed.ts";
+import { Proxies } from "../support/proxy.ts";
+import { Scratch } from "../support/scratch.ts";
+import { Follower, snapshotAt } from "./sources.ts";
+
+const python = pythonWith("kazoo") ?? "";
+const script = join(import.meta.dirname, "awkward-tree.py");
+const listener = { onChanged: () => undefined, onLost: () => undefined };
+const note = { cluster: "us-west", incarnation: 1, term: 1, index: 7 };
+
+beforeEach((context) => {
+  context.skip(!hasZookeeper || python === "", "needs: apt-get install zookeeper python3-kazoo");
+});
+
+function connectTo(address: string) {
+  return systemAt(address, "/", () => Promise.resolve({})).connect(listener);
+}
+
+test("an ACL that ZooKeeper masks is not copied", async () => {
+  await using scratch = new Scratch("zookeeper-acl");
+  await using server = await ZookeeperServer.start(scratch, { isDurable: false });
+  execFileSync(python, [script, server.address, "owned"]);
+  await using cluster = await Cluster.start(scratch, 1);
+  const source = `zookeeper://${server.address}/app`;
+  const reason = expect.stringContaining("has an ACL that ZooKeeper hides");
+  const plan = await cluster.run(["migrate", "plan", source, "-o", "json"]);
+  const misfits = [{ path: "/regions/local/app/owned", reason }];
+  expect(JSON.parse(plan.stdout)).toMatchObject({ misfits });
+  const cutover = ["migrate", "cutover", source, "--yes", "--quiet", "100ms"];
+  for (const command of [["import", source], cutover]) {
+    expect(await cluster.run(command)).toMatchObject({ code: 5, stderr: reason });
+  }
+  expect((await cluster.run([...cutover, "--auth", "digest:ann:secret"])).code).toBe(0);
+});
+
+test("a connection that ends between two requests fails the next one", async () => {
+  await using scratch = new Scratch("zookeeper-lost");
+  await using server = await ZookeeperServer.start(scratch, { isDurable: false });
+  await using proxies = await Proxies.before([server.address]);
+  await using follower = new Follower(`zookeeper://${proxies.addressOf(server.address)}`);
+  await follower.next("current");
+  proxies.cut();
+  await expect(follower.next()).rejects.toThrow(/ECONNRESET|ended the connection/);
+});
+
+test("a node that ZooKeeper refuses is named, and the others go on", async () => {
+  await using scratch = new Scratch("zookeeper-refusals");
+  await using server = await ZookeeperServer.start(scratch, { isDurable: false });
+  // The scratch directory on the command line lets the scratch end it.
+  const owner = spawn(python, [script, server.address, "refusing", scratch.path]);
+  await once(owner.stdout, "data");
+  const connection = await connectTo(`zookeeper://${server.address}/app`);
+  await connection.readNote();
+  const put = (path: string) => ({ kind: "put", path, data: Buffer.from("1") }) as const;
+  for (const path of ["/team-🚀", "/owned", "/owned/new/below", "/live/below"]) {
+    const refused = connection.write([put("/fine"), put(path)], note);
+    await expect(refused).rejects.toMatchObject({ name: "RefusedNodesError", paths: [path] });
+  }
+  const gone = { kind: "delete", path: "/team-🚀" } as const;
+  expect(await connection.write([put("/fine"), gone], note)).toBe(true);
+  const nodes: BackendNode[] = [];
+  for await (const some of connection.readAll()) nodes.push(...some);
+  connection.close();
+  const found = nodes.map(({ path, unreadable }) => [path, unreadable === undefined]);
+  expect(Object.fromEntries(found)).toEqual({
+    "/fine": true,
+    "/live": true,
+    "/owned": true,
+    "/secret": false,
+  });
+});
+
+test("a node with 140,000 children is listed", async () => {
+  await using scratch = new Scratch("zookeeper-wide");
+  await using server = await ZookeeperServer.start(scratch, { isDurable: false, tickMs: 2_000 });
+  const source = `zookeeper://${server.address}/app`;
+  const connection = await connectTo(source);
+  await connection.readNote();
+  for (let from = 0; from < 140_000; from += 2_000) {
+    const paths = Array.from({ length: 2_000 }, (_, at) => `/${from + at}`);
+    await connection.write(
+      paths.map((path) => ({ kind: "folder", path })),
+      note,
+    );
+  }
+  const pages = connection.readAll()[Symbol.asyncIterator]();
+  await pages.next();
+  expect((await pages.next()).value).toHaveLength(64);
+  connection.close();
+  const onRead = (count: number): void => {
+    if (count > 1_000) throw new Error("the children are being read");
+  };
+  await expect(snapshotAt(source, { onRead })).rejects.toThrow("the children are being read");
+});
