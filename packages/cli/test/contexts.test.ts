@@ -4,7 +4,11 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createAuthority, issueCertificate } from "@meridian/security";
 import { Command } from "commander";
-import { commandCredentials } from "../src/connection/certificates.ts";
+import {
+  chooseCertificates,
+  chooseToken,
+  commandCredentials,
+} from "../src/connection/certificates.ts";
 import { takeContext } from "../src/context/chosen-context.ts";
 import { add, remove, use } from "../src/context/context-commands.ts";
 import { findContext, readContexts } from "../src/context/contexts.ts";
@@ -25,6 +29,8 @@ beforeEach(() => {
   process.env["MERIDIAN_CONTEXTS"] = join(directory, "contexts.json");
 });
 afterEach(() => {
+  chooseCertificates(undefined);
+  chooseToken(undefined);
   rmSync(directory, { recursive: true });
   if (before === undefined) delete process.env["MERIDIAN_CONTEXTS"];
   else process.env["MERIDIAN_CONTEXTS"] = before;

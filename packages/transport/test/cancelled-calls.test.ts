@@ -1,7 +1,8 @@
 import { setMaxListeners } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { IServerFrame } from "@meridian/wire";
 import { expect, test } from "vitest";
-import type { CallOptions } from "../src/index.ts";
+import { type CallOptions, openChannel } from "../src/index.ts";
 import { Recorder, echo, grpcNetwork } from "./networks.ts";
 
 /** More calls than a server lets a connection reset at once. Node allows 1,000. */
@@ -48,3 +49,19 @@ test.each([
     }
   },
 );
+
+test("a call whose token cannot be read fails, and leaves no deadline behind", async () => {
+  const server = await grpcNetwork.serve({ coordination: echo });
+  const bearer = (): string => {
+    throw new Error("the token's file is gone");
+  };
+  const channel = openChannel(server.address, { bearer });
+  try {
+    await expect(channel.status({ deadlineMs })).rejects.toThrow("the token's file is gone");
+    // A timer that was left would throw outside of any call.
+    await sleep(deadlineMs + 1_200);
+  } finally {
+    channel.close();
+    await server.close();
+  }
+});

@@ -8,8 +8,9 @@ import { claimPorts, type Scratch } from "../support/scratch.ts";
 
 /** Where etcd 3.6 is, once `buildControl` has been run. */
 export const control: string = join(homedir(), ".cache/meridian-programs/etcd-3.6/bin/etcd");
+const controlSource = "packages/doors/test/etcd/support/etcd-server";
 /** The command that builds it. */
-export const buildControl: string = `go build -C packages/doors/test/etcd/support/etcd-server -o ${control}`;
+export const buildControl: string = `go build -C ${controlSource} -o ${control}`;
 
 /** The releases of etcd that the connectors are tried with, and how to get each. */
 export const etcdReleases = [

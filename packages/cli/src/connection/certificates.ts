@@ -57,6 +57,7 @@ function checkPair(files: CallerFiles, tls: ClientTls): void {
  * @throws {CommandError} usage, when it cannot be read or holds no token.
  */
 export function chooseToken(file: string | undefined): void {
+  bearer = undefined;
   if (file === undefined) return;
   const read = (): string => {
     let text: string;

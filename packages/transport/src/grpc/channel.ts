@@ -126,6 +126,8 @@ export class GrpcConnector implements ChannelConnector {
     const { deadlineMs, signal, once } = options;
     this.#connect();
     return new Promise((resolve, reject) => {
+      // Reading a token may throw, which must leave no timer behind.
+      const metadata = this.#withCaller(timeoutMetadata(deadlineMs));
       const giveUp = (error: MeridianError): void => {
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
@@ -149,7 +151,6 @@ export class GrpcConnector implements ChannelConnector {
         giveUp(new MeridianError("DEADLINE", `no answer within ${deadlineMs} ms`));
         setTimeout(() => this.#calls.has(call) && this.#resets.cancel(call), LATE_MS).unref();
       });
-      const metadata = this.#withCaller(timeoutMetadata(deadlineMs));
       const call = this.#client.makeUnaryRequest(path, asIs, asIs, request, metadata, done);
       this.#calls.add(call);
       this.#life.begun(call);
