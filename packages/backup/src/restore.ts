@@ -1,6 +1,6 @@
 import { type CreateOptions, type Meridian, nullData } from "@meridian/client";
 import { hasCode } from "@meridian/input";
-import { identityPath, sequenceGap } from "@meridian/tree";
+import { identityPath, regionsPath, sequenceGap } from "@meridian/tree";
 import type { NodeRecord } from "./archive/format.ts";
 import { nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
 
@@ -40,8 +40,8 @@ export async function restoreNodes(
   const refused: { path: string; reason: string }[] = [];
   const restore = async (node: NodeRecord): Promise<void> => {
     try {
-      // The running platform keeps its own identity.
-      if (node.path === identityPath) counts.unchanged += 1;
+      // The running platform keeps its own identity and regions.
+      if (node.path === identityPath || node.path === regionsPath) counts.unchanged += 1;
       else counts[node.ephemeral === true ? "skipped" : await put(meridian, node, gaps)] += 1;
     } catch (error) {
       const { code = "", message } = error as Error & { readonly code?: string };

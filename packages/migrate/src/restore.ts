@@ -2,6 +2,8 @@ import type { NodeRecord, RestoreResult, RestoringClient } from "@meridian/backu
 import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 
+import { restoreZones } from "./restore-zones.ts";
+
 /** Maximum number of ACL writes in flight. */
 const openMax = 256;
 
@@ -32,6 +34,29 @@ export async function restoreGuarded(
   await more?.();
   const refused = await setParentLists(meridian, open.lists);
   return { ...result, refused: [...result.refused, ...refused] };
+}
+
+/**
+ * Writes `nodes` of a backup into a running platform, each under the zone that it had. `table` is
+ * the backup's zone table, if it has one.
+ */
+export async function restoreBackup(
+  meridian: Meridian,
+  {
+    nodes,
+    table,
+  }: { readonly nodes: readonly NodeRecord[]; readonly table: NodeRecord | undefined },
+  onProgress: (done: number) => void,
+  gaps: number,
+): Promise<RestoreResult> {
+  const zones = await restoreZones(meridian, nodes, table);
+  const rest = await restoreGuarded(meridian, zones.nodes, onProgress, { gaps });
+  return {
+    ...rest,
+    changed: zones.changed + rest.changed,
+    unchanged: zones.unchanged + rest.unchanged,
+    refused: [...zones.refused, ...rest.refused],
+  };
 }
 
 /**

@@ -40,6 +40,8 @@ interface Arrival {
   readonly bytes: number;
   /** Proposes it, or notes what it says. */
   readonly take: () => void;
+  /** The origin's transactions, if it brings some. */
+  readonly transactions?: readonly ITransaction[];
 }
 
 /** A proposal on its way through the region's log. */
@@ -65,6 +67,8 @@ const portionBytes = 16 * 1024;
  * pauses. The clients of the region need its processor, and the origin's changes are old already.
  */
 const gentleMs = 10_000;
+/** How long the first writes of a new home wait for the zone table that names it. */
+const earlyMsMax = 2_000;
 
 /**
  * A cursor without changes is written to the log only after this many indexes. It saves reading
@@ -94,6 +98,8 @@ export class Puller {
   #gentleUntilMs = -Infinity;
   /** The pause after a portion of a backlog; undefined: there is none. */
   #cancelPause: (() => void) | undefined;
+  /** Since when writes of a new home have been ahead of the zone table; undefined: they are not. */
+  #earlySinceMs: number | undefined;
   /** A snapshot is being applied. The cursor moves at its end. */
   #seeding = false;
   /**
@@ -239,7 +245,11 @@ export class Puller {
       const own = traces.filter(({ index }) => index > after && index <= end);
       leftBytes -= bytes;
       start = end;
-      this.#arrive({ bytes, take: () => this.#take(end, portion, bytes, own) });
+      this.#arrive({
+        bytes,
+        transactions: portion,
+        take: () => this.#take(end, portion, bytes, own),
+      });
     }
   }
 
@@ -272,12 +282,31 @@ export class Puller {
       const [next] = this.#arrivals;
       const isWaited = this.#underWayBytes > 0 && (next?.bytes ?? 0) > 0;
       const bytes = this.#underWayBytes + (next?.bytes ?? 0);
-      if (next === undefined || (isWaited && bytes > bytesMax)) break;
+      if (next === undefined || (isWaited && bytes > bytesMax) || this.#isEarly(next)) break;
       this.#arrivals.shift();
       next.take();
     }
     this.#isTaking = false;
     if (this.#arrivals.length === 0) this.#follower.resume();
+  }
+
+  /**
+   * Whether an arrival waits for the end of a move. The tree would ignore writes of the new home
+   * until then, and need a snapshot afterwards. It does without the table only if that is late.
+   */
+  #isEarly({ transactions = [] }: Arrival): boolean {
+    const { origin, replica, clock } = this.#options;
+    const { tree } = replica;
+    if (!tree.zonesInForce.some(({ moving }) => moving?.to === origin)) {
+      this.#earlySinceMs = undefined;
+      return false;
+    }
+    const isAhead = transactions.some(({ changes }) => {
+      return changes.some(({ path }) => tree.ownership(path).zone.moving?.to === origin);
+    });
+    if (!isAhead) return false;
+    this.#earlySinceMs ??= clock.nowMs();
+    return clock.nowMs() - this.#earlySinceMs < earlyMsMax;
   }
 
   #begin(): Position {

@@ -69,6 +69,11 @@ export class State {
   readonly journal: Journal;
   /** Position up to which each other cluster was taken over. Index 0: a new snapshot is needed. */
   readonly cursors: Map<string, Position> = new Map();
+  /**
+   * For each other cluster, the index after which none of its changes was ignored here. Absent if
+   * that is not known.
+   */
+  readonly completeAfter: Map<string, number> = new Map();
   /** Undefined before the cluster is founded, and on edges. */
   founding: Founding | undefined;
   cluster = "";
@@ -172,7 +177,7 @@ export class State {
     const { changes, index } = draft;
     for (const loss of draft.losses) this.journal.add(loss);
     if (draft.regionsChanged) switchRegions(this, draft);
-    const isEvicted = draft.zonesChanged && switchZones(this, draft);
+    const endsHistory = draft.zonesChanged && switchZones(this, draft);
     if (draft.quotasChanged) switchQuotas(this);
     if (draft.accessChanged) this.rules = rulesInForce(this.nodes);
     if (draft.absencesChanged) this.absences.read();
@@ -182,7 +187,7 @@ export class State {
     const made = { index: source.index, origin, incarnation, timeMs, changes };
     const transaction = replaced === undefined ? made : { ...made, replaced };
     this.history.add(historyIndex, transaction);
-    if (isEvicted) this.#beginAnew(source);
+    if (endsHistory) this.#beginAnew(source);
     for (const change of changes) this.reaps.note(change);
     return { result, index, transactions: [transaction], endedSessions: noSessions };
   }

@@ -156,8 +156,8 @@ export class Tree {
   }
 
   /**
-   * Last index at which data left this region by a new restriction, or 0. Followers and watchers of
-   * earlier positions must begin anew.
+   * Last index at which the history began anew, as when data left this region by a restriction, or
+   * 0. Followers and watchers of earlier positions must begin anew.
    */
   get evictedIndex(): number {
     return this.#state.evictedIndex;

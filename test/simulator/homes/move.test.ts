@@ -254,6 +254,75 @@ test("watches in all regions go on through a move, and miss nothing", async () =
   }
 });
 
+test("watches of a busy node report every write, also where the table arrives late", async () => {
+  const stage = await stageWith(5);
+  const { client } = stage.client("eu-west");
+  await stage.done(client.create(root));
+  await stage.scene.run(1_000);
+  stage.scene.link(stage.group("apac").names, stage.group("global").names, { delayMs: 30 });
+  for (const region of ["apac", "us-west"]) {
+    stage.scene.link(stage.group(region).names, stage.group("eu-west").names, { delayMs: 15 });
+  }
+  const seen = new Map<string, (number | string)[]>();
+  for (const { region, client: watcher } of stage.clients) {
+    const versions: (number | string)[] = [];
+    seen.set(region, versions);
+    const watch = watcher.watch(root);
+    await stage.done(watch.ready);
+    void (async () => {
+      for await (const { stat } of watch) versions.push(stat?.version ?? -1);
+    })().catch((error: unknown) => versions.push(String(error)));
+  }
+  const written: number[] = [];
+  for (const to of ["eu-west", "us-west", "eu-west"]) {
+    const moving = client.zones.move("/carts", to);
+    const untilMs = stage.scene.clock.nowMs() + 600;
+    while (stage.scene.clock.nowMs() < untilMs) {
+      written.push((await stage.done(client.set(root, "x"))).stat.version);
+    }
+    await stage.done(moving);
+  }
+  await stage.scene.run(1_000);
+  for (const versions of seen.values()) expect(versions).toEqual(written);
+});
+
+test("a session that ends during a move is gone also where the old home is not heard", async () => {
+  const stage = await stageWith(8);
+  const { scene } = stage;
+  const { client: owner } = await stage.connect("us-west", "owner");
+  await stage.done(owner.create(root, "", { mode: "ephemeral" }));
+  await scene.run(1_000);
+  scene.link(stage.group("apac").names, stage.group("us-west").names, { cut: true });
+  const { client } = stage.client("eu-west");
+  // The new home hears of the end of the session before it hears of the switch.
+  scene.link(stage.group("eu-west").names, stage.group("global").names, { delayMs: 200 });
+  const moving = client.zones.move("/carts", "eu-west");
+  const keeper = stage.group("global").leader?.tree;
+  scene.link(stage.group("us-west").names, stage.group("global").names, { delayMs: 200 });
+  await scene.until("the table names it", () => keeper?.ownership(root).cluster === "eu-west");
+  await stage.done(owner.close());
+  await stage.done(moving);
+  const mirror = stage.group("apac").leader?.tree;
+  await scene.until("the node is gone", () => mirror?.stat(root) === undefined, 3_000);
+  expect(stage.group("eu-west").leader?.tree.stat(root)).toBeUndefined();
+});
+
+test("a watch that resumes after a move reports the last writes of the old home", async () => {
+  const stage = await stageWith(7);
+  const { client } = stage.client("apac");
+  await stage.done(client.create(root));
+  const first = client.watch(root);
+  await stage.done(first.ready);
+  const from = first.token;
+  first.close();
+  await stage.done(client.set(root, "old home"));
+  await stage.done(client.zones.move("/carts", "eu-west"));
+  await stage.done(client.set(root, "new home"));
+  const second = client.watch(root, { from });
+  expect((await stage.done(second.next())).value?.text).toBe("old home");
+  expect((await stage.done(second.next())).value?.text).toBe("new home");
+});
+
 test("what a client wrote at the old home shows in a region that has not heard of it", async () => {
   const stage = await stageWith(6);
   const { client } = stage.client("apac");

@@ -1,8 +1,14 @@
 /** Regions join and leave a running platform, whose other nodes keep their configurations. */
+import { spawn } from "node:child_process";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { openChannel } from "@meridian/transport";
 import { expect, test } from "vitest";
 
 import { until } from "../support/condition.ts";
+import { pythonWith } from "../support/installed.ts";
 import { Scratch } from "../support/scratch.ts";
 import { SmallRegions } from "./small-regions.ts";
 
@@ -71,4 +77,27 @@ test("a region is added, and another one removed", async () => {
   } finally {
     channel.close();
   }
+});
+
+test("a door client keeps the lock that it took in a region that has left", async (context) => {
+  const python = pythonWith("kazoo");
+  if (python === undefined) return context.skip("needs kazoo: apt-get install python3-kazoo");
+  await using scratch = new Scratch("door-leaves");
+  await using platform = await SmallRegions.start(scratch, ["a", "b"]);
+  const a = await platform.client("a");
+  await a.zones.put("/doors/x", { home: "b" });
+  const script = join(import.meta.dirname, "../doors/kazoo-holder.py");
+  const holder = spawn(python, [script, platform.address("a", "zookeeper"), "/x"]);
+  context.onTestFinished(() => void holder.kill("SIGKILL"));
+  const lines = createInterface({ input: holder.stdout })[Symbol.asyncIterator]();
+  expect((await lines.next()).value).toBe("held");
+  await a.zones.move("/doors/x", "a");
+  await a.regions.remove("b");
+  await platform.server("b").stop();
+  // The session's timeout is 8 s.
+  await sleep(10_000);
+  holder.stdin.write("\n");
+  const told = (await lines.next()).value as string;
+  expect(told).toContain('["written", 3,');
+  expect(told).not.toContain("LOST");
 });

@@ -57,9 +57,9 @@ test(`${moves} moves keep ${locks} locks and their waiters`, async (context) => 
   let killed = 0;
   for (let move = 1; move <= moves; move += 1) {
     const { home } = (await operator.zones.show(zone)) ?? {};
-    // The locks of etcd are handed on at the home of their door only.
-    const others = names.filter((name) => name !== home && (move !== moves - 1 || name !== "a"));
-    const to = (move === moves ? "a" : others[Math.floor(random() * others.length)]) ?? "a";
+    // In the end the locks are handed on away from the doors.
+    const others = names.filter((name) => name !== home && (move !== moves || name !== "a"));
+    const to = others[Math.floor(random() * others.length)] ?? "a";
     await using command = new RunningCommand(
       ["zone", "move", zone, "--to", to],
       platform.environment,

@@ -3,7 +3,6 @@ import { dirname } from "node:path";
 
 import type { BackupStore, Damage, Manifest } from "@meridian/backup";
 import { counted, diagnose, syncDirectory } from "@meridian/input";
-import { restoreGuarded } from "@meridian/migrate/restore";
 
 import type { Output } from "../command/options.ts";
 import type { DataOptions } from "../data/options.ts";
@@ -113,9 +112,12 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
   if (chosen.length === 0) throw usageError(`${manifest.id} holds nothing at or below ${path}`);
   const result = await withMeridian(choice, async (meridian) => {
     const onProgress = (done: number): void => note(`${done} of ${chosen.length} nodes`);
-    return await restoreGuarded(meridian, chosen, onProgress, {
-      gaps: await countRestore(store, manifest),
-    });
+    const [{ restoreBackup }, { zonesPath }] = await Promise.all([
+      import("@meridian/migrate/restore"),
+      import("@meridian/tree"),
+    ]);
+    const backup = { nodes: chosen, table: nodes.get(zonesPath) };
+    return await restoreBackup(meridian, backup, onProgress, await countRestore(store, manifest));
   });
   const at = new Date(atMs).toISOString();
   if (choice.output === "json") await printJson({ id: manifest.id, at, ...result, lacks });

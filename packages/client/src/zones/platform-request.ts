@@ -1,9 +1,13 @@
 import { type IPlatformResult, type IRequest, MeridianError } from "@meridian/wire";
+import { existsDraft } from "../operations/draft.ts";
 import { draftRequest } from "../operations/request.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import { zonesPath } from "./zones-path.ts";
+
+/** How long a region that may be cut off is waited for. */
+const regionMsMax = 3_000;
 
 /** Asks the cluster that keeps the zone table to move a zone or to change a region. */
 export async function askPlatform(
@@ -42,4 +46,29 @@ export async function followZones(
     if (!(error instanceof MeridianError)) throw error;
     await topology.refresh();
   }
+}
+
+/**
+ * Waits until some regions follow the zone table that this client has written or read. One that is
+ * cut off follows it later.
+ */
+export async function awaitRegions(
+  { router }: RecipeContext,
+  regions: readonly string[],
+  { signal }: OperationOptions,
+): Promise<void> {
+  const reading = {
+    path: zonesPath,
+    consistency: "eventual",
+    maxStalenessMs: undefined,
+    deadlineMs: regionMsMax,
+    signal,
+    draft: () => existsDraft(zonesPath),
+  } as const;
+  const asked = regions.map(async (region) => {
+    await router.askCluster(region, reading).catch((error: unknown) => {
+      if (!(error instanceof MeridianError)) throw error;
+    });
+  });
+  await Promise.all(asked);
 }

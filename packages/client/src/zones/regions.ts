@@ -46,6 +46,11 @@ export class Regions {
     this.#context = context;
   }
 
+  /** The regions with a cluster, as far as this client knows. */
+  get names(): readonly string[] {
+    return this.#context.router.regions;
+  }
+
   /**
    * Makes a running regional cluster a part of the platform. No other node needs a restart.
    * @throws {MeridianError} REGION_UNAVAILABLE when it does not answer, or does not follow the

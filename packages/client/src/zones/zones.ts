@@ -8,7 +8,7 @@ import { hasCode } from "../recipes/waiting/retry.ts";
 import { acksAfter, checkAcks } from "./zone-acks.ts";
 import { edgeAfter } from "./zone-edge.ts";
 import { keepingFence } from "./home-fence.ts";
-import { followZones } from "./platform-request.ts";
+import { awaitRegions, followZones } from "./platform-request.ts";
 import {
   type HomeMove,
   type HomeMoveOptions,
@@ -160,7 +160,14 @@ export class Zones {
         if (!hasCode(error, "BAD_VERSION")) throw aboutZone(prefix, error);
         continue;
       }
-      await followZones(this.#context, options);
+      // Until a region knows of a residency, it passes the zone's writes on to all others.
+      const { residency = "all" } = plan.after ?? {};
+      const holders =
+        residency === "all" ? [] : holdersOf({ residency }, this.#context.router.regions);
+      await Promise.all([
+        followZones(this.#context, options),
+        awaitRegions(this.#context, holders, options),
+      ]);
       return plan;
     }
     throw new MeridianError("OVERLOADED", `others write ${zonesPath} all the time: try again`);

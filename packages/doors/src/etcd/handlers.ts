@@ -13,6 +13,7 @@ import { LeaseService } from "./lease/lease.ts";
 import { LeaseAccess } from "./lease/lease-access.ts";
 import { ElectionService } from "./recipes/election.ts";
 import { LockService } from "./recipes/lock.ts";
+import { WithheldKeys } from "./moved/withheld-keys.ts";
 import { refusal } from "./protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamHandler } from "./server/call.ts";
 import type { Store } from "./store/store.ts";
@@ -32,7 +33,8 @@ export interface ServiceParts {
 export function handlersOf(parts: ServiceParts): Handlers {
   const { store, hub, members, leaderStreams, random, wallMs } = parts;
   const book = new AccountBook(store);
-  const guard = new Guard(book, new RuleGuard(store), wallMs);
+  const withheld = new WithheldKeys(store, store.node.place.region);
+  const guard = new Guard(book, new RuleGuard(store), withheld, wallMs);
   const calls = new EtcdCalls(store, guard, wallMs);
   const access = new LeaseAccess(store, guard);
   const kv = new KeyValueService(store, access);

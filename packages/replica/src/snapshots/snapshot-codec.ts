@@ -61,12 +61,19 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
     case "header": {
       const { index, incarnation, founding, clock } = record;
       const { ms: clockMs, counter: clockCounter } = clock;
-      const forgotten = [...(record.forgotten ?? [])].map(([region, counter]) => ({
-        region,
-        counter,
-      }));
+      const [forgotten, completeAfter] = [record.forgotten, record.completeAfter].map((vector) => {
+        return [...(vector ?? [])].map(([region, counter]) => ({ region, counter }));
+      });
       return {
-        header: { index, incarnation, bootstrap: founding, clockMs, clockCounter, forgotten },
+        header: {
+          index,
+          incarnation,
+          bootstrap: founding,
+          clockMs,
+          clockCounter,
+          forgotten,
+          completeAfter,
+        },
       };
     }
     case "node": {
@@ -96,8 +103,12 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
 function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
   const { index, incarnation, bootstrap, clockMs, clockCounter } = header;
   const forgotten = new Map(header.forgotten.map(({ region, counter }) => [region, counter]));
+  const completeAfter = new Map(
+    header.completeAfter.map(({ region, counter }) => [region, counter]),
+  );
   return {
     ...(forgotten.size > 0 && { forgotten }),
+    ...(completeAfter.size > 0 && { completeAfter }),
     kind: "header",
     index,
     incarnation,

@@ -107,8 +107,8 @@ export class MoveRun {
       if (known?.moving?.id !== id) return undefined;
       const { moving: _, ...zone } = known;
       const fences = { fence: fenceAfter(known, old, copy), fenceBefore: fenceOf(known) };
-      const { incarnation, index } = old;
-      const moved = { from, incarnation, index, since: copy.index, ...fences, id };
+      const { incarnation, index, digest } = old;
+      const moved = { from, incarnation, index, since: copy.index, ...fences, id, digest };
       return { [zonesPath]: zonesWith(zones, prefix, { ...zone, home: to, moved }) };
     });
   }

@@ -127,7 +127,7 @@ function resumePositions(
   own: Position,
 ): Map<string, Position> {
   const positions = new Map<string, Position>();
-  const concerns = originsOf(subject, tree);
+  const concerns = originsOf(subject, seen, tree);
   for (const position of [own, ...tree.cursors().values()]) {
     const { cluster } = position;
     if (!concerns(cluster)) positions.set(cluster, { ...position, index: Infinity });
@@ -151,11 +151,19 @@ function comeBackTo(here: readonly Position[], reached: Map<string, Position>): 
 }
 
 /** Tells from which clusters a watch can get events. */
-function originsOf({ path, kind }: WatchSubject, tree: Tree): (cluster: string) => boolean {
+function originsOf(
+  { path, kind }: WatchSubject,
+  seen: ReadonlyMap<string, Position>,
+  tree: Tree,
+): (cluster: string) => boolean {
   const single = kind === WatchKind.DATA || kind === WatchKind.EXISTS;
   if (!single && hasZoneBelow(path, tree.zones().zones)) return () => true;
-  const { cluster: owner } = tree.ownership(path);
-  return (cluster) => (owner === undefined ? cluster !== globalCluster : cluster === owner);
+  const { cluster: owner, zone } = tree.ownership(path);
+  if (owner === undefined) return (cluster) => cluster !== globalCluster;
+  // A watcher that was away during a move may lack the last writes of the old home.
+  const { from, index = 0 } = zone.moved ?? {};
+  return (cluster) =>
+    cluster === owner || (cluster === from && (seen.get(from)?.index ?? index) < index);
 }
 
 /** The split prefixes of a zone table, cached because thousands of watches may ask at once. */

@@ -103,6 +103,9 @@ export class LevelTable implements Table {
 
   async clear(from: Buffer, to: Buffer): Promise<void> {
     try {
+      // An empty range only moves the write buffer into a file. A record that shared a new file
+      // with its deletion could land on the lowest level, which no compaction rewrites.
+      await this.#implementation.compactRange(nowhere, nowhere);
       await this.#level.clear({ gte: from, lt: to });
       // A log that grows at one end and shrinks at the other is never compacted where it shrank.
       // Without this call, deleted records would stay on the disk.
@@ -175,6 +178,8 @@ interface Implementation {
   _batch(operations: readonly TableOperation[], options: typeof synced): Promise<void>;
 }
 
+/** Sorts before every key. */
+const nowhere = Buffer.alloc(1);
 const synced = { sync: true };
 
 /**

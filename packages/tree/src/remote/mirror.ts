@@ -18,10 +18,12 @@ type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
  * ignored.
  */
 export function takeTransaction(state: State, draft: Draft, transaction: Transaction): void {
+  const { origin, index } = transaction;
   for (const change of transaction.changes) {
-    const rule = ruleFor(state, transaction.origin, change);
+    const rule = ruleFor(state, origin, change);
     if (rule === "merge") mergeChange(state, draft, change);
     else if (rule === "mirror") mirrorChange(state, draft, change);
+    else if (state.completeAfter.has(origin)) state.completeAfter.set(origin, index);
   }
 }
 

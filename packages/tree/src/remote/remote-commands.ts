@@ -23,7 +23,10 @@ export function applyRemote(
     faultOfCursor(state, operation) ??
     faultOfTransactions(state, operation, boundsOf(command).path);
   if (fault !== undefined) return refused(index, fault);
-  const { origin, incarnation, to } = operation;
+  const { origin, incarnation, from, to } = operation;
+  // Members of earlier releases do not keep track.
+  if (command.hasEarlierMerges === true) state.completeAfter.delete(origin);
+  else if (!state.completeAfter.has(origin)) state.completeAfter.set(origin, from);
   const taken: Transaction[] = [];
   for (const transaction of operation.transactions) {
     const draft = state.draft(index, timeMs);
@@ -51,6 +54,7 @@ export function seedRemote(
   const { origin, incarnation, last, replaces = false } = operation;
   const position = { cluster: origin, incarnation, index: operation.index };
   const known = state.cursors.get(origin);
+  state.completeAfter.delete(origin);
   const draft = state.draft(index, timeMs);
   takeSeed(state, draft, operation);
   const source = { origin, incarnation, timeMs };
@@ -65,6 +69,7 @@ export function seedRemote(
   if (last) {
     state.history.resume(position);
     state.cursors.set(origin, position);
+    if (command.hasEarlierMerges !== true) state.completeAfter.set(origin, position.index);
     if (replaces) copyOthersAnew(state, origin);
     return applied;
   }

@@ -84,6 +84,8 @@ function restoreHeader(state: State, header: HeaderRecord): void {
   state.founding = header.founding;
   state.cluster = header.founding?.cluster ?? "";
   state.eventual.restore(header.clock, header.forgotten);
+  for (const [cluster, index] of header.completeAfter ?? [])
+    state.completeAfter.set(cluster, index);
 }
 
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {

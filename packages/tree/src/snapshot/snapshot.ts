@@ -19,6 +19,8 @@ export interface HeaderRecord {
   readonly clock: HybridTime;
   /** See `EventualZones.forgotten`. Absent: nothing. */
   readonly forgotten?: ReadonlyMap<string, number>;
+  /** See `State.completeAfter`. Absent: nothing. */
+  readonly completeAfter?: ReadonlyMap<string, number>;
 }
 
 /**
@@ -113,6 +115,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
       founding,
       clock: eventual.clock,
       ...(eventual.forgotten.size > 0 && { forgotten: eventual.forgotten }),
+      ...(state.completeAfter.size > 0 && { completeAfter: new Map(state.completeAfter) }),
     },
     quotas: nodes.quotas.records(),
     sessions: sessions.records(),

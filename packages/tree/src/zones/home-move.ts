@@ -28,6 +28,8 @@ export interface Moved {
   readonly fence: number;
   /** What the old home added to its own indexes. Absent: nothing. */
   readonly fenceBefore?: number;
+  /** Digest of the zone when the old home stopped. Absent if that home was lost. */
+  readonly digest?: string;
   /** The old home was gone. What it wrote after `index` goes to its journal when it returns. */
   readonly isLost?: boolean;
   /** The `id` of the move, by which a repeated request finds it done. */

@@ -1,6 +1,7 @@
 import { isGuest } from "../sessions/guests.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import type { Session, SessionTable } from "../sessions/session-table.ts";
+import type { RegionEntry } from "./region-list.ts";
 import type { ZoneTable } from "./zone-table.ts";
 
 /** What tells which sessions move with a zone. */
@@ -9,6 +10,7 @@ interface SessionHome {
   readonly nodes: NodeStore;
   readonly sessions: SessionTable;
   readonly zones: ZoneTable;
+  readonly regionList: readonly RegionEntry[];
 }
 
 /**
@@ -67,8 +69,15 @@ export interface Branches {
 }
 
 /** Where a session has ephemeral nodes beside this cluster. */
-export function branchesOf({ cluster, nodes, sessions, zones }: SessionHome, id: number): Branches {
+export function branchesOf(
+  { cluster, nodes, sessions, zones, regionList }: SessionHome,
+  id: number,
+): Branches {
   const [clusters, coming] = [new Set(sessions.get(id)?.branches), new Set<string>()];
+  // A region that left in good order had passed on all nodes. A lost one takes its sessions along.
+  for (const { region, state, isLost } of regionList) {
+    if (state === "removed" && !isLost) clusters.delete(region);
+  }
   if (zones.hasMoved || zones.isMoving) {
     nodes.ownedBy(id).visit(undefined, ({ path }) => {
       const { cluster: home = cluster, zone } = zones.ownership(path);

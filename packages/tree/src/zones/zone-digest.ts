@@ -10,8 +10,17 @@ import {
   newHash,
 } from "../nodes/hash.ts";
 import type { Znode } from "../nodes/znode.ts";
-import type { State } from "../state.ts";
-import { regionTemplate } from "./zone-table.ts";
+import type { NodeStore } from "../nodes/node-store.ts";
+import type { SessionTable } from "../sessions/session-table.ts";
+import { regionTemplate, type ZoneTable } from "./zone-table.ts";
+
+/** The part of a cluster's state that the digest of a zone reads. */
+export interface DigestedState {
+  readonly zones: ZoneTable;
+  readonly nodes: NodeStore;
+  readonly fixed: ReadonlySet<string>;
+  readonly sessions: SessionTable;
+}
 
 /** What a cluster has of one zone. */
 export interface ZoneDigest {
@@ -28,7 +37,7 @@ export interface ZoneDigest {
  * Sums up what is in the zone of a path, without the zones below it. It visits each node, but reads
  * the data of few, because the hashes of nodes are kept.
  */
-export function digestZone(state: State, path: string): ZoneDigest {
+export function digestZone(state: DigestedState, path: string): ZoneDigest {
   const { zones, nodes, fixed, sessions } = state;
   const { zone } = zones.ownership(path);
   nodes.hash();

@@ -8,6 +8,7 @@ import { keepLostWrites, type LosingState } from "./lost-writes.ts";
 import { mayHold } from "./residency.ts";
 import { findStrays, type MovingState } from "./strays.ts";
 import type { Ownership, Zone } from "./zone.ts";
+import { type DigestedState, digestZone } from "./zone-digest.ts";
 import {
   expandPrefix,
   globalCluster,
@@ -20,11 +21,12 @@ import {
 import { nothing, Znode } from "../nodes/znode.ts";
 
 /** The part of a cluster's state that depends on the zone table, and the table itself. */
-export interface ZonedState extends MovingState, LosingState, ResidentState {
+export interface ZonedState extends MovingState, LosingState, ResidentState, DigestedState {
   readonly cluster: string;
   readonly incarnation: number;
   readonly admissions: Admissions;
   readonly cursors: Map<string, Position>;
+  readonly completeAfter: ReadonlyMap<string, number>;
   copyAnew(cluster: string): void;
   zones: ZoneTable;
   fixed: ReadonlySet<string>;
@@ -32,7 +34,8 @@ export interface ZonedState extends MovingState, LosingState, ResidentState {
 
 /**
  * Puts a newly written zone table in force. Every cluster does this by itself when it learns of the
- * table, with the same result. Returns whether data left this region: see `evict`.
+ * table, with the same result. Returns whether the cluster's followers need a new snapshot,
+ * because data left this region (see `evict`) or a zone that moves here `isAhead`.
  */
 export function switchZones(state: ZonedState, draft: Draft): boolean {
   const before = state.zones;
@@ -46,7 +49,7 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   ensureRoots(state, draft);
   forgetCursors(state, before);
   findStrays(state);
-  return evict(state, before);
+  return evict(state, before) || state.zones.zones.some((zone) => isAhead(state, before, zone));
 }
 
 /** Reads the table from its node. False if it cannot be read. */
@@ -92,9 +95,9 @@ function endMovedEphemerals(state: ZonedState, before: ZoneTable, draft: Draft):
  * Marks clusters that must be taken over anew because the zone table changed.
  *
  * Suppose a path moves from cluster A to cluster B. Changes by B may have arrived before the table
- * did, and were ignored because B did not own the path yet. So B needs a new snapshot. The global
- * cluster does not: it sends the table and its own changes in one order. Nor do paths that no zone
- * covered, because their changes were accepted from any origin.
+ * did, and were ignored because B did not own the path yet. So B needs a new snapshot, unless the
+ * mirror `followsOn`. The global cluster does not: it sends the table and its own changes in one
+ * order. Nor do paths that no zone covered, because their changes were accepted from any origin.
  *
  * An eventual zone with a new policy is taken over anew as well. A value that lost under the old
  * policy may count under the new one, and other regions may still have it.
@@ -110,13 +113,35 @@ function forgetCursors(state: ZonedState, before: ZoneTable): void {
       const old = before.ownership(path);
       // A region that may hold the zone from now on lacks what was withheld from it.
       const isAdmitted = !mayHold(old, state.region) && mayHold(now, state.region);
-      if (!isAdmitted && (before.isStructure(path) || isRuledAlike(old, now))) continue;
+      const isUnchanged = before.isStructure(path) || isRuledAlike(old, now);
+      if (!isAdmitted && (isUnchanged || followsOn(state, path, now))) continue;
       for (const name of state.cursors.keys()) {
         if ((name === globalCluster && !isHandedOver) || (cluster ?? name) !== name) continue;
         state.copyAnew(name);
       }
     }
   }
+}
+
+/**
+ * Whether the mirror of a zone that has moved goes on with the changes of the new home. It must
+ * have all that the old home wrote, and have ignored nothing of the new one. A snapshot instead
+ * would skip the writes before it, and end the watches that have to report each of them.
+ */
+function followsOn(state: ZonedState, path: string, { cluster = "", zone }: Ownership): boolean {
+  const { since = -1, digest } = zone.moved ?? {};
+  if (digest === undefined || (state.completeAfter.get(cluster) ?? Infinity) > since) return false;
+  return digestZone(state, path).digest === digest;
+}
+
+/**
+ * Whether this cluster takes over a zone that has changed since its digest was taken: a session has
+ * ended at the old home. A mirror that `followsOn` from that digest would never hear of it.
+ */
+function isAhead(state: ZonedState, before: ZoneTable, { prefix, home, moved }: Zone): boolean {
+  if (home !== state.cluster || moved?.digest === undefined) return false;
+  if (before.ownership(prefix).zone.moving?.to !== home) return false;
+  return digestZone(state, prefix).digest !== moved.digest;
 }
 
 function isRuledAlike(a: Ownership, b: Ownership): boolean {

@@ -2947,6 +2947,8 @@ export interface ISnapshotHeader {
   readonly incarnation: number;
   /** For each region, its last write among the deletions that were forgotten. */
   readonly forgotten: readonly IVectorEntry[];
+  /** For each other cluster, the index after which none of its changes was ignored. */
+  readonly completeAfter: readonly IVectorEntry[];
 }
 /** Codec of SnapshotHeader. */
 export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
@@ -2982,6 +2984,12 @@ export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): v
       writeVectorEntry(item, w);
       w.ldelim();
     }
+  if (m.completeAfter !== undefined)
+    for (const item of m.completeAfter) {
+      w.uint32(66).fork();
+      writeVectorEntry(item, w);
+      w.ldelim();
+    }
 }
 
 export function readSnapshotHeader(r: Reader): ISnapshotHeader {
@@ -2992,6 +3000,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   let historyFloorValue = 0;
   let incarnationValue = 0;
   const forgottenValue: IVectorEntry[] = [];
+  const completeAfterValue: IVectorEntry[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3016,6 +3025,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 58:
         forgottenValue.push(readNested(r, readVectorEntry));
         break;
+      case 66:
+        completeAfterValue.push(readNested(r, readVectorEntry));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3028,6 +3040,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     historyFloor: historyFloorValue,
     incarnation: incarnationValue,
     forgotten: forgottenValue,
+    completeAfter: completeAfterValue,
   };
 }
 

@@ -1118,6 +1118,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 historyFloor: { type: "uint64", id: 5, protoName: "history_floor" },
                 incarnation: { type: "uint64", id: 6 },
                 forgotten: { rule: "repeated", type: "VectorEntry", id: 7 },
+                completeAfter: {
+                  rule: "repeated",
+                  type: "VectorEntry",
+                  id: 8,
+                  protoName: "complete_after",
+                },
               },
             },
             SnapshotNode: {

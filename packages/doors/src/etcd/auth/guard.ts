@@ -11,6 +11,7 @@ import type { Caller } from "../server/call.ts";
 import type { AccountBook, Accounts, Grant } from "./accounts.ts";
 import { DeniedKeys } from "./denied-keys.ts";
 import { userOfToken } from "./password.ts";
+import type { WithheldKeys } from "../moved/withheld-keys.ts";
 import type { Keys, KeyUse, RuleGuard } from "./rule-guard.ts";
 
 /** Who a caller has proved to be. */
@@ -37,9 +38,11 @@ export const rootRole = "root";
 export class Guard {
   readonly #book: AccountBook;
   readonly #rules: RuleGuard;
+  readonly #withheld: WithheldKeys;
   readonly #wallMs: () => number;
 
-  constructor(book: AccountBook, rules: RuleGuard, wallMs: () => number) {
+  constructor(book: AccountBook, rules: RuleGuard, withheld: WithheldKeys, wallMs: () => number) {
+    this.#withheld = withheld;
     this.#book = book;
     this.#rules = rules;
     this.#wallMs = wallMs;
@@ -48,6 +51,11 @@ export class Guard {
   /** The platform's current access rules. */
   get rules(): AccessRules | undefined {
     return this.#rules.rules;
+  }
+
+  /** Another value whenever a residency may keep other keys from this door. */
+  get zones(): unknown {
+    return this.#withheld.zones;
   }
 
   /** etcd's current users and roles. */
@@ -81,6 +89,9 @@ export class Guard {
     test(request as never, (use, keys) => {
       const isGranted = isRoot || this.#allows(roles, use, keys);
       if (!isGranted || !this.#rules.mayUse(identities, use, keys)) throw new DeniedKeys(use, keys);
+      if (!this.#withheld.isAny) return;
+      const range = spanOf(keyOf(keys.key), keys.range_end ? keyOf(keys.range_end) : "");
+      this.#withheld.check(range, use === "read" || use === "watch");
     });
   }
 

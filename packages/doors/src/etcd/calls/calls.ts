@@ -70,7 +70,12 @@ export class EtcdCalls {
 
   /** Another value whenever an open permit may have been lost. */
   get authority(): unknown {
-    const now = [this.#guard.rules, this.#guard.accounts, this.#pipeline.isOutdated];
+    const now = [
+      this.#guard.rules,
+      this.#guard.accounts,
+      this.#guard.zones,
+      this.#pipeline.isOutdated,
+    ];
     if (now.some((part, at) => part !== this.#authority[at])) this.#authority = now;
     return this.#authority;
   }

@@ -178,7 +178,7 @@ export class KeyValueService {
     const store = this.#store;
     const at = numberOf(request.revision);
     store.revisions.check(at);
-    checkOrder(store, request);
+    checkOrder(store, request, true);
     const header = store.header();
     const keys = store.revisions.at(at > 0 ? at : header.revision, rangeOfRequest(request));
     const { kvs, more, count } = yield* readRange(store, request, keys);

@@ -63,18 +63,22 @@ export function overlap(one: KeyRange, other: KeyRange): KeyRange {
 }
 
 /** etcd's sort targets CREATE and MOD. */
-const revisionTargets = [2, 3];
+const [byCreation, byModification] = [2, 3];
 
 /**
- * Rejects sorting or filtering by revision on keys that have moved.
+ * Rejects sorting or filtering by revision on keys that have moved. A read of the present keys
+ * that `isAlone`, outside a transaction, may use their creation as long as no two share it.
  * @throws {EtcdError}
  */
-export function checkOrder(store: Store, request: RangeRequest): void {
+export function checkOrder(store: Store, request: RangeRequest, isAlone: boolean = false): void {
   if (store.moved.zones.isEmpty) return;
-  const isOrdered = revisionTargets.includes(request.sort_target ?? 0);
-  if (isOrdered || testsOf(request).length > 0) {
-    store.moved.zones.refuseOrder(rangeOfRequest(request));
-  }
+  const { sort_target: target, min_mod_revision, max_mod_revision, revision } = request;
+  if (target !== byCreation && target !== byModification && testsOf(request).length === 0) return;
+  const isByCreation =
+    target !== byModification &&
+    [min_mod_revision, max_mod_revision, revision].every((each) => numberOf(each) === 0);
+  if (isAlone && isByCreation) store.moved.zones.refuseTies(rangeOfRequest(request));
+  else store.moved.zones.refuseOrder(rangeOfRequest(request));
 }
 
 /**

@@ -1,6 +1,6 @@
-import { isWithin, keyAt, type KeyRange, type Zone } from "@meridian/tree";
+import { isWithin, keyAt, type KeyRange, revisionsOf, type Zone } from "@meridian/tree";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
-import type { KeyPlace } from "../store/present-keys.ts";
+import { type KeyPlace, readNow } from "../store/present-keys.ts";
 
 /** Keys of a door whose home is another cluster. */
 export interface ForeignKeys {
@@ -65,25 +65,39 @@ export class ForeignZones {
     throw new EtcdError(StatusCode.FAILED_PRECONDITION, message);
   }
 
+  /**
+   * Rejects ordering by creation only if moved keys share a revision. So those who queued for a
+   * lock before a move get their turns.
+   * @throws {EtcdError} if two keys of the range were created at one revision.
+   */
+  refuseTies(range: KeyRange): void {
+    if (this.meeting(range).length === 0) return;
+    const created = readNow(this.#place, range).map(({ value }) => revisionsOf(value.stat).created);
+    if (new Set(created).size < created.length) this.refuseOrder(range);
+  }
+
   #all(): readonly ForeignKeys[] {
     const { tree, root } = this.#place;
     const zones = tree.zonesInForce;
     if (zones === this.#zones) return this.#foreign;
-    const found = new Map<string, ForeignKeys>();
-    for (const { prefix } of zones) {
-      const names = prefix.includes(template) ? tree.regions : [""];
-      for (const prefixed of names.map((name) => prefix.replace(template, name))) {
-        const path = isWithin(root, prefixed) ? root : prefixed;
-        const { cluster } = tree.ownership(path);
-        const range = isWithin(path, root) ? rangeBelow(root, path) : undefined;
-        if (cluster === undefined || cluster === tree.cluster || range === undefined) continue;
-        found.set(path, { cluster, path, range });
-      }
-    }
     this.#zones = zones;
-    this.#foreign = [...found.values()];
+    this.#foreign = zoneRoots(this.#place).flatMap((path) => {
+      const { cluster } = tree.ownership(path);
+      const range = rangeBelow(root, path);
+      const isForeign = cluster !== undefined && cluster !== tree.cluster && range !== undefined;
+      return isForeign ? [{ cluster, path, range }] : [];
+    });
     return this.#foreign;
   }
+}
+
+/** The root of a door, and the paths below it at which a zone begins. */
+export function zoneRoots({ tree, root }: KeyPlace): readonly string[] {
+  const paths = tree.zonesInForce.flatMap(({ prefix }) => {
+    const names = prefix.includes(template) ? tree.regions : [""];
+    return names.map((name) => prefix.replace(template, name));
+  });
+  return [...new Set([root, ...paths.filter((path) => isWithin(path, root))])];
 }
 
 /** A range with the keys at and below a path; undefined: there can be none. */

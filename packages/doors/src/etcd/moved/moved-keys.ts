@@ -3,6 +3,7 @@ import {
   type Applied,
   type HistoryEntry,
   type KeyRange,
+  mayHold,
   secretAbroad,
   type Session,
   type ValueOperation,
@@ -11,7 +12,7 @@ import { CreateMode, MeridianError, type MeridianErrorCode } from "@meridian/wir
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Conditions } from "../store/conditions.ts";
 import type { KeyPlace } from "../store/present-keys.ts";
-import { ForeignZones } from "./foreign-zones.ts";
+import { type ForeignKeys, ForeignZones } from "./foreign-zones.ts";
 import type { HomeAnswer, HomeCalls } from "./home-calls.ts";
 import { type NodePlan, planOf } from "./node-plan.ts";
 
@@ -80,7 +81,7 @@ export class MovedKeys {
 
   /** Waits until the local mirror has all earlier writes to the moved keys in `ranges`. */
   async catchUp(ranges: readonly KeyRange[]): Promise<void> {
-    const homes = new Set(ranges.flatMap((range) => this.zones.meeting(range)));
+    const homes = new Set(ranges.flatMap((range) => this.#mirrored(range)));
     const clusters = new Set([...homes].map(({ cluster }) => cluster));
     await Promise.all([...clusters].map((cluster) => this.#catchUp(cluster)));
   }
@@ -128,10 +129,16 @@ export class MovedKeys {
     }
   }
 
+  /** The moved keys in a range that this region has a copy of. */
+  #mirrored(range: KeyRange): readonly ForeignKeys[] {
+    const { tree, node } = this.#own;
+    return this.zones.meeting(range).filter(({ path }) => {
+      return mayHold(tree.ownership(path), node.place.region);
+    });
+  }
+
   async #catchUp(cluster: string): Promise<void> {
-    const [first] = this.zones
-      .meeting({ from: "", to: undefined })
-      .filter((each) => each.cluster === cluster);
+    const first = this.#mirrored({ from: "", to: undefined }).find((it) => it.cluster === cluster);
     if (first === undefined) return;
     const answer = await this.#calls
       .execute(cluster, { sync: { path: first.path } })

@@ -1,0 +1,77 @@
+import {
+  isOneKey,
+  isWithin,
+  keyAt,
+  type KeyRange,
+  mayHold,
+  pathOf,
+  type Zone,
+} from "@meridian/tree";
+import { EtcdError, StatusCode } from "../protocol/status.ts";
+import type { KeyPlace } from "../store/present-keys.ts";
+import { zoneRoots } from "./foreign-zones.ts";
+
+/**
+ * Guards the keys that a residency keeps out of the door's region. The door answers from its own
+ * copy, in which they would seem not to exist.
+ */
+export class WithheldKeys {
+  readonly #place: KeyPlace;
+  readonly #region: string;
+  #zones: readonly Zone[] = [];
+  #paths: readonly string[] = [];
+
+  constructor(place: KeyPlace, region: string) {
+    this.#place = place;
+    this.#region = region;
+  }
+
+  /** Whether any zone has a residency. */
+  get isAny(): boolean {
+    return this.#place.tree.isRestricted;
+  }
+
+  /** Another value whenever other keys may be withheld. */
+  get zones(): unknown {
+    return this.#place.tree.zonesInForce;
+  }
+
+  /**
+   * Refuses a range with such keys. A read of a wider range leaves out a zone that refuses callers
+   * elsewhere, as lists of nodes do.
+   * @throws {EtcdError} PERMISSION_DENIED, with the regions that have the keys.
+   */
+  check(range: KeyRange, isRead: boolean): void {
+    const { tree, root } = this.#place;
+    const paths = isOneKey(range) ? [pathOf(root, range.from)] : this.#meeting(range, isRead);
+    for (const path of paths) {
+      const ownership = tree.ownership(path);
+      if (mayHold(ownership, this.#region)) continue;
+      const message =
+        `meridian: zone ${ownership.zone.prefix} keeps its keys in ` +
+        `${ownership.residency?.join(", ")}: this door cannot serve them`;
+      throw new EtcdError(StatusCode.PERMISSION_DENIED, message);
+    }
+  }
+
+  /** The roots of the restricted zones that a range needs. */
+  #meeting({ from, to }: KeyRange, isRead: boolean): readonly string[] {
+    const { tree, root } = this.#place;
+    if (tree.zonesInForce !== this.#zones) {
+      this.#zones = tree.zonesInForce;
+      this.#paths = zoneRoots(this.#place).filter((path) => {
+        return !mayHold(tree.ownership(path), this.#region);
+      });
+    }
+    return this.#paths.filter((path) => {
+      if (isWithin(root, path)) return true;
+      const key = keyAt(root, path);
+      if (key === undefined) return false;
+      // "0" follows the slash.
+      const [first, end] = [`${key}/`, `${key}0`];
+      if (from >= key && to !== undefined && to <= end) return from === key || to > first;
+      if (isRead && tree.ownership(path).zone.outside === "refused") return false;
+      return from < end && (to === undefined || to > (from <= key ? key : first));
+    });
+  }
+}

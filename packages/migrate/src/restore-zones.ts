@@ -1,0 +1,101 @@
+import type { NodeRecord, RestoreResult } from "@meridian/backup";
+import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
+import {
+  globalCluster,
+  type Ownership,
+  parseZones,
+  type ZoneTable,
+  zonesPath,
+} from "@meridian/tree";
+
+type Refused = RestoreResult["refused"][number];
+
+/** The outcome of restoring a zone table. */
+interface RestoredZones extends RestoreResult {
+  /** The other nodes that may be written now. */
+  readonly nodes: readonly NodeRecord[];
+}
+
+const nothing: RestoreResult = { created: 0, changed: 0, unchanged: 0, skipped: 0, refused: [] };
+
+/**
+ * Prepares a running platform for the nodes of a backup: restores the zone table if it is among
+ * them, and holds back what would lose its residency. `table` is the backup's, if it has one.
+ */
+export async function restoreZones(
+  meridian: Meridian,
+  chosen: readonly NodeRecord[],
+  table: NodeRecord | undefined,
+): Promise<RestoredZones> {
+  const others = chosen.filter((node) => node !== table);
+  if (table === undefined) return { ...nothing, nodes: others };
+  const text = Buffer.from(table.data ?? "", "base64").toString();
+  const result = others.length === chosen.length ? nothing : await putTable(meridian, table, text);
+  const then = tableOf(text);
+  if (then.isRestricted && result.changed > 0) await awaitHomes(meridian);
+  // A restore into one region works while the keeper of the table is away.
+  const { text: present } = await meridian.get(zonesPath, { consistency: "eventual" });
+  const [now, clusters] = [tableOf(present), [globalCluster, ...meridian.regions.names]];
+  const withheld = new Map<string, Refused>();
+  const nodes = others.filter(({ path }) => {
+    const reason = obstacleOf(then.ownership(path), now.ownership(path), clusters);
+    if (reason === undefined) return true;
+    const key = `${then.ownership(path).zone.prefix} ${reason}`;
+    if (!withheld.has(key))
+      withheld.set(key, { path, reason: `left out with its zone: ${reason}` });
+    return false;
+  });
+  return { ...result, nodes, refused: [...result.refused, ...withheld.values()] };
+}
+
+/** Why a node cannot be written under the zone that it has now, with the remedy. */
+function obstacleOf(
+  then: Ownership,
+  now: Ownership,
+  clusters: readonly string[],
+): string | undefined {
+  const { residency } = then;
+  if (residency !== undefined && now.residency?.every((it) => residency.includes(it)) !== true) {
+    return `give that the residency ${residency.join(",")}, and restore it again`;
+  }
+  if (now.cluster === undefined || clusters.includes(now.cluster)) return undefined;
+  return `there is no region ${now.cluster}: give that zone another home, and restore it again`;
+}
+
+/** Writes the table. If that is refused, as for a region that is gone, adds the missing zones. */
+async function putTable(
+  meridian: Meridian,
+  table: NodeRecord,
+  text: string,
+): Promise<RestoreResult> {
+  const { restoreNodes } = await import("@meridian/backup");
+  const result = await restoreNodes(meridian, [table]);
+  if (result.refused.length === 0) return result;
+  const present = new Set((await meridian.zones.list()).map(({ prefix }) => prefix));
+  const missing = (JSON.parse(text) as ZoneSettings[]).filter(({ prefix }) => !present.has(prefix));
+  const refused = [...result.refused];
+  // Outer zones come first.
+  for (const zone of missing.toSorted((a, b) => a.prefix.length - b.prefix.length)) {
+    const { prefix, ...change } = zone;
+    await meridian.zones.put(prefix, change).catch((error: unknown) => {
+      if (!(error instanceof MeridianError)) throw error;
+      refused.push({ path: prefix, reason: error.message });
+    });
+  }
+  return { ...result, refused };
+}
+
+/** Waits for the regions that keep restricted zones: `put` returns once they follow the table. */
+async function awaitHomes(meridian: Meridian): Promise<void> {
+  const restricted = (await meridian.zones.list()).filter(
+    ({ residency }) => residency !== undefined,
+  );
+  const byRegions = new Map(restricted.map(({ residency, prefix }) => [String(residency), prefix]));
+  for (const prefix of byRegions.values()) await meridian.zones.put(prefix, {});
+}
+
+function tableOf(text: string): ZoneTable {
+  const table = parseZones(text);
+  if (typeof table === "string") throw new MeridianError("UNSUPPORTED", `${zonesPath}: ${table}`);
+  return table;
+}
