@@ -301,6 +301,8 @@ export class Puller {
       this.#earlySinceMs = undefined;
       return false;
     }
+    // The keeper of the table sends it in one order with its writes.
+    if (tree.ownership(zonesPath).cluster === origin) return false;
     const isAhead = transactions.some(({ changes }) => {
       return changes.some(({ path }) => tree.ownership(path).zone.moving?.to === origin);
     });

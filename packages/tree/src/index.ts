@@ -92,7 +92,13 @@ export { hasValueIn, type Value } from "./values/value.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./zones/edge-policy.ts";
 export { tablesPath, zonesAdopted, zonesHandedOver } from "./zones/growth.ts";
 export { mayHold, type ResidencyPolicy } from "./zones/residency.ts";
-export { type RegionEntry, type RegionMember, regionsPath } from "./zones/region-list.ts";
+export {
+  parseRegions,
+  type RegionEntry,
+  type RegionMember,
+  regionsPath,
+  stateIn,
+} from "./zones/region-list.ts";
 export { faultOfRegion } from "./zones/founding.ts";
 export { writtenPaths } from "./zones/withheld-writes.ts";
 export { faultOfAcks, otherHolders } from "./zones/acks.ts";

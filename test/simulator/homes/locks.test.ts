@@ -110,6 +110,24 @@ test("fencing tokens grow when a zone that had moved ends, or gets one inside", 
   expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b));
 });
 
+test("mirrors have the tokens of locks after a move out of a template and back", async () => {
+  const stage = await stageWith(8);
+  const { client } = stage.client("us-west");
+  const zone = "/regions/us-west";
+  for (const [at, to] of ["eu-west", "us-west", "apac"].entries()) {
+    await stage.done(client.lock(`${zone}/lock${at}`).acquire());
+    await stage.done(stage.client("apac").client.lock(`/regions/apac/lock${at}`).acquire());
+    await stage.done(client.zones.move(zone, to));
+    await stage.scene.run(2_000);
+    for (const path of [zone, "/regions/apac"]) {
+      const digests = writerRegions.map(
+        (it) => stage.group(it).leader?.tree.zoneDigest(path).digest,
+      );
+      expect([to, path, new Set(digests).size]).toEqual([to, path, 1]);
+    }
+  }
+});
+
 test("idle holders keep their locks, whenever they took them", async () => {
   const stage = await stageWith(6);
   const held = [];

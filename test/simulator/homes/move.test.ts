@@ -258,6 +258,7 @@ test("watches of a busy node report every write, also where the table arrives la
   const stage = await stageWith(5);
   const { client } = stage.client("eu-west");
   await stage.done(client.create(root));
+  await stage.done(client.lock("/carts/lock").acquire());
   await stage.scene.run(1_000);
   stage.scene.link(stage.group("apac").names, stage.group("global").names, { delayMs: 30 });
   for (const region of ["apac", "us-west"]) {

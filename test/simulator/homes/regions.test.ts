@@ -70,6 +70,41 @@ test("the regions that stay share what each had of a lost one", async () => {
   expect(treeOf(stage, "us-west").children("/shared")?.names).toEqual(["last", "late"]);
 });
 
+test("a provisional write of a region that was removed meanwhile is not applied", async () => {
+  const stage = await stageWith(5, [
+    { prefix: "/s", consistency: "strict", degraded: "provisional" },
+  ]);
+  const [lost, staying] = [stage.client("apac").client, stage.client("us-west").client];
+  await stage.done(lost.create("/s/k", "strict"));
+  await stage.scene.run(1_000);
+  stage.cut("apac", true);
+  await stage.scene.run(10_000);
+  const written = await stage.done(lost.set("/s/k", "provisional"));
+  await stage.done(staying.regions.remove("apac", { force: true }));
+  stage.cut("apac", false);
+  expect(await stage.done(written.settled.catch(String))).toMatch(/REJECTED|no .*apac/);
+  await stage.scene.run(10_000);
+  expect((await stage.done(staying.get("/s/k"))).text).toBe("strict");
+});
+
+test("the watches of a leaving region's client go on in another one", async () => {
+  const stage = await stageWith(6, [{ prefix: "/carts", consistency: "regional", home: "apac" }]);
+  const [leaving, staying] = [stage.client("apac").client, stage.client("us-west").client];
+  const watches = ["/shared", "/carts"].map((path) => leaving.watch(path, { recursive: true }));
+  await stage.done(Promise.all(watches.map(({ ready }) => ready)));
+  const write = async (name: string): Promise<void> => {
+    for (const watch of watches) {
+      await stage.done(staying.create(`${watch.path}/${name}`));
+      expect((await stage.done(watch.next())).value?.path).toBe(`${watch.path}/${name}`);
+    }
+  };
+  await write("before");
+  await stage.done(staying.zones.move("/carts", "us-west"));
+  await stage.done(staying.regions.remove("apac"));
+  await stage.toggle("apac", 0);
+  await write("after");
+});
+
 test("a removal ends when its caller and the member that it asked have died", async () => {
   const stage = await stageWith(3);
   const asker = await stage.connect("us-west", "asker");

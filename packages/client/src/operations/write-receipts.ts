@@ -70,7 +70,8 @@ async function listOf(
 
 /**
  * Waits until a provisional write is settled.
- * @throws {MeridianError} NO_NODE when its region remembers it no more; why it cannot be asked.
+ * @throws {MeridianError} NO_NODE when its region remembers it no more; REGION_UNAVAILABLE when
+ * that region was removed; why it cannot be asked.
  */
 export async function settledState(context: ClientContext, id: string): Promise<SettledState> {
   const region = id.slice(0, id.lastIndexOf("-"));
@@ -82,7 +83,8 @@ export async function settledState(context: ClientContext, id: string): Promise<
       }
       if (receipt.state !== "PENDING") return receipt.state;
     } catch (error) {
-      if (!(error instanceof MeridianError) || !error.retryable) throw error;
+      const isRemoved = !context.router.regions.includes(region);
+      if (!(error instanceof MeridianError) || !error.retryable || isRemoved) throw error;
     }
     await pause(context.runtime, pauseMs);
   }

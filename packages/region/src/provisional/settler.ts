@@ -7,7 +7,15 @@ import {
   type Log,
   sleep,
 } from "@meridian/serving";
-import { type Operation, partsOf, type ProvisionalWrite, type Settlement } from "@meridian/tree";
+import {
+  type Operation,
+  parseRegions,
+  partsOf,
+  type ProvisionalWrite,
+  regionsPath,
+  type Settlement,
+  stateIn,
+} from "@meridian/tree";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import { markerAfter, markerOf, markerPath, outcomeIn } from "./marker.ts";
 import { type OwnedNode, pathsOf, Replay } from "./replay.ts";
@@ -124,8 +132,9 @@ export class Settler {
     const { owner, region } = this.#options;
     const writes = this.#nextWrites();
     const path = markerPath(region);
-    const [marked, nodes] = await Promise.all([
+    const [marked, regions, nodes] = await Promise.all([
       owner.read(path),
+      owner.read(regionsPath),
       this.#read(writes).catch(asRefusal),
     ]);
     const marker = markerOf(marked);
@@ -135,6 +144,11 @@ export class Settler {
       taken.push(outcomeIn(marker, index));
     }
     if (taken.length > 0) return taken;
+    // A region that was removed while it was cut off may hear of that only later.
+    if (stateIn(parseRegions(regions?.data), region) === "removed") {
+      const detail = `${region} was removed`;
+      return writes.map(({ index }) => ({ index, state: "REJECTED", detail, lostToMs: 0 }));
+    }
     if (nodes instanceof MeridianError) return this.#refused(writes, nodes);
     const replay = this.#replay(writes, nodes);
     const { operations, settlements, losses } = replay;

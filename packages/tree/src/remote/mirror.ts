@@ -20,11 +20,22 @@ type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
 export function takeTransaction(state: State, draft: Draft, transaction: Transaction): void {
   const { origin, index } = transaction;
   for (const change of transaction.changes) {
+    if (draft.zonesChanged && followsFromMove(state, origin, change)) continue;
     const rule = ruleFor(state, origin, change);
     if (rule === "merge") mergeChange(state, draft, change);
     else if (rule === "mirror") mirrorChange(state, draft, change);
     else if (state.completeAfter.has(origin)) state.completeAfter.set(origin, index);
   }
+}
+
+/**
+ * Whether a change that comes with a new zone table is one that each cluster makes by itself at the
+ * end of a move: see `keepTokens`. A region that keeps the table sends its own along.
+ */
+function followsFromMove(state: State, origin: string, { path, kind, stat }: Change): boolean {
+  const isToken = kind === "changed" && stat.fencingToken !== undefined;
+  const isMoving = state.zones.ownership(path).zone.moving !== undefined;
+  return isToken && isMoving && state.completeAfter.has(origin);
 }
 
 /** Takes over a range of a snapshot. Removes the origin's nodes that are missing from it. */

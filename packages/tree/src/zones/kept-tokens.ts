@@ -1,6 +1,7 @@
 import type { Draft } from "../nodes/draft.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import { fenceOf, tokenAt } from "./home-move.ts";
+import type { Zone } from "./zone.ts";
 import type { ZoneTable } from "./zone-table.ts";
 
 /** A cluster with another zone table than before. */
@@ -9,26 +10,51 @@ interface Owner {
   readonly incarnation: number;
   readonly nodes: NodeStore;
   readonly zones: ZoneTable;
+  readonly completeAfter: ReadonlyMap<string, number>;
+  copyAnew(cluster: string): void;
 }
 
 /**
  * Keeps the fencing tokens of ephemeral nodes where they would change with the zone table: what the
  * zone adds to indexes is for nodes that are made from now on. The `czxid` of a node that came here
- * with its zone is an index of the old home.
+ * with its zone is an index of the old home. A mirror that `goesOn` with a moved zone does the same
+ * as its new home, whose own changes do not include this.
  */
-export function keepTokens(owner: Owner, before: ZoneTable, draft: Draft): void {
+export function keepTokens(
+  owner: Owner,
+  before: ZoneTable,
+  draft: Draft,
+  goesOn: (zone: Zone) => boolean,
+): void {
   const { cluster, nodes, zones } = owner;
   if (!zones.isFenced && !zones.hasMoved && !before.isFenced) return;
   const ephemerals = nodes.ephemerals().sort((a, b) => (a.path < b.path ? -1 : 1));
   for (const node of ephemerals) {
     const { path, czxid, fencingToken } = node;
     const [old, now] = [before.ownership(path), zones.ownership(path)];
-    if (now.cluster !== cluster || fencingToken !== undefined) continue;
+    const isHome = now.cluster === cluster;
+    if (fencingToken !== undefined || !(isHome || goesOn(now.zone))) continue;
     const { moved } = now.zone;
-    const isOurs = old.cluster === cluster;
+    const isOurs = isHome && old.cluster === cluster;
     if (isOurs ? fenceOf(old.zone) === fenceOf(now.zone) : moved === undefined) continue;
     const fence = isOurs ? fenceOf(old.zone) : (moved?.fenceBefore ?? 0);
     const { incarnation } = isOurs ? owner : (moved ?? owner);
     draft.keepToken(node, tokenAt({ incarnation, index: czxid }, fence));
+  }
+}
+
+/**
+ * Demands a snapshot of each home that keeps tokens because a fence has changed there. Members of
+ * earlier releases do not, so it waits for `completeAfter` to be kept.
+ */
+export function fetchTokens(mirror: Owner, before: ZoneTable): void {
+  const { nodes, zones, completeAfter } = mirror;
+  if (!zones.isFenced && !before.isFenced) return;
+  for (const { path, fencingToken } of nodes.ephemerals()) {
+    const [old, now] = [before.ownership(path), zones.ownership(path)];
+    const { cluster = "" } = now;
+    if (fencingToken !== undefined || old.cluster !== cluster) continue;
+    if (fenceOf(old.zone) !== fenceOf(now.zone) && completeAfter.has(cluster))
+      mirror.copyAnew(cluster);
   }
 }

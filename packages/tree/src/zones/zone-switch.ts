@@ -3,7 +3,7 @@ import type { Draft } from "../nodes/draft.ts";
 import type { Position } from "../change.ts";
 import type { Admissions } from "./admissions.ts";
 import { evict, type ResidentState } from "./eviction.ts";
-import { keepTokens } from "./kept-tokens.ts";
+import { fetchTokens, keepTokens } from "./kept-tokens.ts";
 import { keepLostWrites, type LosingState } from "./lost-writes.ts";
 import { mayHold } from "./residency.ts";
 import { findStrays, type MovingState } from "./strays.ts";
@@ -34,8 +34,8 @@ export interface ZonedState extends MovingState, LosingState, ResidentState, Dig
 
 /**
  * Puts a newly written zone table in force. Every cluster does this by itself when it learns of the
- * table, with the same result. Returns whether the cluster's followers need a new snapshot,
- * because data left this region (see `evict`) or a zone that moves here `isAhead`.
+ * table, with the same result. Returns whether the cluster's followers need a new snapshot: data
+ * has left this region (see `evict`), or a zone that moves here differs from its digest.
  */
 export function switchZones(state: ZonedState, draft: Draft): boolean {
   const before = state.zones;
@@ -43,13 +43,21 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   if (!readZones(state)) return false;
   state.admissions.note(state.appliedIndex, before, state.zones);
   if (state.founding === undefined) return evict(state, before);
+  const arrivals = arrivalsIn(state, before);
+  const goesOn = (zone: Zone): boolean => arrivals.get(zone) === true && followsOn(state, zone);
   endMovedEphemerals(state, before, draft);
-  keepTokens(state, before, draft);
+  keepTokens(state, before, draft, goesOn);
   keepLostWrites(state, before, draft.timeMs);
   ensureRoots(state, draft);
-  forgetCursors(state, before);
+  forgetCursors(state, before, goesOn);
+  fetchTokens(state, before);
   findStrays(state);
-  return evict(state, before) || state.zones.zones.some((zone) => isAhead(state, before, zone));
+  // A session may have ended at the old home since the digest. A mirror that goes on from that
+  // digest would never hear of it.
+  const isAhead = [...arrivals].some(([{ prefix, home }, isSame]) => {
+    return !isSame && home === state.cluster && before.ownership(prefix).zone.moving?.to === home;
+  });
+  return evict(state, before) || isAhead;
 }
 
 /** Reads the table from its node. False if it cannot be read. */
@@ -102,7 +110,11 @@ function endMovedEphemerals(state: ZonedState, before: ZoneTable, draft: Draft):
  * An eventual zone with a new policy is taken over anew as well. A value that lost under the old
  * policy may count under the new one, and other regions may still have it.
  */
-function forgetCursors(state: ZonedState, before: ZoneTable): void {
+function forgetCursors(
+  state: ZonedState,
+  before: ZoneTable,
+  goesOn: (zone: Zone) => boolean,
+): void {
   const { regions } = state;
   // Before that, the changes of the global cluster were ignored like those of any other.
   const isHandedOver = before.ownership(zonesPath).cluster !== globalCluster;
@@ -114,7 +126,7 @@ function forgetCursors(state: ZonedState, before: ZoneTable): void {
       // A region that may hold the zone from now on lacks what was withheld from it.
       const isAdmitted = !mayHold(old, state.region) && mayHold(now, state.region);
       const isUnchanged = before.isStructure(path) || isRuledAlike(old, now);
-      if (!isAdmitted && (isUnchanged || followsOn(state, path, now))) continue;
+      if (!isAdmitted && (isUnchanged || goesOn(now.zone))) continue;
       for (const name of state.cursors.keys()) {
         if ((name === globalCluster && !isHandedOver) || (cluster ?? name) !== name) continue;
         state.copyAnew(name);
@@ -124,24 +136,26 @@ function forgetCursors(state: ZonedState, before: ZoneTable): void {
 }
 
 /**
- * Whether the mirror of a zone that has moved goes on with the changes of the new home. It must
- * have all that the old home wrote, and have ignored nothing of the new one. A snapshot instead
- * would skip the writes before it, and end the watches that have to report each of them.
+ * The zones that the new table gives another home by a move, each with whether this cluster has
+ * exactly what the old home had when its digest was taken.
  */
-function followsOn(state: ZonedState, path: string, { cluster = "", zone }: Ownership): boolean {
-  const { since = -1, digest } = zone.moved ?? {};
-  if (digest === undefined || (state.completeAfter.get(cluster) ?? Infinity) > since) return false;
-  return digestZone(state, path).digest === digest;
+function arrivalsIn(state: ZonedState, before: ZoneTable): ReadonlyMap<Zone, boolean> {
+  const arrivals = new Map<Zone, boolean>();
+  for (const zone of state.zones.zones) {
+    const { prefix, home, moved } = zone;
+    if (moved?.digest === undefined || before.ownership(prefix).cluster === home) continue;
+    arrivals.set(zone, digestZone(state, prefix).digest === moved.digest);
+  }
+  return arrivals;
 }
 
 /**
- * Whether this cluster takes over a zone that has changed since its digest was taken: a session has
- * ended at the old home. A mirror that `followsOn` from that digest would never hear of it.
+ * Whether the complete mirror of a zone that has moved goes on with the changes of the new home:
+ * it must have ignored none of them. A snapshot instead would skip the writes before it, and end
+ * the watches that have to report each one.
  */
-function isAhead(state: ZonedState, before: ZoneTable, { prefix, home, moved }: Zone): boolean {
-  if (home !== state.cluster || moved?.digest === undefined) return false;
-  if (before.ownership(prefix).zone.moving?.to !== home) return false;
-  return digestZone(state, prefix).digest !== moved.digest;
+function followsOn({ completeAfter }: ZonedState, { home, moved }: Zone): boolean {
+  return (completeAfter.get(home) ?? Infinity) <= (moved?.since ?? -1);
 }
 
 function isRuledAlike(a: Ownership, b: Ownership): boolean {
