@@ -107,6 +107,8 @@ class WatchedDisk {
   readonly #names = new Set<string>();
   /** Files that were written and have not been synced since. */
   readonly #contents = new Set<string>();
+  /** Journals without a synced write. A compaction begins one at any time, and no step needs it. */
+  readonly #unused = new Set<string>();
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -114,7 +116,8 @@ class WatchedDisk {
 
   /** Required data that a power failure could lose now. */
   unsafe(): string[] {
-    const names = [...this.#names].filter(isNeeded).map((path) => `name of ${kindOf(path)}`);
+    const used = [...this.#names].filter((path) => isNeeded(path) && !this.#unused.has(path));
+    const names = used.map((path) => `name of ${kindOf(path)}`);
     const contents = [...this.#contents].filter(isNeeded).filter((path) => !this.#isAhead(path));
     return [...names, ...contents.map((path) => `content of ${kindOf(path)}`)];
   }
@@ -135,6 +138,7 @@ class WatchedDisk {
       case "fsync":
       case "fdatasync":
         this.#contents.delete(path);
+        this.#unused.delete(path);
         for (const made of this.#names) if (dirname(made) === path) this.#names.delete(made);
         return [];
       default:
@@ -162,7 +166,9 @@ class WatchedDisk {
   #create(path: string, isNew: boolean): void {
     if (!isNew) return;
     this.#names.add(path);
-    if (path.endsWith(".log")) this.journals += 1;
+    if (!path.endsWith(".log")) return;
+    this.journals += 1;
+    this.#unused.add(path);
   }
 
   #rename(from: string, to: string): string[] {
