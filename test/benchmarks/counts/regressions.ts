@@ -18,10 +18,10 @@ export const regressions: readonly Regression[] = [
     what: "a command that is encoded twice",
     change: {
       file: "packages/serving/src/sessions/session-writes.ts",
-      find: "const bytes = encodeCommand(command, member.lacking);",
+      find: "const bytes = encodeCommand(member.tree.standInFor(",
       replace:
         "encodeCommand(command, member.lacking); " +
-        "const bytes = encodeCommand(command, member.lacking);",
+        "const bytes = encodeCommand(member.tree.standInFor(",
     },
     workload: "write, 100 outstanding",
     grows: ["calls", "steps", "heapBytes", "bufferBytes"],

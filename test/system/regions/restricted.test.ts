@@ -64,7 +64,10 @@ test("a restriction clears the disk, and the etcd door refuses the keys", async 
   };
   const a = await platform.client("a");
   await a.zones.put("/doors/p", { home: "b" });
-  expect(await etcdctl("put", "/p/k", secret)).toBe("OK\n");
+  // Both regions have to hear of the zone first.
+  await until("the key is written", 40_000, async () => {
+    return (await etcdctl("put", "/p/k", secret)) === "OK\n" || undefined;
+  });
   expect(await etcdctl("put", "/p.open", "1")).toBe("OK\n");
   expect(filesWithSecret(scratch, "a-1")).not.toEqual([]);
   await a.zones.put("/doors/p", { residency: ["b"] });

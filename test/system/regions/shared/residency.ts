@@ -47,7 +47,7 @@ test("no way in takes restricted data elsewhere, whatever its client believes", 
   const mark = "canary-stale";
   const part = { create: { path: `/clinic/${mark}-multi`, data: Buffer.from(mark) } };
   // A session that is resumed makes every node take its writes for repetitions.
-  for (const [cluster, address] of await addressesOutside()) {
+  for (const [cluster, address] of addressesOutside()) {
     const codes = await resumedWrites(address, [
       { create: { path: `/clinic/${mark}`, data: Buffer.from(mark) } },
       { multi: { operations: [{ check: { path: "/", version: -1 } }, part] } },
@@ -117,12 +117,12 @@ test.each([
 });
 
 /** A voter of the global tier and one of apac. */
-async function addressesOutside(): Promise<readonly (readonly [string, string])[]> {
-  const { nodes } = await platform().status();
-  return ["global", "apac"].map((name) => {
-    const node = nodes.find(({ cluster, role }) => cluster === name && role.endsWith("voter"));
-    return [name, node?.address ?? ""];
-  });
+function addressesOutside(): readonly (readonly [string, string])[] {
+  const { global, regional } = platform().endpoints;
+  return [
+    ["global", Object.values(global ?? {}).flat()[0] ?? ""],
+    ["apac", regional?.["apac"]?.[0] ?? ""],
+  ];
 }
 
 /** Opens a session, resumes it on another stream, and returns the codes of its writes there. */
