@@ -34,13 +34,22 @@ export function keepTokens(
     const [old, now] = [before.ownership(path), zones.ownership(path)];
     const isHome = now.cluster === cluster;
     if (fencingToken !== undefined || !(isHome || goesOn(now.zone))) continue;
-    const { moved } = now.zone;
-    const isOurs = isHome && old.cluster === cluster;
-    if (isOurs ? fenceOf(old.zone) === fenceOf(now.zone) : moved === undefined) continue;
-    const fence = isOurs ? fenceOf(old.zone) : (moved?.fenceBefore ?? 0);
-    const { incarnation } = isOurs ? owner : (moved ?? owner);
-    draft.keepToken(node, tokenAt({ incarnation, index: czxid }, fence));
+    const token =
+      isHome && old.cluster === cluster
+        ? ownToken(owner, czxid, old.zone, now.zone)
+        : movedToken(czxid, now.zone);
+    if (token !== undefined) draft.keepToken(node, token);
   }
+}
+
+/** The token of a node that this cluster made at `index`, if the fence of its zone changes. */
+function ownToken({ incarnation }: Owner, index: number, old: Zone, now: Zone): number | undefined {
+  return fenceOf(old) === fenceOf(now) ? undefined : tokenAt({ incarnation, index }, fenceOf(old));
+}
+
+/** The token of a node that the zone's former home made at `index`, if the zone has moved. */
+function movedToken(index: number, { moved }: Zone): number | undefined {
+  return moved && tokenAt({ incarnation: moved.incarnation, index }, moved.fenceBefore ?? 0);
 }
 
 /**
