@@ -38,7 +38,7 @@ const pageMax = 500;
 export function consulBackend(options: BackendOptions): Backend {
   const keys = new Keys(options.root, options.part);
   const holds = (path: string): boolean => keys.at(path) !== undefined;
-  const notePlace = `key ${keys.note}`;
+  const { notePlace } = keys;
   const traits = {
     nodesMax,
     bytesMax,
@@ -70,6 +70,11 @@ class Keys {
     this.note = `meridian-backend/${this.part === "" ? "all" : this.part}`;
     this.#root = root;
     this.#inside = root === "/" ? root : `${root}/`;
+  }
+
+  /** The note's place, for messages. */
+  get notePlace(): string {
+    return `key ${this.note}`;
   }
 
   /** The key for a path, or undefined if the path is outside the backend's scope. */
@@ -127,12 +132,12 @@ class ConsulLink implements BackendConnection {
   }
 
   async readNote(): Promise<StoredNote | undefined> {
-    const { note } = this.#keys;
-    const found = await this.#get(note).catch(naming(`key ${note}`));
+    const { note, notePlace } = this.#keys;
+    const found = await this.#get(note).catch(naming(notePlace));
     this.#noteIndex = found?.ModifyIndex ?? 0;
     this.#notes = Number(found?.Flags ?? 0);
     if (found === undefined) return undefined;
-    return { note: decodeNote(valueOf(found), `key ${note}`), revision: found.ModifyIndex };
+    return { note: decodeNote(valueOf(found), notePlace), revision: found.ModifyIndex };
   }
 
   async *readAll(): AsyncGenerator<readonly BackendNode[], undefined> {

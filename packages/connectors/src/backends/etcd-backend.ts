@@ -44,7 +44,7 @@ const [modRevision, leaseId] = [2, 4];
 export function etcdBackend(options: BackendOptions): Backend {
   const keys = new Keys(options.root, options.part);
   const holds = (path: string): boolean => keys.at(path) !== undefined;
-  const notePlace = `key ${keys.note.toString()}`;
+  const { notePlace } = keys;
   const traits = {
     nodesMax,
     bytesMax,
@@ -76,6 +76,11 @@ class Keys {
     this.#inside = root === "/" ? root : `${root}/`;
     this.#first = keyOf(Buffer.from(part));
     this.#note = keyOf(this.note);
+  }
+
+  /** The note's place, for messages. */
+  get notePlace(): string {
+    return `key ${this.note.toString()}`;
   }
 
   /** The key for a path, or undefined if the path is outside the backend's scope. */
@@ -137,11 +142,11 @@ class EtcdLink implements BackendConnection {
   }
 
   async readNote(): Promise<StoredNote | undefined> {
-    const { note: key } = this.#keys;
-    const [found] = await this.#connection.get([key]).catch(naming(`key ${key.toString()}`));
+    const { note: key, notePlace } = this.#keys;
+    const [found] = await this.#connection.get([key]).catch(naming(notePlace));
     this.#noteRevision = numberOf(found?.mod_revision);
     if (found === undefined) return undefined;
-    return { note: decodeNote(found.value, `key ${key.toString()}`), revision: this.#noteRevision };
+    return { note: decodeNote(found.value, notePlace), revision: this.#noteRevision };
   }
 
   async *readAll(): AsyncGenerator<readonly BackendNode[], undefined> {

@@ -46,7 +46,7 @@ const forbidden = /[\p{Cc}\u{e000}-\u{f8ff}\u{fff0}-\u{10ffff}]/u;
 export function zookeeperBackend(options: BackendOptions): Backend {
   const paths = new Paths(options.root, options.part);
   const holds = (path: string): boolean => paths.there(path) !== undefined;
-  const notePlace = `node ${paths.note}`;
+  const { notePlace } = paths;
   const traits = { nodesMax, bytesMax, dataBytesMax, hasFolders: true, holds, notePlace };
   return backendOf(options, traits, {
     connect: (place) => ZookeeperConnection.open(place),
@@ -73,6 +73,11 @@ class Paths {
     this.note = `${notes}/${name}`;
     this.#here = new RootedPaths(root);
     this.#there = new RootedPaths(this.top);
+  }
+
+  /** The note's place, for messages. */
+  get notePlace(): string {
+    return `node ${this.note}`;
   }
 
   /** The ZooKeeper path for a Meridian path, or undefined if it is out of scope. */
@@ -134,7 +139,7 @@ class ZookeeperLink implements BackendConnection {
     const found = await this.#get(path);
     this.#noteVersion = found?.stat.version;
     if (found === undefined) return undefined;
-    const note = decodeNote(found.data ?? new Uint8Array(0), `node ${path}`);
+    const note = decodeNote(found.data ?? new Uint8Array(0), this.#paths.notePlace);
     return { note, revision: found.stat.mzxid };
   }
 

@@ -112,7 +112,7 @@ export class BackendLink {
 
   /** Fingerprints of the paths whose change the backend lacks although `writtenIndex` covers it. */
   get refused(): readonly string[] {
-    return [...new Set([...this.#progress.refused, ...this.#kept.refusedAfter([])])];
+    return this.#kept.refusedWith(this.#progress.refused);
   }
 
   /** Queues the changes of an applied entry for the backend. */
@@ -362,7 +362,7 @@ export class BackendLink {
   ): BackendNote {
     const { cluster, incarnation, term } = this.#options;
     const { fingerprints } = seen;
-    const refused = [...new Set([...earlier, ...this.#kept.refusedAfter(writes)])];
+    const refused = this.#kept.refusedWith(earlier, writes);
     const named = {
       ...(fingerprints.length > 0 && { seen: fingerprints }),
       ...(refused.length > 0 && { refused }),

@@ -22,10 +22,16 @@ export class KeptNodes {
     return this.#reasons;
   }
 
-  /** Fingerprints of the paths whose last local change the backend lacks once it takes `writes`. */
-  refusedAfter(writes: readonly { readonly path: string }[]): readonly string[] {
+  /**
+   * Fingerprints of the paths whose last local change the backend lacks once it takes `writes`,
+   * together with the `earlier` ones of a note.
+   */
+  refusedWith(
+    earlier: readonly string[],
+    writes: readonly { readonly path: string }[] = [],
+  ): readonly string[] {
     const left = [...this.#refused].filter(([path]) => writes.every((it) => it.path !== path));
-    return left.map(([, fingerprint]) => fingerprint);
+    return [...new Set([...earlier, ...left.map(([, fingerprint]) => fingerprint)])];
   }
 
   /** Lists a node that cannot be synced. */
