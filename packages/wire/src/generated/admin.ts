@@ -944,6 +944,12 @@ export interface IMirrorStatus {
   readonly receivedBytes: number;
   /** Incarnation of the origin that `index` belongs to. */
   readonly incarnation: number;
+  /** Whether the node has received part of a new copy of the origin, and awaits the rest. */
+  readonly copying: boolean;
+  /** Nodes of that copy that have arrived. */
+  readonly copiedNodes: number;
+  /** Whether reads of the copied data get STALE until the copy ends, instead of the old state. */
+  readonly unreadable: boolean;
 }
 /** Codec of MirrorStatus. */
 export const MirrorStatus: Codec<IMirrorStatus> = codec(
@@ -974,6 +980,15 @@ export function writeMirrorStatus(m: Encodable<IMirrorStatus>, w: Writer): void 
   if (m.incarnation !== undefined && m.incarnation !== 0) {
     writeUint64(w.uint32(56), m.incarnation);
   }
+  if (m.copying !== undefined && m.copying !== false) {
+    w.uint32(160).bool(m.copying);
+  }
+  if (m.copiedNodes !== undefined && m.copiedNodes !== 0) {
+    writeUint64(w.uint32(168), m.copiedNodes);
+  }
+  if (m.unreadable !== undefined && m.unreadable !== false) {
+    w.uint32(176).bool(m.unreadable);
+  }
 }
 
 export function readMirrorStatus(r: Reader): IMirrorStatus {
@@ -984,6 +999,9 @@ export function readMirrorStatus(r: Reader): IMirrorStatus {
   let roundTripMsValue = 0;
   let receivedBytesValue = 0;
   let incarnationValue = 0;
+  let copyingValue = false;
+  let copiedNodesValue = 0;
+  let unreadableValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1008,6 +1026,15 @@ export function readMirrorStatus(r: Reader): IMirrorStatus {
       case 56:
         incarnationValue = readUint64(r);
         break;
+      case 160:
+        copyingValue = r.uint32() !== 0;
+        break;
+      case 168:
+        copiedNodesValue = readUint64(r);
+        break;
+      case 176:
+        unreadableValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1020,6 +1047,9 @@ export function readMirrorStatus(r: Reader): IMirrorStatus {
     roundTripMs: roundTripMsValue,
     receivedBytes: receivedBytesValue,
     incarnation: incarnationValue,
+    copying: copyingValue,
+    copiedNodes: copiedNodesValue,
+    unreadable: unreadableValue,
   };
 }
 

@@ -162,6 +162,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 roundTripMs: { type: "uint32", id: 5, protoName: "round_trip_ms" },
                 receivedBytes: { type: "uint64", id: 6, protoName: "received_bytes" },
                 incarnation: { type: "uint64", id: 7 },
+                copying: { type: "bool", id: 20 },
+                copiedNodes: { type: "uint64", id: 21, protoName: "copied_nodes" },
+                unreadable: { type: "bool", id: 22 },
               },
             },
             MemberProgress: {
