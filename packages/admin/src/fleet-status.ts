@@ -1,5 +1,10 @@
 import type { ClientChannel, TopologySnapshot } from "@meridian/client";
-import { MeridianError } from "@meridian/wire";
+import {
+  type ITopologyResponse,
+  type IZone,
+  MeridianError,
+  TopologyResponse,
+} from "@meridian/wire";
 import { addressFor } from "./address.ts";
 import { clusterStatuses, type ClusterStatus } from "./cluster-status.ts";
 import type { NodeView } from "./node-view.ts";
@@ -26,6 +31,8 @@ export interface FleetStatus {
   readonly unreachable: readonly string[];
   /** Whether the global leader reports that another region could take over without data loss. */
   readonly failoverReady: boolean;
+  /** The newest zone table that a node supplied, or undefined if none did. */
+  readonly zones?: readonly IZone[] | undefined;
 }
 
 const deadlineMs = 2_000;
@@ -46,13 +53,32 @@ export async function fleetStatus(
 ): Promise<FleetStatus> {
   const places = (topology.nodes ?? []).map((node) => placeOf(node, options.region));
   const views = await Promise.all(places.map((place) => look(place, options)));
-  const nodes = await asLeadersSay(views, options);
+  const names = Object.values(clusterStatuses(views)).map(({ leader }) => leader);
+  const leaders = views.filter(({ node, status }) => {
+    return status?.state === "leader" && names.includes(node);
+  });
+  // The leaders have just responded, so use a short deadline and fall back to the topology.
+  const limitMs = Math.min(options.deadlineMs ?? deadlineMs, membersMsMax);
+  const answers = await Promise.all(leaders.map((it) => topologyAt(it, limitMs, options)));
+  const members = leaders.flatMap(({ cluster }, at) => {
+    return (answers[at]?.nodes ?? []).filter((it) => it.cluster === cluster && it.role !== "edge");
+  });
+  const given = TopologyResponse.decode(TopologyResponse.encode(topology));
+  const [nodes, zones] = await Promise.all([
+    asLeadersSay(
+      views,
+      members.map((node) => placeOf(node, options.region)),
+      options,
+    ),
+    newestZones([...answers, given]) ?? askZones(views, options),
+  ]);
   const clusters = clusterStatuses(nodes);
   return {
     nodes,
     clusters,
     unreachable: nodes.filter(({ status }) => status === undefined).map(({ node }) => node),
     failoverReady: clusters["global"]?.failoverReady ?? false,
+    zones,
   };
 }
 
@@ -75,15 +101,11 @@ function placeOf(
 /** Updates the topology's view of each cluster with the membership that its leader reports. */
 async function asLeadersSay(
   views: readonly NodeView[],
+  told: readonly Place[],
   options: FleetStatusOptions,
 ): Promise<readonly NodeView[]> {
-  const names = Object.values(clusterStatuses(views)).map(({ leader }) => leader);
-  const leaders = views.filter(({ node, status }) => {
-    return status?.state === "leader" && names.includes(node);
-  });
-  const told = await Promise.all(leaders.map((leader) => membersSaidBy(leader, options)));
-  const now = new Map(told.flat().map((place) => [place.node, place]));
-  const sure = new Set(told.flat().map(({ cluster }) => cluster));
+  const now = new Map(told.map((place) => [place.node, place]));
+  const sure = new Set(told.map(({ cluster }) => cluster));
   const known = views.flatMap((view): readonly NodeView[] => {
     if (!sure.has(view.cluster) || view.role === "edge") return [view];
     const place = now.get(view.node);
@@ -97,22 +119,33 @@ async function asLeadersSay(
   return [...known, ...(await Promise.all(added.map((place) => look(place, options))))];
 }
 
-/**
- * Fetches the members of a leader's cluster. Returns an empty list if the leader does not respond.
- */
-async function membersSaidBy(
-  { cluster, address }: NodeView,
+function newestZones(
+  answers: readonly (ITopologyResponse | undefined)[],
+): readonly IZone[] | undefined {
+  const tables = answers.flatMap((it) => (it === undefined || it.zones.length === 0 ? [] : [it]));
+  return tables.toSorted((a, b) => b.zonesVersion - a.zonesVersion)[0]?.zones;
+}
+
+/** Fetches the zone table from a node with data, for when no leader has supplied it. */
+async function askZones(
+  views: readonly NodeView[],
   options: FleetStatusOptions,
-): Promise<readonly Place[]> {
+): Promise<readonly IZone[] | undefined> {
+  const view = views.find(({ status }) => status !== undefined && status.znodes > 1);
+  return view && newestZones([await topologyAt(view, options.deadlineMs ?? deadlineMs, options)]);
+}
+
+/** Fetches the topology that a node knows. Returns undefined if the node does not respond. */
+async function topologyAt(
+  { address }: NodeView,
+  limitMs: number,
+  options: FleetStatusOptions,
+): Promise<ITopologyResponse | undefined> {
   const channel = options.openChannel(address);
   try {
-    // The leader has just responded, so use a short deadline and fall back to the topology.
-    const limitMs = Math.min(options.deadlineMs ?? deadlineMs, membersMsMax);
-    const { nodes } = await channel.topology({ deadlineMs: limitMs });
-    const own = nodes.filter((node) => node.cluster === cluster && node.role !== "edge");
-    return own.map((node) => placeOf(node, options.region));
+    return await channel.topology({ deadlineMs: limitMs });
   } catch {
-    return [];
+    return undefined;
   } finally {
     await channel.close();
   }

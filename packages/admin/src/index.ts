@@ -51,6 +51,19 @@ export {
   type FleetEventsOptions,
 } from "./events/fleet-events.ts";
 export { fleetProblems, isDegraded, writeRefusals } from "./fleet-problems.ts";
+export { type ClusterHealth, isQuorum, votersOf } from "./health/cluster-health.ts";
+export {
+  type Finding,
+  type FindingKind,
+  healthLimits,
+  type Judgement,
+  type Verdict,
+  worst,
+} from "./health/finding.ts";
+export { fleetHealth, type FleetHealth } from "./health/fleet-health.ts";
+export type { MirrorHealth } from "./health/mirror-health.ts";
+export type { NodeHealth } from "./health/node-health.ts";
+export type { ZoneHealth } from "./health/zone-health.ts";
 export type { NodeView } from "./node-view.ts";
 export {
   GroupOperator,

@@ -193,7 +193,7 @@ export class GroupMember implements ServingNode {
   /** Last index at which data was evicted from this region; see `Tree.evictedIndex`. */
   #evictedIndex = 0;
   /** The member's clock. Its wall time never jumps. */
-  readonly clock: Clock;
+  readonly clock: SteadyClock;
   /** Partition state for the status page; set by the regional tier. */
   partitionState: () => string = () => "";
   /** Makes a write wait for other regions, if its zone requires it; set by the regional tier. */
@@ -500,7 +500,8 @@ export class GroupMember implements ServingNode {
     const lacking = [...this.lacking];
     const { laggingMembers } = this.#abilities;
     const told = { version, admission, strangers, lacking, laggingMembers };
-    const facts = { role, group, ...told, ...process };
+    const clockAheadMs = Math.round(this.clock.ownMs() - this.clock.wallMs());
+    const facts = { role, group, clockAheadMs, ...told, ...process };
     return memberStatus(this, facts);
   }
 

@@ -3,6 +3,7 @@ import {
   type LinkTraffic,
   type ServingNode,
   mirrorsOf,
+  ownAgeMs,
   type SessionService,
   tiers,
   type TopologyNode,
@@ -24,6 +25,8 @@ export interface NodeFacts {
   /** See `Admission.waitsFor`. */
   readonly admission: string;
   readonly strangers: number;
+  /** How far the machine's clock is ahead of the trusted time. */
+  readonly clockAheadMs: number;
   /** See `ClusterAbilities`. */
   readonly lacking: readonly string[];
   readonly laggingMembers: readonly string[];
@@ -35,6 +38,7 @@ export interface ReportingMember extends ServingNode {
   readonly sessions: SessionService;
   readonly health: MemberHealth;
   readonly platform: string;
+  readonly topology: readonly TopologyNode[];
   /** How well the region is connected to the rest of the platform; empty in the global tier. */
   partitionState(): string;
   trafficWith(cluster: string): LinkTraffic | undefined;
@@ -69,6 +73,8 @@ export function memberStatus(
     firstIndex,
     lastIndex,
     recovering,
+    ageMs: ownAgeMs(member),
+    unmirrored: place.tier === "global" ? [] : unmirrored(member),
     platform: member.platform,
     alarms: member.health.alarms,
     writeRefusal: member.growthRefusal ?? "",
@@ -95,6 +101,14 @@ export function memberStatus(
     failoverReady: role === "leader" && failoverReady(member),
     digest: facts.role === "witness" || !tree.isSettled ? "" : tree.digest(),
   };
+}
+
+/** The clusters of the platform of which a regional member has no copy. */
+function unmirrored({ topology, tree, place }: ReportingMember): readonly string[] {
+  const clusters = new Set(topology.flatMap((it) => (it.role === "edge" ? [] : [it.cluster])));
+  return [...clusters].filter((name) => {
+    return name !== place.cluster && !tree.cursors().has(name) && !tree.isRemoved(name);
+  });
 }
 
 /**

@@ -41,6 +41,7 @@ export {
   type LoopDelay,
   loopFields,
   mirrorsOf,
+  ownAgeMs,
   prepareDigest,
   quotasResponse,
   tiers,

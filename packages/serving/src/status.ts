@@ -58,6 +58,14 @@ export function mirrorsOf(
   });
 }
 
+/** The age of a node's data of its own cluster, for a status report. 0 means "not reported". */
+export function ownAgeMs(node: {
+  readonly place: { readonly cluster: string };
+  ageMs(cluster: string): number;
+}): number {
+  return Math.min(Math.max(1, Math.ceil(node.ageMs(node.place.cluster))), 2 ** 40);
+}
+
 /** The nodes and zones that a client needs for routing. */
 export function topologyResponse(
   nodes: readonly TopologyNode[],

@@ -116,6 +116,15 @@ export interface IStatusResponse {
   readonly loopDelayP99Us: number;
   /** Maximum event loop delay over the same period. */
   readonly loopDelayMaxUs: number;
+  /**
+   * Upper bound on the age of the node's data of its own cluster: at least 1, and 2^40 if the node
+   * has not caught up since it started. 0 if the node's release does not report it.
+   */
+  readonly ageMs: number;
+  /** Regional members only: clusters that the region follows, but has no copy of yet. */
+  readonly unmirrored: readonly string[];
+  /** How far the machine's clock is ahead of the time that the member trusts; negative if behind. */
+  readonly clockAheadMs: number;
   /** Features that stay disabled until the cluster's upgrade is finalized. */
   readonly lacking: readonly string[];
   /** Leader only: members that do not support the features in `lacking` yet. */
@@ -249,6 +258,16 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.loopDelayMaxUs !== undefined && m.loopDelayMaxUs !== 0) {
     writeUint64(w.uint32(248), m.loopDelayMaxUs);
   }
+  if (m.ageMs !== undefined && m.ageMs !== 0) {
+    writeUint64(w.uint32(256), m.ageMs);
+  }
+  if (m.unmirrored !== undefined)
+    for (const item of m.unmirrored) {
+      w.uint32(266).string(item);
+    }
+  if (m.clockAheadMs !== undefined && m.clockAheadMs !== 0) {
+    w.uint32(273).double(m.clockAheadMs);
+  }
   if (m.lacking !== undefined)
     for (const item of m.lacking) {
       w.uint32(482).string(item);
@@ -326,6 +345,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let strangersValue = 0;
   let loopDelayP99UsValue = 0;
   let loopDelayMaxUsValue = 0;
+  let ageMsValue = 0;
+  const unmirroredValue: string[] = [];
+  let clockAheadMsValue = 0;
   const lackingValue: string[] = [];
   const laggingMembersValue: string[] = [];
   const awayValue: string[] = [];
@@ -433,6 +455,15 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 248:
         loopDelayMaxUsValue = readUint64(r);
         break;
+      case 256:
+        ageMsValue = readUint64(r);
+        break;
+      case 266:
+        unmirroredValue.push(readString(r));
+        break;
+      case 273:
+        clockAheadMsValue = r.double();
+        break;
       case 482:
         lackingValue.push(readString(r));
         break;
@@ -502,6 +533,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     strangers: strangersValue,
     loopDelayP99Us: loopDelayP99UsValue,
     loopDelayMaxUs: loopDelayMaxUsValue,
+    ageMs: ageMsValue,
+    unmirrored: unmirroredValue,
+    clockAheadMs: clockAheadMsValue,
     lacking: lackingValue,
     laggingMembers: laggingMembersValue,
     away: awayValue,

@@ -99,6 +99,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 strangers: { type: "uint64", id: 29 },
                 loopDelayP99Us: { type: "uint64", id: 30, protoName: "loop_delay_p99_us" },
                 loopDelayMaxUs: { type: "uint64", id: 31, protoName: "loop_delay_max_us" },
+                ageMs: { type: "uint64", id: 32, protoName: "age_ms" },
+                unmirrored: { rule: "repeated", type: "string", id: 33 },
+                clockAheadMs: { type: "double", id: 34, protoName: "clock_ahead_ms" },
                 lacking: { rule: "repeated", type: "string", id: 60 },
                 laggingMembers: {
                   rule: "repeated",

@@ -1,0 +1,64 @@
+import type { FleetStatus } from "../fleet-status.ts";
+import { type ClusterHealth, clusterHealth, isQuorum, votersOf } from "./cluster-health.ts";
+import { type Finding, good, type Judgement, judgementOf, worst } from "./finding.ts";
+import { fleetFindings } from "./fleet-findings.ts";
+import { type MirrorHealth, mirrorHealths } from "./mirror-health.ts";
+import { type NodeHealth, nodeHealth } from "./node-health.ts";
+import { type ZoneHealth, zoneHealths } from "./zone-health.ts";
+
+/** The health of a platform and of each of its parts. The verdict is the worst of them. */
+export interface FleetHealth extends Judgement {
+  /** What is wrong or not known, most severe first, each cause once. Notices come last. */
+  readonly findings: readonly Finding[];
+  /** Members and edges, in the order of `FleetStatus.nodes`. */
+  readonly nodes: readonly NodeHealth[];
+  /** The clusters that have members, "global" first. */
+  readonly clusters: readonly ClusterHealth[];
+  readonly mirrors: readonly MirrorHealth[];
+  /** The zones, or undefined if no node supplied the zone table. */
+  readonly zones: readonly ZoneHealth[] | undefined;
+  /**
+   * Whether the global tier would survive the loss of its leader's region without losing a write.
+   * Undefined without a global tier. It does not affect the platform's verdict.
+   */
+  readonly failover: Judgement | undefined;
+}
+
+/** Judges a platform by one poll of its nodes. A pure function. */
+export function fleetHealth(fleet: FleetStatus): FleetHealth {
+  const clusters = Object.values(fleet.clusters)
+    .filter(({ members }) => members.length > 0)
+    .map((cluster) => clusterHealth(cluster, fleet));
+  const clusterOf = (wanted: string) => clusters.find(({ name }) => name === wanted);
+  const nodes = fleet.nodes.map((view) => nodeHealth(view, clusterOf(view.cluster), fleet));
+  const mirrors = mirrorHealths(clusters, fleet);
+  const zones = fleet.zones && zoneHealths(fleet.zones, { fleet, clusters, mirrors });
+  const parts = { nodes, clusters, mirrors, zones };
+  const findings = fleetFindings(fleet, parts);
+  const global = clusterOf("global");
+  const failover = global && failoverHealth(global, nodes, fleet);
+  const judged = worst([judgementOf(findings), ...clusters, ...nodes, ...mirrors]);
+  return { ...judged, findings, ...parts, failover };
+}
+
+function failoverHealth(
+  { leader, verdict, reason, state }: ClusterHealth,
+  nodes: readonly NodeHealth[],
+  { clusters, failoverReady }: FleetStatus,
+): Judgement {
+  const cluster = clusters["global"];
+  if (leader === "" || cluster === undefined || state === "unknown") return { verdict, reason };
+  const { leaderRegion, progress } = cluster;
+  const voters = votersOf(cluster);
+  const remainsWith = (test: (health: NodeHealth) => boolean): boolean => {
+    return isQuorum(voters, ({ node, region }) => {
+      const isHeard = progress.some((each) => each.node === node && each.active);
+      return region !== leaderRegion && isHeard && nodes.some((it) => it.node === node && test(it));
+    });
+  };
+  if (failoverReady && remainsWith(({ isReady }) => isReady === true)) return good;
+  const voting = `voters outside ${leaderRegion}`;
+  return failoverReady && remainsWith(({ isReady }) => isReady !== false)
+    ? { verdict: "unknown", reason: `too few ${voting} are responding` }
+    : { verdict: "bad", reason: `too few ${voting} are up to date` };
+}

@@ -1,0 +1,166 @@
+import type { IStatusResponse } from "@meridian/wire";
+
+import {
+  ageOf,
+  durationText,
+  fault,
+  type Finding,
+  type FindingKind,
+  findingsOf,
+  good,
+  healthLimits,
+  type Judgement,
+  notice,
+} from "./finding.ts";
+
+export { type Finding, healthLimits, nodeFindingKinds } from "./finding.ts";
+
+/** What one node's status shows, without asking any other node. */
+export interface OwnHealth {
+  /**
+   * Whether a member follows a leader, has caught up and has its vote, or an edge has a copy. The
+   * links to other clusters do not count, so a cut-off region stays in its load balancer.
+   */
+  readonly isReady: boolean;
+  readonly findings: readonly Finding[];
+  /** Whether the node's own data is current: a member's log, or an edge's copy. */
+  readonly standing: Judgement;
+}
+
+/** Judges a node by its own status. `/readyz`, the metrics and `fleetHealth` all use this. */
+export function ownHealth(status: IStatusResponse): OwnHealth {
+  const { node, role, state, alarms, appliedIndex, residue, region } = status;
+  const [kind, standing] = role === "edge" ? edgeStanding(status) : memberStanding(status);
+  const isStalled = alarms.some((alarm) => alarm.kind === "disk-stalled");
+  const purging = `${node} is still purging data that is no longer permitted in ${region}`;
+  const findings = [
+    ...alarms.map(({ kind, text }) =>
+      (kind.endsWith("-low") ? notice : fault)("alarm", node, text),
+    ),
+    ...(standing.verdict === "bad" ? findingsOf(kind, node, standing) : []),
+    ...clockFindings(status),
+    ...partitionFindings(status),
+    ...(state === "removed" ? [] : staleMirrors(status)),
+    ...backendFindings(status),
+    ...(residue ? [notice("residue", node, purging)] : []),
+  ];
+  const isReady = role === "edge" ? appliedIndex > 0 : standing.verdict === "good" && !isStalled;
+  return { isReady, findings, standing };
+}
+
+/** A node's copy of another cluster. */
+export interface OwnMirror extends Judgement {
+  readonly origin: string;
+  /** Upper bound on the copy's age; undefined if the node has not confirmed it since it started. */
+  readonly ageMs: number | undefined;
+}
+
+/** Judges the copies that a node has, or should have, of other clusters. */
+export function ownMirrors(status: IStatusResponse, holder: string): readonly OwnMirror[] {
+  const copies = status.mirrors.map(({ origin, stalenessMs }): OwnMirror => {
+    const ageMs = ageOf(stalenessMs);
+    const copy = `the copy of ${origin} in ${holder}`;
+    if (ageMs === Infinity) {
+      return { origin, ageMs: undefined, ...pending(status, `${copy} is of unknown age`) };
+    }
+    if (ageMs <= healthLimits.staleMs) return { origin, ageMs, ...good };
+    return { origin, ageMs, verdict: "bad", reason: `${copy} is ${durationText(ageMs)} old` };
+  });
+  const missing = status.unmirrored.map((origin): OwnMirror => {
+    return {
+      origin,
+      ageMs: undefined,
+      ...pending(status, `${holder} has no copy of ${origin} yet`),
+    };
+  });
+  return [...copies, ...missing];
+}
+
+/** Judges something that every node lacks at first, and that is a fault only if it lasts. */
+function pending({ uptimeMs }: IStatusResponse, reason: string): Judgement {
+  return { verdict: uptimeMs > healthLimits.staleMs ? "bad" : "unknown", reason };
+}
+
+type Standing = readonly [FindingKind, Judgement];
+
+function memberStanding(status: IStatusResponse): Standing {
+  const { node, cluster, state, role, leader, admission, recovering } = status;
+  const bad = (reason: string): Judgement => ({ verdict: "bad", reason: `${node} ${reason}` });
+  if (state === "removed") return ["joining", bad(`was removed from ${cluster}`)];
+  if (admission !== "") {
+    const waiting = admission.replace(/^(waiting )?/, "waiting ");
+    return ["joining", pending(status, `${node} has not joined ${cluster}: it is ${waiting}`)];
+  }
+  if (leader === "") return ["no-leader", pending(status, `${node} knows no leader of ${cluster}`)];
+  if (recovering) return ["behind", bad("has lost part of its log, and is catching up")];
+  const ageMs = ageOf(status.ageMs);
+  if (ageMs === Infinity) {
+    return [
+      "behind",
+      pending(status, `${node} has not caught up with ${cluster} since it started`),
+    ];
+  }
+  if (ageMs > healthLimits.staleMs) {
+    return ["behind", bad(`is ${durationText(ageMs)} behind ${cluster}`)];
+  }
+  if (state === "learner" && role !== "regional-observer") {
+    return ["joining", pending(status, `${node} is a learner: it has no vote in ${cluster} yet`)];
+  }
+  return ["behind", good];
+}
+
+function edgeStanding(status: IStatusResponse): Standing {
+  const { node, cluster, appliedIndex, mirrors } = status;
+  if (appliedIndex === 0) return ["copying", pending(status, `the edge ${node} has no copy yet`)];
+  // An earlier release reports no age of its own. No mirror is newer than the stream that feeds it.
+  const ages = status.ageMs > 0 ? [status.ageMs] : mirrors.map(({ stalenessMs }) => stalenessMs);
+  if (ages.length === 0) {
+    return ["behind", { verdict: "unknown", reason: `the edge ${node} does not report its age` }];
+  }
+  const ageMs = ageOf(Math.min(...ages));
+  if (ageMs <= healthLimits.staleMs) return ["behind", good];
+  const age = ageMs === Infinity ? "of unknown age" : `${durationText(ageMs)} old`;
+  const reason = `the edge ${node} is stale: its copy of ${cluster} is ${age}`;
+  return ["behind", { verdict: "bad", reason }];
+}
+
+function staleMirrors(status: IStatusResponse): readonly Finding[] {
+  const stale = ownMirrors(status, status.node).filter(({ verdict }) => verdict === "bad");
+  return stale.flatMap((mirror) => findingsOf("mirror-stale", status.node, mirror));
+}
+
+function clockFindings({ node, clockAheadMs }: IStatusResponse): readonly Finding[] {
+  if (Math.abs(clockAheadMs) <= healthLimits.clockMs) return [];
+  const side = clockAheadMs > 0 ? "ahead of" : "behind";
+  const apart = `${durationText(Math.abs(clockAheadMs))} ${side}`;
+  const text = `the clock of ${node} is ${apart} its cluster; check its time source`;
+  return [fault("clock", node, text)];
+}
+
+function partitionFindings({ region, partitionState }: IStatusResponse): readonly Finding[] {
+  const cutOff = "is cut off from the global tier: strict writes are unavailable in that region";
+  switch (partitionState) {
+    case "ISOLATED":
+      return [fault("cut-off", region, `${region} ${cutOff}`)];
+    case "SUSPECT":
+      return [notice("cut-off", region, `${region} has no contact with the global tier`)];
+    case "HEALING":
+      return [notice("cut-off", region, `${region} has reconnected and is catching up`)];
+    default:
+      return [];
+  }
+}
+
+function backendFindings({ region, backends }: IStatusResponse): readonly Finding[] {
+  return backends.flatMap(({ name, root, state, reason, kept, authority }) => {
+    const part = authority === name || authority === "" ? "the authority" : "a standby";
+    const away = `${region} cannot use ${name}, ${part} for ${root}: ${reason}`;
+    const [first] = kept;
+    const others = kept.length > 1 ? `, and ${kept.length - 1} more` : "";
+    const differing = `${first?.path} differs in ${name}: ${first?.reason}${others}`;
+    return [
+      ...(state === "away" ? [fault("backend-away", region, away)] : []),
+      ...(first === undefined ? [] : [notice("backend-differs", region, differing)]),
+    ];
+  });
+}

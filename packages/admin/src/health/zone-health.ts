@@ -1,0 +1,130 @@
+import type { IZone } from "@meridian/wire";
+
+import type { FleetStatus } from "../fleet-status.ts";
+import { type ClusterHealth, isMajority, isQuorum, votersOf } from "./cluster-health.ts";
+import { good, type Judgement, worst } from "./finding.ts";
+import type { MirrorHealth } from "./mirror-health.ts";
+
+/** Whether a zone accepts writes. A zone with `{region}` appears once for each region. */
+export interface ZoneHealth extends Judgement {
+  readonly prefix: string;
+  readonly consistency: string;
+  /** The cluster that orders the zone's writes; "" for an eventual zone. */
+  readonly owner: string;
+  /** Whether the owner is lost, so that writes stop until it returns or an operator acts. */
+  readonly isStranded: boolean;
+  /** For a stranded zone, the command to run if the owner will not return; "" if none helps. */
+  readonly remedy: string;
+}
+
+/** The judgements that a zone's health follows from. */
+export interface ZoneGrounds {
+  readonly fleet: FleetStatus;
+  readonly clusters: readonly ClusterHealth[];
+  readonly mirrors: readonly MirrorHealth[];
+}
+
+const template = "{region}";
+
+/** Judges each zone of a zone table. */
+export function zoneHealths(table: readonly IZone[], grounds: ZoneGrounds): readonly ZoneHealth[] {
+  const regions = grounds.clusters.map(({ name }) => name).filter((name) => name !== "global");
+  const zones = table.flatMap((zone) => {
+    if (!zone.prefix.includes(template)) return [zone];
+    // A region's zone that was moved or changed has an entry of its own.
+    const each = regions.map((region) => named(zone, region));
+    return each.filter(({ prefix }) => !table.some((other) => other.prefix === prefix));
+  });
+  return zones.map((zone) => zoneHealth(zone, zones, grounds));
+}
+
+function named(zone: IZone, region: string): IZone {
+  const fill = (text: string): string => text.replaceAll(template, region);
+  const { prefix, home, residency } = zone;
+  return { ...zone, prefix: fill(prefix), home: fill(home), residency: residency.map(fill) };
+}
+
+function zoneHealth(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds): ZoneHealth {
+  const { prefix, consistency } = zone;
+  const owner = ownerOf(zone);
+  const known = { prefix, consistency, owner, isStranded: false, remedy: "" };
+  if (owner === "") return { ...known, ...eventualHealth(zone, grounds) };
+  const cluster = grounds.clusters.find(({ name }) => name === owner);
+  if (cluster === undefined) {
+    return { ...known, verdict: "unknown", reason: `no node of ${owner} is known` };
+  }
+  if (cluster.isLost) {
+    const remedy = owner === "global" ? promotion(grounds) : takeover(zone, zones, grounds);
+    const repair = remedy === "" ? "" : `; if ${owner} will not return, run \`${remedy}\``;
+    const reason = `the zone ${prefix} is stranded in ${owner}${repair}`;
+    return { ...known, verdict: "bad", reason, isStranded: true, remedy };
+  }
+  const reason = `the zone ${prefix} is moving to ${zone.moving?.to}: its writes wait`;
+  const moving: Judgement = zone.moving === undefined ? good : { verdict: "bad", reason };
+  return { ...known, ...worst([cluster, moving, acksHealth(zone, owner, grounds)]) };
+}
+
+function ownerOf({ consistency, home }: IZone): string {
+  return consistency === "strict" ? "global" : consistency === "regional" ? home : "";
+}
+
+/** The regional clusters that may store a zone's data. */
+function holdersOf({ residency }: IZone, { clusters }: ZoneGrounds): readonly ClusterHealth[] {
+  return clusters.filter(({ name }) => {
+    return name !== "global" && (residency.length === 0 || residency.includes(name));
+  });
+}
+
+/** An eventual zone accepts writes while any of its regions does. */
+function eventualHealth(zone: IZone, grounds: ZoneGrounds): Judgement {
+  const each = holdersOf(zone, grounds).map((cluster) => {
+    return worst([cluster, acksHealth(zone, cluster.name, grounds)]);
+  });
+  const first = (wanted: string) => each.find(({ verdict }) => verdict === wanted);
+  return first("good") ?? first("unknown") ?? worst(each);
+}
+
+/** Whether enough regions can acknowledge a write. That needs both directions of a link. */
+function acksHealth(zone: IZone, writer: string, grounds: ZoneGrounds): Judgement {
+  const links = holdersOf(zone, grounds)
+    .filter(({ name }) => name !== writer)
+    .map(({ name }) => {
+      const ends = [name, writer];
+      const both = grounds.mirrors.filter(
+        (it) => ends.includes(it.region) && ends.includes(it.origin),
+      );
+      return worst(both).verdict;
+    });
+  const wanted = zone.acks === "all" ? links.length : Number(zone.acks) || 0;
+  if (links.filter((verdict) => verdict === "good").length >= wanted) return good;
+  const subject = `writes in the zone ${zone.prefix}`;
+  return links.filter((verdict) => verdict !== "bad").length >= wanted
+    ? { verdict: "unknown", reason: `it is not known whether ${subject} are acknowledged` }
+    : { verdict: "bad", reason: `too few regions can acknowledge ${subject} (acks: ${zone.acks})` };
+}
+
+/** A takeover needs a region with a copy, and the cluster that keeps the zone table. */
+function takeover(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds): string {
+  const { clusters } = grounds;
+  const root = zones.find(({ prefix }) => prefix === "/");
+  const keeper =
+    clusters.find(({ name }) => name === "global") ??
+    clusters.find(({ name }) => name === root?.home);
+  const hasHeir = holdersOf(zone, grounds).some(({ isLost }) => !isLost);
+  return hasHeir && keeper?.isLost === false
+    ? `meridian zone move ${zone.prefix} --lost --yes`
+    : "";
+}
+
+/** A forced promotion needs a voter group with data, and is wrong while a quorum still runs. */
+function promotion({ fleet }: ZoneGrounds): string {
+  const cluster = fleet.clusters["global"];
+  const voters = cluster === undefined ? [] : votersOf(cluster);
+  if (isQuorum(voters, ({ isReachable }) => isReachable)) return "";
+  const heir = voters.find(({ group, role, isReachable }) => {
+    const peers = voters.filter((voter) => voter.group === group);
+    return isReachable && role !== "witness" && isMajority(peers, (peer) => peer.isReachable);
+  });
+  const command = "meridian global force-promote --accept-loss --region";
+  return heir === undefined ? "" : `${command} ${heir.region}`;
+}
