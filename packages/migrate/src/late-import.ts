@@ -24,12 +24,14 @@ export async function refuseLateImport(
 ): Promise<readonly string[]> {
   // A ZooKeeper's subtree has a target of its own, so its record may be above or below `to`.
   const isTree = source.kind === "zookeeper";
-  const targets = isTree ? parentsOf([recordPath(to), ...nodes.map(({ path }) => path)]) : [to];
+  const around = isTree ? parentsOf([recordPath(to), ...nodes.map(({ path }) => path)]) : [];
+  const targets = around.filter((at) => at !== to);
   const unchecked: string[] = [];
   const check = async (at: string): Promise<void> => {
-    const record = await recordAt(meridian, at).catch((error: unknown) => {
+    const isAbove = at.length < to.length;
+    const record = await recordAt(meridian, at, isAbove).catch((error: unknown) => {
       const isDenied = hasCode(error, "PERMISSION_DENIED") || hasCode(error, "RESIDENCY_DENIED");
-      if (!isDenied || at.length >= to.length) throw error;
+      if (!isDenied || !isAbove) throw error;
       unchecked.push(at);
     });
     if (record?.cutOverMs === undefined) return;
@@ -46,21 +48,27 @@ export async function refuseLateImport(
         `or run \`meridian delete ${recordPath(at)}\` first to overwrite them`,
     );
   };
+  // After this strict read, the region's copy shows at least as much of the same cluster.
+  await check(to);
   for (let from = 0; from < targets.length; from += readsMax) {
     await Promise.all(targets.slice(from, from + readsMax).map(check));
   }
   return unchecked.toSorted();
 }
 
-/** Reads the region's own copy, so that an import does not depend on the global tier. */
+/**
+ * Reads a record at its owner, which the import writes to anyway. Above the target it reads the
+ * region's own copy, so that an import does not depend on the global tier.
+ */
 async function recordAt(
   meridian: Pick<Meridian, "get">,
   at: string,
+  isAbove: boolean,
 ): Promise<MoveRecord | undefined> {
   // The children of `/regions` are regions, so a record there would name an unknown region.
   if (at === "/regions") return undefined;
   try {
-    return (await readRecord(meridian, at, "regional"))?.record;
+    return (await readRecord(meridian, at, isAbove ? "regional" : "strict"))?.record;
   } catch (error) {
     // No migration can target an eventual zone or an invalid path.
     if (error instanceof InputError || hasCode(error, "BAD_PATH")) return undefined;

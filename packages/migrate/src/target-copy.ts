@@ -72,7 +72,7 @@ export class TargetCopy implements AsyncDisposable {
     onOther: OnOther,
   ): Promise<TargetCopy> {
     const copy = new TargetCopy(meridian, to, onOther);
-    const position = await copy.#readSnapshot();
+    const position = await copy.#readSnapshot(stored.mzxid);
     await copy.#lookBack(meridian, to, stored, position);
     void copy.#follow(false);
     return copy;
@@ -97,12 +97,21 @@ export class TargetCopy implements AsyncDisposable {
     await this.#changes[Symbol.asyncDispose]();
   }
 
-  async #readSnapshot(): Promise<Position> {
+  /**
+   * Reads the snapshot, and further changes until the record has reached `recordMzxid`. A member
+   * that is behind sends a snapshot that lacks the migration's last writes.
+   */
+  async #readSnapshot(recordMzxid: number = 0): Promise<Position> {
+    let reached = 0;
     for (;;) {
       const { done, value: event } = await this.#changes.next();
       if (done === true) throw new Error("the change stream of the target ended");
-      for (const change of event.changes) this.#take(change);
-      if (event.kind !== "snapshot-end") continue;
+      for (const change of event.changes) {
+        if (change.path === this.#record) reached = change.stat?.mzxid ?? reached;
+        this.#take(change);
+      }
+      if (event.kind !== "snapshot-end" && event.kind !== "transaction") continue;
+      if (reached < recordMzxid) continue;
       this.#token = event.token;
       return event.position;
     }

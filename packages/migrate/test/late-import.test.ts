@@ -1,4 +1,4 @@
-import { type Meridian, MeridianError } from "@meridian/client";
+import { type Meridian, MeridianError, type ReadOptions } from "@meridian/client";
 import { parseSource } from "@meridian/connectors/address";
 import { expect, test } from "vitest";
 
@@ -50,6 +50,27 @@ test.each([
   ["zookeeper://old:2181", "/tenants/closed"],
 ])("%s is not imported to %s, where the caller cannot check for a cutover", async (address, to) => {
   await expect(importing(address, to)).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+});
+
+test.each([
+  ["etcd://old:2379/app/", "/r/etcd"],
+  ["zookeeper://old:2181/app/part", "/r/app/part"],
+  ["zookeeper://old:2181", "/r"],
+])("%s is not imported to %s while the mirror lacks the cutover", async (address, to) => {
+  // As in the SDK, a client that has heard from the owner sees no older state afterwards.
+  let hasHeard = false;
+  const lagging = {
+    async get(path: string, { consistency }: ReadOptions) {
+      const isCurrent = hasHeard || consistency === "strict";
+      await Promise.resolve();
+      hasHeard ||= isCurrent;
+      if (!isCurrent) throw new MeridianError("NO_NODE", path);
+      return await meridian.get(path);
+    },
+  } as unknown as Meridian;
+  const nodes = [{ path: `${to}/app/key` }];
+  const checked = refuseLateImport(lagging, parseSource(address), to, nodes);
+  await expect(checked).rejects.toMatchObject({ code: "CONFLICT" });
 });
 
 test("ancestors that the caller may not read are reported as unchecked", async () => {

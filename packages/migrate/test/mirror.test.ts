@@ -1,7 +1,7 @@
 import { connect, type Meridian, systemRuntime } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { Scene } from "@meridian/replica/harness";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 
 import { Mirror } from "../src/mirror.ts";
 import { encodeRecord, readRecord, recordPath } from "../src/record.ts";
@@ -95,6 +95,21 @@ test("a mirror that starts again deletes what it wrote, and nothing else", async
     "/c": "4",
     "/c/foreign": "stays too",
   });
+});
+
+test("a mirror that resumes at a member that is behind knows all that it wrote", async () => {
+  const { meridian, settled } = await region();
+  const first = await settled(open(meridian, "etcd"));
+  await settled(first.apply(whole({ "/a": "1" })));
+  // This stream has the snapshot that a member would send which has applied nothing since.
+  const behind = meridian.changes({ prefix: to, from: "start", complete: true, bookmarkMs: 200 });
+  await settled(behind.ready);
+  await settled(first.apply(whole({ "/a": "1", "/b": "2" })));
+  await settled(first[Symbol.asyncDispose]());
+  vi.spyOn(meridian, "changes").mockReturnValueOnce(behind);
+  const second = await settled(open(meridian, "etcd"));
+  await settled(second.apply(whole({ "/a": "1" })));
+  expect(await settled(held(meridian))).toEqual({ "/a": "1" });
 });
 
 test("what others changed stays and is named, until it is the same again", async () => {
