@@ -2,6 +2,7 @@ import type { PositionMap } from "./causality/position.ts";
 import type { ChannelPool } from "./connection/channel.ts";
 import type { Pipelines } from "./connection/pipelines.ts";
 import type { SessionEvent } from "./options.ts";
+import type { ReadConsistency } from "./routing/route.ts";
 import type { Router } from "./routing/router.ts";
 import type { TopologySource } from "./routing/topology-source.ts";
 import type { Runtime } from "./runtime.ts";
@@ -23,4 +24,6 @@ export interface ClientContext {
   readonly tracer: Tracer | undefined;
   /** Default operation deadline, in milliseconds. */
   readonly deadlineMs: number;
+  /** Level of the reads that name none. Undefined if it depends on the zone. */
+  readonly consistency: ReadConsistency | undefined;
 }

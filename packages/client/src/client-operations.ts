@@ -329,7 +329,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     draft: () => ReturnType<typeof setRequest>,
   ): Promise<Answer> {
     this.assertOpen();
-    const { consistency, maxStalenessMs, hedgeMs, deadlineMs, signal, after } = options;
+    const { maxStalenessMs, hedgeMs, deadlineMs, signal, after } = options;
+    const consistency = options.consistency ?? this.#context.consistency;
     if (after !== undefined) this.observe(after);
     const reading = { path, consistency, maxStalenessMs, hedgeMs, deadlineMs, signal, draft };
     const { router, runtime, tracer } = this.#context;

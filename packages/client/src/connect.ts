@@ -22,6 +22,7 @@ import {
 import { RenewingClient } from "./recipes/renewing-client.ts";
 import type { Directory } from "./routing/directory.ts";
 import { checkRegion } from "./routing/region-name.ts";
+import { checkConsistency } from "./routing/route.ts";
 import { Router } from "./routing/router.ts";
 import { TopologySource } from "./routing/topology-source.ts";
 import { endingWith, type Runtime, systemRuntime } from "./runtime.ts";
@@ -44,6 +45,7 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
   if (endpoints.length === 0 && given === undefined) {
     throw new MeridianError("BAD_ARGUMENTS", "connect requires endpoints or a topology");
   }
+  checkConsistency(options.consistency);
   options.signal?.throwIfAborted();
   const runtime = options.runtime ?? systemRuntime;
   const platformId = (): string => topology.platform;
@@ -129,6 +131,7 @@ function assemble(
     return { context, close: () => client.close() };
   });
   const sibling = ({ token: own, ...rest }: SiblingOptions): Meridian => {
+    checkConsistency(rest.consistency);
     const seen = own === undefined ? token.list() : decodeToken(own);
     return assemble({ ...options, onSession: undefined, ...rest }, shared, seen);
   };
@@ -200,5 +203,6 @@ function contextOf(
     directory,
     refreshTopology,
   });
-  return { ...parts, pipelines, router, listeners, deadlineMs, tracer: options.tracer };
+  const { consistency, tracer } = options;
+  return { ...parts, pipelines, router, listeners, deadlineMs, consistency, tracer };
 }

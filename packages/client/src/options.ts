@@ -65,6 +65,12 @@ export interface ConnectOptions {
    * unset, it is 15 s.
    */
   readonly strictDeadlineMs?: number | undefined;
+  /**
+   * Default value of `ReadOptions.consistency`. A read that cannot get this level fails, as a
+   * strict read of an eventual zone does. Watches, cached subtrees and the reads by which recipes
+   * decide keep their own levels. If unset, each read has the level that its zone is named after.
+   */
+  readonly consistency?: ReadConsistency | undefined;
   /** Default value of `ReadOptions.hedgeMs`. If unset, reads are not hedged. */
   readonly hedgeMs?: number | "auto" | undefined;
   /**
@@ -108,6 +114,7 @@ export type SiblingOptions = Pick<
   | "token"
   | "deadlineMs"
   | "strictDeadlineMs"
+  | "consistency"
   | "hedgeMs"
   | "sessionTimeoutMs"
   | "limits"
@@ -116,7 +123,11 @@ export type SiblingOptions = Pick<
 
 /** Options for a read. */
 export interface ReadOptions extends OperationOptions {
-  /** Consistency level of the read. Defaults to that of the path's zone. */
+  /**
+   * Consistency level of the read. Defaults to the level given to `connect`, or else to "strict" in
+   * a strict zone, "regional" in a regional zone and "eventual" in an eventual zone. Only a strict
+   * read is linearizable: the others may miss acknowledged writes of other clients.
+   */
   readonly consistency?: ReadConsistency | undefined;
   /**
    * Maximum age of the data. A replica that is too stale forwards the read to a fresher one, or the

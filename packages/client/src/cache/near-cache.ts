@@ -125,8 +125,8 @@ export class NearCache implements AsyncDisposable {
   /** Whether the cache can serve this read now. */
   answers(path: string, options: ReadOptions): boolean {
     if (!isWithin(path, this.path)) return false;
-    const { router } = this.#context;
-    const consistency = options.consistency ?? defaultConsistency(router.policyOf(path));
+    const { router, consistency: usual } = this.#context;
+    const consistency = options.consistency ?? usual ?? defaultConsistency(router.policyOf(path));
     if (consistency !== "eventual" || !this.#subtree.isReady) return false;
     const wanted = options.maxStalenessMs ?? Infinity;
     return this.#whyNot(Math.min(wanted, this.#maxStalenessMs)) === undefined;

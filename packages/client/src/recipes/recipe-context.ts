@@ -15,6 +15,7 @@ import type {
   SessionEvent,
   VersionOptions,
 } from "../options.ts";
+import type { ReadConsistency } from "../routing/route.ts";
 import type { OperationOptions, Router } from "../routing/router.ts";
 import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";
@@ -52,6 +53,11 @@ export interface RecipeContext {
   readonly pipelines: Pipelines;
   /** Default operation deadline, in milliseconds. */
   readonly deadlineMs: number;
+  /**
+   * Level of the reads that name none. It may be weak, so a read that a recipe decides by must name
+   * its own level.
+   */
+  readonly consistency: ReadConsistency | undefined;
   /**
    * Checks that the client is open.
    * @throws {MeridianError} SESSION_EXPIRED when the client has been closed.

@@ -3,7 +3,10 @@ import { invalidArgument } from "../invalid-argument.ts";
 import { mayBeIn } from "./residency.ts";
 import type { ZonePolicy } from "./zone-table.ts";
 
-/** How fresh a read must be. `quorum` returns the newest value from a majority of regions. */
+/**
+ * How fresh a read must be. Only `strict` is linearizable. `quorum` returns the newest value that
+ * a majority of regions has together, which may lack a write that has not reached them.
+ */
 export type ReadConsistency = "strict" | "regional" | "eventual" | "quorum";
 
 /** The destination of a routing step: a cluster, the edges, or the clusters of other regions. */
@@ -69,9 +72,7 @@ export function readSteps(
   vantage: Vantage,
   isBounded: boolean = false,
 ): readonly Step[] {
-  if (!levels.includes(consistency)) {
-    throw invalidArgument(`consistency must be one of ${levels.join(", ")}`, consistency);
-  }
+  checkConsistency(consistency);
   const owner = ownerOf(policy, vantage);
   if (policy.consistency === "eventual" && consistency === "strict") {
     throw new MeridianError(
@@ -98,6 +99,15 @@ export function readSteps(
   return steps;
 }
 
+/**
+ * Rejects an unknown consistency level. Undefined stands for the default.
+ * @throws {MeridianError} BAD_ARGUMENTS, naming the levels.
+ */
+export function checkConsistency(consistency: ReadConsistency | undefined): void {
+  if (consistency === undefined || levels.includes(consistency)) return;
+  throw invalidArgument(`consistency must be one of ${levels.join(", ")}`, consistency);
+}
+
 /** The regions to query for a quorum read, and how many of them must respond. */
 export function quorumOf(
   policy: ZonePolicy,
@@ -107,7 +117,7 @@ export function quorumOf(
   return { regions, majority: Math.floor(regions.length / 2) + 1 };
 }
 
-/** The consistency of a read that does not specify one. */
+/** The consistency of a read if neither the call nor the client specifies one. */
 export function defaultConsistency(policy: ZonePolicy): Exclude<ReadConsistency, "quorum"> {
   return policy.consistency;
 }

@@ -40,7 +40,10 @@ export class Counter extends Recipe<WriterContext> {
     super(context, path);
   }
 
-  /** Reads the value. In an eventual zone, this is the value known to the caller's region. */
+  /**
+   * Reads the value at the level of any other read. Outside of strict zones, the default level may
+   * miss other clients' updates.
+   */
   get(options: ReadOptions = {}): Promise<number> {
     return readUnderFreshPolicy(this.context, this.path, () => this.#get(options));
   }

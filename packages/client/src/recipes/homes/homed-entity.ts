@@ -94,13 +94,19 @@ export class HomedEntity {
       const { signal, deadlineMs } = next();
       return this.#directory.entryOf(this.id, lookup, { signal, deadlineMs });
     };
+    const strictly = (): ReadOptions => ({ ...next(), consistency: "strict" });
+    const { client, consistency } = this.#context;
     try {
-      return await read(this.#at(await entryOf("near")), next());
+      const at = this.#at(await entryOf("near"));
+      const found = await read(at, next());
+      if ((options.consistency ?? consistency) !== "strict") return found;
+      // A stale directory entry may lead to a copy that a move has closed but not yet deleted.
+      if ((await client.exists(at.open, strictly())).exists) return found;
     } catch (error) {
-      if (!hasCode(error, "NO_NODE")) throw error;
       // After a move, a mirror may receive the directory entry before the data, or vice versa.
-      return await read(this.#at(await entryOf("strict")), { consistency: "strict", ...next() });
+      if (!hasCode(error, "NO_NODE")) throw error;
     }
+    return await read(this.#at(await entryOf("strict")), strictly());
   }
 
   /**

@@ -90,7 +90,10 @@ abstract class ItemQueue extends Recipe<WriterContext> {
     return `${this.path}/items`;
   }
 
-  /** Number of items, including those that are taken but not acknowledged. */
+  /**
+   * Number of items, including those that are taken but not acknowledged. In a regional zone, only
+   * a strict read is sure to count other clients' latest items.
+   */
   async size(options: ReadOptions = {}): Promise<number> {
     const { stat } = await this.renewing.context.client.exists(this.folder, options);
     return stat?.numChildren ?? 0;
