@@ -1,4 +1,5 @@
 /** Tests adding and removing members, including witnesses, in a group that spans several sites. */
+import { zonesPath } from "@meridian/tree";
 import { type Encodable, type IChangeMembersRequest, MeridianError } from "@meridian/wire";
 import { expect, test, vi } from "vitest";
 import { codeOf, globalPlan, type Group, Scene, SessionClient } from "../harness/index.ts";
@@ -185,4 +186,42 @@ test("a witness and voters are replaced in one step", async () => {
   });
   for (const name of remove) await group.stop(name);
   await writes(stage, "/global/after");
+});
+
+/** Writes a zone table with a strict zone for `residency`, past the checks of the SDK. */
+async function restrict({ scene, group, client }: Stage, residency: string[]): Promise<string> {
+  const known = Buffer.from(group.leader?.tree.get(zonesPath)?.data ?? []).toString();
+  const others = (JSON.parse(known) as { prefix: string }[]).filter((it) => it.prefix !== "/kept");
+  const zone = { prefix: "/kept", consistency: "strict", residency };
+  const write = client.set(zonesPath, JSON.stringify([...others, zone]));
+  await scene.answered(write);
+  return write.response?.error?.message ?? "";
+}
+
+test("a witness has strict values in its log, also after their deletion", async () => {
+  const stage = await started(8);
+  const { scene, group, client } = stage;
+  const created = client.create("/global/secret", "in plain words");
+  await scene.answered(created, client.write({ delete: { path: "/global/secret", version: -1 } }));
+  await caughtUp(stage, "witness-1");
+  await scene.run(1_000);
+  const { log } = group.life("witness-1").storage;
+  const entries = log.entries(log.firstIndex(), log.lastIndex() + 1, Infinity);
+  const kept = entries.flatMap((entry) => (entry.kind === "command" ? [entry.data] : []));
+  expect(Buffer.concat(kept).includes("in plain words")).toBe(true);
+});
+
+test("the residency of a strict zone covers witnesses, whichever comes first", async () => {
+  const stage = await started(9);
+  const voters = ["us-east", "eu-central"];
+  expect(await restrict(stage, voters)).toContain("stores the log of strict zones in us-west");
+  expect(await restrict(stage, [...voters, "us-west"])).toBe("");
+  const far = { node: "w2", address: "w2:7400", region: "apac", role: "witness", group: "witness" };
+  const refusal = { code: "CHANGE_REFUSED", hint: "residency" };
+  await expect(change(stage, { add: [far] })).rejects.toMatchObject(refusal);
+
+  const other = await started(10);
+  await change(other, { add: [far] });
+  const refused = await restrict(other, [...voters, "us-west"]);
+  expect(refused).toContain("stores the log of strict zones in apac");
 });
