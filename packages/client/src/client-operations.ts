@@ -218,8 +218,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Lists the writes that the caller's region accepted while it was cut off from their owner,
-   * newest first, with their outcomes.
+   * Lists the writes that regions accepted while they were cut off from their owner, newest first,
+   * with their outcomes.
    */
   receipts(options: ReceiptsOptions = {}): Promise<readonly WriteReceipt[]> {
     if (this.#isClosed) return Promise.reject(closedClient());

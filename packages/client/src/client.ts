@@ -35,8 +35,8 @@ import { Zones } from "./zones/zones.ts";
 
 /**
  * A client of the platform. It sends each operation to the cluster that its path and consistency
- * require, and keeps one session for each cluster that it writes to. When nodes or regions fail, it
- * retries elsewhere until the operation's deadline.
+ * require, and keeps one session for each cluster that it writes to. When a node fails, it retries
+ * at another one until the operation's deadline. Reads that are not strict also try other regions.
  *
  * All methods reject with a `MeridianError`. The code UNKNOWN means that a write may have been
  * applied; any other code means that it was not. The caller must not change the data of a write

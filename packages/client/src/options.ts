@@ -42,8 +42,8 @@ export interface ConnectOptions {
   /** The topology, if it is already known. The client still refreshes it. */
   readonly topology?: TopologySnapshot | undefined;
   /**
-   * The caller's region, which serves its reads and eventual writes. Defaults to the region of the
-   * first node that responds.
+   * The caller's region, which serves its reads and eventual writes. Those writes do not fail over
+   * to another region. Defaults to the region of the first node that responds.
    */
   readonly region?: string | undefined;
   /**

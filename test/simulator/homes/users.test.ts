@@ -99,6 +99,17 @@ test("a directory lists where entities live, and a move leaves nothing behind", 
   expect(await stage.done(users.list({ home: "us-west" }))).toEqual([]);
 });
 
+test("the versions of a moved user's nodes begin at 0", async () => {
+  const stage = await stageOf(26);
+  const users = stage.client("eu-west").client.homes("/users");
+  const ada = await stage.done(users.create("ada"));
+  await stage.done(ada.create("city", "Lisbon"));
+  await stage.done(ada.set("city", "Porto"));
+  await stage.done(users.move("ada", "apac"));
+  const { text, stat } = await stage.done(ada.get("city"));
+  expect([text, stat.version]).toEqual(["Porto", 0]);
+});
+
 test("a directory that is not strict, and an unknown region, are refused", async () => {
   const stage = await stageOf(24);
   const { client } = stage.client("apac");

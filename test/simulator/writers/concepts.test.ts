@@ -80,7 +80,7 @@ test("a session outlives its leader, and reports its connection meanwhile", asyn
   expect([...new Set(states)]).toEqual(["detached", "attached", "closed"]);
 });
 
-test("a TTL node goes within two seconds after its time, counted from its last change", async () => {
+test("a TTL node goes within 2 s after its time, counted from its last change", async () => {
   const { stage, europe } = await started();
   const path = `${home}/ticket`;
   const isThere = (): boolean => stage.group("eu-west").leader?.tree.get(path) !== undefined;
@@ -162,7 +162,7 @@ test("pilot light: a takeover waits for the cluster that owns the zone table", a
   await stage.done(asia.set("/orders/1", "paid"));
 });
 
-test("active-active: clients of a lost region read on, and write once they name another", async () => {
+test("active-active: a lost region's clients read on, and its last writes arrive later", async () => {
   const { stage, europe, asia } = await started();
   await stage.done(europe.create("/shared/a", "copied"));
   await stage.scene.run(1_000);

@@ -13,7 +13,7 @@ export function readCommand(
     .addOption(
       new Option(
         "--consistency <level>",
-        "read consistency (default: that of the path's zone)",
+        "read consistency; only strict is linearizable (default: the kind of the path's zone)",
       ).choices(["strict", "regional", "eventual", "quorum"]),
     )
     .option("--max-staleness <time>", "maximum age of the data, such as 500ms or 5s", duration(0));

@@ -67,7 +67,7 @@ function addAdd(member: Command): void {
     )
     .option(
       "--witness",
-      "global tier: add the member as a future witness, which votes but stores no data",
+      "global tier: add the member as a future witness, which votes and stores the log",
     );
   examples(
     command,

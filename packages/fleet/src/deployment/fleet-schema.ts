@@ -138,7 +138,7 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
           .array(name)
           .min(1)
           .max(9)
-          .describe("Region of each witness. Witnesses vote, but store no data."),
+          .describe("Region of each witness. A witness votes, and its log holds strict values."),
       })
       .optional()
       .describe("The global tier, which orders strict writes. Required with several regions."),

@@ -126,7 +126,7 @@ export class ForcedPromotion {
     if (region !== place.region) throw refused(`${place.node} is in ${place.region}`);
     const group = configuration.groups.find(({ voters }) => voters.includes(place.node));
     if (group === undefined) throw refused(`${place.node} is not a voter`);
-    if (configuration.witnesses.includes(place.node)) throw refused("witnesses hold no data");
+    if (configuration.witnesses.includes(place.node)) throw refused("witnesses have no tree");
     const strays = group.voters.filter((voter) => (regionOf(voter) ?? region) !== region);
     if (strays.length > 0)
       throw refused(`the group has voters in other regions: ${strays.join(", ")}`);

@@ -165,7 +165,7 @@ class Draft {
     if (this.#learners.includes(node)) return;
     this.#mustBeMember(node);
     if (this.#witnesses.includes(node)) {
-      const message = `${node} is a witness and has no data to serve as a learner`;
+      const message = `${node} is a witness and has no tree to serve as a learner`;
       throw new Refused("witness", `${message}: remove it instead`);
     }
     this.#dropVoter(node);

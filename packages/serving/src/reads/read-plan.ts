@@ -24,8 +24,8 @@ export type ReadPlan =
 
 /**
  * Decides how a node serves a read of a path, or which cluster should serve it. The node either
- * provides the requested consistency, returns staler data along with its age, or refuses. It never
- * silently weakens the consistency.
+ * provides the requested consistency, returns staler data along with its age, or refuses. The
+ * response names the level that was delivered. That is never `quorum`, which only the SDK gathers.
  */
 export function planRead(place: Place, ownership: Ownership, asked: number): ReadPlan {
   const { cluster, zone } = ownership;

@@ -8,15 +8,22 @@ import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
 
 /** The consistency that a request asks for, or that a response provides. */
 export const Consistency = {
-  /** In a request: the consistency of the path's zone. Never used in a response. */
+  /**
+   * In a request: strict or, in an eventual zone, eventual. The SDK always names a level, and its
+   * default in a regional zone is regional. Never used in a response.
+   */
   UNSPECIFIED: 0,
   /** Linearizable at the cluster that owns the path. */
   STRICT: 1,
-  /** The state of the caller's regional replica. */
+  /** The state of the caller's regional replica, which may lack acknowledged writes. */
   REGIONAL: 2,
   /** The state of the nearest replica, with its staleness reported. */
   EVENTUAL: 3,
-  /** The newest state among a majority of regions, merged by the zone's conflict policy. */
+  /**
+   * Only in the SDK, which asks a majority of regions and merges their answers. A node asks no
+   * other region: it serves such a request as strict or, in an eventual zone, as regional. Its
+   * response names that level.
+   */
   QUORUM: 4,
 } as const;
 /** A value of Consistency. Decoded fields may contain other values from newer senders. */
