@@ -162,7 +162,7 @@ test("pilot light: a takeover waits for the cluster that owns the zone table", a
   await stage.done(asia.set("/orders/1", "paid"));
 });
 
-test("active-active: a lost region's clients read on, and its last writes arrive later", async () => {
+test("active-active: a lost region's clients read on, and its writes arrive later", async () => {
   const { stage, europe, asia } = await started();
   await stage.done(europe.create("/shared/a", "copied"));
   await stage.scene.run(1_000);
