@@ -19,7 +19,7 @@ const zones = [
 ];
 
 test("both releases turn the same log into the same tree", async (context) => {
-  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the history of the repository");
+  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the repository's history");
   const file = join(earlierRelease(), "packages/tree/dist/index.js");
   const { Tree: EarlierTree } = (await import(file)) as { readonly Tree: typeof Tree };
   for (let seed = 1; seed <= seeds; seed += 1) {

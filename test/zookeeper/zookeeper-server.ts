@@ -26,7 +26,7 @@ const javaOptions = [
   "-Djute.maxbuffer=8388608",
 ];
 
-/** Whether Debian's ZooKeeper, its client and a Java compiler are installed. */
+/** Whether ZooKeeper, its client and a Java compiler are installed. */
 export const hasZookeeper: boolean = missingOfZookeeper().length === 0;
 
 /** Options for a server. */

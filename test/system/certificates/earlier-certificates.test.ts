@@ -16,7 +16,7 @@ import { tlsIn } from "./certificate-files.ts";
 const release = "da7fc5aa";
 
 test("nodes, admins and clients keep their certificates, roles and contexts", async ({ skip }) => {
-  skip(!hasEarlierRelease(release), "the history of the repository is missing");
+  skip(!hasEarlierRelease(release), `needs commit ${release} in the repository's history`);
   await using scratch = new Scratch("earlier-certificates");
   const [cwd, port] = [scratch.path, await claimPorts("servers")];
   const [address, second] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 1}`];

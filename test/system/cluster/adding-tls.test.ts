@@ -18,7 +18,7 @@ const nodes = [1, 2, 3].map((number) => `${region}-${number}`);
 const deadlineMs = 10_000;
 
 test("a fleet gets certificates, and its clients notice nothing", async (context) => {
-  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the history of the repository");
+  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the repository's history");
   await using scratch = new Scratch("switching");
   const port = await claimPorts("servers");
   const endpoints = nodes.map((_, index) => `127.0.0.1:${port + index}`);

@@ -16,7 +16,7 @@ import { startSmallestPlatform } from "../support/smallest-platform.ts";
 const deadlineMs = 10_000;
 
 test("an upgrade of all tiers loses no write, session or deadline", async (context) => {
-  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the history of the repository");
+  context.skip(!hasEarlierRelease(), "needs commit 8d1e7d4 in the repository's history");
   await using scratch = new Scratch("platform-upgrade");
   const earlier = join(earlierRelease(), "packages/cli/bin/meridian.js");
   const port = await claimPorts("servers");

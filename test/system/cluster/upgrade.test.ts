@@ -16,10 +16,7 @@ const region = "local";
 const deadlineMs = 10_000;
 
 test("an upgrade that is taken back and repeated loses nothing", async (context) => {
-  context.skip(
-    !hasEarlierRelease("da7fc5aa"),
-    "needs commit da7fc5aa in the history of the repository",
-  );
+  context.skip(!hasEarlierRelease("da7fc5aa"), "needs commit da7fc5aa in the repository's history");
   await using scratch = new Scratch("upgrade");
   const earlier = join(earlierRelease("da7fc5aa"), "packages/cli/bin/meridian.js");
   const upgraded = new Set<string>();

@@ -22,7 +22,7 @@ test.for([
 ] as const)(
   "the fleet in %s differs only in what a literal address binds",
   async ([path, more], { skip }) => {
-    skip(!hasEarlierRelease(release), "the history of the repository is missing");
+    skip(!hasEarlierRelease(release), `needs commit ${release} in the repository's history`);
     await using scratch = new Scratch("earlier-fleets");
     const text = shown(path);
     writeFileSync(

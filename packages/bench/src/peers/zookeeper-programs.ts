@@ -1,13 +1,18 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 
 import type { Installation } from "../system.ts";
 
-const jarDirectory = "/usr/share/java";
+/** Where the ZooKeeper door's tests keep ZooKeeper 3.9, which is preferred to Debian's. */
+const current = join(homedir(), ".cache/meridian-programs/zookeeper-3.9");
+const jarDirectory = existsSync(current) ? current : "/usr/share/java";
 
-/** JAR files for servers and clients. The first one's manifest lists its own dependencies. */
-const jars = ["zookeeper.jar", "slf4j-simple.jar"].map((name) => join(jarDirectory, name));
+/** JAR files for servers and clients. The manifest of Debian's lists its own dependencies. */
+const jars = (
+  jarDirectory === current ? readdirSync(current) : ["zookeeper.jar", "slf4j-simple.jar"]
+).map((name) => join(jarDirectory, name));
 
 /** Path of Debian's Java virtual machine. */
 export const java = "/usr/bin/java";
@@ -28,7 +33,7 @@ export function missingOfZookeeper(): readonly string[] {
   return [java, javac, jcmd, ...jars].filter((path) => !existsSync(path));
 }
 
-/** Checks whether Debian's ZooKeeper and JDK are installed. */
+/** Checks whether ZooKeeper and the JDK are installed. */
 export function findZookeeper(): Installation {
   const missing = missingOfZookeeper();
   if (missing.length > 0) {

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { relative, sep } from "node:path";
 import { DefaultReporter, type TestModule, type TestSpecification } from "vitest/node";
+import { outcomesOf } from "./outcomes.ts";
 
 type RunEnd = Parameters<DefaultReporter["onTestRunEnd"]>;
 
@@ -18,7 +19,7 @@ interface Project {
 
 /**
  * Prints a line when a project finishes, and a line as soon as a file fails. Full failures follow
- * at the end; `run.mjs` adds the summary.
+ * at the end; `gate.mjs` adds the summary.
  */
 export default class Progress extends DefaultReporter {
   readonly #projects = new Map<string, Project>();
@@ -54,13 +55,10 @@ export default class Progress extends DefaultReporter {
     if (project.left === 0) this.log(lineOf(name, project));
   }
 
-  /** Reports to `run.mjs` the files with errors outside tests, which the JSON report omits. */
+  /** Writes the outcomes to the file where `gate.mjs` expects them. */
   override onTestRunEnd(...[modules, errors, reason]: RunEnd): void {
     const report = process.env["MERIDIAN_TEST_REPORT"];
-    const files = errors.map(({ VITEST_TEST_PATH: path }) =>
-      typeof path === "string" ? path : "",
-    );
-    if (report !== undefined) writeFileSync(`${report}.errors`, JSON.stringify(files));
+    if (report !== undefined) writeFileSync(report, JSON.stringify(outcomesOf(modules, errors)));
     super.onTestRunEnd(modules, errors, reason);
   }
 
