@@ -58,7 +58,15 @@ describe("messages on a stream", () => {
     for (const message of messages) stream.write(message);
     pipe.read(0);
     expect(received.map(({ length }) => length)).toEqual(messages.map(({ length }) => length));
-    expect(stream.bufferedBytes).toBeGreaterThanOrEqual(0);
+  });
+
+  test("count as buffered until the stream has taken them", async () => {
+    const { stream } = open();
+    stream.read();
+    stream.write(Buffer.alloc(100));
+    expect(stream.bufferedBytes).toBe(framed(Buffer.alloc(100)).byteLength);
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(stream.bufferedBytes).toBe(0);
   });
 
   test("can be written in parts", () => {

@@ -45,6 +45,8 @@ test("with frozen propagation the age grows as time does", () => {
 });
 
 test("no order of answers makes data look fresher than it is", () => {
+  const tooFresh: string[] = [];
+  let known = 0;
   for (let seed = 1; seed <= 200; seed += 1) {
     const random = randomOf(seed);
     const freshness = new Freshness();
@@ -56,10 +58,13 @@ test("no order of answers makes data look fresher than it is", () => {
       applied += Math.floor(random() * 3) * (applied * 10 < nowMs - 30 ? 1 : 0);
       const trueAgeMs = Math.max(0, nowMs - (applied + 1) * 10);
       const told = freshness.ageMs("global", applied, nowMs);
-      if (told < trueAgeMs) throw new Error(`seed ${seed}: ${told} ms, really ${trueAgeMs} ms`);
+      if (told < trueAgeMs) tooFresh.push(`seed ${seed}: ${told} ms, really ${trueAgeMs} ms`);
+      if (Number.isFinite(told)) known += 1;
     }
   }
-  expect(true).toBe(true);
+  expect(tooFresh).toEqual([]);
+  // An age that is never known would never be too low.
+  expect(known).toBeGreaterThan(10_000);
 });
 
 test("the newest proof can be told to others before it is applied", () => {
