@@ -67,7 +67,14 @@ test("a Java client logs in with JAAS, and again after a reconnect", async (cont
   const source = join(import.meta.dirname, "sasl-client.java");
   await expectOfBoth(
     java,
-    ["-cp", zookeeperClassPath, "-XX:TieredStopAtLevel=1", login, source],
+    [
+      "-cp",
+      zookeeperClassPath,
+      "-XX:TieredStopAtLevel=1",
+      login,
+      "-Dzookeeper.fips-mode=false",
+      source,
+    ],
     [
       "Ann: SyncConnected SaslAuthenticated",
       "list: sasl:ann",
