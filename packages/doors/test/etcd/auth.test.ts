@@ -131,3 +131,22 @@ test("watches and observers end when their user loses a role, and not before", a
   expect(await observed).toBe(denied);
   watch.close();
 });
+
+test("no change of a password lets the empty password in", async () => {
+  const { root, user } = await signIn("ann");
+  const change = (request: object) => call("Auth/UserChangePassword", request, root);
+  const hashedPassword = base64(`$2a$04$${"a".repeat(53)}`);
+  expect(await change({ name: "ann", hashedPassword })).toContain("hashedPassword");
+  expect(await call("Auth/UserAdd", { name: "bob", hashedPassword }, root)).toContain("hashedP");
+  expect([await tokenOf("ann", ""), await tokenOf("bob", "")]).toEqual(["", ""]);
+
+  expect(await change({ name: "ann", password: "" })).toBe("");
+  expect([await tokenOf("ann", ""), await tokenOf("ann", "pw")]).toEqual(["", ""]);
+  expect(await call("KV/Range", { key }, user)).toBe("etcdserver: invalid auth token");
+  await change({ name: "ann", password: "again" });
+  expect(await tokenOf("ann", "again")).not.toBe("");
+
+  await call("Auth/UserAdd", { name: "certified", options: { no_password: true } }, root);
+  await change({ name: "certified", password: "pw" });
+  expect(await tokenOf("certified", "pw")).toBe("");
+});

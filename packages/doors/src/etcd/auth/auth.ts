@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import type { Applied } from "@meridian/tree";
 import type { Header } from "../protocol/messages.ts";
-import { refusal } from "../protocol/status.ts";
+import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Store } from "../store/store.ts";
 import type { AccountBook, Accounts, Grant, User } from "./accounts.ts";
 import { rootRole } from "./guard.ts";
-import { hashPassword, isPassword, makeToken } from "./password.ts";
+import { hashPassword, isPassword, makeToken, unmatchableHash } from "./password.ts";
 
 const tokenMs = 60 * 60_000;
 const rootUser = "root";
@@ -16,6 +16,7 @@ interface Named {
 
 interface WithPassword extends Named {
   readonly password: string;
+  readonly hashedPassword?: string;
   readonly options?: { readonly no_password?: boolean } | null;
 }
 
@@ -66,8 +67,9 @@ export class AuthService {
     return { header: this.#header(), token: makeToken(name, this.#wallMs() + tokenMs, accounts) };
   }
 
-  async addUser({ name, password, options }: WithPassword): Promise<object> {
+  async addUser({ name, password, hashedPassword, options }: WithPassword): Promise<object> {
     if (name === "") throw refusal("userEmpty");
+    if (password === "" && hashedPassword) throw hashRefused();
     const hashed = options?.no_password === true ? "" : await hashPassword(password);
     return this.#change(({ users }) => {
       if (Object.hasOwn(users, name)) throw refusal("userExists");
@@ -91,9 +93,13 @@ export class AuthService {
     });
   }
 
-  async changePassword({ name, password }: WithPassword): Promise<object> {
-    const hashed = await hashPassword(password);
-    return this.#changeUser(name, (user) => ({ ...user, password: hashed }));
+  /** As in etcd, an empty password locks a user out, and a `no_password` user gets none. */
+  async changePassword({ name, password, hashedPassword }: WithPassword): Promise<object> {
+    if (hashedPassword) throw hashRefused();
+    const hashed = password === "" ? unmatchableHash() : await hashPassword(password);
+    return this.#changeUser(name, (user) =>
+      user.password === "" ? user : { ...user, password: hashed },
+    );
   }
 
   grantRole({
@@ -191,6 +197,11 @@ export class AuthService {
   #header(): Header {
     return this.#store.header();
   }
+}
+
+function hashRefused(): EtcdError {
+  const message = "meridian: hashedPassword is not supported; send the password itself";
+  return new EtcdError(StatusCode.UNIMPLEMENTED, message);
 }
 
 function userOf({ users }: Accounts, name: string): User {

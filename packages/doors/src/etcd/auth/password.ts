@@ -11,6 +11,11 @@ export async function hashPassword(password: string): Promise<string> {
   return Buffer.concat([salt, await derive(password, salt, hashBytes)]).toString("base64");
 }
 
+/** Returns a random hash, which no password matches. */
+export function unmatchableHash(): string {
+  return randomBytes(saltBytes + hashBytes).toString("base64");
+}
+
 /** Whether a password matches a hash. */
 export async function isPassword(password: string, hashed: string): Promise<boolean> {
   const known = Buffer.from(hashed, "base64");
