@@ -40,6 +40,13 @@ test("systemd hears when the service is ready, that it lives, and when it stops"
   expect(heard()).toContain(`--pid=${process.pid} READY=1`);
 });
 
+test("systemd restarts a node however often it fails", () => {
+  // The limit is a key of [Unit]. In another section, systemd would ignore it.
+  const [unit, service] = systemdUnit.split("[Service]");
+  expect(unit).toContain("\nStartLimitIntervalSec=0\n");
+  expect(service).toContain("\nRestart=on-failure\n");
+});
+
 test("systemd accepts the unit", (context) => {
   const isMissing = spawnSync("systemd-analyze", ["--version"]).error !== undefined;
   context.skip(isMissing, "needs systemd-analyze");

@@ -14,6 +14,8 @@ export const systemdUnit: string = `[Unit]
 Description=Meridian node %i
 Wants=network-online.target
 After=network-online.target
+# Never give up: a node's address or disk may come late.
+StartLimitIntervalSec=0
 
 [Service]
 Type=notify
