@@ -79,7 +79,18 @@ export class ControlPlane implements AsyncDisposable {
   }
 
   /** Starts a controller manager on an API server. It is active while it holds the lease. */
-  startControllers({ name, url }: ApiServer): LoggedProcess {
+  startControllers(server: ApiServer, more: Readonly<Record<string, string>> = {}): LoggedProcess {
+    return this.#start(`${server.name}-controllers`, "kube-controller-manager", {
+      kubeconfig: this.kubeconfigOf(server),
+      "secure-port": 0,
+      "service-account-private-key-file": this.#file("accounts.key"),
+      "flex-volume-plugin-dir": this.#file("volume-plugins"),
+      ...more,
+    });
+  }
+
+  /** Writes a kubeconfig for the administrator of an API server, and returns its path. */
+  kubeconfigOf({ name, url }: ApiServer): string {
     const config = this.#file(`${name}.kubeconfig`);
     const cluster = { server: url, "certificate-authority": this.#certificateOf(name) };
     const settings = {
@@ -91,12 +102,7 @@ export class ControlPlane implements AsyncDisposable {
       "current-context": name,
     };
     writeFileSync(config, JSON.stringify(settings));
-    return this.#start(`${name}-controllers`, "kube-controller-manager", {
-      kubeconfig: config,
-      "secure-port": 0,
-      "service-account-private-key-file": this.#file("accounts.key"),
-      "flex-volume-plugin-dir": this.#file("volume-plugins"),
-    });
+    return config;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -54,8 +54,9 @@ async function apply(client: ApiClient, namespace: string, objects: readonly Man
 }
 
 const podsOf = (objects: readonly Manifest[]): readonly object[] =>
-  objects.flatMap(({ spec: { template } = {} }) => {
-    return template === undefined ? [] : [[template.metadata.annotations, template.spec]];
+  objects.flatMap(({ spec: { template, updateStrategy } = {} }) => {
+    if (template === undefined) return [];
+    return [[updateStrategy, template.metadata.annotations, template.spec]];
   });
 
 test("a restricted namespace accepts the manifests, and the same pods from the chart", async ({

@@ -45,6 +45,7 @@ export interface Manifest {
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: {
     readonly replicas?: number;
+    readonly updateStrategy?: object | undefined;
     readonly template?: {
       readonly metadata: { readonly annotations: object };
       readonly spec: PodSpec;

@@ -51,6 +51,11 @@ spec:
   ordinals:
     start: 1
   podManagementPolicy: Parallel
+  # The controller's own rollout ignores a voter with a lower number that is down, so
+  # `meridian fleet upgrade` deletes the pods. The null clears the default of an existing set.
+  updateStrategy:
+    type: OnDelete
+    rollingUpdate: null
   selector:
     matchLabels: &labels
       app.kubernetes.io/name: meridian

@@ -67,6 +67,9 @@ function setManifests(fleet: Fleet, set: PodSet, image: string): readonly object
         // Nodes are numbered from 1.
         ordinals: { start: 1 },
         podManagementPolicy: "Parallel",
+        // The controller's own rollout ignores a voter with a lower number that is down, so
+        // `fleet upgrade` deletes the pods. The null clears the default of an existing set.
+        updateStrategy: { type: "OnDelete", rollingUpdate: null },
         selector: { matchLabels: labels },
         template: { metadata: { labels, annotations }, spec: podSpec(set, image) },
         ...(set.dataPath === undefined ? {} : { volumeClaimTemplates: [dataClaim] }),
