@@ -46,7 +46,7 @@ test("a wrong answer in one run of ten fails, in whatever form, and is not repea
       if (run === 1) void Promise.reject(new Error("lost"));
       await new Promise((resolve) => setTimeout(resolve, 20));
     });`,
-    "in-hook": `describe("d", () => { afterAll(() => expect(run).toBe(2)); test("a", () => {}); });`,
+    hook: `describe("d", () => { afterAll(() => expect(run).toBe(2)); test("a", () => {}); });`,
     "wrong-then-late": `test("a", () => { expect.soft(run).toBe(2); throw deadline; });`,
   };
   const { status, listed, runsOf } = gate(files);

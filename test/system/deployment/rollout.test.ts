@@ -1,4 +1,4 @@
-/** A real StatefulSet controller gets a new image while a voter is down. The test is the kubelet. */
+/** A real controller manager gets a new image while a voter is down. The test is the kubelet. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
