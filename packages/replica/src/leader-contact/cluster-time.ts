@@ -4,17 +4,32 @@ import type { SteadyClock } from "@meridian/serving";
 /** Clocks that differ by no more than this count as equal. */
 export const sameMs = 1_000;
 
+/** Bounds on how far a clock is ahead of this member's trusted time; negative if it is behind. */
+interface Lead {
+  readonly leastMs: number;
+  readonly mostMs: number;
+}
+
 /**
  * The wall time that a cluster agrees on, so that one bad clock has no effect. The leader compares
  * the clocks of all members, and the followers adopt its time.
+ *
+ * A reading of another clock is as old as its message. Suppose a follower asks at 12:00:00, and at
+ * 12:00:04 receives the answer "12:00:01". The leader's clock now shows between 12:00:01 and
+ * 12:00:05, so nothing is proved. A member moves its time only if it lies outside of such bounds,
+ * and only as far as the nearer bound.
  */
 export class ClusterTime {
   readonly #clock: SteadyClock;
-  /** How far each other member's clock is ahead of this member's trusted time. */
-  readonly #aheadMs = new Map<NodeId, number>();
+  readonly #leads = new Map<NodeId, Lead>();
+  /** Trusted time minus monotonic time, as last seen. It steps when the machine was suspended. */
+  #offsetMs: number;
+  /** Monotonic time at which the last such step was noticed. */
+  #steppedAtMs = -Infinity;
 
   constructor(clock: SteadyClock) {
     this.#clock = clock;
+    this.#offsetMs = clock.wallMs() - clock.nowMs();
   }
 
   /** This member's unfiltered clock reading, which the leader compares with the other clocks. */
@@ -28,23 +43,48 @@ export class ClusterTime {
   }
 
   /**
-   * On the leader: records a member's clock. If a majority agrees on a different time, the leader
-   * adopts it.
+   * On the leader: records a member's clock, which was read after the local monotonic time
+   * `sinceMs` (-Infinity if unknown). If a majority agrees on a different time, the leader adopts
+   * it.
    */
-  hear(member: NodeId, ownMs: number): void {
-    const nowMs = this.#clock.wallMs();
-    this.#aheadMs.set(member, ownMs - nowMs);
-    const all = [this.#clock.ownMs() - nowMs, ...this.#aheadMs.values()].sort((a, b) => a - b);
-    const middleMs = all[Math.floor(all.length / 2)] ?? 0;
-    const agreeing = all.filter((aheadMs) => Math.abs(aheadMs - middleMs) <= sameMs).length;
-    if (Math.abs(middleMs) <= sameMs || agreeing < 2 || agreeing * 2 <= all.length) return;
-    this.#aheadMs.clear();
-    this.#clock.correct(nowMs + middleMs);
+  hear(member: NodeId, ownMs: number, sinceMs: number): void {
+    this.#leads.set(member, this.#leadOf(ownMs, sinceMs));
+    const aheadMs = this.#clock.ownMs() - this.#clock.wallMs();
+    const all = [{ leastMs: aheadMs, mostMs: aheadMs }, ...this.#leads.values()];
+    const apart = all.filter((lead) => Math.abs(provedMs(lead)) > sameMs);
+    const agreedMs = apart.map(provedMs).find((shiftMs) => {
+      const { length } = apart.filter(({ leastMs, mostMs }) => {
+        return shiftMs >= leastMs - sameMs && shiftMs <= mostMs + sameMs;
+      });
+      return length >= 2 && length * 2 > all.length;
+    });
+    if (agreedMs !== undefined) this.#shift(agreedMs);
   }
 
-  /** On a follower: adopts the leader's time. */
-  follow(leaderMs: number): void {
-    this.#aheadMs.clear();
-    this.#clock.correct(leaderMs);
+  /** On a follower: adopts the leader's time, for which it asked at the monotonic time `sinceMs`. */
+  follow(leaderMs: number, sinceMs: number): void {
+    this.#shift(provedMs(this.#leadOf(leaderMs, sinceMs)));
   }
+
+  #leadOf(toldMs: number, sinceMs: number): Lead {
+    const [wallMs, nowMs] = [this.#clock.wallMs(), this.#clock.nowMs()];
+    if (wallMs - nowMs - this.#offsetMs > sameMs) this.#steppedAtMs = nowMs;
+    this.#offsetMs = wallMs - nowMs;
+    const leastMs = toldMs - wallMs;
+    // The monotonic clock misses a suspension. A reading of unknown age cannot prove that its clock
+    // is behind.
+    const isAgeKnown = sinceMs > this.#steppedAtMs;
+    return { leastMs, mostMs: isAgeKnown ? leastMs + nowMs - sinceMs : Math.max(leastMs, 0) };
+  }
+
+  #shift(byMs: number): void {
+    this.#leads.clear();
+    this.#clock.correct(this.#clock.wallMs() + byMs);
+    this.#offsetMs = this.#clock.wallMs() - this.#clock.nowMs();
+  }
+}
+
+/** The part of a lead that no delay explains: the value between its bounds that is nearest to 0. */
+function provedMs({ leastMs, mostMs }: Lead): number {
+  return Math.min(Math.max(0, leastMs), mostMs);
 }

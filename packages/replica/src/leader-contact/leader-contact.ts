@@ -1,7 +1,7 @@
 import type { Random } from "@meridian/consensus";
 import type { LivenessAnswer, LivenessReport, OriginAge, TakenPosition } from "@meridian/transport";
 import { type Clock, Freshness, SteadyClock } from "@meridian/serving";
-import { ClusterTime } from "./cluster-time.ts";
+import { ClusterTime, sameMs } from "./cluster-time.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { MirrorCoverage } from "./mirror-coverage.ts";
 import { SilenceQuestions } from "./silence-questions.ts";
@@ -85,6 +85,8 @@ export class LeaderContact {
   #contactAtMs: number;
   /** Whether this process has been the leader, or has received a response from one. */
   #hadContact = false;
+  /** The leader's timestamp in its last response, minus the local time at which that arrived. */
+  #echoOffsetMs: number | undefined;
 
   constructor(
     {
@@ -151,7 +153,9 @@ export class LeaderContact {
     const asked = this.questions.report();
     const alarms = this.health?.alarms() ?? [];
     const sessions = this.liveness.report();
-    return { sessions, sentAtMs, applied, wallMs, abilities, asked, alarms };
+    const offsetMs = this.#echoOffsetMs;
+    const echoMs = offsetMs === undefined ? 0 : Math.floor(this.#clock.nowMs() + offsetMs);
+    return { sessions, sentAtMs, applied, wallMs, echoMs, abilities, asked, alarms };
   }
 
   /**
@@ -187,8 +191,9 @@ export class LeaderContact {
   ): LivenessAnswer {
     this.liveness.heard(member, report.sessions, this.#clock.nowMs(), exists);
     this.onAbilities(member, report.abilities ?? []);
-    const { sentAtMs, wallMs: theirMs = 0 } = report;
-    if (theirMs > 0) this.#time?.hear(member, theirMs);
+    const { sentAtMs, wallMs: theirMs = 0, echoMs = 0 } = report;
+    if (theirMs > 0) this.#time?.hear(member, theirMs, this.#echoed(echoMs));
+    const answeredAtMs = Math.floor(this.#clock.nowMs()) + this.#lifeMs;
     const wallMs = this.#time?.nowMs ?? 0;
     const { partitionState } = this;
     const ages = [...this.#ownAge(), ...this.ages()];
@@ -196,7 +201,8 @@ export class LeaderContact {
       return { session, ms: Math.ceil(this.liveness.silenceMs(session, this.#clock.nowMs())) };
     });
     const growthRefusal = this.health?.onAlarms(member, report.alarms ?? []) ?? "";
-    const answer = { sentAtMs, ages, partitionState, safeIndex, wallMs, silences, growthRefusal };
+    const times = { sentAtMs, answeredAtMs, wallMs };
+    const answer = { ...times, ages, partitionState, safeIndex, silences, growthRefusal };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
   }
 
@@ -210,7 +216,9 @@ export class LeaderContact {
     if (reportedAtMs < this.#startedAtMs || reportedAtMs > this.#clock.nowMs()) return;
     this.#contactAtMs = Math.max(this.#contactAtMs, reportedAtMs);
     this.#hadContact = true;
-    if (answer.wallMs !== undefined && answer.wallMs > 0) this.#time?.follow(answer.wallMs);
+    const { wallMs = 0, answeredAtMs = 0 } = answer;
+    if (wallMs > 0) this.#time?.follow(wallMs, reportedAtMs);
+    this.#echoOffsetMs = answeredAtMs > 0 ? answeredAtMs - this.#clock.nowMs() : undefined;
     this.liveness.confirmed(reportedAtMs);
     this.questions.answer(reportedAtMs, answer);
     for (const { origin, incarnation, index, ageMs, covers } of answer.ages) {
@@ -225,6 +233,16 @@ export class LeaderContact {
   /** Records a read index response: `index` covers everything that was committed at `askedAtMs`. */
   onProof(index: number, askedAtMs: number): void {
     this.freshness.note(this.#cluster, index, askedAtMs);
+  }
+
+  /**
+   * The local time before which a report with this echo cannot have been made, or -Infinity if the
+   * echo is not of this process. A faster clock on the follower may put it slightly in the future.
+   */
+  #echoed(echoMs: number): number {
+    const [atMs, nowMs] = [echoMs - this.#lifeMs, this.#clock.nowMs()];
+    const isOwn = echoMs > 0 && atMs >= this.#startedAtMs && atMs <= nowMs + sameMs;
+    return isOwn ? Math.min(atMs, nowMs) : -Infinity;
   }
 
   /**

@@ -68,6 +68,8 @@ export interface LivenessReport {
   readonly applied: number;
   /** The follower's own wall time; 0 or absent if not reported. */
   readonly wallMs?: number;
+  /** The last `answeredAtMs` plus the time since it arrived; 0 or absent if there is none. */
+  readonly echoMs?: number;
   /** Log formats that the follower can read but the cluster does not use yet. */
   readonly abilities?: readonly string[];
   /** Sessions whose idle time the follower is querying. */
@@ -85,6 +87,8 @@ export interface LivenessAnswer {
   readonly safeIndex: number;
   /** The wall time that the leader uses; 0 or absent if not reported. */
   readonly wallMs?: number;
+  /** The leader's monotonic time, which the follower echoes; 0 or absent if not reported. */
+  readonly answeredAtMs?: number;
   /** How far other regions have persisted this cluster's log; absent if no zone requires it. */
   readonly taken?: readonly TakenPosition[];
   /** The idle time of each session that the follower queried. */

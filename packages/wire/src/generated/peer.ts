@@ -794,6 +794,11 @@ export interface ILivenessReport {
   readonly asked: readonly number[];
   /** Kinds of the sender's active alarms. See Alarm. */
   readonly alarms: readonly string[];
+  /**
+   * `answered_at_ms` of the last response, plus the time since it arrived; 0 without one. The
+   * leader learns from it how old `wall_ms` can be.
+   */
+  readonly echoMs: number;
 }
 /** Codec of LivenessReport. */
 export const LivenessReport: Codec<ILivenessReport> = codec(
@@ -828,6 +833,9 @@ export function writeLivenessReport(m: Encodable<ILivenessReport>, w: Writer): v
     for (const item of m.alarms) {
       w.uint32(50).string(item);
     }
+  if (m.echoMs !== undefined && m.echoMs !== 0) {
+    writeUint64(w.uint32(160), m.echoMs);
+  }
 }
 
 export function readLivenessReport(r: Reader): ILivenessReport {
@@ -838,6 +846,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
   const abilitiesValue: string[] = [];
   const askedValue: number[] = [];
   const alarmsValue: string[] = [];
+  let echoMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -868,6 +877,9 @@ export function readLivenessReport(r: Reader): ILivenessReport {
       case 50:
         alarmsValue.push(readString(r));
         break;
+      case 160:
+        echoMsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -880,6 +892,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
     abilities: abilitiesValue,
     asked: askedValue,
     alarms: alarmsValue,
+    echoMs: echoMsValue,
   };
 }
 
@@ -907,6 +920,8 @@ export interface ILivenessAnswer {
   readonly silences: readonly ISessionSilence[];
   /** Why the cluster refuses writes that add data. Empty if it accepts them. */
   readonly growthRefusal: string;
+  /** The leader's monotonic clock in milliseconds, or 0 if it does not report one. */
+  readonly answeredAtMs: number;
 }
 /** Codec of LivenessAnswer. */
 export const LivenessAnswer: Codec<ILivenessAnswer> = codec(
@@ -949,6 +964,9 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
   if (m.growthRefusal !== undefined && m.growthRefusal !== "") {
     w.uint32(58).string(m.growthRefusal);
   }
+  if (m.answeredAtMs !== undefined && m.answeredAtMs !== 0) {
+    writeUint64(w.uint32(160), m.answeredAtMs);
+  }
 }
 
 export function readLivenessAnswer(r: Reader): ILivenessAnswer {
@@ -960,6 +978,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   const takenValue: ITakenPosition[] = [];
   const silencesValue: ISessionSilence[] = [];
   let growthRefusalValue = "";
+  let answeredAtMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -987,6 +1006,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 58:
         growthRefusalValue = readString(r);
         break;
+      case 160:
+        answeredAtMsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1000,6 +1022,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     taken: takenValue,
     silences: silencesValue,
     growthRefusal: growthRefusalValue,
+    answeredAtMs: answeredAtMsValue,
   };
 }
 

@@ -5,10 +5,14 @@ import { hasCode } from "../waiting/retry.ts";
 const validMs = 60_000;
 /** Clocks that differ by no more than this are considered equal. */
 const sameMs = 5_000;
+/** A write that takes longer than this is repeated, at most `writesMax` times in all. */
+const slowMs = 1_000;
+const writesMax = 3;
 
 /**
  * The clock of a delay queue. Servers report their time in the response to a write, so all clients
- * of a queue use the same clock. The error is at most half the duration of the write.
+ * of a queue use the same clock. The error is at most the duration of the write, and a slow
+ * write moves the clock only as far as its duration cannot explain.
  *
  * The clock cannot jump. Between writes, the client measures elapsed time locally. If a server then
  * reports a very different time, that server's clock has been changed. The new time is accepted
@@ -40,16 +44,23 @@ export class ServerClock {
 
   async #measure(signal: AbortSignal): Promise<void> {
     const { runtime, suspensions } = this.#renewing.context;
-    const sentAtMs = runtime.nowMs();
-    const toldMs = await this.#write(signal);
+    let [leastMs, mostMs] = [-Infinity, Infinity];
+    for (let count = 0; count < writesMax && mostMs - leastMs > slowMs; count += 1) {
+      const sentAtMs = runtime.nowMs();
+      const toldMs = await this.#write(signal);
+      if (runtime.nowMs() - sentAtMs > mostMs - leastMs) continue;
+      [leastMs, mostMs] = [toldMs - runtime.nowMs(), toldMs - sentAtMs];
+    }
     const heardAtMs = runtime.nowMs();
     const suspendedMs = suspensions.totalMs(heardAtMs);
-    const offsetMs = toldMs - (sentAtMs + heardAtMs) / 2;
+    const guessMs = this.#offsetMs ?? (leastMs + mostMs) / 2;
+    const offsetMs = Math.min(Math.max(guessMs, leastMs), mostMs);
+    const serverMs = heardAtMs + offsetMs;
     const aheadMs = offsetMs - (this.#offsetMs ?? offsetMs);
     const isBelieved =
       isSame(aheadMs, 0) ||
       isSame(aheadMs, suspendedMs - this.#suspendedMs) ||
-      isSame(toldMs, runtime.wallMs?.() ?? toldMs);
+      isSame(serverMs, runtime.wallMs?.() ?? serverMs);
     if (isBelieved) this.#offsetMs = offsetMs;
     this.#suspendedMs = suspendedMs;
     this.#measuredAtMs = heardAtMs;

@@ -259,6 +259,23 @@ test.each([3_600_000, -3_600_000])(
   },
 );
 
+test("a write that is slow on its way to the servers makes no delayed item early", async () => {
+  const scene = await recipeScene(1);
+  const { fleet, path } = scene;
+  const queue = clientOf(scene, 0).delayQueue(path);
+  await fleet.runtime.until(queue.offer("a", { delayMs: 70_000 }));
+  await fleet.runtime.run(61_000);
+  const { wallMs } = fleet.cluster("global");
+  const dueAtMs = wallMs() + 9_000;
+  // The request for the time takes 3 s, and its answer none.
+  fleet.latencyMs = 3_000;
+  const taking = queue.take();
+  await fleet.runtime.run(10);
+  fleet.latencyMs = 1;
+  await fleet.runtime.until(taking);
+  expect(wallMs()).toBeGreaterThan(dueAtMs - 100);
+});
+
 test("the servers' clock is believed again once it agrees with the client's own", async () => {
   const scene = await recipeScene(1);
   const { fleet, path } = scene;
