@@ -6,7 +6,12 @@ import type { Log } from "./log.ts";
  */
 export function logCrashes(log: Log): () => void {
   const onCrash = (error: unknown): void => {
-    log.error({ error: String(error) }, "stopping: internal error; the stack trace is on stderr");
+    // Node.js prints the stack only once, which is lost if the pipe is full at that moment.
+    const stack = error instanceof Error ? error.stack : undefined;
+    log.error(
+      { error: String(error), stack },
+      "stopping: internal error; the stack trace is on stderr",
+    );
   };
   // A process may run more nodes than the default listener limit of Node.js allows.
   process.setMaxListeners(process.getMaxListeners() + 1);

@@ -1,7 +1,10 @@
+import { openSync, writeSync } from "node:fs";
+
 import { line as inLine } from "@meridian/input";
 import { pino } from "pino";
 
 import type { LogLevel } from "../config/node-config.ts";
+import { LogBuffer, type LogOutlet } from "./log-buffer.ts";
 
 /** A node's structured logger. Each method takes fields, then a constant message. */
 export interface Log {
@@ -13,7 +16,8 @@ export interface Log {
 
 /**
  * Opens a log on stderr: JSON lines, or human-readable lines on a terminal. Every line includes
- * `fields`. If `file` is given, JSON lines are appended to it instead.
+ * `fields`. If `file` is given, JSON lines are appended to it instead. Logging never waits for
+ * a reader; see `LogBuffer`.
  */
 export function openLog(
   level: LogLevel,
@@ -21,9 +25,59 @@ export function openLog(
   file?: string,
 ): Log {
   const options = { level, base: fields, timestamp: pino.stdTimeFunctions.isoTime };
-  if (file !== undefined) return pino(options, pino.destination({ dest: file, sync: true }));
-  if (!process.stderr.isTTY) return pino(options, pino.destination({ dest: 2, sync: true }));
-  return pino(options, { write: (line) => void process.stderr.write(formatText(line)) });
+  const format = file === undefined && process.stderr.isTTY ? formatText : (line: string) => line;
+  const buffer = bufferOf(file, (dropped) => {
+    const notice = { level: 40, time: new Date().toISOString(), ...fields, dropped };
+    const msg = "dropped log lines, because their reader was stalled or their disk was full";
+    return format(`${JSON.stringify({ ...notice, msg })}\n`);
+  });
+  return pino(options, { write: (line) => buffer.write(format(line)) });
+}
+
+/** Number of log lines that this process has dropped. */
+export function droppedLogLines(): number {
+  return buffers.reduce((sum, { dropped }) => sum + dropped, 0);
+}
+
+/** All buffers of this process. */
+const buffers: LogBuffer[] = [];
+/** The nodes of a process share the buffer of stderr, so that their lines stay whole. */
+let stderrBuffer: LogBuffer | undefined;
+
+function bufferOf(file: string | undefined, noticeOf: (dropped: number) => string): LogBuffer {
+  if (file === undefined && stderrBuffer !== undefined) return stderrBuffer;
+  if (buffers.length === 0) process.once("exit", () => buffers.forEach((each) => each.drain()));
+  const buffer = new LogBuffer(outletOf(file), noticeOf);
+  buffers.push(buffer);
+  if (file === undefined) stderrBuffer = buffer;
+  return buffer;
+}
+
+function outletOf(file: string | undefined): LogOutlet {
+  const descriptor = file === undefined ? process.stderr.fd : openSync(file, "a");
+  if (file === undefined) unblockStderr();
+  return {
+    write(bytes) {
+      if (file === undefined) unblockStderr();
+      try {
+        return writeSync(descriptor, bytes);
+      } catch {
+        // The pipe is full or closed, or the disk is full. The buffer retries, or counts the loss.
+        return 0;
+      }
+    },
+    after: (delayMs, callback) => void setTimeout(callback, delayMs).unref(),
+    pause: (ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms),
+  };
+}
+
+/**
+ * Makes a write to a full pipe, socket or terminal fail instead of wait. The mode belongs to all
+ * processes that share the pipe, and any of them may reset it, so every write sets it again.
+ */
+function unblockStderr(): void {
+  const { _handle: handle } = process.stderr as { _handle?: { setBlocking?(is: boolean): void } };
+  handle?.setBlocking?.(false);
 }
 
 const levelNames: Readonly<Record<number, string>> = {
