@@ -41,12 +41,25 @@ groups:
           summary: "{{ $labels.cluster }} takes no more data"
           description: "`meridian status` names the disk or memory that is full. Deletes still work."
       - alert: MeridianRunningFull
-        expr: meridian_alarm{kind!="disk-stalled"} == 1
+        expr: meridian_alarm{kind!="disk-stalled", kind!~"connections-.*"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} is running full ({{ $labels.kind }})"
           description: Delete data, or give the node more disk space or memory.
+      - alert: MeridianConnectionsRunOut
+        expr: meridian_alarm{kind=~"connections-.*"} == 1
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} has little or no room for connections ({{ $labels.kind }})"
+          description: Look for a client that leaks connections, or raise the limit of open files.
+      - alert: MeridianLogLinesDropped
+        expr: increase(meridian_log_lines_dropped_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} drops log lines"
+          description: The program that reads its log is stalled or too slow.
       - alert: MeridianElections
         expr: max by (cluster) (changes(meridian_raft_term[10m])) > 3
         labels: { severity: warning }

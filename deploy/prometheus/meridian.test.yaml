@@ -72,3 +72,27 @@ tests:
             exp_annotations:
               summary: The certificate of eu-west-1 ends within two weeks
               description: "`meridian certs renew` replaces it; the node takes the new one by itself."
+  - interval: 1m
+    input_series:
+      - series: 'meridian_alarm{node="apac-1", kind="connections-full"}'
+        values: 0 1x9
+      - series: 'meridian_log_lines_dropped_total{node="apac-1"}'
+        values: 0 0 40x8
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MeridianRunningFull
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MeridianConnectionsRunOut
+        exp_alerts:
+          - exp_labels: { node: apac-1, kind: connections-full, severity: warning }
+            exp_annotations:
+              summary: apac-1 has little or no room for connections (connections-full)
+              description: Look for a client that leaks connections, or raise the limit of open files.
+      - eval_time: 8m
+        alertname: MeridianLogLinesDropped
+        exp_alerts:
+          - exp_labels: { node: apac-1, severity: warning }
+            exp_annotations:
+              summary: apac-1 drops log lines
+              description: The program that reads its log is stalled or too slow.

@@ -12,6 +12,8 @@ export interface Observed {
   readonly alarms?: () => readonly string[];
   /** Creates the listener for a TLS port. Defaults to plaintext. */
   readonly acceptor?: ((onSocket: (socket: Socket) => void) => Acceptor) | undefined;
+  /** Limits the connections of the plaintext listener, before it listens. */
+  readonly guard?: ((server: Server) => void) | undefined;
 }
 
 /** A listener that hands its sockets to the HTTP server. */
@@ -26,7 +28,6 @@ export interface MetricsServer {
 
 /** Timeout for a client to send its request. */
 const requestMsMax = 5_000;
-const connectionsMax = 256;
 
 /**
  * Serves `/metrics` for Prometheus, and two probes for load balancers and orchestrators: `/livez`
@@ -41,7 +42,7 @@ export async function serveMetrics(
       tell(response, 500, `${(error as Error).message}\n`);
     });
   });
-  server.maxConnections = connectionsMax;
+  if (observed.acceptor === undefined) observed.guard?.(server);
   const accepting = observed.acceptor?.((socket) => server.emit("connection", socket)) ?? server;
   await new Promise<void>((resolve, reject) => {
     accepting.once("error", reject);

@@ -25,6 +25,10 @@ export interface ProcessFacts {
   readonly events?: ReadonlyMap<string, number> | undefined;
   /** Metrics of the admission controller's queues. */
   readonly admission?: AdmissionCounts | undefined;
+  /** The clients on all ports of the process. `clientsMax` is Infinity if it is unknown. */
+  readonly connections?: Readonly<Record<"clients" | "clientsMax" | "refused", number>> | undefined;
+  /** Number of log lines that the process has dropped. */
+  readonly droppedLogLines?: number | undefined;
   /** Traffic between this node's region and others. */
   readonly links?: readonly LinkBytes[] | undefined;
 }
@@ -54,6 +58,7 @@ export function nodeFamilies(
     ...linkFamilies(facts.links ?? []),
     ...servingFamilies(status),
     ...processFamilies(status, facts),
+    ...limitFamilies(facts),
   ];
 }
 
@@ -136,15 +141,6 @@ function consensusFamilies(status: NodeStatus): readonly Family[] {
       help: "Raft state of this node: 1 for the current state, 0 for the others.",
       type: "gauge",
       samples: roles.map((each) => ({ labels: { state: each }, value: Number(state === each) })),
-    },
-    {
-      name: "meridian_alarm",
-      help: "1 while this disk or memory alarm is raised.",
-      type: "gauge",
-      samples: alarmKinds.map((kind) => {
-        const isRaised = status.alarms?.some((alarm) => alarm.kind === kind);
-        return { labels: { kind }, value: Number(isRaised === true) };
-      }),
     },
     gauge(
       "meridian_growth_refused",
@@ -306,6 +302,15 @@ function servingFamilies(status: NodeStatus): readonly Family[] {
 function processFamilies(status: NodeStatus, facts: ProcessFacts): readonly Family[] {
   const { loopDelayP99Us = 0, loopDelayMaxUs = 0, version = "" } = status;
   return [
+    {
+      name: "meridian_alarm",
+      help: "1 while this alarm is raised.",
+      type: "gauge",
+      samples: alarmKinds.map((kind) => {
+        const isRaised = status.alarms?.some((alarm) => alarm.kind === kind);
+        return { labels: { kind }, value: Number(isRaised === true) };
+      }),
+    },
     gauge(
       "meridian_event_loop_delay_p99_seconds",
       "99th percentile of the event loop delay over the last one to two minutes.",
@@ -349,6 +354,34 @@ function processFamilies(status: NodeStatus, facts: ProcessFacts): readonly Fami
       help: "Always 1. The label holds the version of Meridian.",
       type: "gauge",
       samples: [{ labels: { version }, value: 1 }],
+    },
+  ];
+}
+
+function limitFamilies({ connections, droppedLogLines = 0 }: ProcessFacts): readonly Family[] {
+  const { clients, clientsMax, refused = 0 } = connections ?? {};
+  return [
+    gauge(
+      "meridian_port_connections",
+      "Connections of clients on all ports of the process.",
+      clients,
+    ),
+    gauge(
+      "meridian_port_connections_max",
+      "Connections of clients for which the process's limit of open files suffices.",
+      clientsMax === Infinity ? undefined : clientsMax,
+    ),
+    {
+      name: "meridian_port_connections_refused_total",
+      help: "Connections that the process closed for lack of room.",
+      type: "counter",
+      samples: [{ value: refused }],
+    },
+    {
+      name: "meridian_log_lines_dropped_total",
+      help: "Log lines that the process dropped because their reader did not take them.",
+      type: "counter",
+      samples: [{ value: droppedLogLines }],
     },
   ];
 }

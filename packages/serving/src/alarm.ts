@@ -1,4 +1,4 @@
-/** The disk and memory conditions on a member that require operator attention. */
+/** The conditions on a node that require operator attention. */
 export const alarmKinds = [
   "disk-low",
   "disk-full",
@@ -7,6 +7,8 @@ export const alarmKinds = [
   "memory-low",
   "memory-full",
   "memory-exhausted",
+  "connections-low",
+  "connections-full",
 ] as const;
 
 /** The name of an alarm condition. */
@@ -22,6 +24,7 @@ export interface Alarm {
 export function alarmOf(kind: AlarmKind, node: string): Alarm {
   const disk = "delete data or enlarge the disk";
   const memory = "delete data or add memory";
+  const connections = "look for a client that leaks connections, or raise the limit of open files";
   const texts: Readonly<Record<AlarmKind, string>> = {
     "disk-low": `${node} is running out of disk space for writes: ${disk}`,
     "disk-full": `${node} has no disk space for writes that add data: ${disk}`,
@@ -30,6 +33,8 @@ export function alarmOf(kind: AlarmKind, node: string): Alarm {
     "memory-low": `${node} is running out of memory for its tree: ${memory}`,
     "memory-full": `${node} has no memory for writes that add data: ${memory}`,
     "memory-exhausted": `${node} has no memory for changes from other regions: ${memory}`,
+    "connections-low": `${node} is running out of room for connections: ${connections}`,
+    "connections-full": `${node} has no room for connections and turns clients away: ${connections}`,
   };
   return { kind, text: texts[kind] };
 }

@@ -23,7 +23,9 @@ export type { IdentityRule } from "./identity/identity-mapping.ts";
 export type { TokenVerifier } from "./identity/token-verifier.ts";
 export type { OnRefusal, Refusal } from "./grpc/admission/refusal.ts";
 export { serve, type ServeOptions, type Server } from "./grpc/server.ts";
-export { openFilesMax } from "./grpc/open-files.ts";
+export type { ConnectionAccount, ConnectionCounts } from "./ports/connection-account.ts";
+export { connectionAccount, guardPort, httpPortRules } from "./ports/guarded-port.ts";
+export { openFilesMax } from "./ports/open-files.ts";
 export {
   type Identity,
   identityOfNames,

@@ -7,8 +7,8 @@ export interface ServerLimits {
   /** Maximum number of open streams and calls on one connection. */
   readonly streamsPerConnectionMax: number;
   /**
-   * Maximum number of connections. Peer connections are accepted beyond this limit. The effective
-   * limit is lower if the process cannot open that many files.
+   * Maximum number of clients' connections. Nodes and operators are accepted beyond this limit. The
+   * effective limit is lower if the process cannot open that many files.
    */
   readonly connectionsMax: number;
   /** Maximum number of TLS handshakes in progress. Beyond this, the oldest is aborted. */

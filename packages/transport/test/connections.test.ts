@@ -1,5 +1,5 @@
 import http2, { type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
-import { CoordinationService, PeerService } from "@meridian/wire";
+import { AdminService, CoordinationService, PeerService } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
 import { openChannel, serve, type FrameStream, type Server } from "../src/index.ts";
 import { Recorder, codeOf, echo, rejection } from "./networks.ts";
@@ -81,20 +81,28 @@ test("a peer is accepted where clients no longer are", async () => {
   expect(await outcome(call(peer, PeerService.meet.path))).toBe("answered 200");
 });
 
-test("idle connections above the limit are closed soon, and only a few may wait", async () => {
+test("another node's channel and an operator's call pass where a client's does not", async () => {
+  const { address } = await start({ connectionsMax: 1 });
+  await greeted(connected(address));
+  const channel = openChannel(address, { isNode: true });
+  closing.push(() => channel.close());
+  const refusal = await rejection(channel.execute({ get: { path: "/a" } }));
+  expect(["REGION_UNAVAILABLE", "OVERLOADED", "UNKNOWN"]).not.toContain(codeOf(refusal));
+  const other = connected(address);
+  expect(await outcome(call(other, AdminService.status.path))).toBe("answered 200");
+  call(other, CoordinationService.get.path);
+  await closed(other);
+});
+
+test("idle connections above the limit are closed soon, and keep no peer out", async () => {
   const { address } = await start({ connectionsMax: 1 });
   await greeted(connected(address));
   const silent = Array.from({ length: 80 }, () => connected(address));
-  let over = 0;
-  for (const session of silent) void closed(session).then(() => (over += 1));
   await Promise.race(silent.map(closed));
   const peer = connected(address);
-  const startedMs = performance.now();
+  expect(await outcome(call(peer, PeerService.meet.path))).toBe("answered 200");
   await Promise.all(silent.map(closed));
-  expect(over).toBe(80);
-  expect(performance.now() - startedMs).toBeGreaterThan(1_000);
-  peer.destroy();
-  expect(await outcome(call(connected(address), PeerService.meet.path))).toBe("answered 200");
+  expect(await outcome(call(peer, PeerService.meet.path))).toBe("answered 200");
 });
 
 test("a connection that uses too much memory gets no more streams, others do", async () => {

@@ -1,46 +1,62 @@
-import { spawnSync } from "node:child_process";
-import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
+import { execFileSync, spawnSync } from "node:child_process";
+import { connect as connectTcp, type Socket } from "node:net";
 import { connect } from "@meridian/client";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 
 import { Cluster } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
-import { Scratch } from "../support/scratch.ts";
+import { claimPorts, Scratch } from "../support/scratch.ts";
 
-const openFiles = 400;
-/** Number of connections, which is more than `openFiles` allows. */
-const crowd = 600;
+const openFiles = 256;
+/** Number of connections to each of four ports. Together they are more than `openFiles` allows. */
+const crowd = 150;
 /** More data than fits in a memtable, so that the storage has to open files during the test. */
-const [writes, writeBytes] = [300, 50_000];
+const [writes, writeBytes] = [150, 50_000];
 
-const limiter = "prlimit";
-const canLimit = spawnSync(limiter, ["--version"]).status === 0;
+const canLimit = spawnSync("prlimit", ["--version"]).status === 0;
 
-test("a server with few files closes connections, and goes on storing", async (context) => {
+test("a server whose ports are all crowded raises an alarm, and goes on storing", async (context) => {
   context.skip(!canLimit, "needs prlimit, of util-linux");
   await using scratch = new Scratch("open-files");
-  const launcher = [limiter, `--nofile=${openFiles}:${openFiles}`];
-  await using cluster = await Cluster.start(scratch, 3, {}, { launcher });
+  const base = await claimPorts("servers");
+  const [etcd, zookeeper, metrics] = [0, 1, 2].map((at) => ({ listen: `127.0.0.1:${base + at}` }));
+  await using cluster = await Cluster.start(scratch, 1, { doors: { etcd, zookeeper }, metrics });
+  const server = cluster.nodes[0]!;
   const client = await cluster.client();
   await client.create("/regions/local/a", "");
-  const { address } = cluster.nodes[0]!;
-  const crowded = Array.from({ length: crowd }, () => connected(address));
-  await until("connections are closed", 30_000, () =>
-    crowded.filter(({ closed, destroyed }) => closed || destroyed).length > crowd - openFiles
-      ? true
-      : undefined,
+  execFileSync("prlimit", ["--pid", String(server.pid), `--nofile=${openFiles}:${openFiles}`]);
+  const ports = [base, base + 1, base + 2, Number(server.address.split(":")[1])];
+  const crowded = ports.flatMap((port) => Array.from({ length: crowd }, () => leaked(port)));
+  const release = (): void => crowded.forEach((socket) => socket.destroy());
+  onTestFinished(release);
+
+  const alarms = async () => (await server.status()).alarms.map(({ kind }) => kind).join();
+  await until(
+    "the alarm",
+    30_000,
+    async () => (await alarms()) === "connections-full" || undefined,
   );
+  const text = "local-1 has no room for connections";
+  expect(server.output).toContain(text);
+  const page = await (await fetch(`http://127.0.0.1:${base + 2}/metrics`)).text();
+  expect(page).toMatch(/^meridian_alarm\{.*kind="connections-full".*\} 1$/m);
+  expect(page).toMatch(/^meridian_port_connections_refused_total\S* [1-9]/m);
   for (let write = 0; write < writes; write += 1) {
     await client.set("/regions/local/a", String(write).padEnd(writeBytes));
   }
-  for (const session of crowded) session.destroy();
-  await using late = await connect({ endpoints: [address], region: "local" });
+  // The doors close silent connections after a while, so the leak goes on.
+  crowded.push(...Array.from({ length: crowd }, () => leaked(base)));
+  const { stdout, stderr } = await cluster.run(["status"]);
+  expect(stdout + stderr).toContain(text);
+  expect((await cluster.run(["events"])).stdout).toContain(text);
+
+  release();
+  await until("the alarm ends", 60_000, async () => (await alarms()) === "" || undefined);
+  await using late = await connect({ endpoints: [server.address], region: "local" });
   const { data } = await late.get("/regions/local/a", { consistency: "strict" });
   expect(Buffer.from(data).toString().trim()).toBe(String(writes - 1));
 });
 
-function connected(address: string): ClientHttp2Session {
-  const session = connectHttp2(`http://${address}`);
-  session.on("error", () => undefined);
-  return session;
+function leaked(port: number): Socket {
+  return connectTcp(port, "127.0.0.1").on("error", () => undefined);
 }

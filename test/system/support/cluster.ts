@@ -157,6 +157,11 @@ export class Server {
     });
   }
 
+  /** The id of the server's process, or undefined before its start. */
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
   signal(name: NodeJS.Signals): void {
     this.#child?.kill(name);
   }

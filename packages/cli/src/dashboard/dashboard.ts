@@ -62,11 +62,14 @@ export async function openDashboard(
   serving: Serving = {},
 ): Promise<Dashboard> {
   const { serveDashboard } = await import("@meridian/dashboard");
+  const { guardPort, httpPortRules } = await import("@meridian/transport");
   const at = parseAddress(listen);
   if (at === undefined) throw usageError(`--listen must be ${wrongAddress(listen)}`);
   return await serveDashboard({
     ...at,
     ...serving,
+    // A browser opens six connections, so only the limit of open files bounds their number.
+    guard: (server) => guardPort(server, { ...httpPortRules, clientsMax: Infinity }),
     platform: ownPlatform(choice),
     login: loginOf(choice, listen, serving),
     onFault: (error) => note(`the dashboard failed: ${failureOf(error).message}`),

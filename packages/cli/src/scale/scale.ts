@@ -84,6 +84,7 @@ async function serve(listen: string, latest: () => readonly RegionScale[]): Prom
   const address = parseAddress(listen);
   if (address === undefined) throw usageError(`--listen must be ${wrongAddress(listen)}`);
   const { serveMetrics } = await import("@meridian/metrics");
+  const { guardPort, httpPortRules } = await import("@meridian/transport");
   const gauge = (name: string, help: string, valueOf: (scale: RegionScale) => number) => ({
     name,
     help,
@@ -92,6 +93,7 @@ async function serve(listen: string, latest: () => readonly RegionScale[]): Prom
   });
   return await serveMetrics(address, {
     ready: true,
+    guard: (server) => guardPort(server, httpPortRules),
     families: () => [
       gauge(
         "meridian_extra_observers",

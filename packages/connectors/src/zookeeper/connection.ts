@@ -84,7 +84,7 @@ export class ZookeeperConnection implements Disposable {
       socket.setTimeout(silenceMs, () => socket.destroy(silent));
       socket.once("error", reject);
       socket.once("connect", () => {
-        const connection = new ZookeeperConnection(socket);
+        const connection = new ZookeeperConnection(socket.setKeepAlive(true, silenceMs));
         const fail = (error?: Error): void => {
           const reason = error ?? new Error("the server closed the connection");
           reject(reason);

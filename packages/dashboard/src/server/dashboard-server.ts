@@ -24,6 +24,8 @@ export interface DashboardOptions extends VisitRules {
   readonly login?: { readonly tokens?: TokenAccess | undefined } | undefined;
   /** Records chart data from startup. By default, data is recorded only while a page is open. */
   readonly recordsAlways?: boolean | undefined;
+  /** Limits the server's connections, before it listens. Default: no limit. */
+  readonly guard?: ((server: Server) => void) | undefined;
   /** Called when the dashboard itself fails. */
   readonly onFault: (error: unknown) => void;
 }
@@ -57,6 +59,7 @@ export async function serveDashboard(options: DashboardOptions): Promise<Dashboa
   const server = serverOf(options.tls, (request, response) => {
     routes.answer(request, response).catch(onFault);
   });
+  options.guard?.(server);
   const close = async (): Promise<void> => {
     const closed = new Promise<void>((resolve) => void server.close(() => resolve()));
     server.closeAllConnections();

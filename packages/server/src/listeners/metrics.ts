@@ -10,7 +10,10 @@ import {
 } from "@meridian/metrics";
 import type { OperationMeter, Pipeline } from "@meridian/serving";
 import {
+  connectionAccount,
   createSocketServer,
+  guardPort,
+  httpPortRules,
   type OnRefusal,
   type RenewedTls,
   type Services,
@@ -18,6 +21,7 @@ import {
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { GrowthWatch } from "../observability/growth.ts";
+import { droppedLogLines } from "../observability/log.ts";
 import { isOpen } from "./certificates.ts";
 
 /** The sources of a node's metrics. */
@@ -28,7 +32,7 @@ export interface MeasuredNode {
   readonly tls: RenewedTls | undefined;
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
-  /** Returns the node's disk and memory alarms, one sentence each. */
+  /** Returns the node's alarms, one sentence each. */
   readonly alarms: () => readonly string[];
   readonly journal: Pick<EventJournal, "counts">;
   /** Reports free disk space; undefined for a node without a data directory. */
@@ -51,6 +55,7 @@ export async function openMetrics(
       },
       alarms: node.alarms,
       acceptor: metrics.certificates === "required" ? acceptorOf(node) : undefined,
+      guard: (server) => guardPort(server, httpPortRules),
       families: async () => {
         const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
         const status = await node.services.admin?.status(caller);
@@ -69,7 +74,7 @@ export async function openMetrics(
 /** Returns an acceptor that requires a client certificate. */
 function acceptorOf({ tls, onRefusal }: MeasuredNode) {
   return (onSocket: (socket: Socket) => void) =>
-    createSocketServer({ tls, onSocket, onRefusal, takesHttp2: false });
+    createSocketServer({ tls, onSocket, onRefusal, takesHttp2: false, rules: httpPortRules });
 }
 
 function factsOf(config: NodeConfig, { tls, journal, growth }: MeasuredNode): ProcessFacts {
@@ -81,5 +86,7 @@ function factsOf(config: NodeConfig, { tls, journal, growth }: MeasuredNode): Pr
     certificateEndSeconds: tls === undefined ? undefined : Date.parse(validTo) / 1000,
     events: journal.counts,
     isOpen: isOpen(config),
+    connections: connectionAccount.look(),
+    droppedLogLines: droppedLogLines(),
   };
 }

@@ -23,7 +23,7 @@ export class RelayedDoors {
         input,
         random: Math.random,
         clock: systemClock,
-        connect: (address) => openChannel(address, { tls, isFar: true }),
+        connect: (address) => openChannel(address, { tls, isFar: true, isNode: true }),
       });
       return this.#host;
     };

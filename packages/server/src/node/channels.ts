@@ -35,7 +35,8 @@ export class Channels {
   readonly to = (address: string): Channel => {
     const known = this.#channels.get(address);
     const platformId = (): string => this.platformId();
-    const channel = known ?? openChannel(address, { isFar: true, tls: this.#tls, platformId });
+    const options = { isFar: true, isNode: true, tls: this.#tls, platformId };
+    const channel = known ?? openChannel(address, options);
     this.#channels.set(address, channel);
     return channel;
   };

@@ -190,7 +190,7 @@ class ReturningMember {
     return new GroupOperator({
       cluster: placeOf(this.#config).cluster,
       seeds: addressesOfOthers(this.#config),
-      openChannel: (address) => openChannel(address, { tls }),
+      openChannel: (address) => openChannel(address, { tls, isNode: true }),
       region,
       deadlineMs: changeMs,
       waitsFor: ({ hint }) => !this.#closed && ["learner-behind", "in-flight"].includes(hint),

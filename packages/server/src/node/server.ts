@@ -1,6 +1,6 @@
 import type { MemberData } from "@meridian/replica";
 import { inStep, OperationMeter, systemClock, withOperatorRules } from "@meridian/serving";
-import { InputBudget, type Services } from "@meridian/transport";
+import { connectionAccount, InputBudget, type Services } from "@meridian/transport";
 import { platformOf } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -13,6 +13,7 @@ import { openMetrics } from "../listeners/metrics.ts";
 import { RelayedDoors } from "../listeners/relayed-doors.ts";
 import { withZones } from "../listeners/zones.ts";
 import { refusedOperator, withAudit } from "../observability/audit.ts";
+import { ConnectionAlarm } from "../observability/connection-alarm.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { withUsage } from "../observability/usage.ts";
 import { Channels, neighbours } from "./channels.ts";
@@ -36,6 +37,9 @@ export interface Server {
 
 /** Interval at which the gRPC health service polls the tier's readiness. */
 const readyPollMs = 100;
+
+/** Interval at which the connection account is checked against the limit of open files. */
+const connectionsPollMs = 1_000;
 
 /** Opens a node's storage, starts its tier and then its listeners. `disposers` closes them all. */
 export async function startServer(
@@ -67,7 +71,11 @@ export async function startServer(
   const doors = new Doors(config, log, () => (tier.member ?? tier).tree?.rules);
   const ports = { tls, onRefusal, input: new InputBudget() };
   const relayed = member?.place.tier === "global" ? new RelayedDoors(member, ports) : undefined;
-  const services = servicesOf(config, tier, { ...context, doors, relayed, events }, disposers);
+  const crowding = new ConnectionAlarm(connectionAccount, config, dependencies);
+  disposers.defer(inStep(systemClock, connectionsPollMs, () => crowding.look()));
+  const services = crowding.reportedBy(
+    servicesOf(config, tier, { ...context, doors, relayed, events }, disposers),
+  );
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
     ...(relayed && config.role !== "witness" && { relay: relayed.accept }),
@@ -89,7 +97,8 @@ export async function startServer(
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const alarms = () => member?.health.alarms.map(({ text }) => text) ?? [];
+  const alarms = () =>
+    [...(member?.health.alarms ?? []), ...crowding.alarms].map(({ text }) => text);
   const measured = { services, pipeline, isReady, alarms };
   const metrics = await openMetrics(config, { ...context, ...measured });
   disposers.defer(() => metrics.close());

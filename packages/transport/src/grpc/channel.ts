@@ -13,6 +13,7 @@ import { ClientBytes } from "./client-bytes.ts";
 import { ClientLife } from "./client-life.ts";
 import { clientOptions, FAR_WINDOW_BYTES, type Keepalive, WINDOW_BYTES } from "./client-options.ts";
 import { whenConnected } from "./connecting.ts";
+import { nodeKey } from "./connection-gate.ts";
 import { asIs } from "./definition.ts";
 import { platformKey } from "./admission/platform-guard.ts";
 import { errorOfStatus, neverSent } from "./status.ts";
@@ -34,6 +35,8 @@ export interface ChannelOptions extends Partial<Keepalive> {
   readonly bearer?: (() => string) | undefined;
   /** Returns the caller's platform id, or "". Nodes of another platform reject its calls. */
   readonly platformId?: (() => string) | undefined;
+  /** Whether the caller is a node. A server accepts nodes even when it has no room for clients. */
+  readonly isNode?: boolean;
   /** Maximum message size in either direction. */
   readonly messageBytesMax?: number;
   /**
@@ -56,7 +59,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   const windowBytes = options.isFar === true ? FAR_WINDOW_BYTES : WINDOW_BYTES;
   const keepalive = { keepaliveMs, keepaliveTimeoutMs };
   const settings = clientOptions(2 * messageBytesMax, windowBytes);
-  const { connectMs = CONNECT_MS, tls, bearer, platformId } = options;
+  const { connectMs = CONNECT_MS, tls, bearer, platformId, isNode = false } = options;
   if (bearer !== undefined && tls === undefined && !isLoopback(address)) {
     const message = `refusing to send a token to ${address} in plain text; use \`tls\``;
     const refused = new RefusedConnector(new MeridianError("UNAUTHENTICATED", message));
@@ -64,7 +67,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   }
   const connector = new GrpcConnector(
     () => newClient(address, tls, settings),
-    { connectMs, messageBytesMax: 2 * messageBytesMax, bearer, platformId },
+    { connectMs, messageBytesMax: 2 * messageBytesMax, bearer, platformId, isNode },
     new ClientLife(keepalive, windowBytes),
   );
   return new ConnectedChannel(address, connector, messageBytesMax);
@@ -76,6 +79,7 @@ interface Connecting {
   readonly messageBytesMax: number;
   readonly bearer?: (() => string) | undefined;
   readonly platformId?: (() => string) | undefined;
+  readonly isNode?: boolean;
 }
 
 /** A unary call or a stream. */
@@ -92,6 +96,7 @@ export class GrpcConnector implements ChannelConnector {
   readonly #life: ClientLife;
   readonly #bearer: (() => string) | undefined;
   readonly #platformId: (() => string) | undefined;
+  readonly #isNode: boolean;
   readonly #calls = new Set<Call>();
   readonly #resets = new CallResets();
   #client: grpc.Client;
@@ -100,11 +105,12 @@ export class GrpcConnector implements ChannelConnector {
   /** `messageBytesMax` is the maximum message size accepted on a stream. */
   constructor(
     newClient: () => grpc.Client,
-    { connectMs, messageBytesMax, bearer, platformId }: Connecting,
+    { connectMs, messageBytesMax, bearer, platformId, isNode = false }: Connecting,
     life: ClientLife,
   ) {
     this.#bearer = bearer;
     this.#platformId = platformId;
+    this.#isNode = isNode;
     this.#life = life;
     this.#newClient = newClient;
     this.#connectMs = connectMs;
@@ -169,6 +175,7 @@ export class GrpcConnector implements ChannelConnector {
   #withCaller(metadata: grpc.Metadata): grpc.Metadata {
     const platform = this.#platformId?.() ?? "";
     if (platform !== "") metadata.set(platformKey, platform);
+    if (this.#isNode) metadata.set(nodeKey, "1");
     if (this.#bearer !== undefined) metadata.set("authorization", `Bearer ${this.#bearer()}`);
     return metadata;
   }

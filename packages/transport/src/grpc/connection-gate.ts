@@ -1,52 +1,38 @@
 import { constants, type IncomingHttpHeaders, type ServerHttp2Session } from "node:http2";
+import { AdminService, HealthService, PeerService } from "@meridian/wire";
+import { seatOf } from "../ports/guarded-port.ts";
+import { proofOf } from "./admission/proof.ts";
+import { socketBelow } from "./internals.ts";
+
+/** The metadata key with which a node marks its calls to other nodes. */
+export const nodeKey = "meridian-node";
+
+/** The methods that only members of a group call. */
+export const peerPaths: ReadonlySet<string> = new Set(
+  Object.values(PeerService).map(({ path }) => path),
+);
+
+const operatorPaths: ReadonlySet<string> = new Set(
+  [...Object.values(AdminService), ...Object.values(HealthService)].map(({ path }) => path),
+);
 
 /**
- * Maximum number of connections over the limit that are held while they prove to be from a peer.
+ * Tells the connection account whether a caller is a node, an operator or a client, judging by its
+ * calls. Closes the connection of a client for which there is no room.
  */
-const probationMax = 64;
-/** Time allowed for a connection above the limit to make its first request. */
-const probationMs = 2_000;
-
-/**
- * Limits a server's connections, so that the process has file descriptors left for storage and for
- * other members. Without spare descriptors it could store nothing, and no peer could connect. Above
- * the limit, a connection is closed unless its first request is for a peer-only method.
- */
-export class ConnectionGate {
-  readonly #connectionsMax: number;
-  readonly #isPeers: (path: string) => boolean;
-  #open = 0;
-  #onProbation = 0;
-
-  /** `isPeers` returns whether the method at a path is called only by members of a group. */
-  constructor(connectionsMax: number, isPeers: (path: string) => boolean) {
-    this.#connectionsMax = connectionsMax;
-    this.#isPeers = isPeers;
-  }
-
-  /**
-   * Checks a new connection, and either keeps it, closes it immediately, or closes it after its
-   * first request.
-   */
-  admit(session: ServerHttp2Session): void {
-    this.#open += 1;
-    session.once("close", () => {
-      this.#open -= 1;
-    });
-    if (this.#open <= this.#connectionsMax) return;
-    if (this.#onProbation >= probationMax) return session.destroy(undefined, refused);
-    this.#onProbation += 1;
-    const timeout = setTimeout(() => session.destroy(undefined, refused), probationMs);
-    session.once("stream", (_stream: unknown, { ":path": path = "" }: IncomingHttpHeaders) => {
-      clearTimeout(timeout);
-      if (!this.#isPeers(path)) session.destroy(undefined, refused);
-    });
-    session.once("close", () => {
-      clearTimeout(timeout);
-      this.#onProbation -= 1;
-    });
-  }
+export function gateConnection(session: ServerHttp2Session): void {
+  const seat = seatOf(socketBelow(session.socket));
+  if (seat === undefined) return;
+  const { identity, fault } = proofOf(session);
+  const mayBeNode = fault === undefined && (identity?.role ?? "node") === "node";
+  const onStream = (_stream: unknown, headers: IncomingHttpHeaders): void => {
+    const { ":path": path = "" } = headers;
+    const isNode = mayBeNode && (peerPaths.has(path) || nodeKey in headers);
+    // Clients also begin with an Admin call, for the topology, so it settles nothing.
+    if (!isNode && operatorPaths.has(path)) return seat.asOperator();
+    session.off("stream", onStream);
+    if (isNode) seat.asMember();
+    else if (!seat.asClient()) session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+  };
+  session.on("stream", onStream);
 }
-
-/** HTTP/2 error code for too many connections. */
-const refused = constants.NGHTTP2_ENHANCE_YOUR_CALM;

@@ -11,6 +11,7 @@ import { InputBudget } from "../input-budget.ts";
 import { SERVER_LIMITS, type ServerLimits } from "../limits.ts";
 import { ListenError } from "../listen-error.ts";
 import type { Neighbours } from "../peers/neighbours.ts";
+import { guardPort } from "../ports/guarded-port.ts";
 import type { Services } from "../service.ts";
 import type { TokenVerifier } from "../identity/token-verifier.ts";
 import { Admission } from "./admission/admission.ts";
@@ -18,12 +19,11 @@ import type { OnRefusal } from "./admission/refusal.ts";
 import { type RenewedTls, serverCredentials, type Tls } from "./credentials/certificates.ts";
 import { ClientCalls } from "./client-calls.ts";
 import { FAR_WINDOW_BYTES } from "./client-options.ts";
-import { ConnectionGate } from "./connection-gate.ts";
+import { gateConnection, peerPaths } from "./connection-gate.ts";
 import { Health } from "./health.ts";
-import { Connections, addSettings } from "./internals.ts";
+import { Connections, addSettings, http2Servers } from "./internals.ts";
 import { narrowWindowBytes } from "./input/stream-window.ts";
 import { streamsAtFirst } from "./open-streams.ts";
-import { openFilesMax } from "./open-files.ts";
 import { ofOwnPlatform } from "./admission/platform-guard.ts";
 import { addReflection } from "./reflection.ts";
 import { servedServices } from "./services.ts";
@@ -118,13 +118,12 @@ export async function serve(options: ServeOptions): Promise<Server> {
     },
   );
   admission.watch(server, limits);
-  const gate = new ConnectionGate(connectionsMax(limits), (path) => peerPaths.has(path));
   const input = options.input ?? new InputBudget(limits);
   const unfinished = new UnfinishedInput(input, streamKinds);
   const connections = new Connections(server, FAR_WINDOW_BYTES, (session) => {
-    gate.admit(session);
     if (session.destroyed) return;
     admission.admit(session);
+    gateConnection(session);
     const signs = new SignsOfLife(session, limits, FAR_WINDOW_BYTES).begin();
     const flow = calls.flowOf(session);
     const unread = unfinished.watch(session, flow, (bytes) => signs.arrived(bytes));
@@ -132,6 +131,8 @@ export async function serve(options: ServeOptions): Promise<Server> {
     const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
     calls.watch(session, flow, { streamsMax: limits.streamsPerConnectionMax, mayGrow });
   });
+  const rules = { clientsMax: limits.connectionsMax, takesGuests: true };
+  for (const each of http2Servers(server)) guardPort(each, rules);
   const leave = options.peers && options.neighbours?.serve(`${host}:${port}`, options.peers);
   let closing: Promise<void> | undefined;
   return {
@@ -148,10 +149,6 @@ export async function serve(options: ServeOptions): Promise<Server> {
   };
 }
 
-/** File descriptors reserved for storage and for outgoing connections. */
-const reservedFiles = 256;
-const peerPaths: ReadonlySet<string> = new Set(Object.values(PeerService).map(({ path }) => path));
-
 /** The paths of streaming methods, whose messages are delivered one at a time. */
 const streamingPaths: ReadonlySet<string> = new Set(
   [CoordinationService, ChangesService, PeerService]
@@ -164,11 +161,6 @@ const streamKinds: StreamKinds = {
   isStreaming: (path) => streamingPaths.has(path),
   isPeers: (path) => peerPaths.has(path),
 };
-
-/** Maximum connections to accept: the configured limit, or fewer if the open file limit is low. */
-function connectionsMax(limits: ServerLimits): number {
-  return Math.min(limits.connectionsMax, Math.max(1, openFilesMax() - reservedFiles));
-}
 
 function warn(error: unknown): void {
   process.emitWarning(error instanceof Error ? error : new Error(String(error)));

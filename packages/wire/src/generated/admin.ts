@@ -142,7 +142,7 @@ export interface IStatusResponse {
   readonly parts: readonly string[];
   /** Whether the node encrypts its data on disk. */
   readonly encrypted: boolean;
-  /** Active disk and memory alarms. */
+  /** Active alarms. */
   readonly alarms: readonly IAlarm[];
   /** Why the cluster refuses all writes, or writes that add data. Empty if it accepts writes. */
   readonly writeRefusal: string;
@@ -553,8 +553,8 @@ export function readStatusResponse(r: Reader): IStatusResponse {
 /** A condition on a node that needs an operator's attention. */
 export interface IAlarm {
   /**
-   * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, memory-low, memory-full or
-   * memory-exhausted.
+   * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, memory-low, memory-full,
+   * memory-exhausted, connections-low or connections-full.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */

@@ -1972,6 +1972,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 abilities: { rule: "repeated", type: "string", id: 60 },
                 asked: { rule: "repeated", type: "uint64", id: 5 },
                 alarms: { rule: "repeated", type: "string", id: 6 },
+                echoMs: { type: "uint64", id: 20, protoName: "echo_ms" },
               },
             },
             LivenessAnswer: {
@@ -1984,6 +1985,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 taken: { rule: "repeated", type: "TakenPosition", id: 60 },
                 silences: { rule: "repeated", type: "SessionSilence", id: 6 },
                 growthRefusal: { type: "string", id: 7, protoName: "growth_refusal" },
+                answeredAtMs: { type: "uint64", id: 20, protoName: "answered_at_ms" },
               },
             },
             SessionSilence: {

@@ -6,6 +6,8 @@ import type { Identity } from "../../identity/identity.ts";
 import { otherPlatform } from "../../identity/method-guard.ts";
 import { provedBy } from "../../identity/proved-identities.ts";
 import { SERVER_LIMITS } from "../../limits.ts";
+import type { PortRules } from "../../ports/connection-account.ts";
+import { guardPort } from "../../ports/guarded-port.ts";
 import type { RenewedTls, Tls } from "../credentials/certificates.ts";
 import { CertificateTerms } from "./certificate-terms.ts";
 import { Explainer } from "./explainer.ts";
@@ -25,10 +27,18 @@ export interface SocketServerOptions {
   readonly onRefusal: OnRefusal;
   /** Whether callers may use HTTP/2 over TLS. Defaults to true. */
   readonly takesHttp2?: boolean;
+  /** The port's share of the connection account. By default, it serves clients only. */
+  readonly rules?: PortRules;
 }
 
 /** Creates a plaintext or TLS server for protocols other than Meridian's own. */
-export function createSocketServer({
+export function createSocketServer(options: SocketServerOptions): Server {
+  const server = unguardedServer(options);
+  guardPort(server, options.rules ?? { clientsMax: Infinity, takesGuests: false });
+  return server;
+}
+
+function unguardedServer({
   tls,
   onSocket,
   onRefusal,

@@ -3,6 +3,8 @@ import { checkServerIdentity } from "node:tls";
 import grpc, { type ChannelOptions, type ServerCredentials } from "@grpc/grpc-js";
 import { parseAddress } from "../../address.ts";
 import type { CertificatePolicy } from "../../identity/certificate-holder.ts";
+import { keepAlive } from "../../ports/tcp-keepalive.ts";
+import { wrapConnect } from "./connect-step.ts";
 import { preferTls } from "./preferred-tls.ts";
 import { shunRevoked } from "./revoked-servers.ts";
 
@@ -47,8 +49,7 @@ export function newClient(
   tls: ClientTls | RenewedTls<ClientTls> | undefined,
   options: ChannelOptions,
 ): grpc.Client {
-  if (tls === undefined)
-    return new grpc.Client(address, grpc.credentials.createInsecure(), options);
+  if (tls === undefined) return probingClient(address, grpc.credentials.createInsecure(), options);
   const host = parseAddress(address).host.replace(/^\[|\]$/g, "");
   const isNamed = isIP(host) === 0;
   const verify: grpc.VerifyOptions = isNamed
@@ -63,7 +64,7 @@ export function newClient(
       certificate ?? null,
       verify,
     );
-    return new grpc.Client(address, credentials, settings);
+    return probingClient(address, credentials, settings);
   }
   const provider = new RenewingProvider(tls);
   const { createCertificateProviderChannelCredentials: create } = grpc.experimental;
@@ -71,7 +72,17 @@ export function newClient(
   const credentials = create(provider, own, verify);
   shunRevoked(credentials, tls);
   if (tls.onPlain !== undefined) preferTls(credentials);
-  return new grpc.Client(address, credentials, settings);
+  return probingClient(address, credentials, settings);
+}
+
+/** Creates a client whose connections have TCP keepalive. */
+function probingClient(
+  address: string,
+  credentials: grpc.ChannelCredentials,
+  options: ChannelOptions,
+): grpc.Client {
+  wrapConnect(credentials, (secure) => (socket) => secure(keepAlive(socket)));
+  return new grpc.Client(address, credentials, options);
 }
 
 /**

@@ -1,27 +1,20 @@
 import { connect, type Socket } from "node:net";
 import type grpc from "@grpc/grpc-js";
+import { keepAlive } from "../../ports/tcp-keepalive.ts";
+import { wrapConnect } from "./connect-step.ts";
 
 /** Makes credentials use TLS for nodes that accept it, and plaintext for all others. */
 export function preferTls(credentials: grpc.ChannelCredentials): void {
-  const newConnector = credentials._createSecureConnector.bind(credentials);
-  credentials._createSecureConnector = (...connecting) => {
-    const secure = newConnector(...connecting);
-    return {
-      async connect(socket) {
-        const { remoteAddress, remotePort } = socket;
-        try {
-          return await secure.connect(socket);
-        } catch (error) {
-          if (remotePort === undefined || !isAnswerInPlainText(error)) throw error;
-          // The first connection is unusable: the server has read a partial handshake on it.
-          return { socket: await plainSocket(remoteAddress, remotePort), secure: false };
-        }
-      },
-      waitForReady: () => secure.waitForReady(),
-      getCallCredentials: () => secure.getCallCredentials(),
-      destroy: () => secure.destroy(),
-    };
-  };
+  wrapConnect(credentials, (secure) => async (socket) => {
+    const { remoteAddress, remotePort } = socket;
+    try {
+      return await secure(socket);
+    } catch (error) {
+      if (remotePort === undefined || !isAnswerInPlainText(error)) throw error;
+      // The first connection is unusable: the server has read a partial handshake on it.
+      return { socket: keepAlive(await plainSocket(remoteAddress, remotePort)), secure: false };
+    }
+  });
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   holderOf,
   revokedFault,
 } from "../../identity/certificate-holder.ts";
+import { wrapConnect } from "./connect-step.ts";
 
 /**
  * Makes credentials reject servers with a revoked certificate, and closes open connections to such
@@ -13,29 +14,20 @@ import {
 export function shunRevoked(credentials: grpc.ChannelCredentials, policy: CertificatePolicy): void {
   const { denyList } = policy;
   if (denyList === undefined) return;
-  const newConnector = credentials._createSecureConnector.bind(credentials);
-  credentials._createSecureConnector = (...connecting) => {
-    const secure = newConnector(...connecting);
-    return {
-      async connect(plain) {
-        const connected = await secure.connect(plain);
-        const { socket } = connected;
-        if (!(socket instanceof TLSSocket) || socket.destroyed) return connected;
-        const holder = holderOf(socket.getPeerCertificate(), policy);
-        const fault = revokedFault(holder, policy);
-        if (fault !== undefined) {
-          socket.destroy();
-          throw new Error(fault);
-        }
-        const stop = denyList.onChange(() => {
-          if (denyList.has(holder)) socket.destroy();
-        });
-        socket.once("close", stop);
-        return connected;
-      },
-      waitForReady: () => secure.waitForReady(),
-      getCallCredentials: () => secure.getCallCredentials(),
-      destroy: () => secure.destroy(),
-    };
-  };
+  wrapConnect(credentials, (secure) => async (plain) => {
+    const connected = await secure(plain);
+    const { socket } = connected;
+    if (!(socket instanceof TLSSocket) || socket.destroyed) return connected;
+    const holder = holderOf(socket.getPeerCertificate(), policy);
+    const fault = revokedFault(holder, policy);
+    if (fault !== undefined) {
+      socket.destroy();
+      throw new Error(fault);
+    }
+    const stop = denyList.onChange(() => {
+      if (denyList.has(holder)) socket.destroy();
+    });
+    socket.once("close", stop);
+    return connected;
+  });
 }

@@ -1,0 +1,40 @@
+import type { Server, Socket } from "node:net";
+import { machineClock } from "../clock.ts";
+import { ConnectionAccount, type PortRules, type Seat } from "./connection-account.ts";
+import { openFiles, openFilesMax } from "./open-files.ts";
+import { keepAlive } from "./tcp-keepalive.ts";
+
+/** The account of this process. Its nodes share one table of descriptors, and so one account. */
+export const connectionAccount: ConnectionAccount = new ConnectionAccount(
+  { max: openFilesMax, open: openFiles },
+  machineClock,
+);
+
+/** The rules of a port that serves metrics, probes or a page. */
+export const httpPortRules: PortRules = { clientsMax: 256, takesGuests: true };
+
+/** A property and no WeakMap, because an HTTP/2 session exposes only a proxy of its socket. */
+const seatKey = Symbol("seat");
+type SeatedSocket = Socket & { [seatKey]?: Seat };
+
+/**
+ * Enters a server's connections in the process's account, and turns on TCP keepalive for them.
+ * The listeners that the server has at this point never see a refused connection.
+ */
+export function guardPort(server: Server, rules: PortRules): void {
+  const port = { ...rules };
+  const listeners = server.listeners("connection") as ((socket: Socket) => void)[];
+  server.removeAllListeners("connection");
+  server.on("connection", (socket: SeatedSocket) => {
+    const seat = connectionAccount.admit(port, () => socket.destroy());
+    if (seat === undefined) return;
+    socket[seatKey] = seat;
+    keepAlive(socket).once("close", () => seat.leave());
+    for (const listener of listeners) listener.call(server, socket);
+  });
+}
+
+/** The account's entry for a TCP socket, or undefined if no guarded port accepted the socket. */
+export function seatOf(socket: Socket): Seat | undefined {
+  return (socket as SeatedSocket)[seatKey];
+}
