@@ -281,8 +281,13 @@ export class Follower {
     if (this.#isOver) return;
     const { runtime } = this.#options;
     if (this.#connection === connection) this.#drop();
-    this.#picker.failed(connection.place, runtime.nowMs());
-    this.#failures += 1;
+    this.#picker.failed(connection.place, runtime.nowMs(), error);
+    const { refusals } = this.#picker;
+    const refusal = refusals.verdict(this.#options.candidates(), runtime.nowMs());
+    if (refusal !== undefined) return this.#refuse(refusal);
+    // After a refusal, each other member is asked once without backing off.
+    if (refusals.untried(this.#options.candidates()).length > 0) this.#failures = 0;
+    else this.#failures += 1;
     if (this.#failures > 1) this.#options.refreshTopology();
     this.#retryLater(error?.retryAfterMs ?? 0);
   }

@@ -41,6 +41,8 @@ interface ConnectorEvents {
   onReady(): void;
   /** Called when all candidates have failed since the last success. */
   onUnreachable(error: MeridianError): void;
+  /** Called after each attempt while no candidate accepts the client's credentials. */
+  onBarred(refusal: MeridianError): void;
 }
 
 /** Options for a connector. */
@@ -131,8 +133,16 @@ export class Connector {
   get isUnreachable(): boolean {
     if (this.#stream?.welcome !== undefined || this.#failures === 0) return false;
     if (this.#options.runtime.nowMs() - this.#failedAtMs > forgetMs) return false;
-    const regions = new Set(this.#options.candidates().map(({ region }) => region)).size;
+    const candidates = this.#options.candidates();
+    if (this.#picker.refusals.untried(candidates).length > 0) return false;
+    const regions = new Set(candidates.map(({ region }) => region)).size;
     return this.#failures > regions || (this.#hasStalled && this.#failures >= regions);
+  }
+
+  /** The refusal of the client's credentials, if that is why there is no stream. */
+  get refusal(): MeridianError | undefined {
+    const { runtime } = this.#options;
+    return this.#picker.refusals.repeated(this.#options.candidates(), runtime.nowMs());
   }
 
   /** Connects, unless a stream exists or an attempt is in progress. */
@@ -303,7 +313,7 @@ export class Connector {
     const wasWelcome = stream.welcome !== undefined;
     this.#drop();
     if (stream.hasStalled) this.#hasStalled = true;
-    this.#picker.failed(stream.place, runtime.nowMs());
+    this.#picker.failed(stream.place, runtime.nowMs(), error);
     if (error.code !== "MOVED" && error.hint !== "") this.#picker.prefer(error.hint);
     // A leaderless node ignores sessions but serves other streams, so its connection is healthy. In
     // other cases, earlier responses do not show that the next stream will work.
@@ -322,13 +332,18 @@ export class Connector {
     this.#failures += 1;
     this.failure = error;
     this.#failedAtMs = runtime.nowMs();
-    breaker.failed(runtime.nowMs());
-    if (this.isUnreachable) {
-      void this.#options.refreshTopology();
-      events.onUnreachable(error);
-    }
+    if (error.code !== "UNAUTHENTICATED") breaker.failed(runtime.nowMs());
+    const candidates = this.#options.candidates();
+    const { refusals } = this.#picker;
+    const refusal = refusals.verdict(candidates, runtime.nowMs());
+    if (this.isUnreachable) void this.#options.refreshTopology();
+    if (refusal !== undefined) events.onBarred(refusal);
+    else if (this.isUnreachable) events.onUnreachable(error);
     if (this.#cancelRetry !== undefined || this.#stream !== undefined) return;
-    const ceilingMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(this.#failures - 1, 10));
+    // After a refusal, each other node is asked once without backing off.
+    const doublings =
+      refusals.untried(candidates).length > 0 ? 0 : Math.min(this.#failures - 1, 10);
+    const ceilingMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** doublings);
     const delayMs = Math.max(error.retryAfterMs, ceilingMs * (0.5 + runtime.random() / 2));
     this.#cancelRetry = runtime.after(delayMs, () => {
       this.#cancelRetry = undefined;

@@ -1,4 +1,6 @@
+import type { MeridianError } from "@meridian/wire";
 import type { Place } from "../routing/directory.ts";
+import { Refusals } from "./refusals.ts";
 
 /** How long a failed node is avoided, provided that other nodes are available. */
 const coolingMs = 5_000;
@@ -8,6 +10,8 @@ const coolingMs = 5_000;
  * well: when a region is lost, its five voters must not be tried one by one.
  */
 export class NodePicker {
+  /** The nodes that have refused the client's credentials since one last accepted them. */
+  readonly refusals: Refusals = new Refusals();
   readonly #failedAtMs = new Map<string, number>();
   readonly #regionFailedAtMs = new Map<string, number>();
   #preferred: string | undefined;
@@ -17,8 +21,9 @@ export class NodePicker {
     this.#preferred = node;
   }
 
-  /** Records that the node was unreachable or stopped responding. */
-  failed(place: Place, nowMs: number): void {
+  /** Records that the node was unreachable, stopped responding or refused the client. */
+  failed(place: Place, nowMs: number, error?: MeridianError): void {
+    this.refusals.failed(place, error, nowMs);
     this.#failedAtMs.set(place.node, nowMs);
     this.#regionFailedAtMs.set(place.region, nowMs);
     if (this.#preferred === place.node) this.#preferred = undefined;
@@ -26,6 +31,7 @@ export class NodePicker {
 
   /** Records that the node responded. */
   succeeded(place: Place): void {
+    this.refusals.clear();
     this.#failedAtMs.delete(place.node);
     this.#regionFailedAtMs.delete(place.region);
   }
@@ -36,7 +42,9 @@ export class NodePicker {
   }
 
   /** The node to try now, or undefined if there are no candidates. */
-  next(candidates: readonly Place[], nowMs: number): Place | undefined {
+  next(all: readonly Place[], nowMs: number): Place | undefined {
+    const untried = this.refusals.untried(all);
+    const candidates = untried.length > 0 ? untried : all;
     const preferred = candidates.find(({ node }) => node === this.#preferred);
     if (preferred !== undefined && !this.isCooling(preferred.node, nowMs)) return preferred;
     let best: Place | undefined;

@@ -163,6 +163,7 @@ export class Pipeline {
         onLost: (stream, error) => this.#onLost(stream, error),
         onReady: () => this.#pump(),
         onUnreachable: (error) => this.#onUnreachable(error),
+        onBarred: (refusal) => this.#onBarred(refusal),
       },
     });
   }
@@ -573,6 +574,14 @@ export class Pipeline {
     this.#subscriptions.unreachable(why);
   }
 
+  /** Fails all requests and watches. The session keeps its order, in case the client is let in again. */
+  #onBarred(refusal: MeridianError): void {
+    for (const pending of this.#outbox.all()) {
+      if (!pending.isSettled) this.#giveUp(pending, refusal);
+    }
+    this.#subscriptions.refuseAll(refusal);
+  }
+
   #onDeadline(): void {
     const nowMs = this.#context.runtime.nowMs();
     let nextMs = Infinity;
@@ -643,7 +652,8 @@ export class Pipeline {
 
   #unavailable(why: string, cause?: MeridianError, retryAfterMs: number = 0): MeridianError {
     const options = cause === undefined ? { retryAfterMs } : { retryAfterMs, cause };
-    const { failure } = this.#connector;
+    const { failure, refusal } = this.#connector;
+    if (refusal !== undefined) return refusal;
     const last = failure === undefined ? "" : ` (${failure.description})`;
     return new MeridianError(this.#unavailableCode, `${this.name}: ${why}${last}`, options);
   }

@@ -10,9 +10,8 @@ const passing = new Set<MeridianErrorCode>([
   "REGION_UNAVAILABLE",
 ]);
 
-/** Error codes for refusals that every node would repeat. */
+/** Error codes for refusals that every node would repeat. For UNAUTHENTICATED, see `Refusals`. */
 const barring = new Set<MeridianErrorCode>([
-  "UNAUTHENTICATED",
   "PERMISSION_DENIED",
   "UNSUPPORTED",
   "BAD_ARGUMENTS",
@@ -48,8 +47,9 @@ export function endOfSession(error: MeridianError): MeridianError | undefined {
   return new MeridianError("SESSION_EXPIRED", error.description, { cause: error });
 }
 
-/** Whether an error shows that a stream, which ended before its welcome, never reached a node. */
+/** Whether an error shows that a stream, which ended before its welcome, never reached a handler. */
 export function isWithoutEffect(error: MeridianError): boolean {
+  if (error.code === "UNAUTHENTICATED") return true;
   return error.code === "REGION_UNAVAILABLE" && saysNeverSent(error.description);
 }
 

@@ -1,4 +1,5 @@
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import type { Step } from "./route.ts";
 
 /** Errors after which the next routing step may succeed. */
 export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCode>([
@@ -14,6 +15,14 @@ export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCod
   "DEADLINE",
   "UNKNOWN",
 ]);
+
+/**
+ * Whether edges refused the client's credentials. A region may have only one edge, so the next step
+ * decides whether the client or the edge is at fault.
+ */
+export function isEdgeRefusal(error: MeridianError, step: Step | undefined): boolean {
+  return error.code === "UNAUTHENTICATED" && step?.destination.kind === "edges";
+}
 
 /** Whether a write failed because no node that could apply it was reachable. */
 export function isUnavailable(error: unknown): boolean {

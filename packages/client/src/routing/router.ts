@@ -25,7 +25,15 @@ import {
   readSteps,
   type Step,
 } from "./route.ts";
-import { isUnavailable, passedOn, reasonOf, unanswered, unheld, worse } from "./route-errors.ts";
+import {
+  isEdgeRefusal,
+  isUnavailable,
+  passedOn,
+  reasonOf,
+  unanswered,
+  unheld,
+  worse,
+} from "./route-errors.ts";
 import { pause, submitUntil } from "./submission.ts";
 import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
 import type { ZonePolicy } from "./zone-table.ts";
@@ -591,6 +599,7 @@ export class Router {
         return { response, stream, owner };
       }
       const error = outcome.error ?? unanswered();
+      if (isEdgeRefusal(error, step) && open.length + behind > 0) continue;
       failure = worse(failure, error);
       if (!passedOn.has(error.code) || reading.signal?.aborted === true) break;
       if (runtime.nowMs() >= deadlineAtMs) break;

@@ -1,6 +1,7 @@
 import { type ITopologyResponse, MeridianError } from "@meridian/wire";
 import type { ChannelPool } from "../connection/channel.ts";
 import type { Runtime } from "../runtime.ts";
+import { isAboutClient } from "../connection/refusals.ts";
 import { isBarring } from "../connection/request-error.ts";
 import { Directory, type TopologySnapshot } from "./directory.ts";
 
@@ -63,6 +64,7 @@ export class TopologySource {
    * Loads the topology for the first time, from `given` or from the endpoints.
    * @throws {MeridianError} REGION_UNAVAILABLE when no endpoint responds before the deadline. An
    * error that every node would return, such as for an expired certificate, is thrown immediately.
+   * UNAUTHENTICATED from only one of several endpoints is thrown at the deadline.
    */
   async start(given: TopologySnapshot | undefined, deadlineMs: number): Promise<void> {
     if (given !== undefined) this.#adopt(given);
@@ -70,10 +72,14 @@ export class TopologySource {
     const deadlineAtMs = runtime.nowMs() + deadlineMs;
     let last: unknown;
     while (this.#directory === undefined) {
+      const refusals: MeridianError[] = [];
       try {
-        await this.#ask(endpoints);
+        await this.#ask(endpoints, refusals);
       } catch (error) {
         last = error;
+        const [refusal] = refusals;
+        const isFinal = isAboutClient(refusals.length, endpoints.length);
+        if (refusal !== undefined && (isFinal || runtime.nowMs() >= deadlineAtMs)) throw refusal;
         // The endpoints are not Meridian nodes: the port belongs to another service.
         if (error instanceof MeridianError && error.code === "UNSUPPORTED")
           throw unreachable(endpoints, last);
@@ -157,8 +163,11 @@ export class TopologySource {
     });
   }
 
-  /** Queries the nodes in turn, without waiting for slow ones. The first response wins. */
-  #ask(addresses: readonly string[]): Promise<void> {
+  /**
+   * Queries the nodes in turn, without waiting for slow ones. The first response wins. Refusals of
+   * the client's credentials are added to `refusals`.
+   */
+  #ask(addresses: readonly string[], refusals: MeridianError[] = []): Promise<void> {
     const asked = addresses.slice(0, askedMax);
     return new Promise((resolve, reject) => {
       let open = asked.length;
@@ -181,6 +190,9 @@ export class TopologySource {
           },
           (error: unknown) => {
             open -= 1;
+            if (error instanceof MeridianError && error.code === "UNAUTHENTICATED") {
+              refusals.push(error);
+            }
             if (isDone) return;
             if (open === 0) {
               cancelHedge();
