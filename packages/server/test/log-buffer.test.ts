@@ -53,9 +53,10 @@ test.each([
 
 /** Starts a process that logs 4 MB, says so on stdout, and then runs `ending`. */
 function logging(ending: string) {
+  const source = new URL("../src/observability/log.ts", import.meta.url).href;
   const program = `
     import { spawnSync } from "node:child_process";
-    import { droppedLogLines, openLog } from "${new URL("../src/observability/log.ts", import.meta.url).href}";
+    import { droppedLogLines, openLog } from "${source}";
     const log = openLog("info", { node: "a" });
     // A child that shares the pipe switches it back to blocking.
     spawnSync("true", { stdio: ["ignore", "ignore", "inherit"] });

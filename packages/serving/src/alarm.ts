@@ -34,7 +34,7 @@ export function alarmOf(kind: AlarmKind, node: string): Alarm {
     "memory-full": `${node} has no memory for writes that add data: ${memory}`,
     "memory-exhausted": `${node} has no memory for changes from other regions: ${memory}`,
     "connections-low": `${node} is running out of room for connections: ${connections}`,
-    "connections-full": `${node} has no room for connections and turns clients away: ${connections}`,
+    "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
   };
   return { kind, text: texts[kind] };
 }

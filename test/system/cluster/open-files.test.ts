@@ -15,7 +15,7 @@ const [writes, writeBytes] = [150, 50_000];
 
 const canLimit = spawnSync("prlimit", ["--version"]).status === 0;
 
-test("a server whose ports are all crowded raises an alarm, and goes on storing", async (context) => {
+test("a server with crowded ports raises an alarm, and goes on storing", async (context) => {
   context.skip(!canLimit, "needs prlimit, of util-linux");
   await using scratch = new Scratch("open-files");
   const base = await claimPorts("servers");

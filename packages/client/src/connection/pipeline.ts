@@ -574,7 +574,7 @@ export class Pipeline {
     this.#subscriptions.unreachable(why);
   }
 
-  /** Fails all requests and watches. The session keeps its order, in case the client is let in again. */
+  /** Fails all requests and watches. The session keeps its order, for a reinstated client. */
   #onBarred(refusal: MeridianError): void {
     for (const pending of this.#outbox.all()) {
       if (!pending.isSettled) this.#giveUp(pending, refusal);

@@ -47,7 +47,7 @@ export function endOfSession(error: MeridianError): MeridianError | undefined {
   return new MeridianError("SESSION_EXPIRED", error.description, { cause: error });
 }
 
-/** Whether an error shows that a stream, which ended before its welcome, never reached a handler. */
+/** Whether an error shows that a stream that ended before its welcome never reached a handler. */
 export function isWithoutEffect(error: MeridianError): boolean {
   if (error.code === "UNAUTHENTICATED") return true;
   return error.code === "REGION_UNAVAILABLE" && saysNeverSent(error.description);

@@ -17,11 +17,13 @@ export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCod
 ]);
 
 /**
- * Whether edges refused the client's credentials. A region may have only one edge, so the next step
- * decides whether the client or the edge is at fault.
+ * Turns the refusal of the client's credentials by edges into their outage. A region may have only
+ * one edge, so the next step decides whether the client or the edge is at fault.
  */
-export function isEdgeRefusal(error: MeridianError, step: Step | undefined): boolean {
-  return error.code === "UNAUTHENTICATED" && step?.destination.kind === "edges";
+export function errorAt(step: Step | undefined, error: MeridianError): MeridianError {
+  if (error.code !== "UNAUTHENTICATED" || step?.destination.kind !== "edges") return error;
+  const message = `the edges refuse this client: ${error.description}`;
+  return new MeridianError("REGION_UNAVAILABLE", message, { cause: error });
 }
 
 /** Whether a write failed because no node that could apply it was reachable. */

@@ -26,7 +26,7 @@ import {
   type Step,
 } from "./route.ts";
 import {
-  isEdgeRefusal,
+  errorAt,
   isUnavailable,
   passedOn,
   reasonOf,
@@ -598,8 +598,7 @@ export class Router {
       if (outcome.error === undefined && response !== undefined && stream !== undefined) {
         return { response, stream, owner };
       }
-      const error = outcome.error ?? unanswered();
-      if (isEdgeRefusal(error, step) && open.length + behind > 0) continue;
+      const error = errorAt(step, outcome.error ?? unanswered());
       failure = worse(failure, error);
       if (!passedOn.has(error.code) || reading.signal?.aborted === true) break;
       if (runtime.nowMs() >= deadlineAtMs) break;

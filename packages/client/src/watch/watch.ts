@@ -17,7 +17,7 @@ import { existsDraft, watchDraft } from "../operations/draft.ts";
 import { consistencyNumber, type Stat } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import { textOf } from "../operations/text.ts";
-import { isEdgeRefusal } from "../routing/route-errors.ts";
+import { errorAt } from "../routing/route-errors.ts";
 import type { ReadConsistency, Step } from "../routing/route.ts";
 import { submitUntil } from "../routing/submission.ts";
 import type { Runtime } from "../runtime.ts";
@@ -378,9 +378,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#isOver) return;
     this.#pipeline = undefined;
     this.#cancelReturn();
-    const { steps } = this.#context;
-    const goesOn = steps.length > 1 && isEdgeRefusal(error, steps[this.#step]);
-    if (!transient.has(error.code) && !goesOn) {
+    if (!transient.has(errorAt(this.#context.steps[this.#step], error).code)) {
       this.#end(error);
       return;
     }

@@ -14,7 +14,7 @@ function scene() {
   const fleet = new FakeFleet();
   for (const path of [strict, "/locks", lock]) fleet.cluster("global").seed(path);
   fleet.cluster("us-west").seed(regional);
-  let refuses = (_: FakeServer): boolean => false;
+  let refuses: (server: FakeServer) => boolean = () => false;
   const cuts = new Set<() => void>();
   const openChannel = (address: string): ClientChannel => {
     const server = fleet.server(address.slice(0, address.indexOf(":")));
@@ -39,7 +39,7 @@ function scene() {
   };
   const refuse = (which: typeof refuses): void => {
     refuses = which;
-    for (const cut of [...cuts]) cut();
+    for (const cut of cuts) cut();
   };
   return { fleet, openChannel, refuse };
 }
@@ -97,7 +97,7 @@ async function running() {
 }
 
 describe.each(["nothing", "isDown", "isSilent"] as const)("with third nodes: %s", (fault) => {
-  test("all work of a revoked client ends with UNAUTHENTICATED, until it is reinstated", async () => {
+  test("all work of a revoked client gets UNAUTHENTICATED, until it is reinstated", async () => {
     const { fleet, refuse, round, waiting } = await running();
     const third = fleet.select(({ place }) => place.node.endsWith("-3"));
     if (fault !== "nothing") for (const server of third) server[fault] = true;
@@ -120,7 +120,7 @@ test.each(["global-us-east-1", "us-west-1", "us-west-2", "edge-us-west"])(
   },
 );
 
-test("one node's refusal while the others are down is an outage, and a watch outlives it", async () => {
+test("one node's refusal while the others are down is an outage, and ends no watch", async () => {
   const { fleet, openChannel, refuse } = scene();
   const client = await fleet.client({ openChannel });
   const waiting = start(waits, client);

@@ -61,7 +61,7 @@ export class ClusterTime {
     if (agreedMs !== undefined) this.#shift(agreedMs);
   }
 
-  /** On a follower: adopts the leader's time, for which it asked at the monotonic time `sinceMs`. */
+  /** On a follower: adopts the leader's time, which it requested at monotonic time `sinceMs`. */
   follow(leaderMs: number, sinceMs: number): void {
     this.#shift(provedMs(this.#leadOf(leaderMs, sinceMs)));
   }

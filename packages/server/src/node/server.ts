@@ -71,11 +71,9 @@ export async function startServer(
   const doors = new Doors(config, log, () => (tier.member ?? tier).tree?.rules);
   const ports = { tls, onRefusal, input: new InputBudget() };
   const relayed = member?.place.tier === "global" ? new RelayedDoors(member, ports) : undefined;
-  const crowding = new ConnectionAlarm(connectionAccount, config, dependencies);
-  disposers.defer(inStep(systemClock, connectionsPollMs, () => crowding.look()));
-  const services = crowding.reportedBy(
-    servicesOf(config, tier, { ...context, doors, relayed, events }, disposers),
-  );
+  const crowding = watchConnections(config, dependencies, disposers);
+  const parts = { ...context, doors, relayed, events };
+  const services = crowding.reportedBy(servicesOf(config, tier, parts, disposers));
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
     ...(relayed && config.role !== "witness" && { relay: relayed.accept }),
@@ -97,10 +95,8 @@ export async function startServer(
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const alarms = () =>
-    [...(member?.health.alarms ?? []), ...crowding.alarms].map(({ text }) => text);
-  const measured = { services, pipeline, isReady, alarms };
-  const metrics = await openMetrics(config, { ...context, ...measured });
+  const alarms = () => [...(member?.health.alarms ?? []), ...crowding.alarms].map((it) => it.text);
+  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady, alarms });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
@@ -115,6 +111,17 @@ export async function startServer(
       await member?.handOver(leaving);
     },
   };
+}
+
+/** Starts the alarm for a process that runs out of room for connections. */
+function watchConnections(
+  config: NodeConfig,
+  outlets: Pick<TierContext, "log" | "journal">,
+  disposers: Disposers,
+): ConnectionAlarm {
+  const alarm = new ConnectionAlarm(connectionAccount, config, outlets);
+  disposers.defer(inStep(systemClock, connectionsPollMs, () => alarm.look()));
+  return alarm;
 }
 
 /** Returns the id of a tier's platform. An edge retains the id while it recopies its tree. */

@@ -1,6 +1,6 @@
 import { openSync, readdirSync, readSync } from "node:fs";
 
-/** The kernel's table of limits. It stays open, so that it is readable without a free descriptor. */
+/** The kernel's table of limits. It stays open, to be readable without a free descriptor. */
 let limits: { readonly file: number; readonly text: Buffer } | undefined;
 
 /**

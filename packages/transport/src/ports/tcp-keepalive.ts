@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 
-/** Idle time after which the kernel probes a connection. Node.js sends ten probes, a second apart. */
+/** Idle time after which the kernel probes a connection: ten times, a second apart. */
 const idleMs = 30_000;
 
 /** Makes the kernel close an idle connection whose other end has vanished. */

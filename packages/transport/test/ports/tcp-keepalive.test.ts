@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { type AddressInfo, connect } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { createSocketServer, openChannel, serve } from "../src/index.ts";
-import { echo } from "./networks.ts";
+import { createSocketServer, openChannel, serve } from "../../src/index.ts";
+import { echo } from "../networks.ts";
 
 const table = "/proc/net/tcp";
 const polling = { timeout: 60_000 };

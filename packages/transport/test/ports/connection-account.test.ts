@@ -1,6 +1,10 @@
 import { expect, test } from "vitest";
-import { ConnectionAccount, type PortRules, type Seat } from "../src/ports/connection-account.ts";
-import { VirtualClock } from "./virtual-clock.ts";
+import {
+  ConnectionAccount,
+  type PortRules,
+  type Seat,
+} from "../../src/ports/connection-account.ts";
+import { VirtualClock } from "../virtual-clock.ts";
 
 const door: PortRules = { clientsMax: Infinity, takesGuests: false };
 const grpc: PortRules = { clientsMax: Infinity, takesGuests: true };
