@@ -74,12 +74,26 @@ groups:
           summary: "{{ $labels.region }} is cut off from the global tier"
           description: Its own data goes on; strict operations fail there until the network is back.
       - alert: MeridianCopiesOld
-        expr: max by (region, origin) (meridian_mirror_staleness_seconds) > 10
+        expr: max by (region, origin) (meridian_mirror_stale) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.region }} is behind {{ $labels.origin }}"
-          description: Reads there are older than ten seconds.
+          description: Its copy is older than ten seconds, missing, or being made anew.
+      - alert: MeridianNodeBehind
+        expr: meridian_problem{kind=~"behind|joining|no-leader"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} does not keep up with its cluster ({{ $labels.kind }})"
+          description: Look at its network and its disk; `meridian status` says how far behind it is.
+      - alert: MeridianClockApart
+        expr: meridian_problem{kind="clock"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clock of {{ $labels.node }} is wrong"
+          description: The node uses its cluster's time instead. Check its time source.
       - alert: MeridianBackendAway
         expr: min by (region, backend) (meridian_backend_connected) == 0
         for: 30s

@@ -19,7 +19,34 @@ tests:
         values: 0x10 1x14
       - series: meridian_alarm{kind="disk-stalled",node="apac-2"}
         values: 0x4 1x20
+      - series: meridian_mirror_stale{region="apac",origin="eu-west",node="apac-1"}
+        values: 0x4 1x20
+      - series: meridian_problem{kind="behind",node="apac-3"}
+        values: 0x4 1x20
+      - series: meridian_problem{kind="clock",node="apac-1"}
+        values: 1x24
     alert_rule_test:
+      - eval_time: 4m
+        alertname: MeridianCopiesOld
+        exp_alerts:
+          - exp_labels: { region: apac, origin: eu-west, severity: warning }
+            exp_annotations:
+              summary: apac is behind eu-west
+              description: Its copy is older than ten seconds, missing, or being made anew.
+      - eval_time: 4m
+        alertname: MeridianNodeBehind
+        exp_alerts:
+          - exp_labels: { kind: behind, node: apac-3, severity: warning }
+            exp_annotations:
+              summary: apac-3 does not keep up with its cluster (behind)
+              description: Look at its network and its disk; `meridian status` says how far behind it is.
+      - eval_time: 6m
+        alertname: MeridianClockApart
+        exp_alerts:
+          - exp_labels: { kind: clock, node: apac-1, severity: warning }
+            exp_annotations:
+              summary: The clock of apac-1 is wrong
+              description: The node uses its cluster's time instead. Check its time source.
       - eval_time: 2m
         alertname: MeridianDiskStalled
         exp_alerts:

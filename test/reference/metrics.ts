@@ -1,3 +1,4 @@
+import { faultKinds } from "@meridian/admin";
 import { type Family, nodeFamilies, type NodeStatus, type ProcessFacts } from "@meridian/metrics";
 import { OperationMeter } from "@meridian/serving";
 import { ErrorCode } from "@meridian/wire";
@@ -21,6 +22,11 @@ const facts: ProcessFacts = {
   isOpen: false,
   events: new Map([[open, 0]]),
   links: [{ from: open, to: open }],
+  health: {
+    isReady: true,
+    problems: new Map(faultKinds.map((kind) => [kind, false])),
+    staleMirrors: new Map([[open, false]]),
+  },
   admission: {
     inFlightBytes: 0,
     queues: (["peer", "heartbeat", "request", "memory"] as const).map((queue) => {

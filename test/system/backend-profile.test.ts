@@ -103,7 +103,8 @@ function readyOf(platform: Platform): Ready {
 }
 
 async function rootsOf(platform: Platform): Promise<readonly BackendRoot[]> {
-  return (await platform.json<{ backends: readonly BackendRoot[] }>("status")).backends;
+  const status = () => platform.json<{ backends: readonly BackendRoot[] }>("status");
+  return (await until("the platform is healthy", 30_000, status)).backends;
 }
 
 async function untilGone(platform: Platform): Promise<void> {

@@ -53,6 +53,7 @@ export {
 export { fleetProblems, isDegraded, writeRefusals } from "./fleet-problems.ts";
 export { type ClusterHealth, isQuorum, votersOf } from "./health/cluster-health.ts";
 export {
+  faultKinds,
   type Finding,
   type FindingKind,
   healthLimits,
@@ -63,6 +64,7 @@ export {
 export { fleetHealth, type FleetHealth } from "./health/fleet-health.ts";
 export type { MirrorHealth } from "./health/mirror-health.ts";
 export type { NodeHealth } from "./health/node-health.ts";
+export { ownHealth, type OwnHealth, ownMirrors } from "./health/own-health.ts";
 export type { ZoneHealth } from "./health/zone-health.ts";
 export type { NodeView } from "./node-view.ts";
 export {

@@ -6,14 +6,18 @@ import { expose, type Family } from "./family.ts";
 export interface Observed {
   /** Collects the current metric families. */
   families(): Promise<readonly Family[]> | readonly Family[];
-  /** Whether the node is ready to serve clients. */
-  readonly ready: boolean;
-  /** Returns the node's alarms, one sentence each. If omitted, there are no alarms. */
-  readonly alarms?: () => readonly string[];
+  /** Tells whether the node is ready, and its problems, one sentence each. */
+  readiness(): Promise<Readiness> | Readiness;
   /** Creates the listener for a TLS port. Defaults to plaintext. */
   readonly acceptor?: ((onSocket: (socket: Socket) => void) => Acceptor) | undefined;
   /** Limits the connections of the plaintext listener, before it listens. */
   readonly guard?: ((server: Server) => void) | undefined;
+}
+
+/** What `/readyz` answers. */
+export interface Readiness {
+  readonly isReady: boolean;
+  readonly problems: readonly string[];
 }
 
 /** A listener that hands its sockets to the HTTP server. */
@@ -31,7 +35,7 @@ const requestMsMax = 5_000;
 
 /**
  * Serves `/metrics` for Prometheus, and two probes for load balancers and orchestrators: `/livez`
- * (the process responds) and `/readyz` (the node serves clients).
+ * (the process responds) and `/readyz` (the node has caught up, and serves clients).
  */
 export async function serveMetrics(
   { host, port }: { readonly host: string; readonly port: number },
@@ -79,9 +83,10 @@ async function answer(
     case "/livez":
       return tell(response, 200, "ok\n");
     case "/readyz": {
-      const alarms = (observed.alarms?.() ?? []).map((text) => `${text}\n`).join("");
-      if (observed.ready) return tell(response, 200, `ok\n${alarms}`);
-      return tell(response, 503, `the node is not ready to serve clients\n${alarms}`);
+      const { isReady, problems } = await observed.readiness();
+      const lines = problems.map((text) => `${text}\n`).join("");
+      if (isReady) return tell(response, 200, `ok\n${lines}`);
+      return tell(response, 503, `the node is not ready to serve clients\n${lines}`);
     }
     default:
       return tell(response, 404, "not found; use /metrics, /livez or /readyz\n");

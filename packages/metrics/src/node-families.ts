@@ -31,6 +31,17 @@ export interface ProcessFacts {
   readonly droppedLogLines?: number | undefined;
   /** Traffic between this node's region and others. */
   readonly links?: readonly LinkBytes[] | undefined;
+  /** What the health model makes of the node's status. */
+  readonly health?: JudgedHealth | undefined;
+}
+
+/** The judgements that the alert rules use, so that they need no thresholds of their own. */
+interface JudgedHealth {
+  readonly isReady: boolean;
+  /** Whether the node has a problem, by kind. */
+  readonly problems: ReadonlyMap<string, boolean>;
+  /** Whether a mirror is stale, missing or being copied, by origin. */
+  readonly staleMirrors: ReadonlyMap<string, boolean>;
 }
 
 /** Number of bytes sent from one region to another. */
@@ -52,6 +63,7 @@ export function nodeFamilies(
   return [
     ...operationFamilies(meter),
     ...(facts.admission === undefined ? [] : admissionFamilies(facts.admission)),
+    ...healthFamilies(facts.health),
     ...consensusFamilies(status),
     ...propagationFamilies(status),
     ...backendFamilies(status),
@@ -98,6 +110,26 @@ function operationFamilies(meter: OperationMeter): readonly Family[] {
       help: "Latency of client operations, sampled from one operation in sixteen.",
       type: "histogram",
       samples: durations,
+    },
+  ];
+}
+
+function healthFamilies(health: JudgedHealth | undefined): readonly Family[] {
+  const samplesOf = (label: string, flags: Iterable<readonly [string, boolean]> = []): Sample[] =>
+    [...flags].map(([name, isSet]) => ({ labels: { [label]: name }, value: Number(isSet) }));
+  return [
+    gauge("meridian_ready", "1 while `/readyz` answers 200.", health && Number(health.isReady)),
+    {
+      name: "meridian_problem",
+      help: "1 while this node knows of a problem of this kind. `/readyz` describes it.",
+      type: "gauge",
+      samples: samplesOf("kind", health?.problems),
+    },
+    {
+      name: "meridian_mirror_stale",
+      help: "1 while this node's mirror of another cluster is stale, missing or being copied.",
+      type: "gauge",
+      samples: samplesOf("origin", health?.staleMirrors),
     },
   ];
 }

@@ -75,9 +75,7 @@ test("the HTTP port tells metrics in both formats, and whether the node serves",
   const server = await serveMetrics(
     { host: "127.0.0.1", port: 0 },
     {
-      get ready() {
-        return ready;
-      },
+      readiness: () => ({ isReady: ready, problems: [] }),
       families: () => nodeFamilies(status, measured(), facts),
     },
   );

@@ -126,12 +126,14 @@ function toBeAdded(configuration: Configuration): string {
   return `to be added: its incarnation ${fork.incarnation} was abandoned`;
 }
 
-/** Whether every other voter group with data has a live majority that is nearly up to date. */
+/**
+ * Whether every other voter group has a live majority that is nearly up to date. The witnesses
+ * count: without them, the secondary group is no quorum.
+ */
 function failoverReady(member: ReportingMember): boolean {
   const { configuration, progress, commitIndex } = member.replica.status();
   return configuration.groups.every(({ voters }) => {
     if (voters.includes(member.place.node)) return true;
-    if (voters.every((voter) => configuration.witnesses.includes(voter))) return true;
     const fit = voters.filter((voter) => {
       const known = progress.get(voter);
       return known?.active === true && commitIndex - known.match < failoverLagMax;

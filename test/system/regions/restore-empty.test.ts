@@ -122,7 +122,10 @@ async function copiedUntilMs(backups: string): Promise<number> {
 async function incarnations(
   environment: Readonly<Record<string, string>>,
 ): Promise<readonly number[]> {
-  const { clusters } = JSON.parse(await meridianOk(["status", "-o", "json"], { environment })) as {
+  const output = await until("the platform is healthy", 30_000, () => {
+    return meridianOk(["status", "-o", "json"], { environment });
+  });
+  const { clusters } = JSON.parse(output) as {
     readonly clusters: Readonly<Record<string, { readonly incarnation: number }>>;
   };
   return Object.values(clusters).map(({ incarnation }) => incarnation);

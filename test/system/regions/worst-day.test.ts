@@ -42,7 +42,7 @@ test("status names each cluster that takes no writes; the global tier is recover
 
   const paused = [named("us-west-2"), named("us-west-3")];
   for (const node of paused) node.signal("SIGSTOP");
-  await says(8, /us-west has no leader: it cannot accept writes/);
+  await says(8, /not known whether us-west can accept writes/);
   for (const node of paused) node.signal("SIGCONT");
 
   const sole = named("eu-west-1");
@@ -70,7 +70,7 @@ test("status names each cluster that takes no writes; the global tier is recover
   await write("/patients/1");
   await named("us-west-global-1").stop("SIGKILL");
   survivor.start();
-  await says(8, /global .* accept writes/);
+  await says(8, /global has no leader: it cannot accept writes/);
   await Promise.all([named("apac-witness-1").stop("SIGKILL"), survivor.stop()]);
   const recovered = await run("member", "recover", "--config", survivor.config, "--accept-loss");
   expect(recovered.stdout).toContain("kept: /meridian/zones");

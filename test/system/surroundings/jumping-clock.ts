@@ -23,7 +23,7 @@ export class JumpingClock implements Disposable {
   constructor(directory: string, name: string, seed: number) {
     this.#file = join(directory, `${name}.clock`);
     this.#random = new Random(seed);
-    this.#set(0);
+    this.set(0);
     const preload = fileURLToPath(new URL("wall-clock.mjs", import.meta.url));
     this.environment = { NODE_OPTIONS: `--import ${preload}`, WALL_CLOCK_FILE: this.#file };
   }
@@ -37,7 +37,7 @@ export class JumpingClock implements Disposable {
   start(): void {
     const pauseMs = pauseMsMin + this.#random.next() * (pauseMsMax - pauseMsMin);
     this.#timer = setTimeout(() => {
-      this.#set(stepsMs[this.#jumps % stepsMs.length] ?? 0);
+      this.set(stepsMs[this.#jumps % stepsMs.length] ?? 0);
       this.#jumps += 1;
       this.start();
     }, pauseMs);
@@ -47,8 +47,8 @@ export class JumpingClock implements Disposable {
     clearTimeout(this.#timer);
   }
 
-  /** Replaces the file atomically, so that no process reads a partial write. */
-  #set(aheadMs: number): void {
+  /** Sets the offset. The file is replaced atomically, so that no process reads a partial write. */
+  set(aheadMs: number): void {
     writeFileSync(`${this.#file}.new`, String(aheadMs));
     renameSync(`${this.#file}.new`, this.#file);
   }

@@ -31,11 +31,20 @@ export function clusterHealth(cluster: ClusterStatus, { nodes }: FleetStatus): C
   // A firewall can refuse the caller while the cluster works.
   const refusing = newestMs <= healthLimits.aliveMs ? [] : nodes.filter(refusesConnections);
   const judged = withoutLeader(cluster, new Set(refusing.map(({ node }) => node)), heardMs);
-  const isUnheard = nodes.some(({ status }) => {
-    return status !== undefined && agesOf(name, status).length > 0 && !hasJustStarted(status);
+  // The caller may be on the small side of a partition, where every other cluster falls silent.
+  const isMissed = nodes.some(({ status }) => {
+    if (status === undefined || hasJustStarted(status)) return false;
+    const isCredible = judged.state === "leaderless" || isConnectedBeside(name, status);
+    return isCredible && agesOf(name, status).length > 0;
   });
-  const isLost = judged.state === "down" || (isUnheard && newestMs > healthLimits.staleMs);
+  const isLost = judged.state === "down" || (isMissed && newestMs > healthLimits.staleMs);
   return { name, leader: "", heardMs, isLost, ...judged };
+}
+
+/** Whether a node leads another region, and is in contact with the global tier if there is one. */
+function isConnectedBeside(name: string, status: IStatusResponse): boolean {
+  const { cluster, state, partitionState } = status;
+  return cluster !== name && state === "leader" && ["", "CONNECTED"].includes(partitionState);
 }
 
 /** Whether a node's machine answered that no process listens. A timeout proves nothing. */
@@ -90,7 +99,7 @@ function withoutLeader(
     const reason = `${name} cannot accept writes: all of its members are unreachable`;
     return { state: "down", verdict: "bad", reason };
   }
-  const heard = heardMs === undefined ? "" : `; it was last current ${durationText(heardMs)} ago`;
+  const heard = heardText(heardMs);
   if (!members.some(({ isReachable }) => isReachable)) {
     return unknown(name, `none of its members is responding${heard}`);
   }
@@ -107,6 +116,12 @@ function withoutLeader(
   }
   const reason = `${name} has no leader: it cannot accept writes`;
   return { state: "leaderless", verdict: "bad", reason };
+}
+
+function heardText(heardMs: number | undefined): string {
+  if (heardMs === undefined) return "";
+  if (heardMs < 1_000) return "; it was current a moment ago";
+  return `; it was last current ${durationText(heardMs)} ago`;
 }
 
 function unknown(name: string, cause: string): Judged {

@@ -8,8 +8,8 @@ export interface Judgement {
   readonly reason: string;
 }
 
-/** The kinds of finding that a node's own status can show. */
-export const nodeFindingKinds = [
+/** The kinds of fault that a node's own status can show. */
+export const faultKinds = [
   "alarm",
   "no-leader",
   "joining",
@@ -19,13 +19,13 @@ export const nodeFindingKinds = [
   "mirror-stale",
   "copying",
   "backend-away",
-  "backend-differs",
-  "residue",
 ] as const;
 
 /** What a finding is about. */
 export type FindingKind =
-  | (typeof nodeFindingKinds)[number]
+  | (typeof faultKinds)[number]
+  | "backend-differs"
+  | "residue"
   | "region-silent"
   | "node-silent"
   | "writes"

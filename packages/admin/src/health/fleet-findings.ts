@@ -1,7 +1,14 @@
 import { backendRoots } from "../backend-roots.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import type { ClusterHealth } from "./cluster-health.ts";
-import { fault, type Finding, type FindingKind, findingsOf, notice } from "./finding.ts";
+import {
+  durationText,
+  fault,
+  type Finding,
+  type FindingKind,
+  findingsOf,
+  notice,
+} from "./finding.ts";
 import { type MirrorHealth, speakerOf } from "./mirror-health.ts";
 import { type NodeHealth, silenceOf } from "./node-health.ts";
 import { ownHealth } from "./own-health.ts";
@@ -26,16 +33,20 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
   const ofNodes = nodes.flatMap(({ findings }, at) => {
     return isTold(fleet.nodes[at]?.region) ? [] : findings;
   });
-  const isWritable = (owner: string) =>
-    clusters.some((it) => it.name === owner && it.reason === "");
+  // In a platform of one cluster, the cluster's finding says all about its zones.
+  const ofZones = zones.filter(({ isStranded, owner, verdict }) => {
+    if (isStranded) return clusters.length > 1;
+    const isOwnerWell = clusters.every((it) => it.verdict === "good" || it.name !== owner);
+    return (
+      verdict === "bad" &&
+      isOwnerWell &&
+      (owner !== "" || clusters.some((it) => it.verdict === "good"))
+    );
+  });
   const all = [
     ...regions,
     ...clusters.flatMap((it) => (isTold(it.name) ? [] : findingsOf("writes", it.name, it))),
-    ...zones
-      .filter(
-        ({ isStranded, owner, verdict }) => isStranded || (verdict === "bad" && isWritable(owner)),
-      )
-      .flatMap((zone) => findingsOf("zone", zone.prefix, zone)),
+    ...ofZones.flatMap((zone) => findingsOf("zone", zone.prefix, zone)),
     ...ofNodes.filter(({ kind }) => kind === "alarm"),
     ...otherPlatforms(fleet),
     ...clusters.flatMap((cluster) => {
@@ -68,14 +79,38 @@ function silentRegions(fleet: FleetStatus, nodes: readonly NodeHealth[]): readon
   });
 }
 
-/** The stale mirrors, except those whose holder or origin has a finding that explains it. */
+/**
+ * The mirrors that are stale or being copied, except those whose holder or origin has a finding
+ * that explains it. Several stale mirrors in one region, or of one origin, are one finding.
+ */
 function staleMirrors({ mirrors, clusters }: Parts): readonly Finding[] {
   const explained = clusters.filter(({ isLost, state }) => isLost || state === "leaderless");
-  return mirrors.flatMap((mirror) => {
-    const isExplained = explained.some(({ name }) => [mirror.origin, mirror.region].includes(name));
-    if (mirror.verdict !== "bad" || isExplained) return [];
-    return findingsOf("mirror-stale", mirror.region, mirror);
+  const bad = mirrors.filter(({ verdict, origin, region }) => {
+    return verdict === "bad" && !explained.some(({ name }) => name === origin || name === region);
   });
+  const groups = new Map<string, MirrorHealth[]>();
+  const stale = bad.filter(({ isCopying }) => !isCopying);
+  for (const mirror of stale) {
+    const isAmong = stale.some((other) => other !== mirror && other.region === mirror.region);
+    const key = isAmong ? `in ${mirror.region}` : `of ${mirror.origin}`;
+    groups.set(key, [...(groups.get(key) ?? []), mirror]);
+  }
+  return [
+    ...[...groups.values()].flatMap(staleGroup),
+    ...bad.flatMap((it) => (it.isCopying ? findingsOf("copying", it.region, it) : [])),
+  ];
+}
+
+function staleGroup(group: readonly MirrorHealth[]): readonly Finding[] {
+  const [first] = group;
+  if (first === undefined) return [];
+  if (group.length === 1) return findingsOf("mirror-stale", first.region, first);
+  const names = (key: "origin" | "region") => [...new Set(group.map((it) => it[key]))].join(", ");
+  const oldestMs = Math.max(...group.map(({ ageMs }) => ageMs ?? Infinity));
+  const age = oldestMs === Infinity ? "stale or missing" : `up to ${durationText(oldestMs)} old`;
+  const text = `the copies of ${names("origin")} in ${names("region")} are ${age}`;
+  const isOneHolder = names("region") === first.region;
+  return [fault("mirror-stale", isOneHolder ? first.region : first.origin, text)];
 }
 
 /** Nodes that respond at this platform's addresses but belong to another platform. */

@@ -12,6 +12,8 @@ export interface MirrorHealth extends Judgement {
   readonly origin: string;
   /** Upper bound on the copy's age, or undefined if it is not known. */
   readonly ageMs: number | undefined;
+  /** Whether a new copy is in progress. */
+  readonly isCopying: boolean;
   /** Entries that the copy lacks, or undefined if the region or the origin's leader is silent. */
   readonly behind: number | undefined;
 }
@@ -29,7 +31,8 @@ export function mirrorHealths(
       const origins = clusters.filter(({ name }) => name !== region);
       return origins.map(({ name: origin }) => {
         const reason = `${region} is not responding: its copy of ${origin} is of unknown age`;
-        return { region, origin, ageMs: undefined, behind: undefined, verdict: "unknown", reason };
+        const figures = { ageMs: undefined, behind: undefined, isCopying: false };
+        return { region, origin, ...figures, verdict: "unknown", reason };
       });
     }
     return ownMirrors(status, region).map((mirror) => {

@@ -27,7 +27,7 @@ export interface NodeHealth extends Judgement {
 }
 
 /** The kinds that say how well a node keeps up with its cluster. */
-const standingKinds: readonly FindingKind[] = ["no-leader", "joining", "behind", "copying"];
+const standingKinds: readonly FindingKind[] = ["no-leader", "joining", "behind"];
 /** The other kinds that concern the node rather than its region. */
 const machineKinds: readonly FindingKind[] = ["alarm", "clock", "residue"];
 
@@ -42,17 +42,24 @@ export function nodeHealth(
   if (status === undefined) return silentNode(view, cluster, leader);
   const { isReady, standing, findings: own } = ownHealth(status);
   const ofKinds = (kinds: readonly FindingKind[]) => own.filter(({ kind }) => kinds.includes(kind));
-  const isOutside = role === "removed" || role === "waiting";
+  const known = { node, presence: "up", isReady } as const;
+  const machine = ofKinds(machineKinds);
+  if (role === "removed" || role === "waiting") {
+    return { ...known, findings: machine, ...judgementOf(machine) };
+  }
   // Without a leader, every member is behind. The cluster's finding says so once.
   const isExcused = role !== "edge" && leader === undefined;
-  const [lag] = [...ofKinds(standingKinds), ...seenBy(leader, status)];
-  // A learner, or a node that is no member, takes nothing away from its cluster.
-  const isAdvice = isOutside || (lag?.kind === "joining" && status.state === "learner");
-  const told =
-    lag === undefined || isExcused ? [] : [isAdvice ? notice(lag.kind, node, lag.text) : lag];
-  const findings = [...ofKinds(machineKinds), ...told];
-  const judged = worst([judgementOf(findings), ...(isOutside || isAdvice ? [] : [standing])]);
-  return { node, presence: "up", isReady, findings, ...judged };
+  const [lag] = isExcused ? [] : [...seenBy(leader, status), ...ofKinds(standingKinds)];
+  // A learner that keeps up takes nothing away from its cluster.
+  if (lag?.kind === "joining" && status.state === "learner") {
+    const findings = [...machine, notice(lag.kind, node, lag.text)];
+    return { ...known, findings, ...judgementOf(machine) };
+  }
+  const findings = lag === undefined ? machine : [...machine, lag];
+  const { reason } = standing;
+  const isOpen = isExcused && standing.verdict === "bad";
+  const judged = worst([judgementOf(findings), isOpen ? { verdict: "unknown", reason } : standing]);
+  return { ...known, findings, ...judged };
 }
 
 /** Why a node did not respond. Omits the address, which differs from node to node. */
@@ -66,13 +73,13 @@ function silentNode(
   leader: IStatusResponse | undefined,
 ): NodeHealth {
   const { node, role } = view;
-  const progress = leader?.members.find((member) => member.node === node);
+  const isHeard = leader?.members.find((member) => member.node === node)?.active;
   const isAlive = role !== "edge" && (cluster?.heardMs ?? Infinity) <= healthLimits.aliveMs;
-  const isDown = refusesConnections(view) && !(progress?.active ?? isAlive);
-  const hearing = progress?.active === true ? "still hears it" : "does not hear it either";
-  const witness = progress === undefined || isDown ? "" : `; its leader ${hearing}`;
+  const isDown = refusesConnections(view) && !(isHeard ?? isAlive);
+  const hearing = isHeard === true ? "still hears it" : "does not hear it either";
+  const witness = isHeard === undefined || isDown ? "" : `; its leader ${hearing}`;
   const judged: Judgement = {
-    verdict: isDown || progress?.active === false ? "bad" : "unknown",
+    verdict: isDown || isHeard === false ? "bad" : "unknown",
     reason: `${node} is not responding: ${silenceOf(view)}${witness}`,
   };
   const findings = findingsOf("node-silent", node, judged);
@@ -85,7 +92,7 @@ function seenBy(leader: IStatusResponse | undefined, status: IStatusResponse): r
   const progress = leader?.members.find((member) => member.node === node);
   if (leader === undefined || progress === undefined) return [];
   if (progress.state === "snapshot") {
-    return [fault("copying", node, `${node} is receiving a snapshot of ${cluster}`)];
+    return [fault("copying", node, `${node} is behind ${cluster}, and is receiving a snapshot`)];
   }
   // Time is the better measure: under load, a healthy member trails by many entries.
   if (ageMs > 0) return [];

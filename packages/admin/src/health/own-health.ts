@@ -13,8 +13,6 @@ import {
   notice,
 } from "./finding.ts";
 
-export { type Finding, healthLimits, nodeFindingKinds } from "./finding.ts";
-
 /** What one node's status shows, without asking any other node. */
 export interface OwnHealth {
   /**
@@ -53,27 +51,34 @@ export interface OwnMirror extends Judgement {
   readonly origin: string;
   /** Upper bound on the copy's age; undefined if the node has not confirmed it since it started. */
   readonly ageMs: number | undefined;
+  /** Whether a new copy is in progress. */
+  readonly isCopying: boolean;
 }
 
 /** Judges the copies that a node has, or should have, of other clusters. */
 export function ownMirrors(status: IStatusResponse, holder: string): readonly OwnMirror[] {
-  const copies = status.mirrors.map(({ origin, stalenessMs }): OwnMirror => {
-    const ageMs = ageOf(stalenessMs);
+  const copies = status.mirrors.map((mirror): OwnMirror => {
+    const { origin, copying: isCopying } = mirror;
+    const ageMs = ageOf(mirror.stalenessMs);
+    const known = { origin, isCopying, ageMs: ageMs === Infinity ? undefined : ageMs };
     const copy = `the copy of ${origin} in ${holder}`;
-    if (ageMs === Infinity) {
-      return { origin, ageMs: undefined, ...pending(status, `${copy} is of unknown age`) };
+    if (isCopying) {
+      const reads = mirror.unreadable ? "; reads of it fail with STALE until then" : "";
+      const progress = `${copy} is in progress: ${mirror.copiedNodes} nodes have arrived`;
+      return { ...known, ...pending(status, `${progress}${reads}`) };
     }
-    if (ageMs <= healthLimits.staleMs) return { origin, ageMs, ...good };
-    return { origin, ageMs, verdict: "bad", reason: `${copy} is ${durationText(ageMs)} old` };
+    if (ageMs <= healthLimits.staleMs) return { ...known, ...good };
+    if (ageMs === Infinity) {
+      return { ...known, ...pending(status, `${copy} is stale, and of unknown age`) };
+    }
+    return { ...known, verdict: "bad", reason: `${copy} is ${durationText(ageMs)} old` };
   });
-  const missing = status.unmirrored.map((origin): OwnMirror => {
-    return {
-      origin,
-      ageMs: undefined,
-      ...pending(status, `${holder} has no copy of ${origin} yet`),
-    };
+  const missing = status.unmirrored.filter((name) => !copies.some(({ origin }) => origin === name));
+  const absent = missing.map((origin): OwnMirror => {
+    const judged = pending(status, `${holder} has no copy of ${origin} yet`);
+    return { origin, isCopying: false, ageMs: undefined, ...judged };
   });
-  return [...copies, ...missing];
+  return [...copies, ...absent];
 }
 
 /** Judges something that every node lacks at first, and that is a fault only if it lasts. */
@@ -111,7 +116,7 @@ function memberStanding(status: IStatusResponse): Standing {
 
 function edgeStanding(status: IStatusResponse): Standing {
   const { node, cluster, appliedIndex, mirrors } = status;
-  if (appliedIndex === 0) return ["copying", pending(status, `the edge ${node} has no copy yet`)];
+  if (appliedIndex === 0) return ["behind", pending(status, `the edge ${node} has no copy yet`)];
   // An earlier release reports no age of its own. No mirror is newer than the stream that feeds it.
   const ages = status.ageMs > 0 ? [status.ageMs] : mirrors.map(({ stalenessMs }) => stalenessMs);
   if (ages.length === 0) {
@@ -126,7 +131,9 @@ function edgeStanding(status: IStatusResponse): Standing {
 
 function staleMirrors(status: IStatusResponse): readonly Finding[] {
   const stale = ownMirrors(status, status.node).filter(({ verdict }) => verdict === "bad");
-  return stale.flatMap((mirror) => findingsOf("mirror-stale", status.node, mirror));
+  return stale.flatMap((mirror) => {
+    return findingsOf(mirror.isCopying ? "copying" : "mirror-stale", status.node, mirror);
+  });
 }
 
 function clockFindings({ node, clockAheadMs }: IStatusResponse): readonly Finding[] {

@@ -52,7 +52,7 @@ function rowOf(all: readonly NodeState[]): string {
   const line = lineOf([
     all[0]?.node.region ?? "",
     `${up}/${all.length}`,
-    leading?.leader || "none",
+    leading === undefined ? "not known" : leading.leader || "none",
     String(leading?.appliedIndex ?? "-"),
     mirrors.length === 0 ? "-" : ageOf(oldestMs),
     ports(serving.map(({ node }) => node.address)),

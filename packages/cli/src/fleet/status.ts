@@ -1,4 +1,10 @@
-import type { ClusterStatus, NodeView } from "@meridian/admin";
+import type {
+  ClusterHealth,
+  ClusterStatus,
+  FleetHealth,
+  FleetStatus,
+  NodeView,
+} from "@meridian/admin";
 import { counted } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
@@ -21,14 +27,19 @@ const listedMax = 8;
 /** Maximum number of problems described. The rest are only counted. */
 const problemsMax = 8;
 
-const clusterColumns: readonly Column<ClusterStatus>[] = [
+type ClusterRow = ClusterStatus & { readonly health: ClusterHealth | undefined };
+
+const verdictWords = { good: "yes", bad: "no", unknown: "not known" } as const;
+
+const clusterColumns: readonly Column<ClusterRow>[] = [
   { head: "CLUSTER", cell: ({ name }) => name },
-  { head: "LEADER", cell: ({ leader }) => (leader === "" ? "none" : leader) },
-  { head: "IN REGION", cell: ({ leaderRegion }) => leaderRegion, expendable: 1 },
-  { head: "TERM", cell: ({ term }) => term, expendable: 4 },
-  { head: "COMMITTED", cell: ({ commitIndex }) => commitIndex, expendable: 3 },
+  { head: "LEADER", cell: leaderOf },
+  { head: "IN REGION", cell: (row) => (row.health?.leader ? row.leaderRegion : ""), expendable: 1 },
+  { head: "TERM", cell: reported("term"), expendable: 4 },
+  { head: "COMMITTED", cell: reported("commitIndex"), expendable: 3 },
   { head: "UP", cell: upOf },
-  { head: "SESSIONS", cell: ({ sessions }) => sessions, expendable: 2 },
+  { head: "SESSIONS", cell: reported("sessions"), expendable: 2 },
+  { head: "WRITABLE", cell: ({ health }) => (health ? verdictWords[health.verdict] : "") },
 ];
 
 const nodeColumns: readonly Column<NodeView>[] = [
@@ -46,31 +57,32 @@ const nodeColumns: readonly Column<NodeView>[] = [
 ];
 
 /**
- * `meridian status`: prints problems on stderr, then the clusters, their backends, and the nodes if
- * there are few or `--nodes` is set. Exits with code 8 (partial) if some nodes do not respond or
- * have a serious alarm, and with code 3 (unavailable) if all nodes respond but a cluster refuses
- * writes.
+ * `meridian status`: prints the findings of the health model on stderr, then the clusters, their
+ * backends, and the nodes if there are few or `--nodes` is set. Exits with code 3 (unavailable) if
+ * all nodes respond but a cluster refuses writes, and with code 8 (partial) if anything else is
+ * wrong or not known.
  */
 export async function status(choice: StatusChoice, output: Output): Promise<ExitCode> {
   const fleet = await lookAtFleet(choice);
   const { nodes, clusters, failoverReady, unreachable } = fleet;
-  const { backendRoots, fleetProblems, isDegraded, writeRefusals } =
-    await import("@meridian/admin");
-  const problems = fleetProblems(fleet);
+  const { backendRoots, fleetHealth } = await import("@meridian/admin");
+  const health = fleetHealth(fleet);
+  const problems = health.findings.map(({ text }) => text);
   const backends = backendRoots(fleet);
-  const isRefusing = unreachable.length === 0 && writeRefusals(fleet).length > 0;
-  const degraded = isDegraded(fleet) ? exitCodes.partial : exitCodes.ok;
-  const exitCode = isRefusing ? exitCodes.unavailable : degraded;
+  const exitCode = exitCodeOf(health, fleet);
   if (output === "json") {
-    const summary = { clusters, failoverReady, unreachable, problems, backends };
+    const summary = { clusters, failoverReady, unreachable, problems, backends, health };
     await printJson({ nodes: nodes.map(jsonOf), ...summary });
     return exitCode;
   }
   for (const problem of problems.slice(0, problemsMax)) note(problem);
   if (problems.length > problemsMax)
-    note(`and ${counted(problems.length - problemsMax, "problem")} more`);
+    note(`and ${counted(problems.length - problemsMax, "problem")} more; -o json lists all`);
   const width = terminalWidth();
-  await print(fittingTable(clusterColumns, Object.values(clusters), width));
+  const rows = Object.values(clusters).map((cluster) => {
+    return { ...cluster, health: health.clusters.find(({ name }) => name === cluster.name) };
+  });
+  await print(fittingTable(clusterColumns, rows, width));
   if (backends.length > 0) await print(`\n${backendTable(backends, width)}`);
   if (choice.nodes === true || nodes.length <= listedMax) {
     await print(`\n${fittingTable(nodeColumns, nodes, width)}`);
@@ -78,7 +90,17 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
     const up = nodes.length - unreachable.length;
     await print(`\n${up} of ${nodes.length} nodes are responding; use --nodes to list them\n`);
   }
+  if (health.failover !== undefined) {
+    const { verdict } = health.failover;
+    await print(`\nready to lose the global leader's region: ${verdictWords[verdict]}\n`);
+  }
   return exitCode;
+}
+
+function exitCodeOf({ clusters, findings }: FleetHealth, { unreachable }: FleetStatus): ExitCode {
+  const isRefusing = clusters.some(({ verdict }) => verdict === "bad");
+  if (isRefusing && unreachable.length === 0) return exitCodes.unavailable;
+  return findings.every(({ isNotice }) => isNotice) ? exitCodes.ok : exitCodes.partial;
 }
 
 /**
@@ -114,6 +136,15 @@ export async function lag(choice: PlatformChoice, output: Output): Promise<ExitC
 function jsonOf({ status: state, error, ...node }: NodeView): object {
   const failure = error === undefined ? {} : { error: error.description };
   return { ...node, reachable: state !== undefined, ...state, ...failure };
+}
+
+function leaderOf({ health }: ClusterRow): string {
+  return health?.leader || (health?.verdict === "unknown" ? verdictWords.unknown : "none");
+}
+
+/** Returns a cell for a figure that exists only if a member responded. */
+function reported(key: "term" | "commitIndex" | "sessions"): Column<ClusterRow>["cell"] {
+  return (row) => (row.members.some(({ isReachable }) => isReachable) ? row[key] : "-");
 }
 
 function upOf({ members }: ClusterStatus): string {

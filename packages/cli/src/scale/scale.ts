@@ -92,7 +92,7 @@ async function serve(listen: string, latest: () => readonly RegionScale[]): Prom
     samples: latest().map((scale) => ({ labels: { region: scale.region }, value: valueOf(scale) })),
   });
   return await serveMetrics(address, {
-    ready: true,
+    readiness: () => ({ isReady: true, problems: [] }),
     guard: (server) => guardPort(server, httpPortRules),
     families: () => [
       gauge(

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { fleetProblems, type FleetStatus } from "@meridian/admin";
+import { fleetHealth, type FleetStatus } from "@meridian/admin";
 import { hasCode, InputError } from "@meridian/input";
 
 import type { FleetAccess } from "../access.ts";
@@ -98,7 +98,8 @@ async function wholeFleet(access: FleetAccess): Promise<FleetStatus> {
       if (isLast || !hasCode(error, "REGION_UNAVAILABLE")) throw error;
       return undefined;
     });
-    const [problem] = fleet === undefined ? ["no node is responding"] : fleetProblems(fleet);
+    const problem =
+      fleet === undefined ? "no node is responding" : fleetHealth(fleet).findings[0]?.text;
     if (problem === undefined && fleet !== undefined) return fleet;
     if (isLast) {
       const message = `a game day requires a healthy platform, but ${problem}`;

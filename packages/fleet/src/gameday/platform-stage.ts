@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { fleetProblems, type FleetStatus } from "@meridian/admin";
+import { fleetHealth, type FleetStatus } from "@meridian/admin";
 import { durationText, hasCode } from "@meridian/input";
 import type { PlatformCalls } from "@meridian/transport";
 
@@ -131,7 +131,7 @@ function isLed({ clusters, nodes }: FleetStatus): boolean {
 }
 
 function isWhole(fleet: FleetStatus): boolean {
-  return fleetProblems(fleet).length === 0;
+  return fleetHealth(fleet).findings.length === 0;
 }
 
 /** Returns a handler that throws the abort reason in place of a generic abort error. */

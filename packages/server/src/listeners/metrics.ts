@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 
+import { faultKinds, ownHealth, ownMirrors } from "@meridian/admin";
 import { parseAddress } from "@meridian/input";
 import {
   type EventJournal,
@@ -18,6 +19,7 @@ import {
   type RenewedTls,
   type Services,
 } from "@meridian/transport";
+import { type IStatusResponse, StatusResponse } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { GrowthWatch } from "../observability/growth.ts";
@@ -32,8 +34,6 @@ export interface MeasuredNode {
   readonly tls: RenewedTls | undefined;
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
-  /** Returns the node's alarms, one sentence each. */
-  readonly alarms: () => readonly string[];
   readonly journal: Pick<EventJournal, "counts">;
   /** Reports free disk space; undefined for a node without a data directory. */
   readonly growth: Pick<GrowthWatch, "diskFreeBytes"> | undefined;
@@ -50,25 +50,46 @@ export async function openMetrics(
   return serveMetrics(
     { host: host.replace(/^\[|\]$/g, ""), port },
     {
-      get ready() {
-        return node.isReady();
+      readiness: async () => {
+        const { isReady, findings } = ownHealth(await statusOf(node));
+        return { isReady: isReady && node.isReady(), problems: findings.map(({ text }) => text) };
       },
-      alarms: node.alarms,
       acceptor: metrics.certificates === "required" ? acceptorOf(node) : undefined,
       guard: (server) => guardPort(server, httpPortRules),
       families: async () => {
-        const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
-        const status = await node.services.admin?.status(caller);
-        const usage = await node.services.admin?.usage?.(caller);
+        const status = await statusOf(node);
+        const usage = await node.services.admin?.usage?.(ownCaller());
         const facts = {
           ...factsOf(config, node),
+          health: healthOf(status, node),
           links: usage?.links,
           admission: node.pipeline.admission.counts(),
         };
-        return nodeFamilies(status ?? {}, node.meter, facts);
+        return nodeFamilies(status, node.meter, facts);
       },
     },
   );
+}
+
+function ownCaller() {
+  return { address: "", signal: new AbortController().signal, deadlineMs: undefined };
+}
+
+/** Returns the node's status as a caller receives it, with every field set. */
+async function statusOf({ services }: MeasuredNode): Promise<IStatusResponse> {
+  const status = await services.admin?.status(ownCaller());
+  return StatusResponse.decode(StatusResponse.encode(status ?? {}));
+}
+
+function healthOf(status: IStatusResponse, node: MeasuredNode): ProcessFacts["health"] {
+  const { isReady, findings } = ownHealth(status);
+  const faults = findings.flatMap(({ kind, isNotice }) => (isNotice ? [] : [kind]));
+  const mirrors = ownMirrors(status, status.node);
+  return {
+    isReady: isReady && node.isReady(),
+    problems: new Map(faultKinds.map((kind) => [kind, faults.includes(kind)])),
+    staleMirrors: new Map(mirrors.map(({ origin, verdict }) => [origin, verdict === "bad"])),
+  };
 }
 
 /** Returns an acceptor that requires a client certificate. */

@@ -95,8 +95,7 @@ export async function startServer(
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const alarms = () => [...(member?.health.alarms ?? []), ...crowding.alarms].map((it) => it.text);
-  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady, alarms });
+  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
