@@ -33,15 +33,21 @@ export async function move(
     return await withMeridian(options, (meridian) => giveUp(meridian, prefix, flags, options));
   }
   if (to === undefined) throw usageError("specify the destination with --to REGION");
-  const moved = await withMeridian(options, ({ zones }) => {
-    return zones.move(prefix, to, { onStep: (step) => note(steps[step]) });
-  });
+  const done: MoveStep[] = [];
+  const onStep = (step: MoveStep): void => {
+    done.push(step);
+    note(steps[step]);
+  };
+  const moved = await withMeridian(options, ({ zones }) => zones.move(prefix, to, { onStep }));
+  if (done.at(-1) === "switched") {
+    note(`${to} has not confirmed that it accepts writes: see \`meridian status\``);
+  }
   if (options.output === "json") await printJson({ ...moved, pauseMs: moved.pauseMs ?? null });
   else {
     const { from, nodes, pauseMs } = moved;
     const pause = pauseMs === undefined ? "" : `; writes paused for at most ${pauseMs} ms`;
-    const done = from === to ? `remains in ${to}` : `moved from ${from} to ${to}`;
-    await print(line`${prefix} ${done}: ${counted(nodes, "node")}${pause}\n`);
+    const result = from === to ? `remains in ${to}` : `moved from ${from} to ${to}`;
+    await print(line`${prefix} ${result}: ${counted(nodes, "node")}${pause}\n`);
   }
   return exitCodes.ok;
 }

@@ -34,6 +34,29 @@ export async function askPlatform(
   }
 }
 
+/**
+ * Waits until the cluster that stores the zone table answers a read. A change that is requested
+ * only afterwards cannot be in doubt merely because that cluster was down all along.
+ */
+export async function reachPlatform(
+  { router }: RecipeContext,
+  { deadlineMs, signal }: OperationOptions,
+): Promise<void> {
+  try {
+    await router.readOwner({
+      path: zonesPath,
+      consistency: "strict",
+      maxStalenessMs: undefined,
+      deadlineMs,
+      signal,
+      draft: () => existsDraft(zonesPath),
+    });
+  } catch (error) {
+    // A denial is an answer too. The request itself is authorized by other rules.
+    if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+  }
+}
+
 /** Waits until the caller's region has applied a new zone table, unless it is cut off. */
 export async function followZones(
   { client, topology }: RecipeContext,

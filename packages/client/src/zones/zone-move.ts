@@ -1,8 +1,9 @@
 import { type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
+import { isBarring } from "../connection/request-error.ts";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import { askPlatform, followZones } from "./platform-request.ts";
+import { askPlatform, followZones, reachPlatform } from "./platform-request.ts";
 
 /**
  * A completed step of a move. `sealed`: the old home has stopped accepting writes. `drained`: the
@@ -38,7 +39,7 @@ export interface HomeMovePlan {
 export interface HomeMove extends HomeMovePlan {
   /**
    * Longest time for which writes to the zone were paused. Undefined if an earlier call had already
-   * paused them.
+   * paused them, or if the new home has not confirmed that it accepts writes.
    */
   readonly pauseMs: number | undefined;
 }
@@ -83,7 +84,7 @@ export async function move(
   };
   const first = await ask(context, asked, options, tell);
   let last = first;
-  while (last.step !== "started" && last.step !== "taken back") {
+  while (!last.isLast) {
     last = await ask(context, { ...asked, id: first.id, step: last.step }, options, tell);
   }
   await followZones(context, options);
@@ -108,17 +109,34 @@ async function ask(
   asked: Asked,
   options: OperationOptions,
   tell?: (step: string) => void,
-): Promise<IZoneMove> {
+): Promise<IZoneMove & { readonly isLast: boolean }> {
   const { prefix, to } = asked;
   if (typeof prefix !== "string") throw invalidArgument("a zone prefix must be a path", prefix);
   if (typeof to !== "string") throw invalidArgument("the new home must be a region name", to);
   const id = Buffer.from(context.runtime.randomBytes(8)).toString("hex");
   const moveZone = { lost: false, dryRun: false, id, step: "", ...asked };
-  const { move: report, failure } = await askPlatform(context, { moveZone }, options);
+  if (!moveZone.dryRun && moveZone.step === "") await reachPlatform(context, options);
+  const { move: report, failure } = await askPlatform(context, { moveZone }, options).catch(
+    (error: unknown) => {
+      throw options.signal?.aborted === true ? error : inDoubt(moveZone, error);
+    },
+  );
   if (report !== undefined) tell?.(report.step);
-  if (failure !== undefined) throw MeridianError.fromWire(failure);
+  // After the switch the zone has moved, even if the new home does not confirm it.
+  if (failure !== undefined && report?.step !== "switched") throw MeridianError.fromWire(failure);
   if (report === undefined) throw new MeridianError("CORRUPT", "the response contains no move");
-  return report;
+  const isLast = failure !== undefined || ["started", "taken back"].includes(report.step);
+  return { ...report, isLast };
+}
+
+/** The error for a request that got no verdict. The servers may have acted on it, or still may. */
+function inDoubt({ prefix, dryRun, step }: IMoveZone, cause: unknown): unknown {
+  if (dryRun || !(cause instanceof MeridianError)) return cause;
+  if (step === "" && isBarring(cause.code)) return cause;
+  const message =
+    `whether ${prefix} moves is not known (${cause.description}): ` +
+    `\`meridian zone show ${prefix}\` or zones.show() tells its home, and any move under way`;
+  return new MeridianError("UNKNOWN", message, { cause });
 }
 
 function planOf({ prefix, from, to, nodes, bytes, ephemerals }: IZoneMove): HomeMovePlan {

@@ -56,6 +56,8 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
      * release.
      */
     readonly isDriven?: boolean;
+    /** Set while a takeover from a lost home compares the copies. */
+    readonly isLost?: boolean;
   };
   /** In regional zones, the record of the last move. */
   readonly moved?: MovedHome;

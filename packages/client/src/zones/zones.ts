@@ -124,7 +124,8 @@ export class Zones {
    * complete the move even if this client dies. Repeating the call waits for a move in progress,
    * and requesting a move to the old home rolls that move back.
    * @throws {MeridianError} BAD_ARGUMENTS, with the cause, when the zone cannot move there;
-   * REGION_UNAVAILABLE when either home does not respond, in which case the zone is not moved.
+   * REGION_UNAVAILABLE when either home does not respond, in which case the zone is not moved;
+   * UNKNOWN when the servers stop responding during the move, and `show` tells how it ended.
    */
   move(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMove> {
     return move(this.#context, { prefix, to }, options);
@@ -134,7 +135,8 @@ export class Zones {
    * Reports the effects of abandoning a zone's lost home, without doing so. If `to` is undefined,
    * the region with the most recent copy takes over.
    * @throws {MeridianError} BAD_ARGUMENTS, with the cause, when the operation would be refused, for
-   * example while the home still responds.
+   * example while the home still responds; REGION_UNAVAILABLE while the regions that do not
+   * respond may be the only ones with a write that was acknowledged under `acks`.
    */
   planLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
     return moveLost(this.#context, { prefix, to: to ?? "", dryRun: true }, options);
@@ -143,7 +145,7 @@ export class Zones {
   /**
    * Abandons a lost home. The region with the most recent copy takes over, and unreplicated writes
    * are lost; they are recorded in the lost home's journal if it returns. Templates are handled as
-   * in `move`. Rejects with the same errors as `planLost`.
+   * in `move`. Rejects with the same errors as `planLost`, and with UNKNOWN as `move` does.
    */
   moveLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
     return moveLost(this.#context, { prefix, to: to ?? "" }, options);

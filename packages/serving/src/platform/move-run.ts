@@ -54,6 +54,14 @@ export class MoveRun {
     });
   }
 
+  /**
+   * Whether this member failed before it learnt how the move ends. Such a failure says nothing
+   * about the move, which other members drive too.
+   */
+  get isBroken(): boolean {
+    return this.failure !== undefined && (this.step === "sealed" || this.step === "drained");
+  }
+
   /** Resolves when the run advances past the step `known`, when it fails, or after `forMs`. */
   async beyond(known: string, forMs: number): Promise<void> {
     if (this.step !== known || this.failure !== undefined) return;
@@ -81,18 +89,31 @@ export class MoveRun {
       why = error.description;
       await takeBack(tables, theNode, prefix, id);
     }
-    if (zoneAt(tables.zones, prefix)?.home !== to) {
+    const { home = from, moving } = zoneAt(tables.zones, prefix) ?? {};
+    if (home !== to) {
       log.warn({ zone: prefix, from, to, why }, "zone move rolled back");
       this.step = "taken back";
-      const message = `${prefix} remains in ${from}, which accepts writes again: ${why}`;
+      const now =
+        moving === undefined ? "which accepts writes again" : "and another move has begun";
+      const message =
+        home === from
+          ? `${prefix} remains in ${from}, ${now}: ${why}`
+          : `another move has taken ${prefix} to ${home}`;
       throw new MeridianError("REGION_UNAVAILABLE", message);
     }
     this.#reach("switched");
-    const copy = await this.#homes.asked.copy(to, prefix, clock.nowMs() + drainMaxMs);
+    const copy = await this.#homes.asked
+      .copy(to, prefix, clock.nowMs() + drainMaxMs)
+      .catch(unconfirmed(this.move));
     const { sinceMs } = this;
     const pauseMs = sinceMs === undefined ? 0 : Math.max(1, Math.ceil(clock.nowMs() - sinceMs));
     log.info({ zone: prefix, from, to }, "zone moved");
-    if (copy.strangers === 0) await this.#rejoin();
+    try {
+      if (copy.strangers === 0) await this.#rejoin();
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      log.warn({ zone: prefix, error: error.message }, "a moved zone keeps its own entry");
+    }
     this.outcome = { copy, pauseMs };
     this.#reach("started");
   }
@@ -135,6 +156,17 @@ export class MoveRun {
     this.step = step;
     for (const done of this.#waiters) done();
   }
+}
+
+/** Rewords an error that occurred after the switch, to state that the zone has moved. */
+function unconfirmed({ prefix, to }: SealedMove): (cause: unknown) => never {
+  return (cause) => {
+    if (!(cause instanceof MeridianError)) throw cause;
+    const message =
+      `${prefix} has moved to ${to}, but whether it accepts writes there is not known: ` +
+      `${cause.description}; see \`meridian status\``;
+    throw new MeridianError("UNKNOWN", message, { cause });
+  };
 }
 
 /** Reopens the old home of a zone for writes, unless the move `id` has ended. */

@@ -7,6 +7,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import type { AuditedCaller } from "../access/call-audit.ts";
+import { isPassing } from "../redirect.ts";
 import { moveLost } from "./lost-home.ts";
 import { approach, drainMaxMs } from "./move-drain.ts";
 import { movableZone } from "./move-refusal.ts";
@@ -58,10 +59,25 @@ export class ZoneMoves {
     caller: AuditedCaller,
     untilMs: number,
   ): Promise<Encodable<IPlatformResult>> {
-    if (request.lost) return { move: await moveLost(this.#context, request, caller) };
-    if (request.dryRun) return { move: await this.#plan(request, untilMs) };
-    if (request.step === "") return { move: await this.#start(request, caller, untilMs) };
-    return await this.#follow(request, untilMs);
+    const { lost, dryRun, step, prefix, to, id } = request;
+    if (!lost && dryRun) return { move: await this.#plan(request, untilMs) };
+    if (!lost && step !== "") return await this.#follow(request, untilMs);
+    const begin = (): Promise<Encodable<IZoneMove>> => {
+      return lost
+        ? moveLost(this.#context, request, caller)
+        : this.#start(request, caller, untilMs);
+    };
+    try {
+      return { move: await begin() };
+    } catch (error) {
+      if (dryRun || !(error instanceof MeridianError) || isPassing(error)) throw error;
+      // An earlier attempt of this request may have succeeded meanwhile, on another member.
+      const { tables } = this.#context;
+      await tables.sync();
+      const { moving, moved } = zoneAt(tables.zones, prefix) ?? {};
+      if (moved?.id !== id && (lost || moving?.to !== to)) throw error;
+      return { move: await begin() };
+    }
   }
 
   /** Waits for the next step of a move, which another member may have started. */
@@ -71,13 +87,11 @@ export class ZoneMoves {
     const { zone, cluster = "" } = member.tree.ownership(prefix);
     const from = cluster === to ? (zone.moved?.from ?? "") : cluster;
     const known = zone.moving?.id === id ? this.#join(zone) : this.#runs.get(id);
-    const run = known ?? this.#drive({ prefix, from, to, id, nodes: 0 });
+    const run = known?.isBroken === false ? known : this.#drive({ prefix, from, to, id, nodes: 0 });
     await run.beyond(step, Math.min(stepMaxMs, untilMs - clock.nowMs()));
     const { copy, pauseMs = 0 } = run.outcome ?? {};
     const move = { ...run.move, ...sizeOf(copy), step: run.step, pauseMs };
-    // If the table still records the move, the failure is local, and the leader continues the move.
-    const isOpen = member.tree.ownership(prefix).zone.moving?.id === id;
-    return { move, failure: isOpen ? undefined : run.failure?.toWire() };
+    return { move, failure: run.isBroken ? undefined : run.failure?.toWire() };
   }
 
   async #plan({ prefix, to }: IMoveZone, untilMs: number): Promise<Encodable<IZoneMove>> {
@@ -97,7 +111,15 @@ export class ZoneMoves {
     const { home, moving, moved } = zoneAt(tables.zones, prefix) ?? {};
     if (moving !== undefined && home === to) return await this.#cancel(request, moving.id, caller);
     if (moved?.id === request.id) return { ...request, from: moved.from, step: "switched" };
+    // The entry of a zone that has returned to its template is gone, with the record of the move.
+    const done = this.#runs.get(request.id);
+    if (done?.outcome !== undefined) return { ...done.move, step: "switched" };
     const { home: from } = movableZone(tables.zones, prefix, to, member.tree.regions);
+    if (moving !== undefined) {
+      const { move } =
+        this.#runs.get(moving.id) ?? this.#drive({ prefix, from, to, id: moving.id, nodes: 0 });
+      return { ...move, ...sizeOf(await asking().copyIfAny(from, prefix)), step: "sealed" };
+    }
     const homes = { prefix, from, to, asked: asking(), clock };
     const size = sizeOf(
       await approach(homes, Math.min(untilMs, clock.nowMs() + drainMaxMs)).catch(unmoved(homes)),
@@ -117,7 +139,7 @@ export class ZoneMoves {
     });
     const move = { prefix, from, to, id, ...size };
     const run = this.#runs.get(id) ?? this.#drive(move);
-    if (moving === undefined && id === request.id) run.sinceMs = sinceMs;
+    if (id === request.id) run.sinceMs = sinceMs;
     return { ...move, step: "sealed" };
   }
 
@@ -128,8 +150,9 @@ export class ZoneMoves {
   ): Promise<Encodable<IZoneMove>> {
     const { tables, asking } = this.#context;
     await takeBack(tables, caller, prefix, id);
-    if (zoneAt(tables.zones, prefix)?.home !== to) {
-      throw new MeridianError("BAD_VERSION", `the move of ${prefix} was already cancelled`);
+    const { home } = zoneAt(tables.zones, prefix) ?? {};
+    if (home !== to) {
+      throw new MeridianError("BAD_VERSION", `too late to cancel: ${prefix} has moved to ${home}`);
     }
     const size = sizeOf(await asking().copyIfAny(to, prefix));
     return { prefix, from: to, to, id, ...size, step: "taken back" };
