@@ -9,7 +9,13 @@ import {
   type TracedChange,
 } from "@meridian/serving";
 import { hasLongPath, type Lacking, type Position, zonesPath } from "@meridian/tree";
-import { Command, type IChange, type ISeedRemote, type ITransaction } from "@meridian/wire";
+import {
+  Command,
+  type IBookmark,
+  type IChange,
+  type ISeedRemote,
+  type ITransaction,
+} from "@meridian/wire";
 
 /** The dependencies of `Puller`. */
 export interface PullerOptions {
@@ -119,8 +125,8 @@ export class Puller {
    * log, or have been proposed.
    */
   #seen: ReadonlyMap<string, Position> = new Map();
-  /** How far the origin has persisted this region's changes. */
-  #taken: Position | undefined;
+  /** The origin's latest report of what it has persisted. */
+  #report: IBookmark | undefined;
   /** Log index at which the full resync (see `replaces`) ends, once it is proposed. */
   #copiedAt = Infinity;
   /**
@@ -160,9 +166,9 @@ export class Puller {
         this.#arrive({ bytes: 0, take });
       },
       // This region's clients are waiting for the position that the origin reports.
-      onHeard: ({ seen }) => {
-        if (seen.length === 0) return;
-        this.#taken = seen.find(({ cluster }) => cluster === region);
+      onHeard: (bookmark) => {
+        if (bookmark.seen.length === 0) return;
+        this.#report = bookmark;
         options.onSeen?.();
       },
       mayTake: () => this.#arrivals.length === 0,
@@ -185,9 +191,9 @@ export class Puller {
     return this.#follower.traffic;
   }
 
-  /** How far the origin has persisted this region's changes; undefined while it is disconnected. */
-  get taken(): Position | undefined {
-    return this.connected ? this.#taken : undefined;
+  /** The origin's latest report of what it has persisted; undefined while it is disconnected. */
+  get report(): IBookmark | undefined {
+    return this.connected ? this.#report : undefined;
   }
 
   /** Whether the full resync (see `replaces`) is complete. */

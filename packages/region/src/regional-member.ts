@@ -114,6 +114,7 @@ export class RegionalMember {
         this.#pullWhileLeading();
         for (const puller of this.#pullers.values()) puller.onTurnEnd();
         this.#settler?.onTurnEnd();
+        this.#acks.onTurnEnd();
         this.#sessions?.look();
       },
     });
@@ -268,9 +269,12 @@ export class RegionalMember {
       return;
     }
     const others = [...this.#pullers].filter(([cluster]) => cluster !== globalCluster);
-    const regions = tree.asksAcks ? this.#taken.look(others, this.#options.clock.nowMs()) : [];
+    const nowMs = this.#options.clock.nowMs();
+    const regions = tree.asksAcks ? this.#taken.look(this.member, others, nowMs) : [];
     const taken = [...regions, ...backends];
-    const isSame = taken.every(({ index }, at) => index === before[at]?.index);
+    const isSame = taken.every(({ index, zonesSeen }, at) => {
+      return index === before[at]?.index && zonesSeen === before[at].zonesSeen;
+    });
     if (isSame && taken.length === before.length) return;
     replica.spreadTaken(taken);
     this.#acks.hear(taken);

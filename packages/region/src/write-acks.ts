@@ -7,24 +7,13 @@ import {
   type WriteOutcome,
 } from "@meridian/serving";
 import type { TakenPosition } from "@meridian/transport";
-import { otherHolders, type Tree, writtenPaths } from "@meridian/tree";
+import { type Applied, type Tree, writtenPaths } from "@meridian/tree";
+import { AckDemand } from "./ack-demand.ts";
 
 /** The member whose writes wait for acknowledgements. */
 export interface AckingMember {
   readonly place: Place;
-  readonly incarnation: number;
   readonly tree: Tree;
-}
-
-/** The acknowledgements that a zone requires for a write. */
-interface Demand {
-  readonly prefix: string;
-  /** The regions that can acknowledge the write. */
-  readonly holders: readonly string[];
-  /** Number of acknowledgements required. */
-  readonly count: number;
-  /** Whether to fail immediately if too few of `holders` are reachable. */
-  readonly fails: boolean;
 }
 
 type AppliedOutcome = Extract<WriteOutcome, { kind: "applied" }>;
@@ -32,7 +21,7 @@ type AppliedOutcome = Extract<WriteOutcome, { kind: "applied" }>;
 interface Waiting {
   readonly write: OfferedWrite;
   readonly outcome: AppliedOutcome;
-  readonly demands: readonly Demand[];
+  readonly demands: readonly AckDemand[];
   cancelDeadline: () => void;
   isAnswered: boolean;
 }
@@ -41,8 +30,8 @@ interface Waiting {
 const answerMsMax = 300;
 
 /**
- * Delays the response to a write until it has been persisted by the number of other regions that
- * its zones require. Every member of a region does this for its own clients.
+ * Delays the response to a write until as many other regions keep it as its zones require.
+ * Every member of a region does this for its own clients.
  */
 export class WriteAcks {
   readonly #member: AckingMember;
@@ -50,6 +39,10 @@ export class WriteAcks {
   /** The position in this cluster's log that each region has persisted. */
   #taken: ReadonlyMap<string, TakenPosition> = new Map();
   #waiting: Waiting[] = [];
+  /** The zones under which the waiting writes were last settled. */
+  #zones: Tree["zonesInForce"] = [];
+  /** Whether a waiting write has an acknowledgement that counts once more entries are applied. */
+  #isBehind = false;
 
   constructor(member: AckingMember, clock: Clock) {
     this.#member = member;
@@ -65,10 +58,13 @@ export class WriteAcks {
   /** Updates the other regions' positions and completes the writes that waited for them. */
   hear(taken: readonly TakenPosition[]): void {
     this.#taken = new Map(taken.map((position) => [position.cluster, position]));
+    this.#settleAll();
+  }
+
+  /** Completes the writes that the entries of this turn have decided. */
+  onTurnEnd(): void {
     if (this.#waiting.length === 0) return;
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const one of waiting) if (!this.#settle(one)) this.#waiting.push(one);
+    if (this.#isBehind || this.#zones !== this.#member.tree.zonesInForce) this.#settleAll();
   }
 
   /** Fails all pending writes, since no more acknowledgements will arrive. */
@@ -78,11 +74,19 @@ export class WriteAcks {
     for (const one of waiting) this.#fail(one, "this node is stopping");
   }
 
+  #settleAll(): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    this.#zones = this.#member.tree.zonesInForce;
+    this.#isBehind = false;
+    for (const one of waiting) if (!this.#settle(one)) this.#waiting.push(one);
+  }
+
   #onOutcome(write: OfferedWrite, outcome: WriteOutcome): void {
     if (outcome.kind !== "applied" || outcome.applied.result.kind === "failed") {
       return write.done(outcome);
     }
-    const demands = this.#demandsOf(write);
+    const demands = this.#demandsOf(write, outcome.applied);
     if (demands.length === 0) return write.done(outcome);
     const one: Waiting = { write, outcome, demands, cancelDeadline: () => {}, isAnswered: false };
     if (this.#settle(one)) return;
@@ -95,18 +99,19 @@ export class WriteAcks {
     this.#waiting.push(one);
   }
 
-  /** The acknowledgements that a write requires. Other clusters enforce their own zones. */
-  #demandsOf({ bytes }: OfferedWrite): readonly Demand[] {
+  /** The acknowledgements that a write requires, also if its zone has moved since it applied. */
+  #demandsOf({ bytes }: OfferedWrite, { index, transactions }: Applied): readonly AckDemand[] {
     const { tree, place } = this.#member;
-    const demands = new Map<string, Demand>();
-    for (const path of writtenPaths(decodeCommand(bytes).operation)) {
-      const { cluster, zone, residency } = tree.ownership(path);
-      const { prefix, acks, acksShort } = zone;
-      const isOwn = cluster === undefined || cluster === place.cluster;
-      if (acks === undefined || !isOwn || demands.has(prefix)) continue;
-      const holders = otherHolders({ ...zone, residency }, place.cluster, tree.regions);
-      const count = acks === "all" ? holders.length : acks;
-      demands.set(prefix, { prefix, holders, count, fails: acksShort === "fail" });
+    const { operation } = decodeCommand(bytes);
+    // The deletion of a range of keys names none of them.
+    const changes = operation.kind === "values" ? transactions.flatMap((it) => it.changes) : [];
+    const demands = new Map<string, AckDemand>();
+    for (const path of [...writtenPaths(operation), ...changes.map((change) => change.path)]) {
+      const { cluster = place.cluster, zone } = tree.ownership(path);
+      if (zone.acks === undefined || demands.has(zone.prefix)) continue;
+      // The owner enforces its zone when the write is settled there.
+      if (operation.kind === "provisional" && cluster !== place.cluster) continue;
+      demands.set(zone.prefix, new AckDemand(tree, path, index));
     }
     return [...demands.values()];
   }
@@ -117,13 +122,21 @@ export class WriteAcks {
    */
   #settle(one: Waiting): boolean {
     const { outcome, demands } = one;
-    const acks = demands.map((demand) => this.#count(demand, outcome.applied.index));
+    const { tree } = this.#member;
+    for (const demand of demands) demand.update(tree, this.#taken);
+    const why = demands.map((demand) => demand.despair(this.#taken)).find(Boolean);
+    if (why !== undefined) {
+      this.#fail(one, why);
+      return true;
+    }
+    const acks = demands.map((demand) => demand.kept(tree));
     if (demands.every(({ count }, place) => (acks[place] ?? 0) >= count)) {
       answer(one, { ...outcome, acks: Math.min(...acks) });
       return true;
     }
+    this.#isBehind ||= demands.some((demand) => demand.isBehind(tree));
     // Reachability is unknown until the leader's first report.
-    const isUnreachable = ({ fails, count, holders }: Demand): boolean => {
+    const isUnreachable = ({ fails, count, holders }: AckDemand): boolean => {
       return fails && holders.filter((region) => this.#isReached(region)).length < count;
     };
     if (this.#taken.size === 0 || !demands.some(isUnreachable)) return false;
@@ -133,22 +146,13 @@ export class WriteAcks {
 
   #fail(one: Waiting, why: string): void {
     const { outcome, demands } = one;
-    const { applied } = outcome;
-    const short = demands.find((demand) => this.#count(demand, applied.index) < demand.count);
-    const { prefix, count } = short ?? { prefix: "", count: 0 };
-    const found = short === undefined ? 0 : this.#count(short, applied.index);
-    const { region } = this.#member.place;
+    const { tree, place } = this.#member;
+    const short = demands.find((demand) => demand.kept(tree) < demand.count) ?? demands[0];
+    const { prefix = "", count = 0 } = short ?? {};
     const message =
-      `the write is durable in ${region} and in ${found} of the ${count} other regions that ` +
-      `zone ${prefix} requires (${why}): it may be lost if ${region} is lost`;
-    answer(one, { kind: "short", applied, message });
-  }
-
-  #count({ holders }: Demand, index: number): number {
-    return holders.filter((region) => {
-      const taken = this.#taken.get(region);
-      return taken?.incarnation === this.#member.incarnation && taken.index >= index;
-    }).length;
+      `the write was applied in ${place.region} and is kept by ${short?.kept(tree) ?? 0} of the ` +
+      `${count} other regions that zone ${prefix} requires (${why}): it may be lost`;
+    answer(one, { kind: "short", applied: outcome.applied, message });
   }
 
   #isReached(region: string): boolean {

@@ -17,6 +17,7 @@ import type { Applied, Result } from "./result.ts";
 import { SessionTable } from "./sessions/session-table.ts";
 import { withLeases } from "./values/lease-records.ts";
 import { switchQuotas } from "./quotas/quota-switch.ts";
+import { ZoneChanges } from "./zones/zone-changes.ts";
 import { switchZones } from "./zones/zone-switch.ts";
 import { Admissions } from "./zones/admissions.ts";
 import { type RegionEntry, stateIn } from "./zones/region-list.ts";
@@ -100,6 +101,8 @@ export class State {
   evictedIndex = 0;
   /** Records the log indexes at which regions became allowed to hold more data. */
   readonly admissions: Admissions = new Admissions();
+  /** The latest changes of the zone table, in words. */
+  readonly zoneChanges: ZoneChanges = new ZoneChanges();
   zones: ZoneTable = new ZoneTable([]);
   /** The access rules. If undefined, access is unrestricted. */
   rules: AccessRules | undefined;

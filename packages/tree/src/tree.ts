@@ -187,10 +187,7 @@ export class Tree {
     return this.#state.zones.sparesEdges;
   }
 
-  /**
-   * Returns how edges copy a path and its subtree. Also returns `none` if the subtree contains a
-   * zone that edges do not fully copy.
-   */
+  /** Returns how edges copy a path and its subtree; see `ZoneTable.copiesAtEdges`. */
   copiesAtEdges(path: string): EdgeCopies {
     return this.#state.zones.copiesAtEdges(path);
   }
@@ -401,6 +398,11 @@ export class Tree {
     return { zones: zones.zones, version: nodes.get(zonesPath)?.version ?? 0 };
   }
 
+  /** Describes what a recent entry changed in the zone table; undefined if that is not known. */
+  zoneChangeAt(index: number): string | undefined {
+    return this.#state.zoneChanges.at(index);
+  }
+
   /** The quotas of this cluster with their usage, in table order. */
   quotas(): readonly QuotaUsage[] {
     return this.#state.nodes.quotas.usages();
@@ -528,9 +530,7 @@ export class Tree {
     return this.#state.nodes.refreshHashes(nodesMax);
   }
 
-  /**
-   * Digest of everything that a snapshot contains. It is equal on all replicas at the same index.
-   */
+  /** Digest of the replicated state. It is equal on all replicas at the same index. */
   digest(): string {
     return digestOf(this.#state);
   }

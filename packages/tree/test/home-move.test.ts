@@ -118,6 +118,19 @@ test("a home that takes over from a lost one ends the nodes of unknown sessions"
   expect(us.tree.isBehind).toBe(false);
 });
 
+test("a takeover marks its holders for expiry, also across a restart, and a move does not", () => {
+  for (const isLost of [true, false]) {
+    const { world, eu, setZone } = platform();
+    for (const session of [1, 2]) eu.open(session);
+    eu.create("/carts/lock", "", { mode: "ephemeral", session: 1 });
+    eu.create("/regions/eu/lock", "", { mode: "ephemeral", session: 2 });
+    setZone({ ...home, home: "us", moved: { ...movedHome, isLost } });
+    eu.pull(world);
+    eu.restart();
+    expect([1, 2].map((id) => eu.tree.session(id)?.isOusted)).toEqual([isLost, false]);
+  }
+});
+
 test("what only a lost home had written is in its journal when it returns", () => {
   const { world, eu, us, setZone } = platform();
   eu.create("/carts/old", "1");

@@ -4,6 +4,7 @@ import type { Counts, Scenario, Trace } from "../scenario.ts";
 import { Counter } from "../platform/counter.ts";
 import { must } from "../platform/failure.ts";
 import { Stage, writerRegions } from "../writers/stage.ts";
+import { Takeover } from "./takeover.ts";
 import { ZoneWork } from "./work.ts";
 
 const movesMin = 4;
@@ -15,11 +16,11 @@ const faults = ["nothing", "mover", "old home", "new home", "table", "cut old", 
 type Fault = (typeof faults)[number];
 const steps: readonly MoveStep[] = ["sealed", "drained", "switched"];
 
-/** A zone that moves its home repeatedly, while any participant may fail. */
+/** A zone that moves its home repeatedly, while any participant may fail; then a takeover. */
 export const homes: Scenario = {
   name: "homes",
   description:
-    "a zone moves between regions under writes; movers, homes and links fail at any step",
+    "zones move and are taken over under writes; movers, homes and links fail at any step",
   run: async (seed, trace) => await new Run(seed, trace).run(),
   required: {
     moves: 0.9,
@@ -27,6 +28,9 @@ export const homes: Scenario = {
     "locks moved": 0.5,
     ...Object.fromEntries(faults.map((fault) => [`fault: ${fault}`, 0.2])),
     "taken back": 0.05,
+    "takeovers with waiting acks": 0.5,
+    "acknowledged at a lost home": 0.3,
+    "takeovers refused": 0.05,
   },
 };
 
@@ -74,6 +78,8 @@ class Run {
     await this.#work.check();
     await this.#checkCopies(first.client);
     for (const { client } of this.#stage.clients) await this.#stage.done(client.close());
+    const [stage, counter, chance] = [this.#stage, this.#counter, this.#chance];
+    await new Takeover({ stage, counter, chance, tell: (text) => this.#tell(text) }).run();
     return this.#counter.all;
   }
 

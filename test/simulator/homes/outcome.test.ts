@@ -29,7 +29,7 @@ test.each(["move", "moveLost"] as const)(
   },
 );
 
-test("a caller that loses the table's cluster during a move is told how to find out", async () => {
+test("a caller that loses the table's cluster during a move learns how to find out", async () => {
   const stage = await stageWith(2);
   const { client, name } = stage.client("apac");
   const moving = client.zones.move("/carts", "eu-west", { deadlineMs: 4_000 }).then(String, String);

@@ -12,6 +12,15 @@ export const homePlants: readonly Plant[] = [
     seedsMax: 20,
   },
   {
+    name: "lost-home-counts-any-position",
+    what: "a lost home takes the position of a region that discards its writes for an ack",
+    file: "packages/region/src/ack-demand.ts",
+    find: "      const holders = this.#holdersUnder.get(position.zonesSeen || zonesSeen);",
+    replace: "      const holders = this.holders;",
+    scenario: "homes",
+    seedsMax: 20,
+  },
+  {
     name: "moved-session-has-a-stale-lease",
     what: "a session goes on at a new home with the lease that its idle client last looked at",
     file: "packages/client/src/sessions/session-keeper.ts",

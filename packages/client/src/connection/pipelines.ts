@@ -74,6 +74,11 @@ export class Pipelines {
     return this.#homeOf(path).cluster;
   }
 
+  /** Whether a takeover has ended the ephemeral node that has this path and fencing token. */
+  isTakenOver(path: string, fencingToken: number): boolean {
+    return fencingToken < (this.#directory().zones.policyOf(path).lostBelow ?? 0);
+  }
+
   #homeOf(path: string): PathHome {
     const directory = this.#directory();
     const policy = directory.zones.policyOf(path);

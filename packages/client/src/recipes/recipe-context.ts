@@ -48,7 +48,7 @@ export interface RecipeContext {
   /** Resolves the zone and the owner of a path. */
   readonly router: Router;
   /** The source of the zone table. */
-  readonly topology: Pick<TopologySource, "refresh" | "reach">;
+  readonly topology: Pick<TopologySource, "refresh" | "reach" | "listen">;
   /** Provides the session with a cluster. */
   readonly pipelines: Pipelines;
   /** Default operation deadline, in milliseconds. */

@@ -21,6 +21,8 @@ export interface ZonePolicy extends PolicyResidency {
   readonly movedFrom?: string | undefined;
   /** Whether the zone is moving to another home. */
   readonly isMoving?: boolean;
+  /** If the zone was taken over from a lost home, a bound above that home's fencing tokens. */
+  readonly lostBelow?: number | undefined;
   /** Whether edges store none of the zone's data. */
   readonly isKeptFromEdges?: boolean;
 }
@@ -39,6 +41,7 @@ interface ZonePattern extends PolicyResidency {
   readonly movedFrom?: string | undefined;
   /** Whether the zone is moving to another home. */
   readonly isMoving?: boolean;
+  readonly lostBelow?: number | undefined;
   readonly isKeptFromEdges?: boolean;
 }
 
@@ -145,6 +148,7 @@ function parsePattern(zone: Encodable<IZone>): ZonePattern {
     ...(zone.priority !== undefined && zone.priority.length > 0 && { priority: zone.priority }),
     isProvisional: zone.degraded === "provisional",
     movedFrom: zone.moved?.from,
+    lostBelow: zone.moved?.isLost === true ? zone.moved.fence : undefined,
     isMoving: zone.moving !== undefined,
     isKeptFromEdges: zone.edge === "none",
   };

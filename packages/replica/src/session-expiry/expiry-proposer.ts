@@ -27,10 +27,10 @@ export interface ExpiryProposerOptions {
 }
 
 /**
- * Proposes expirations on the leader: timed-out sessions, TTL nodes, empty containers, and work
- * that earlier commands deferred. The work is proposed in batches, each after the previous one is
- * applied, so other commands can run in between. Even ten thousand sessions that expire together
- * therefore do not delay other writes.
+ * Proposes expirations on the leader: timed-out and ousted sessions, TTL nodes, empty containers,
+ * and work that earlier commands deferred. The work is proposed in batches, each after the previous
+ * one is applied, so other commands can run in between. Even ten thousand sessions that expire
+ * together therefore do not delay other writes.
  */
 export class ExpiryProposer {
   readonly #options: ExpiryProposerOptions;
@@ -74,7 +74,9 @@ export class ExpiryProposer {
   #due(tree: Tree, term: number, timeMs: number): readonly Operation[] {
     const { liveness, clock, lacking } = this.#options;
     const some = [...this.#some(tree)];
-    const sessions = liveness.overdue(some, clock.nowMs(), expiredMax);
+    const overdue = liveness.overdue(some, clock.nowMs(), expiredMax);
+    const ousted = some.filter(({ isOusted }) => isOusted).map(({ id }) => id);
+    const sessions = [...new Set([...ousted, ...overdue])].slice(0, expiredMax);
     const noted = lacking?.().has("lease-checkpoints") === true ? [] : some;
     const checkpoints = liveness.checkpoints(noted, clock.nowMs(), lookedAtMax);
     const leases = [...checkpoints].map(([session, silentMs]) => ({ session, silentMs }));

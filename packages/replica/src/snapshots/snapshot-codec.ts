@@ -176,8 +176,9 @@ function decodeSession(session: ISnapshotSession): SessionRecord {
   }));
   const { session: id, secret, timeoutMs, appliedSequence, attachment, branches } = session;
   const record = { session: id, secret, timeoutMs, appliedSequence, attachment, answers };
-  const { silentMs } = session;
-  return { ...record, ...(branches.length > 0 && { branches }), ...(silentMs > 0 && { silentMs }) };
+  const { silentMs, isOusted } = session;
+  const rare = { ...(silentMs > 0 && { silentMs }), ...(isOusted && { isOusted }) };
+  return { ...record, ...(branches.length > 0 && { branches }), ...rare };
 }
 
 function decodeResult(response: IResponse | undefined): Result {

@@ -110,3 +110,18 @@ test("a session's refused writes, reads and watches are recorded", async () => {
     " watch /global/a refused",
   ]);
 });
+
+test("the record of a zone change names the zone, and what changed", async () => {
+  const { execute, acts, leader } = await recording(4, {});
+  const usual = leader.tree.zones().zones;
+  const reasonOf = async (...zones: readonly object[]): Promise<string | undefined> => {
+    const data = Buffer.from(JSON.stringify([...usual, ...zones]));
+    await execute(root, { set: { path: "/meridian/zones", data, version: -1 } });
+    return acts.at(-1)?.reason;
+  };
+  const zone = { prefix: "/keys", consistency: "strict" };
+  expect(await reasonOf(zone)).toMatch(/^zone \/keys created: consistency strict/);
+  expect(await reasonOf({ ...zone, edge: "none" })).toBe("zone /keys changed: edge unset -> none");
+  expect(await reasonOf()).toBe("zone /keys removed");
+  expect(await reasonOf()).toBe("no zone changed");
+});

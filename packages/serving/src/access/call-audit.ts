@@ -1,4 +1,4 @@
-import { systemPath, type Tree } from "@meridian/tree";
+import { systemPath, type Tree, zonesPath } from "@meridian/tree";
 import { isHeldAt } from "../residency.ts";
 import type { Place } from "../serving-node.ts";
 
@@ -54,13 +54,18 @@ export class CallAudit {
    */
   wrote(caller: AuditedCaller, action: string, path: string, index: number | undefined): void {
     const act = { action, path, isRefused: false };
-    if (index !== undefined) return this.#keep(caller, act, index);
+    if (index !== undefined) {
+      const reason = path === zonesPath ? this.#member.tree.zoneChangeAt(index) : undefined;
+      return this.#keep(caller, reason === undefined ? act : { ...act, reason }, index);
+    }
     this.#keep(caller, { ...act, reason: "outcome unknown" }, this.#member.tree.appliedIndex);
   }
 
-  /** Records a refusal. */
-  refuse(caller: AuditedCaller, action: string, path: string): void {
-    this.#keep(caller, { action, path, isRefused: true }, this.#member.tree.appliedIndex);
+  /** Records a refusal. `reason` tells what was refused, if the action and path do not. */
+  refuse(caller: AuditedCaller, action: string, path: string, reason?: string): void {
+    const act = { action, path, isRefused: true };
+    const told = reason === undefined ? act : { ...act, reason: reason.slice(0, pathLengthMax) };
+    this.#keep(caller, told, this.#member.tree.appliedIndex);
   }
 
   #keep(

@@ -674,7 +674,8 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const seen = isAll && ownOnly ? this.#seen() : [];
     const provenMs = ownOnly && place.tier === "global" ? this.#member.quorumAgeMs : undefined;
     const quorumAgeMs = provenMs === undefined ? 0 : Math.max(1, Math.ceil(provenMs));
-    return { position, echoMs: this.#echoMs, heldMs, ages, seen, quorumAgeMs };
+    const zonesSeen = seen.length === 0 ? 0 : 1 + tree.zones().version;
+    return { position, echoMs: this.#echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
   }
 
   /** Periodically reports how far other clusters are replicated. See `EventualZones.forget`. */

@@ -1,10 +1,11 @@
-import { fenceAfter, mayHold, type Position, zonesPath } from "@meridian/tree";
+import { fenceAfter, mayHold, otherHolders, type Position, zonesPath } from "@meridian/tree";
 import { type Encodable, type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
 import type { AuditedCaller } from "../access/call-audit.ts";
-import { drainMaxMs } from "./move-drain.ts";
 import { type HomedZone, movableZone } from "./move-refusal.ts";
+import { takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { reachedBy, type RegionsAsked, type ZoneCopy } from "./regions-asked.ts";
+import type { Tables } from "./tables.ts";
 import { zoneAt, type ZoneEntry, zonesWith } from "./zone-entries.ts";
 
 /** A region's copy of a zone, and how far it has replicated from the lost home. */
@@ -15,12 +16,16 @@ interface Candidate {
 }
 
 /**
- * Assigns a zone whose home is lost to the region with the most recent copy, in a single write to
- * the zone table. The lost home may still issue fencing tokens behind a partition, so the new
- * home's tokens begin above all tokens of that incarnation.
+ * Assigns a zone whose home is lost to the region with the most recent copy. The lost home may
+ * still issue fencing tokens behind a partition, so the new home's tokens begin above all tokens of
+ * that incarnation.
+ *
+ * The lost home may also still reach a region that acknowledges its writes. A zone with `acks` is
+ * therefore sealed before the copies are compared: a region that answers has the seal, and
+ * acknowledges nothing beyond its answer.
  */
 export async function moveLost(
-  { member, tables, clock, asking }: PlatformContext,
+  { member, tables, asking }: PlatformContext,
   { prefix, to, id, dryRun }: IMoveZone,
   caller: AuditedCaller,
 ): Promise<Encodable<IZoneMove>> {
@@ -29,29 +34,75 @@ export async function moveLost(
   const isDone = (): boolean => zoneAt(tables.zones, prefix)?.moved?.id === id;
   const { home: present = "", moved: before } = zoneAt(tables.zones, prefix) ?? {};
   if (before !== undefined && isDone()) {
-    const copy = await asked.copy(present, prefix, clock.nowMs() + drainMaxMs);
+    const copy = await asked.copyIfAny(present, prefix);
     const kept = { ...before, cluster: before.from };
-    return { ...reportOf(prefix, { region: present, copy, kept }), step: "started" };
+    return { ...reportOf(prefix, { region: present, copy, kept }), step: stepOf(copy) };
   }
   const zone = lostZone(tables.zones, prefix, to, regions);
   const { home: from } = zone;
   if ((await asked.copyIfAny(from, prefix)) !== undefined) {
     throw refused(`${from} is reachable, not lost: move ${prefix} normally, without data loss`);
   }
-  const best = await bestCopy(asked, zone, to, regions);
+  let best = await bestCopy(asked, zone, to, regions);
   if (dryRun) return reportOf(prefix, best);
-  const { region: home, copy, kept } = best;
+  const current = (): HomedZone => {
+    const { home = from } = zoneAt(tables.zones, prefix) ?? {};
+    if (home !== from) throw refused(`${prefix} has already moved to ${home}`);
+    return lostZone(tables.zones, prefix, best.region, regions);
+  };
+  let seal: string | undefined;
+  try {
+    if (zone.acks !== undefined) {
+      seal = await sealLost(tables, caller, current, { to: best.region, id });
+      best = await bestCopy(asked, current(), to, regions);
+    }
+    const { region: home, copy, kept } = best;
+    await tables.edit(caller, () => {
+      if (isDone()) return undefined;
+      const known = current();
+      const { moving } = zoneAt(tables.zones, prefix) ?? {};
+      if (known.acks !== undefined && (seal === undefined || moving?.id !== seal)) {
+        const message = `${prefix} changed during the takeover and remains in ${from}: try again`;
+        throw new MeridianError("REGION_UNAVAILABLE", message);
+      }
+      const { incarnation, index } = kept;
+      const fence = fenceAfter(known, { incarnation: incarnation + 1, index: 1 }, copy);
+      const moved = { from, incarnation, index, since: copy.index, fence, isLost: true, id };
+      return { [zonesPath]: zonesWith(tables.zones, prefix, { ...known, home, moved }) };
+    });
+  } catch (error) {
+    if (seal === id) await takeBack(tables, caller, prefix, id);
+    throw error;
+  }
+  return { ...reportOf(prefix, best), step: stepOf(await asked.copyIfAny(best.region, prefix)) };
+}
+
+/**
+ * Marks a zone as being taken over, and returns the id of the mark, which may be another caller's.
+ * If the takeover dies, the leader ends the seal like that of any abandoned move.
+ */
+async function sealLost(
+  tables: Tables,
+  caller: AuditedCaller,
+  current: () => HomedZone,
+  { to, id }: { readonly to: string; readonly id: string },
+): Promise<string> {
+  let seal = id;
   await tables.edit(caller, () => {
-    if (isDone()) return undefined;
-    const known = lostZone(tables.zones, prefix, home, regions);
-    if (known.home !== from) throw refused(`${prefix} has already moved to ${known.home}`);
-    const { incarnation, index } = kept;
-    const fence = fenceAfter(known, { incarnation: incarnation + 1, index: 1 }, copy);
-    const moved = { from, incarnation, index, since: copy.index, fence, isLost: true, id };
-    return { [zonesPath]: zonesWith(tables.zones, prefix, { ...known, home, moved }) };
+    const zone = current();
+    const own = tables.zones.find(({ prefix }) => prefix === zone.prefix);
+    seal = own?.moving?.isLost === true ? own.moving.id : id;
+    if (own?.moving?.isLost === true) return undefined;
+    const isNew = own === undefined || own.moving?.isNew === true;
+    const moving = { to, id, isLost: true, ...(isNew && { isNew }) };
+    return { [zonesPath]: zonesWith(tables.zones, zone.prefix, { ...zone, moving }) };
   });
-  await asked.copy(home, prefix, clock.nowMs() + drainMaxMs);
-  return { ...reportOf(prefix, best), step: "started" };
+  return seal;
+}
+
+/** The last step of a takeover that is in the table, given the new home's answer. */
+function stepOf(copy: ZoneCopy | undefined): string {
+  return copy === undefined ? "switched" : "started";
 }
 
 /**
@@ -94,6 +145,7 @@ async function bestCopy(
     const message = `no reachable region has a copy of ${prefix}: ${others.join(", ")}`;
     throw new MeridianError("REGION_UNAVAILABLE", message);
   }
+  refuseSilentHolders(zone, found, regions);
   const wanted = to === "" ? best : found.find(({ region }) => region === to);
   if (wanted === undefined) {
     throw new MeridianError("REGION_UNAVAILABLE", `${to} is unreachable or has no copy`);
@@ -105,13 +157,37 @@ async function bestCopy(
   );
 }
 
+/**
+ * Refuses a takeover if the regions without a known copy are enough to have acknowledged a write
+ * among themselves. They may even go on doing so, if they are cut off together with the home.
+ */
+function refuseSilentHolders(
+  zone: HomedZone,
+  found: readonly Candidate[],
+  regions: readonly string[],
+): void {
+  const { prefix, home, acks, replicate = "all", residency } = zone;
+  if (acks === undefined) return;
+  const holders = otherHolders({ replicate, residency }, home, regions);
+  const silent = holders.filter((holder) => !found.some(({ region }) => region === holder));
+  if (silent.length === 0 || silent.length < (acks === "all" ? holders.length : acks)) return;
+  const message =
+    `acknowledged writes of ${prefix} may be only in ${silent.join(", ")}, where no complete ` +
+    "copy responds: try again when one does, or accept their loss with " +
+    `\`meridian zone put ${prefix} --acks async\``;
+  throw new MeridianError("REGION_UNAVAILABLE", message);
+}
+
 /** Orders copies by history length, longest first. */
 function byHistory({ kept: a }: Candidate, { kept: b }: Candidate): number {
   return b.incarnation - a.incarnation || b.index - a.index;
 }
 
-function reportOf(prefix: string, { region, copy, kept }: Candidate): Encodable<IZoneMove> {
-  const { nodes, bytes, ephemerals, ageMs: keptAgeMs } = copy;
+function reportOf(
+  prefix: string,
+  { region, copy, kept }: Omit<Candidate, "copy"> & { readonly copy: ZoneCopy | undefined },
+): Encodable<IZoneMove> {
+  const { nodes = 0, bytes = 0, ephemerals = 0, ageMs: keptAgeMs = 0 } = copy ?? {};
   return { prefix, from: kept.cluster, to: region, nodes, bytes, ephemerals, kept, keptAgeMs };
 }
 

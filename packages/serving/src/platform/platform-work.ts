@@ -102,7 +102,8 @@ export class PlatformWork {
     const isRead =
       paths.length > 0 && paths.every((at) => rules.permits(caller.identities, "read", at));
     if (isRead) return undefined;
-    this.#pipeline.audit?.refuse(caller, "set", zonesPath);
+    const reason = moveZone && `zone ${moveZone.prefix}: ${moveZone.lost ? "takeover" : "move"}`;
+    this.#pipeline.audit?.refuse(caller, "set", zonesPath, reason);
     return refusal;
   }
 }

@@ -91,11 +91,10 @@ export class Tables {
       this.#pipeline.writes.propose(write, this.#clock.nowMs() + clusterMaxMs, done);
     });
     const refusal = this.#refusalOf(outcome);
-    if (refusal !== undefined) return refusal;
-    for (const { kind, path } of operations) {
-      this.#pipeline.audit?.wrote(caller, kind, path, this.#member.tree.stat(path)?.mzxid);
-    }
-    return undefined;
+    if (refusal !== undefined && outcome.kind !== "unknown") return refusal;
+    const index = "applied" in outcome ? outcome.applied.index : undefined;
+    for (const { kind, path } of operations) this.#pipeline.audit?.wrote(caller, kind, path, index);
+    return refusal;
   }
 
   #refusalOf(outcome: UnnumberedOutcome): Refusal | undefined {

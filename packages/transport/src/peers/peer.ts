@@ -105,6 +105,8 @@ export interface TakenPosition {
   readonly incarnation: number;
   /** The persisted log index; 0 while the region is unreachable. */
   readonly index: number;
+  /** 1 + the version of the zone table under which the region reported it; 0 if unknown. */
+  readonly zonesSeen?: number;
 }
 
 /** An upper bound on a mirror's age. */

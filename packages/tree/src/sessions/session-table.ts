@@ -37,6 +37,11 @@ export interface Session {
    * only once this is 0 again, so a new leader may subtract it from the timeout.
    */
   readonly silentMs: number;
+  /**
+   * Whether a takeover has ended one of the session's ephemeral nodes, so that the leader must
+   * expire it. No command depends on this and the digest omits it, since earlier releases lack it.
+   */
+  readonly isOusted: boolean;
   /** Paths of the session's ephemeral nodes at the time of the call. */
   readonly ephemerals: ReadonlySet<string>;
 }
@@ -53,6 +58,8 @@ export interface SessionRecord {
   readonly branches?: readonly string[];
   /** See `Session.silentMs`. Defaults to 0. */
   readonly silentMs?: number;
+  /** See `Session.isOusted`. Defaults to false. */
+  readonly isOusted?: boolean;
 }
 
 /** A cached response with its write's sequence number. */
@@ -170,6 +177,12 @@ export class SessionTable {
     entry.silentMs = silentMs;
   }
 
+  /** Marks a session for expiry, if this cluster has it; see `Session.isOusted`. */
+  oust(id: number): void {
+    const entry = this.#sessions.get(id);
+    if (entry !== undefined) entry.isOusted = true;
+  }
+
   /** Records that a session has a branch in another cluster. */
   addBranch(id: number, cluster: string): void {
     const entry = this.#sessions.get(id);
@@ -219,11 +232,12 @@ export class SessionTable {
       const { id: session, secret, timeoutMs, appliedSequence, attachment, branches } = entry;
       const answers = entry.answers();
       const record = { session, secret, timeoutMs, appliedSequence, attachment, answers };
-      const { silentMs } = entry;
+      const { silentMs, isOusted } = entry;
       return {
         ...record,
         ...(branches.length > 0 && { branches }),
         ...(silentMs > 0 && { silentMs }),
+        ...(isOusted && { isOusted }),
       };
     });
   }
@@ -236,6 +250,7 @@ export class SessionTable {
     entry.attachment = record.attachment;
     entry.branches = record.branches ?? noBranches;
     entry.silentMs = record.silentMs ?? 0;
+    entry.isOusted = record.isOusted ?? false;
     this.#add(entry);
   }
 
@@ -281,6 +296,7 @@ class Entry implements Session {
   appliedSequence = 0;
   attachment = 0;
   silentMs = 0;
+  isOusted = false;
   branches: readonly string[] = noBranches;
   /** Whether the entry is missing from the table's sum. */
   isUnhashed = false;

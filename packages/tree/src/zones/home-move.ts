@@ -16,6 +16,11 @@ export interface Moving {
   readonly isNew?: boolean;
   /** Whether the servers drive the move. If absent, a client from an earlier release drives it. */
   readonly isDriven?: boolean;
+  /**
+   * Whether a takeover is comparing the copies. A region with this table acknowledges no more
+   * writes of the old home.
+   */
+  readonly isLost?: boolean;
 }
 
 /** The record of the move that brought a zone to its current home. */

@@ -8,6 +8,7 @@ import { keepLostWrites, type LosingState } from "./lost-writes.ts";
 import { mayHold } from "./residency.ts";
 import { findStrays, type MovingState } from "./strays.ts";
 import type { Ownership, Zone } from "./zone.ts";
+import type { ZoneChanges } from "./zone-changes.ts";
 import { type DigestedState, digestZone } from "./zone-digest.ts";
 import {
   expandPrefix,
@@ -25,6 +26,7 @@ export interface ZonedState extends MovingState, LosingState, ResidentState, Dig
   readonly cluster: string;
   readonly incarnation: number;
   readonly admissions: Admissions;
+  readonly zoneChanges: ZoneChanges;
   readonly cursors: Map<string, Position>;
   readonly completeAfter: ReadonlyMap<string, number>;
   copyAnew(cluster: string): void;
@@ -41,10 +43,12 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   const before = state.zones;
   // An unreadable table comes from a newer release, so the old table stays in effect.
   if (!readZones(state)) return false;
+  state.zoneChanges.note(state.appliedIndex, before, state.zones);
   state.admissions.note(state.appliedIndex, before, state.zones);
   if (state.founding === undefined) return evict(state, before);
   const arrivals = arrivalsIn(state, before);
   const goesOn = (zone: Zone): boolean => arrivals.get(zone) === true && followsOn(state, zone);
+  oustHolders(state, before);
   endMovedEphemerals(state, before, draft);
   keepTokens(state, before, draft, goesOn);
   keepLostWrites(state, before, draft.timeMs);
@@ -82,6 +86,20 @@ export function ensureRoots(state: ZonedState, draft: Draft): void {
 export function fixRoots(state: ZonedState): void {
   state.fixed = new Set(state.zones.roots(state.regions));
   state.eventual.configure(state.cluster, state.fixed);
+}
+
+/**
+ * Marks the sessions that lose ephemeral nodes because their zone changes hands without them, as in
+ * a takeover. The end of its session is the only signal on which every kind of client gives up a
+ * lock. Each cluster marks the sessions that it has: a door's may be far from their nodes.
+ */
+function oustHolders({ nodes, sessions, zones }: ZonedState, before: ZoneTable): void {
+  for (const { path, owner = 0 } of nodes.ephemerals()) {
+    const [old, now] = [before.ownership(path), zones.ownership(path)];
+    if (old.cluster === now.cluster) continue;
+    const { moved } = now.zone;
+    if (moved?.isLost === true || moved?.from !== old.cluster) sessions.oust(owner);
+  }
 }
 
 /**

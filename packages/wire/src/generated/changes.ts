@@ -690,6 +690,11 @@ export interface IBookmark {
    * entries; 0 if unknown. Sent only from the global tier to regions.
    */
   readonly quorumAgeMs: number;
+  /**
+   * 1 + the version of the producer's zone table, which decides what it has kept of the changes up
+   * to `seen`. 0 without `seen`, and from earlier releases.
+   */
+  readonly zonesSeen: number;
 }
 /** Codec of Bookmark. */
 export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readBookmark);
@@ -721,6 +726,9 @@ export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
   if (m.quorumAgeMs !== undefined && m.quorumAgeMs !== 0) {
     writeUint64(w.uint32(328), m.quorumAgeMs);
   }
+  if (m.zonesSeen !== undefined && m.zonesSeen !== 0) {
+    writeUint64(w.uint32(336), m.zonesSeen);
+  }
 }
 
 export function readBookmark(r: Reader): IBookmark {
@@ -730,6 +738,7 @@ export function readBookmark(r: Reader): IBookmark {
   const agesValue: IOriginAge[] = [];
   const seenValue: IPosition[] = [];
   let quorumAgeMsValue = 0;
+  let zonesSeenValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -751,6 +760,9 @@ export function readBookmark(r: Reader): IBookmark {
       case 328:
         quorumAgeMsValue = readUint64(r);
         break;
+      case 336:
+        zonesSeenValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -762,6 +774,7 @@ export function readBookmark(r: Reader): IBookmark {
     ages: agesValue,
     seen: seenValue,
     quorumAgeMs: quorumAgeMsValue,
+    zonesSeen: zonesSeenValue,
   };
 }
 

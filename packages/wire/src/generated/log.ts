@@ -3519,6 +3519,8 @@ export interface ISnapshotSession {
   readonly branches: readonly string[];
   /** See `LeaseCheckpoint.silent_ms`. */
   readonly silentMs: number;
+  /** Whether the session is due to expire because a takeover has ended one of its nodes. */
+  readonly isOusted: boolean;
 }
 /** Codec of SnapshotSession. */
 export const SnapshotSession: Codec<ISnapshotSession> = codec(
@@ -3559,6 +3561,9 @@ export function writeSnapshotSession(m: Encodable<ISnapshotSession>, w: Writer):
   if (m.silentMs !== undefined && m.silentMs !== 0) {
     writeUint32(w.uint32(168), m.silentMs);
   }
+  if (m.isOusted !== undefined && m.isOusted !== false) {
+    w.uint32(176).bool(m.isOusted);
+  }
 }
 
 export function readSnapshotSession(r: Reader): ISnapshotSession {
@@ -3571,6 +3576,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
   let attachmentValue = 0;
   const branchesValue: string[] = [];
   let silentMsValue = 0;
+  let isOustedValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3601,6 +3607,9 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
       case 168:
         silentMsValue = r.uint32();
         break;
+      case 176:
+        isOustedValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3615,6 +3624,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
     attachment: attachmentValue,
     branches: branchesValue,
     silentMs: silentMsValue,
+    isOusted: isOustedValue,
   };
 }
 

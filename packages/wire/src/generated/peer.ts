@@ -1774,6 +1774,8 @@ export interface ITakenPosition {
   readonly incarnation: number;
   /** Index in the cluster's log, or 0 while the other region or the backend is unreachable. */
   readonly index: number;
+  /** See `Bookmark.zones_seen`. */
+  readonly zonesSeen: number;
 }
 /** Codec of TakenPosition. */
 export const TakenPosition: Codec<ITakenPosition> = codec(
@@ -1792,12 +1794,16 @@ export function writeTakenPosition(m: Encodable<ITakenPosition>, w: Writer): voi
   if (m.index !== undefined && m.index !== 0) {
     writeUint64(w.uint32(24), m.index);
   }
+  if (m.zonesSeen !== undefined && m.zonesSeen !== 0) {
+    writeUint64(w.uint32(32), m.zonesSeen);
+  }
 }
 
 export function readTakenPosition(r: Reader): ITakenPosition {
   let clusterValue = "";
   let incarnationValue = 0;
   let indexValue = 0;
+  let zonesSeenValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1810,11 +1816,19 @@ export function readTakenPosition(r: Reader): ITakenPosition {
       case 24:
         indexValue = readUint64(r);
         break;
+      case 32:
+        zonesSeenValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { cluster: clusterValue, incarnation: incarnationValue, index: indexValue };
+  return {
+    cluster: clusterValue,
+    incarnation: incarnationValue,
+    index: indexValue,
+    zonesSeen: zonesSeenValue,
+  };
 }
 
 /** The internal API between the members of a Raft group. Not for clients. */

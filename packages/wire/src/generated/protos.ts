@@ -772,6 +772,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ages: { rule: "repeated", type: "OriginAge", id: 4 },
                 seen: { rule: "repeated", type: "Position", id: 40 },
                 quorumAgeMs: { type: "uint64", id: 41, protoName: "quorum_age_ms" },
+                zonesSeen: { type: "uint64", id: 42, protoName: "zones_seen" },
               },
             },
             OriginAge: {
@@ -1250,6 +1251,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 attachment: { type: "uint64", id: 7 },
                 branches: { rule: "repeated", type: "string", id: 20 },
                 silentMs: { type: "uint32", id: 21, protoName: "silent_ms" },
+                isOusted: { type: "bool", id: 22, protoName: "is_ousted" },
               },
             },
             SnapshotAnswer: {
@@ -2079,6 +2081,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 cluster: { type: "string", id: 1 },
                 incarnation: { type: "uint64", id: 2 },
                 index: { type: "uint64", id: 3 },
+                zonesSeen: { type: "uint64", id: 4, protoName: "zones_seen" },
               },
             },
           },

@@ -55,9 +55,15 @@ export class HeldNode {
     this.#czxid = stat.czxid;
     this.#position = receipt.position;
     this.fencingToken = tokenOf(stat, receipt);
-    this.#unlisten = context.client.onSession((event) => {
-      if (this.#isEndOfOurs(event)) this.#lose(this.gone());
-    });
+    const listeners = [
+      context.client.onSession((event) => {
+        if (this.#isEndOfOurs(event)) this.#lose(this.gone());
+      }),
+      context.topology.listen(() => {
+        if (this.#isTakenOver) this.#lose(this.gone());
+      }),
+    ];
+    this.#unlisten = () => listeners.forEach((unlisten) => unlisten());
     if (!this.#hasSession) this.#lose(this.gone());
   }
 
@@ -92,7 +98,8 @@ export class HeldNode {
 
   /** The error to report once the node is lost. */
   gone(): MeridianError {
-    return new MeridianError("SESSION_EXPIRED", `${this.path} was deleted when its session ended`);
+    const when = this.#isTakenOver ? "its zone was taken over" : "its session ended";
+    return new MeridianError("SESSION_EXPIRED", `${this.path} was deleted when ${when}`);
   }
 
   /**
@@ -151,8 +158,15 @@ export class HeldNode {
     return moved ?? pipelines.holder(this.#cluster, this.#session);
   }
 
+  /** Whether a takeover has ended the node. Its session may live on for the sake of other nodes. */
+  get #isTakenOver(): boolean {
+    const { pipelines } = this.#context;
+    const isElsewhere = pipelines.homeOf(this.path) !== this.#cluster;
+    return isElsewhere && pipelines.isTakenOver(this.path, this.fencingToken);
+  }
+
   get #hasSession(): boolean {
-    return this.#holder?.isUsable === true;
+    return !this.#isTakenOver && this.#holder?.isUsable === true;
   }
 
   /**

@@ -124,6 +124,7 @@ export class MovedKeys {
         : this.#calls.executeAs(session, cluster, request));
       const index = writtenAt(answer, plan.operations);
       await this.#copied(cluster, answer, index);
+      refuseLost(this.#own.tree, cluster, operations);
       const entry = this.#entryOf(cluster, index, since);
       return this.#done(entry && shows(entry, plan.operations) ? entry : undefined);
     } catch (error) {
@@ -189,6 +190,21 @@ export class MovedKeys {
   #failed(code: string, message: string): Applied {
     const result = { kind: "failed", code, message, hint: "", parts: [] } as Applied["result"];
     return { result, index: this.#own.tree.appliedIndex, transactions: [], endedSessions: [] };
+  }
+}
+
+/**
+ * Doubts a write that `cluster` made in a zone that has since been taken over from it. The mirror
+ * passes such a write without applying it.
+ */
+function refuseLost(
+  tree: OwnCopy["tree"],
+  cluster: string,
+  steps: readonly ValueOperation[],
+): void {
+  for (const step of steps) {
+    const moved = "path" in step ? tree.ownership(step.path).zone.moved : undefined;
+    if (moved?.isLost === true && moved.from === cluster) throw refusal("timeout");
   }
 }
 
