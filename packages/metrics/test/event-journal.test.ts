@@ -65,18 +65,22 @@ test("a caller asks only for what is new, or lasted since a time", () => {
 test("an election names the old and the new leader, and the time between them", () => {
   const journal = open(false);
   const regionOf = (node: string) => (node === "b" ? "eu" : "us");
+  let silenceMs = 200;
   const watch = new ElectionWatch({
     journal,
     regionOf,
     node: "a",
     cluster: "global",
     wallMs: () => nowMs,
+    silenceMs: () => silenceMs,
   });
   watch.look({ term: 3, leader: "c" });
   // Briefly losing contact with the leader is not a cluster event.
   watch.look({ term: 3, leader: undefined });
   watch.look({ term: 3, leader: "c" });
   expect(texts(journal)).toEqual([]);
+  // The member gives its leader up after an election timeout, during which clients have waited.
+  silenceMs = 2_500;
   watch.look({ term: 3, leader: undefined });
   nowMs += 4_000;
   watch.look({ term: 4, leader: undefined });
@@ -88,7 +92,7 @@ test("an election names the old and the new leader, and the time between them", 
     kind: "failover",
     text: "b in eu became the leader of global after c, term 5",
   });
-  expect((event?.toMs ?? 0) - (event?.fromMs ?? 0)).toBe(4_500);
+  expect((event?.toMs ?? 0) - (event?.fromMs ?? 0)).toBe(7_000);
 });
 
 test("a partition, a lost member and new members are events", () => {

@@ -50,7 +50,8 @@ export function watchEvents(
     return member.topology.find((each) => each.node === name)?.region ?? region;
   };
   const states = new StateWatch(journal, regionOf);
-  const elections = new ElectionWatch({ journal, node, cluster, regionOf, wallMs });
+  const silenceMs = (): number => member.replica.contact.silenceMs;
+  const elections = new ElectionWatch({ journal, node, cluster, regionOf, wallMs, silenceMs });
   member.replica.listen({
     onSoftState: (soft) => elections.look(soft),
     onExpired: (count) => {
