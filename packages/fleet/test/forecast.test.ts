@@ -48,3 +48,29 @@ test("nothing is foretold from less than a day, nor further than the samples car
   expect(trend(25, "memory", 1e9)).toMatchObject({ metMs: undefined });
   expect(trend(25, "nodes", 1_000)?.metMs).toBe(24 * hourMs);
 });
+
+test("the tree reaches the bound at which writes are refused, long before the machine's", () => {
+  // The tree gains 24 znodes of 1,000 bytes a day, and has 240,000 bytes left.
+  const tree = { resource: "tree", usedBytes: 760e3, maxBytes: 1e6 };
+  const bound = { ...tree, bytesPerZnode: 1_000, bytesPerDataByte: 1 };
+  const found = (limits: object, usedBytes = bound.usedBytes) => {
+    const { trends } = forecast(hours(49), limits, [{ ...bound, usedBytes }]);
+    return trends.find(({ measure }) => measure === "tree");
+  };
+  expect(found({ memory: 16e9 })).toMatchObject({ now: 760e3, limit: 1e6, metMs: 12 * dayMs });
+  expect(found({ tree: 2e6 })?.metMs).toBe(12 * dayMs);
+  expect(found({ tree: 784e3 })?.metMs).toBe(3 * dayMs);
+  // An import since the last sample has filled it.
+  expect(found({}, 1e6)?.metMs).toBe(2 * dayMs);
+});
+
+test("a disk is full when it has no room for the next snapshot, which grows too", () => {
+  // Of 904 MB, 600 are left. A day takes 48 MB of them, and adds 12 MB to the snapshot.
+  const disk = { resource: "disk", usedBytes: 200e6, maxBytes: 800e6 };
+  const bound = { ...disk, bytesPerZnode: 0.5e6, bytesPerDataByte: 1.25 };
+  const found = (limits: object) => {
+    return forecast(hours(49), limits, [bound]).trends.filter(({ measure }) => measure === "disk");
+  };
+  expect(found({})).toMatchObject([{ now: 904e6, limit: 304e6, metMs: 12 * dayMs }]);
+  expect(found({ disk: 808e6 })).toMatchObject([{ limit: 808e6, metMs: 4 * dayMs }]);
+});

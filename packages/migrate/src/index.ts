@@ -5,4 +5,4 @@ export { importSource } from "./import.ts";
 export { MigrationError, type MigrationErrorCode } from "./migration-error.ts";
 export { moveOf } from "./move-options.ts";
 export { followSource, type Move } from "./move.ts";
-export { memoryBytesOf, overQuota, type Survey, survey } from "./survey.ts";
+export { memoryOf, overQuota, type Survey, survey } from "./survey.ts";

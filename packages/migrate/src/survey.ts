@@ -22,7 +22,7 @@ export interface Survey {
   readonly pauseMs: number;
 }
 
-/** Server memory overhead per node, excluding its data. */
+/** Heap that a server needs per node, excluding its data. */
 const nodeBytes = 400;
 /** Minimum cutover downtime: the quiet period plus overhead, excluding reading the source. */
 const pauseMsMin = 5_000;
@@ -75,7 +75,10 @@ export function overQuota(
   return [{ path, reason: `its quota has room for ${left.join(" and ")}` }];
 }
 
-/** Returns the memory that the copy needs on each server. */
-export function memoryBytesOf({ bytes, nodes }: Survey): number {
-  return bytes + nodes * nodeBytes;
+/** Returns what the copy adds to each server's tree. The heap counts twice, for its garbage. */
+export function memoryOf({
+  bytes,
+  nodes,
+}: Survey): Readonly<Record<"bytes" | "heapBytes", number>> {
+  return { bytes: bytes + 2 * nodes * nodeBytes, heapBytes: nodes * nodeBytes };
 }

@@ -86,11 +86,11 @@ Examples:
 function addGrow(plan: Command): void {
   const grow = plan
     .command("grow")
-    .description("forecast when nodes will reach a memory, disk or CPU limit")
+    .description("forecast when nodes will refuse writes that add data, or reach another limit")
     .option(
       "--limit <measure=n>",
-      "limit for nodes, data, memory, disk (free bytes), operations (per second) or processor" +
-        " (repeatable)",
+      "limit for tree, heap, nodes, data, memory, disk (free bytes), operations (per second) or" +
+        " processor (repeatable)",
       collect,
     )
     .option(
@@ -101,8 +101,9 @@ function addGrow(plan: Command): void {
     .addHelpText(
       "after",
       `
-Each node samples its usage once an hour. A forecast needs a day of samples;
-until then, the command exits with code 8. Text output shows the first node to
+Each node samples its usage once an hour. A forecast needs a day of samples, and
+reaches ten times as far as they do. If that is not enough, or a node does not
+respond, the command exits with code 8. Text output shows the first node to
 reach a limit, and JSON output shows all nodes.
 
 Examples:

@@ -2,7 +2,7 @@ import type { QuotaUsage } from "@meridian/admin";
 import type { SourceOptions } from "@meridian/connectors/address";
 import { leastMemory } from "@meridian/fleet/growth";
 import { counted } from "@meridian/input";
-import { memoryBytesOf, moveOf, overQuota, type Survey, survey } from "@meridian/migrate";
+import { memoryOf, moveOf, overQuota, type Survey, survey } from "@meridian/migrate";
 
 import { channelOpener } from "../connection/certificates.ts";
 import { accessTo } from "../connection/fleet-access.ts";
@@ -32,7 +32,7 @@ export async function plan(
   options: PlanOptions,
 ): Promise<ExitCode> {
   using line = new StatusLine(options.output === "text" && process.stderr.isTTY);
-  const [found, quotas, memory] = await Promise.all([
+  const [found, quotas] = await Promise.all([
     withMeridian(options, async (meridian) => {
       const backend = await wholeBackendOf(meridian, { address, path }, options);
       const move = moveOf(meridian, address, backend?.root ?? path, options, line.showRead);
@@ -42,14 +42,15 @@ export async function plan(
       return { ...surveyed, misfits: backend.kept, pauseMs: handOverMs };
     }),
     quotasOf(options),
-    leastMemory(accessTo(options), options.region),
   ]);
+  const { bytes, heapBytes } = memoryOf(found);
+  const memory = await leastMemory(accessTo(options), options.region, heapBytes / (bytes || 1));
   line.clear();
   // A backend's nodes are already in the region, so they need no more memory.
   const isThere = found.backendOf !== undefined;
   const exceeded = isThere ? [] : quotas.flatMap((quota) => overQuota(quota, found));
   const misfits = [...found.misfits, ...exceeded];
-  const needed = isThere ? 0 : memoryBytesOf(found);
+  const needed = isThere ? 0 : bytes;
   if (options.output === "json") {
     const room = { neededBytes: needed, freeBytes: memory?.freeBytes, node: memory?.node };
     await printJson({ from: address, ...found, misfits, memory: room });
@@ -58,7 +59,7 @@ export async function plan(
     const free = memory && `; ${memory.node} has ${megabytes(memory.freeBytes)} free`;
     const rows = [
       ...rowsOf(found),
-      ["memory", `${megabytes(needed)} on each server${free ?? ""}`],
+      ["memory", `${megabytes(needed)} on each server${free ?? "; how much is free is not known"}`],
       ["pause", `writes pause for about ${Math.ceil(pauseMs / 1_000)} s at the cutover`],
       ["incompatible", counted(misfits.length, "node")],
     ];

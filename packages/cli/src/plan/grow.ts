@@ -26,17 +26,28 @@ export interface GrowOptions extends PlatformChoice {
 
 type NodeTrend = Trend & { readonly node: string };
 
-const measures: readonly Measure[] = ["nodes", "data", "memory", "disk", "operations", "processor"];
+const measures: readonly Measure[] = [
+  "tree",
+  "heap",
+  "nodes",
+  "data",
+  "memory",
+  "disk",
+  "operations",
+  "processor",
+];
 /** Metrics whose limit may be given with a size unit. */
-const inBytes: readonly string[] = ["data", "memory", "disk"];
+const inBytes: readonly string[] = ["tree", "heap", "data", "memory", "disk"];
 const assumptions = [
-  "each measure is extrapolated linearly, for at most ten times the length of its history",
-  "a process can use all the memory of its machine or container, and one CPU core",
+  "writes that add data are refused at the limits of tree, heap and disk",
+  "each measure follows a line, for at most ten times the length of its history",
+  "new nodes have paths and access lists like the present ones",
+  "a process can use the memory of its machine or container, and one CPU core",
 ];
 
 /**
  * `meridian plan grow`: shows which node reaches each limit first, and when. Exits with code 1 if a
- * limit would be reached too soon, and with code 8 if any node has no forecast.
+ * limit would be reached too soon, and with code 8 if a forecast is not known.
  */
 export async function grow(options: GrowOptions): Promise<ExitCode> {
   const bounds = boundsOf(options.limit ?? []);
@@ -44,11 +55,12 @@ export async function grow(options: GrowOptions): Promise<ExitCode> {
   const trends = found.flatMap(({ node, found: known }) => {
     return (known?.trends ?? []).map((trend): NodeTrend => ({ node, ...trend }));
   });
-  const unknown = found.filter((each) => (each.found?.trends ?? []).length === 0);
-  if (options.output === "json") await printJson({ nodes: found.map(jsonOf), assumptions });
+  const unknown = whyUnknown(found, options.within);
+  if (options.output === "json")
+    await printJson({ nodes: found.map(jsonOf), assumptions, unknown });
   else {
     if (trends.length > 0) await print(textOf(trends));
-    for (const reason of whyUnknown(unknown)) note(reason);
+    for (const reason of unknown) note(`not known: ${reason}`);
   }
   const untilMs = Date.now() + (options.within ?? -Infinity);
   if (trends.some(({ metMs = Infinity }) => metMs < untilMs)) return exitCodes.failure;
@@ -68,14 +80,20 @@ function boundsOf(limits: readonly string[]): Bounds {
   );
 }
 
-/** Explains why some nodes have no forecast, in one sentence per reason. */
-function whyUnknown(nodes: readonly GrowingNode[]): readonly string[] {
-  const silent = nodes.filter(({ found }) => found === undefined).map(({ node }) => node);
-  const young = nodes.length - silent.length;
-  const few =
-    `${counted(young, "node")} with less than a day of history; ` +
-    "a forecast requires at least one day";
-  return [...silent.map((node) => `${node} is not responding`), ...(young === 0 ? [] : [few])];
+/** Says which forecasts are missing, in one sentence per reason. */
+export function whyUnknown(nodes: readonly GrowingNode[], withinMs: number = 0): readonly string[] {
+  const reasonOf = ({ found, hasBounds }: GrowingNode): string | undefined => {
+    if (found === undefined) return "not responding";
+    if (found.trends.length === 0) return "less than a day of history; a forecast requires one";
+    if (!hasBounds) return "the release does not report when it refuses writes";
+    return found.horizonMs < withinMs
+      ? "the history is shorter than a tenth of --within"
+      : undefined;
+  };
+  return [...new Set(nodes.flatMap((node) => reasonOf(node) ?? []))].map((reason) => {
+    const names = nodes.filter((node) => reasonOf(node) === reason).map(({ node }) => node);
+    return `${names.length > 3 ? counted(names.length, "node") : names.join(", ")}: ${reason}`;
+  });
 }
 
 function jsonOf({ node, found }: GrowingNode): object {
@@ -108,6 +126,8 @@ export function textOf(trends: readonly NodeTrend[]): string {
 
 function amount(measure: Measure, value: number): string {
   switch (measure) {
+    case "tree":
+    case "heap":
     case "data":
     case "memory":
     case "disk":

@@ -1,7 +1,13 @@
 import type { GrowthSample } from "@meridian/metrics";
+import type { IGrowthBound } from "@meridian/wire";
 
-/** A node resource whose growth is forecast. */
-export type Measure = "nodes" | "data" | "memory" | "disk" | "operations" | "processor";
+/**
+ * A node resource whose growth is forecast. `tree` and `heap` are what the tree needs of the memory
+ * and of the heap; `memory` is the resident memory of the process.
+ */
+export type Measure = "tree" | "heap" | SampledMeasure;
+
+type SampledMeasure = "nodes" | "data" | "memory" | "disk" | "operations" | "processor";
 
 /** Limits per measure, in znodes, bytes, operations per second or CPU cores. */
 export type Bounds = Readonly<Partial<Record<Measure, number>>>;
@@ -43,35 +49,66 @@ const comparedMax = 200;
 /** A timestamped value. */
 type Point = readonly [atMs: number, value: number];
 
-/** Fits a line to each measure of a node's samples, and finds when it reaches its limit. */
-export function forecast(samples: readonly GrowthSample[], bounds: Bounds): Forecast {
+/**
+ * Fits a line to each measure of a node's samples, and finds when it reaches its limit. `refusals`
+ * are the bounds at which the node refuses growth: a limit in `bounds` cannot lie beyond them.
+ */
+export function forecast(
+  samples: readonly GrowthSample[],
+  bounds: Bounds,
+  refusals: readonly IGrowthBound[] = [],
+  diskFreeBytes?: number,
+): Forecast {
   const firstMs = samples[0]?.atMs ?? 0;
   const lastMs = samples.at(-1)?.atMs ?? 0;
   const spanMs = lastMs - firstMs;
   const horizonMs = reach * spanMs;
   if (spanMs < spanMsMin || samples.length < samplesMin) return { spanMs, horizonMs, trends: [] };
-  const trends = Object.entries(seriesOf(samples)).flatMap(([name, points]): readonly Trend[] => {
+  const sampled = Object.entries(seriesOf(samples)).flatMap(([name, points]): readonly Course[] => {
     const measure = name as Measure;
-    const now = points.at(-1)?.[1];
+    const now = (measure === "disk" ? diskFreeBytes : undefined) ?? points.at(-1)?.[1];
     if (now === undefined) return [];
-    const perDay = medianSlope(points) * dayMs;
-    // Free space decreases towards its limit.
     const limit = bounds[measure] ?? (measure === "disk" ? 0 : undefined);
-    const leftMs = limit === undefined ? Infinity : daysTo(measure, now, perDay, limit) * dayMs;
-    const metMs = leftMs <= horizonMs ? Math.round(lastMs + leftMs) : undefined;
-    return [{ measure, now, perDay, limit, metMs }];
+    return [courseOf(measure, now, medianSlope(points) * dayMs, limit)];
+  });
+  const bounded = refusals.flatMap((bound): readonly Course[] => {
+    const { resource, usedBytes, maxBytes, bytesPerZnode, bytesPerDataByte } = bound;
+    const needs = samples.map(({ atMs, znodes, dataBytes }): Point => {
+      return [atMs, znodes * bytesPerZnode + dataBytes * bytesPerDataByte];
+    });
+    const perDay = medianSlope(needs) * dayMs;
+    if (resource === "tree" || resource === "heap") {
+      const limit = Math.min(maxBytes, bounds[resource] ?? Infinity);
+      return [courseOf(resource, usedBytes, perDay, limit)];
+    }
+    const free = sampled.find(({ measure }) => measure === resource);
+    if (resource !== "disk" || free === undefined) return [];
+    // The free space falls, while the room that the next snapshot needs rises to meet it.
+    const { days } = courseOf("disk", maxBytes, free.perDay - perDay, usedBytes);
+    const limit = Math.max(0, free.now - (maxBytes - usedBytes));
+    const isOwnFirst = free.days === days ? (free.limit ?? 0) > limit : free.days < days;
+    return [isOwnFirst ? free : { ...free, limit, days }];
+  });
+  const rest = sampled.filter(({ measure }) => !bounded.some((it) => it.measure === measure));
+  const trends = [...rest, ...bounded].map(({ days, ...course }): Trend => {
+    const leftMs = days * dayMs;
+    return { ...course, metMs: leftMs <= horizonMs ? Math.round(lastMs + leftMs) : undefined };
   });
   return { spanMs, horizonMs, trends };
 }
 
-function daysTo(measure: Measure, now: number, perDay: number, limit: number): number {
+/** A trend with the days until it reaches its limit, which may be Infinity. */
+type Course = Omit<Trend, "metMs"> & { readonly days: number };
+
+function courseOf(measure: Measure, now: number, perDay: number, limit?: number): Course {
+  // Free space decreases towards its limit.
   const sign = measure === "disk" ? -1 : 1;
-  const left = (limit - now) * sign;
-  if (left <= 0) return 0;
-  return perDay * sign > 0 ? left / (perDay * sign) : Infinity;
+  const left = limit === undefined ? Infinity : (limit - now) * sign;
+  const days = left <= 0 ? 0 : perDay * sign > 0 ? left / (perDay * sign) : Infinity;
+  return { measure, now, perDay, limit, days };
 }
 
-function seriesOf(samples: readonly GrowthSample[]): Readonly<Record<Measure, readonly Point[]>> {
+function seriesOf(samples: readonly GrowthSample[]): Record<SampledMeasure, readonly Point[]> {
   const of = (value: (sample: GrowthSample) => number): readonly Point[] => {
     return samples.map((sample) => [sample.atMs, value(sample)]);
   };

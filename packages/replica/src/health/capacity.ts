@@ -1,5 +1,6 @@
 import type { Space } from "@meridian/storage";
 import type { Footprint } from "@meridian/tree";
+import type { IGrowthBound } from "@meridian/wire";
 
 /** The tree sizes at which a member refuses writes that add data. */
 export interface MemoryBudget {
@@ -52,6 +53,10 @@ const hysteresis = 0.98;
  */
 const heapPerWrittenByte = 16;
 const underWayBytesMin = 64 * 1024;
+/** A disk needs room for the next snapshot, and for a quarter as much log until that is due. */
+const snapshotsOnDisk = 1.25;
+/** The heap counts twice towards a tree's memory, to allow for garbage. */
+const heapsInMemory = 2;
 
 /**
  * Measures a tree against its member's resources. Deleting data frees disk space only through a new
@@ -65,8 +70,8 @@ export function measure(
   before: Capacity,
 ): Capacity {
   const { roomBytes = Infinity, reserveBytes = 0 } = space ?? {};
-  const diskShare = (reserveBytes + 1.25 * snapshotBytes) / roomBytes;
-  const totalShare = (2 * heapBytes + dataBytes) / budget.totalBytes;
+  const diskShare = (reserveBytes + snapshotsOnDisk * snapshotBytes) / roomBytes;
+  const totalShare = (heapsInMemory * heapBytes + dataBytes) / budget.totalBytes;
   const memoryShare = Math.max(heapBytes / budget.heapBytes, totalShare);
   const heapLeft = (1.5 - memoryShare) * Math.min(budget.heapBytes, budget.totalBytes / 2);
   const underWayBytes = Math.min(roomBytes / 8, heapLeft / heapPerWrittenByte);
@@ -76,6 +81,27 @@ export function measure(
     memoryShare,
     underWayBytesMax: Math.max(underWayBytesMin, underWayBytes),
   };
+}
+
+/** Lists the bounds that `measure` enforces, and how a tree of `znodes` grows towards each. */
+export function growthBounds(
+  { heapBytes, dataBytes, snapshotBytes }: Footprint,
+  znodes: number,
+  space: Space | undefined,
+  budget: MemoryBudget,
+): readonly IGrowthBound[] {
+  const { roomBytes = Infinity, reserveBytes = 0 } = space ?? {};
+  const treeBytes = heapsInMemory * heapBytes + dataBytes;
+  const bounds = [
+    ["tree", 0, treeBytes, 1, budget.totalBytes],
+    ["heap", 0, heapBytes, 0, budget.heapBytes],
+    ["disk", reserveBytes, snapshotsOnDisk * snapshotBytes, snapshotsOnDisk, roomBytes],
+  ] as const;
+  return bounds.flatMap(([resource, fixedBytes, bytes, bytesPerDataByte, maxBytes]) => {
+    if (maxBytes === Infinity) return [];
+    const bytesPerZnode = (bytes - bytesPerDataByte * dataBytes) / Math.max(1, znodes);
+    return [{ resource, usedBytes: fixedBytes + bytes, maxBytes, bytesPerZnode, bytesPerDataByte }];
+  });
 }
 
 function levelOf(share: number, marks: readonly number[], before: Level): Level {

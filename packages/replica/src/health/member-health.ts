@@ -1,8 +1,15 @@
 import type { NodeId } from "@meridian/consensus";
 import { type Alarm, type AlarmKind, alarmOf, type Clock, type Log } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
+import type { IGrowthBound } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
-import { ampleCapacity, type Capacity, measure, type MemoryBudget } from "./capacity.ts";
+import {
+  ampleCapacity,
+  type Capacity,
+  growthBounds,
+  measure,
+  type MemoryBudget,
+} from "./capacity.ts";
 import { ClusterAlarms, fullDisk, healthy, type Verdict } from "./cluster-alarms.ts";
 
 /**
@@ -68,6 +75,13 @@ export class MemberHealth {
   /** Whether the member's disk has not completed a write for several seconds. */
   get isStalled(): boolean {
     return this.#kinds.includes("disk-stalled");
+  }
+
+  /** The bounds at which this member refuses growth. */
+  get bounds(): readonly IGrowthBound[] {
+    const { footprint, nodeCount } = this.#replica.tree;
+    const { storage, memoryBudget = unlimited } = this.#options;
+    return growthBounds(footprint, nodeCount, storage.space(), memoryBudget);
   }
 
   #look(): void {

@@ -64,8 +64,9 @@ function vitalsOf({ meter, growth }: CountedNode): Usage["vitals"] {
   };
 }
 
-function grownOf({ growth }: CountedNode): Pick<Usage, "growth" | "memoryMaxBytes"> {
-  return { growth: growth?.history.samples, memoryMaxBytes: memoryLimitBytes() };
+function grownOf({ growth, member }: CountedNode): Partial<Usage> {
+  const bounds = member?.health.bounds;
+  return { growth: growth?.history.samples, memoryMaxBytes: memoryLimitBytes(), bounds };
 }
 
 type Usage = Encodable<IUsageResponse>;

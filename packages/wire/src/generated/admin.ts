@@ -3956,6 +3956,11 @@ export interface IUsageResponse {
   readonly memoryMaxBytes: number;
   /** Errors, latency and disk space. Absent if the node's release does not report them. */
   readonly vitals: INodeVitals | undefined;
+  /**
+   * The bounds at which the member refuses writes that add data. Set only with `growth`; empty if
+   * the node's release does not report them.
+   */
+  readonly bounds: readonly IGrowthBound[];
 }
 /** Codec of UsageResponse. */
 export const UsageResponse: Codec<IUsageResponse> = codec(
@@ -4000,6 +4005,12 @@ export function writeUsageResponse(m: Encodable<IUsageResponse>, w: Writer): voi
     writeNodeVitals(m.vitals, w);
     w.ldelim();
   }
+  if (m.bounds !== undefined)
+    for (const item of m.bounds) {
+      w.uint32(74).fork();
+      writeGrowthBound(item, w);
+      w.ldelim();
+    }
 }
 
 export function readUsageResponse(r: Reader): IUsageResponse {
@@ -4011,6 +4022,7 @@ export function readUsageResponse(r: Reader): IUsageResponse {
   const growthValue: IGrowthSample[] = [];
   let memoryMaxBytesValue = 0;
   let vitalsValue: INodeVitals | undefined;
+  const boundsValue: IGrowthBound[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4038,6 +4050,9 @@ export function readUsageResponse(r: Reader): IUsageResponse {
       case 66:
         vitalsValue = readNested(r, readNodeVitals);
         break;
+      case 74:
+        boundsValue.push(readNested(r, readGrowthBound));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4051,6 +4066,85 @@ export function readUsageResponse(r: Reader): IUsageResponse {
     growth: growthValue,
     memoryMaxBytes: memoryMaxBytesValue,
     vitals: vitalsValue,
+    bounds: boundsValue,
+  };
+}
+
+/**
+ * A resource that the tree uses up. Writes that add data are refused once `used_bytes` reaches
+ * `max_bytes`.
+ */
+export interface IGrowthBound {
+  /** The resource: tree (its memory), heap or disk. */
+  readonly resource: string;
+  /** What the tree needs now. On a disk, that is the room for its next snapshot and for deletes. */
+  readonly usedBytes: number;
+  /** What the tree may use. On a disk, that is the room that is left. */
+  readonly maxBytes: number;
+  /** What one more znode of the present average adds to `used_bytes`, without its data. */
+  readonly bytesPerZnode: number;
+  /** What one more byte of data adds to `used_bytes`. */
+  readonly bytesPerDataByte: number;
+}
+/** Codec of GrowthBound. */
+export const GrowthBound: Codec<IGrowthBound> = codec(
+  "GrowthBound",
+  writeGrowthBound,
+  readGrowthBound,
+);
+
+export function writeGrowthBound(m: Encodable<IGrowthBound>, w: Writer): void {
+  if (m.resource !== undefined && m.resource !== "") {
+    w.uint32(10).string(m.resource);
+  }
+  if (m.usedBytes !== undefined && m.usedBytes !== 0) {
+    w.uint32(17).double(m.usedBytes);
+  }
+  if (m.maxBytes !== undefined && m.maxBytes !== 0) {
+    w.uint32(25).double(m.maxBytes);
+  }
+  if (m.bytesPerZnode !== undefined && m.bytesPerZnode !== 0) {
+    w.uint32(33).double(m.bytesPerZnode);
+  }
+  if (m.bytesPerDataByte !== undefined && m.bytesPerDataByte !== 0) {
+    w.uint32(41).double(m.bytesPerDataByte);
+  }
+}
+
+export function readGrowthBound(r: Reader): IGrowthBound {
+  let resourceValue = "";
+  let usedBytesValue = 0;
+  let maxBytesValue = 0;
+  let bytesPerZnodeValue = 0;
+  let bytesPerDataByteValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        resourceValue = readString(r);
+        break;
+      case 17:
+        usedBytesValue = r.double();
+        break;
+      case 25:
+        maxBytesValue = r.double();
+        break;
+      case 33:
+        bytesPerZnodeValue = r.double();
+        break;
+      case 41:
+        bytesPerDataByteValue = r.double();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    resource: resourceValue,
+    usedBytes: usedBytesValue,
+    maxBytes: maxBytesValue,
+    bytesPerZnode: bytesPerZnodeValue,
+    bytesPerDataByte: bytesPerDataByteValue,
   };
 }
 

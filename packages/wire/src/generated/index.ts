@@ -126,6 +126,8 @@ export {
   type IUsageRequest,
   UsageResponse,
   type IUsageResponse,
+  GrowthBound,
+  type IGrowthBound,
   NodeVitals,
   type INodeVitals,
   ErrorCount,

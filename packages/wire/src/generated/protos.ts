@@ -469,6 +469,16 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 growth: { rule: "repeated", type: "GrowthSample", id: 6 },
                 memoryMaxBytes: { type: "uint64", id: 7, protoName: "memory_max_bytes" },
                 vitals: { type: "NodeVitals", id: 8 },
+                bounds: { rule: "repeated", type: "GrowthBound", id: 9 },
+              },
+            },
+            GrowthBound: {
+              fields: {
+                resource: { type: "string", id: 1 },
+                usedBytes: { type: "double", id: 2, protoName: "used_bytes" },
+                maxBytes: { type: "double", id: 3, protoName: "max_bytes" },
+                bytesPerZnode: { type: "double", id: 4, protoName: "bytes_per_znode" },
+                bytesPerDataByte: { type: "double", id: 5, protoName: "bytes_per_data_byte" },
               },
             },
             NodeVitals: {
