@@ -66,6 +66,7 @@ export type { MirrorHealth } from "./health/mirror-health.ts";
 export type { NodeHealth } from "./health/node-health.ts";
 export { ownHealth, type OwnHealth, ownMirrors } from "./health/own-health.ts";
 export type { ZoneHealth } from "./health/zone-health.ts";
+export { isInService, type Margin, marginOf, type Membership } from "./health/margin.ts";
 export type { NodeView } from "./node-view.ts";
 export {
   GroupOperator,

@@ -162,6 +162,54 @@ test("backends are shown with their authority, and only where there are some", a
   await Promise.all([page.close(), without.close()]);
 });
 
+/** The texts on the page that have the colour of a good verdict. */
+function greenTexts(page: Page): Promise<readonly string[]> {
+  return page.evaluate(`[...document.querySelectorAll("#page *")]
+    .filter((it) => !it.closest(".legend") && it.childElementCount === 0)
+    .filter((it) => ["color", "fill"].some((name) => getComputedStyle(it)[name] === "rgb(18, 128, 92)"))
+    .map((it) => it.closest("tr, g")?.firstElementChild.textContent ?? it.textContent)`);
+}
+
+test("nothing of a silent region is green, and nothing at all once the server is gone", async () => {
+  if (isMissing) return console.log(`skipped: ${why}`);
+  const fleet = fleetOf({ silent: "apac", silentMs: 60_000 });
+  const served = await serveDashboard(optionsOf(fakePlatform(fleet)));
+  let isOpen = true;
+  onTestFinished(() => (isOpen ? served.close() : undefined));
+  const page = await (browser as Browser).newPage();
+  await page.goto(`${served.url}#sessions`);
+  await page.waitForSelector("text=Not known: the sessions and clients of apac-1, apac-2, apac-3.");
+  await page.goto(`${served.url}#replication`);
+  await page.waitForSelector("tr:has(th:text-is('apac')) td.unknown:text('not known')");
+  expect(await greenTexts(page)).not.toContain("apac");
+  await page.goto(`${served.url}#overview`);
+  await page.waitForSelector("code:text('meridian zone move /regions/apac --lost --yes')");
+  expect(await greenTexts(page)).toContain("us-west");
+  expect(await greenTexts(page)).not.toContain("apac");
+  isOpen = false;
+  await served.close();
+  await page.waitForSelector("text=/Not updated since .*: the dashboard is not responding/");
+  expect(await page.innerText("header p")).toBe("The state of the platform is not known.");
+  expect(await greenTexts(page)).toEqual([]);
+  await page.close();
+});
+
+test("a server that falls silent, with its stream open, outdates the page", async () => {
+  if (isMissing) return console.log(`skipped: ${why}`);
+  // A clock that stands still makes every message like the last, so that none is sent.
+  const served = await serveDashboard(
+    optionsOf({ look: () => Promise.resolve(fleetOf()), nowMs: () => 0 }),
+  );
+  onTestFinished(() => served.close());
+  const page = await (browser as Browser).newPage();
+  await page.clock.install();
+  await page.goto(served.url);
+  await page.waitForSelector(".matrix");
+  await page.clock.fastForward(10_000);
+  await page.waitForSelector(".outdated .since");
+  await page.close();
+});
+
 test("a visitor logs in by the printed address or a token, and out", async () => {
   if (isMissing) return console.log(`skipped: ${why}`);
   const platform = fakePlatform(fleetOf());

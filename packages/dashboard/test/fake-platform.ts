@@ -15,7 +15,7 @@ const events: readonly FleetEvent[] = [
     evidence: "",
   },
   {
-    id: "2",
+    id: "election/global/3/@1",
     kind: "failover",
     level: "warning",
     text: "eu-central-1 in eu-central became the leader of global after us-east-1, term 4",
@@ -54,6 +54,8 @@ const node = {
   zone: "/global",
   consistency: "strict",
   owner: "global",
+  readAtMs: 1_797_000_000_000,
+  stalenessMs: 120,
 };
 const entries = [
   {
@@ -108,8 +110,9 @@ export function fakePlatform(fleet: FleetStatus, done: string[] = []): Platform 
       const counters = { uptimeMs: performance.now(), operations: [] };
       return Promise.resolve(name === "apac-3" ? counters : { ...counters, vitals });
     },
+    membership: () => Promise.resolve({ heldBy: "", members: [] }),
     look: () => Promise.resolve(fleet),
-    events: () => Promise.resolve({ events, unreachable: [], older: ["apac-3"] }),
+    events: () => Promise.resolve({ events, unreachable: fleet.unreachable, older: ["apac-3"] }),
     startChecks: () =>
       Promise.resolve({
         score,
@@ -146,7 +149,7 @@ export function fakePlatform(fleet: FleetStatus, done: string[] = []): Platform 
     questions: {
       data: (about) => Promise.resolve({ ...node, path: about.get("path") }),
       journal: () => Promise.resolve({ entries }),
-      sessions: () => Promise.resolve({ sessions }),
+      sessions: () => Promise.resolve({ sessions, unreachable: fleet.unreachable }),
       cost: () => Promise.resolve(cost),
     },
     gateway: {

@@ -1,10 +1,16 @@
 import type { FleetStatus } from "@meridian/admin";
+import { StatusResponse } from "@meridian/wire";
 
 const regions = ["us-east", "eu-central", "us-west", "eu-west", "apac", "sa-east", "us-central"];
 
 interface FleetOptions {
   readonly names?: readonly string[];
+  /** The region whose machines refuse connections, and that the others last heard a minute ago. */
   readonly down?: string;
+  /** The region that does not respond in time, and that the others last heard `silentMs` ago. */
+  readonly silent?: string;
+  readonly silentMs?: number;
+  /** The region whose nodes stand in for the global tier. */
   readonly leader?: string;
   readonly cut?: string;
   readonly ageMs?: number;
@@ -14,59 +20,38 @@ interface FleetOptions {
   readonly full?: string;
 }
 
-/** Builds a fleet with three voters per region. Nodes that are down do not respond. */
+const zone = { residency: [], acks: "" };
+const zones = [
+  { ...zone, prefix: "/", consistency: "strict", home: "" },
+  { ...zone, prefix: "/regions/{region}", consistency: "regional", home: "{region}" },
+];
+
+/** Builds a fleet with three voters per region. */
 export function fleetOf(options: FleetOptions = {}): FleetStatus {
-  const { names = regions, down, leader = "us-east", cut, ageMs = 120 } = options;
+  const { names = regions, down, silent, leader = "us-east" } = options;
   const nodes = names.flatMap((region) =>
-    [1, 2, 3].map((number) => ({
-      node: `${region}-${number}`,
-      region,
-      role: "regional-voter",
-      group: "",
-      cluster: region,
-      address: "127.0.0.1:1",
-      error: undefined,
-      status:
-        region === down
-          ? undefined
-          : {
-              state: number === 1 ? "leader" : "follower",
-              partitionState: region === cut ? "ISOLATED" : "CONNECTED",
-              mirrors: ["global", ...names.filter((name) => name !== region)].map((origin, at) => {
-                const roundTripMs = number === 1 && origin !== "global" ? 20 + 13 * at : 0;
-                const isConnected = region !== cut && origin !== down;
-                const copy = { origin, index: 123_400, stalenessMs: ageMs, roundTripMs };
-                return { ...copy, connected: isConnected, receivedBytes: 1_000_000 };
-              }),
-              connections: number,
-              watches: 2,
-              alarms: `${region}-${number}` === options.full ? [diskFull(options.full)] : [],
-              version: "0.2.0",
-              uptimeMs: 7_200_000,
-              leader: `${region}-1`,
-              term: 3,
-              appliedIndex: 123_456,
-              backends: region === options.failedOver && number === 1 ? [awayIn(region)] : [],
-              platform: "",
-              writeRefusal: "",
-              znodes: 100,
-              memoryBytes: 90 * 2 ** 20,
-              loopDelayP99Us: 3000,
-            },
-    })),
+    [1, 2, 3].map((number) => {
+      const place = { region, role: "regional-voter", group: "", cluster: region };
+      const description = region === down ? "connection refused" : "no response within 2 s";
+      const answer =
+        region === down || region === silent
+          ? { error: { description }, status: undefined }
+          : { error: undefined, status: statusOf(region, number, options) };
+      return { node: `${region}-${number}`, ...place, address: "127.0.0.1:1", ...answer };
+    }),
   );
   const clusters = ["global", ...names].map((name) => {
     const region = name === "global" ? leader : name;
-    const isDown = name === down;
+    const isReachable = region !== down && region !== silent;
     const members = nodes
       .filter((node) => node.region === region)
       .map(({ node, role, group }) => {
-        return { node, region, role, group, isReachable: !isDown, state: "", appliedIndex: 1 };
+        return { node, region, role, group, isReachable, state: "", appliedIndex: 1 };
       });
     return {
       name,
-      leader: isDown ? "" : `${region}-1`,
-      leaderRegion: isDown ? "" : region,
+      leader: isReachable ? `${region}-1` : "",
+      leaderRegion: isReachable ? region : "",
       term: leader === "us-east" ? 3 : 4,
       incarnation: 1,
       commitIndex: 123_456,
@@ -81,7 +66,42 @@ export function fleetOf(options: FleetOptions = {}): FleetStatus {
     clusters: Object.fromEntries(clusters.map((cluster) => [cluster.name, cluster])),
     unreachable: nodes.filter(({ status }) => status === undefined).map(({ node }) => node),
     failoverReady: true,
+    zones,
   } as unknown as FleetStatus;
+}
+
+function statusOf(region: string, number: number, options: FleetOptions): object {
+  const { names = regions, down, silent, silentMs = 300, cut, ageMs = 120 } = options;
+  const node = `${region}-${number}`;
+  const mirrors = ["global", ...names.filter((name) => name !== region)].map((origin, at) => {
+    const roundTripMs = number === 1 && origin !== "global" ? 20 + 13 * at : 0;
+    const stalenessMs = origin === down ? 60_000 : origin === silent ? silentMs : ageMs;
+    const copy = { origin, incarnation: 1, index: 123_400, stalenessMs, roundTripMs };
+    return { ...copy, connected: region !== cut && origin !== down, receivedBytes: 1_000_000 };
+  });
+  return {
+    ...StatusResponse.decode(new Uint8Array()),
+    node,
+    region,
+    cluster: region,
+    role: "regional-voter",
+    state: number === 1 ? "leader" : "follower",
+    partitionState: region === cut ? "ISOLATED" : "CONNECTED",
+    mirrors,
+    connections: number,
+    watches: 2,
+    alarms: node === options.full ? [diskFull(node)] : [],
+    version: "0.2.0",
+    uptimeMs: 7_200_000,
+    ageMs: 50,
+    leader: `${region}-1`,
+    term: 3,
+    appliedIndex: 123_456,
+    backends: region === options.failedOver && number === 1 ? [awayIn(region)] : [],
+    znodes: 100,
+    memoryBytes: 90 * 2 ** 20,
+    loopDelayP99Us: 3000,
+  };
 }
 
 function diskFull(node: string): object {

@@ -3,7 +3,7 @@ import type {
   FleetEventList,
   FleetEvents,
   FleetStatus,
-  SessionView,
+  SessionList,
 } from "@meridian/admin";
 import type { TopologySnapshot } from "@meridian/client";
 import type { Channel } from "@meridian/transport";
@@ -55,14 +55,21 @@ export class FleetObserver {
     return await this.#events.look(nodes);
   }
 
-  /** The open sessions of all clusters. */
-  async sessions(): Promise<readonly SessionView[]> {
+  /** The regions that have a cluster. */
+  async regions(): Promise<readonly string[]> {
+    const { clusters } = this.#fleet ?? (await this.look());
+    const own = Object.values(clusters).filter(({ members }) => members.length > 0);
+    return own.map(({ name }) => name).filter((name) => name !== "global");
+  }
+
+  /** The open sessions of all clusters, and the members that did not list theirs. */
+  async sessions(): Promise<SessionList> {
     const [{ listSessions }, openChannel] = await Promise.all([
       import("@meridian/admin"),
       this.#opener(),
     ]);
     const { nodes } = this.#fleet ?? (await this.look());
-    return (await listSessions(nodes, { openChannel, deadlineMs: answerMsMax })).sessions;
+    return await listSessions(nodes, { openChannel, deadlineMs: answerMsMax });
   }
 
   /** Computes the cost of cross-region traffic since the nodes started. */

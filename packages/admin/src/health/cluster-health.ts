@@ -58,9 +58,9 @@ export function votersOf({ members }: ClusterStatus): readonly ClusterMember[] {
 }
 
 /** Whether the matching voters form a majority within each of a majority of the voter groups. */
-export function isQuorum(
-  voters: readonly ClusterMember[],
-  test: (voter: ClusterMember) => boolean,
+export function isQuorum<Voter extends { readonly group: string }>(
+  voters: readonly Voter[],
+  test: (voter: Voter) => boolean,
 ): boolean {
   const names = [...new Set(voters.map(({ group }) => group))];
   const groups = names.map((name) => voters.filter(({ group }) => group === name));

@@ -77,13 +77,14 @@ function platformOf(choice: PlatformChoice): Platform {
     actions: fleetActions(choice),
     questions: {
       data: (about) => data.node(about.get("path") ?? "/"),
-      journal: () => data.losses(),
+      journal: async () => await data.losses(await observer.regions()),
       cost: () => observer.cost(),
       sessions: async () => {
-        const sessions = (await observer.sessions()).toSorted((a, b) => {
+        const { sessions: all, unreachable } = await observer.sessions();
+        const sessions = all.toSorted((a, b) => {
           return a.cluster.localeCompare(b.cluster) || a.session - b.session;
         });
-        return { sessions: sessions.map(sessionJson) };
+        return { sessions: sessions.map(sessionJson), unreachable };
       },
     },
     gateway: {

@@ -37,14 +37,26 @@ export class DataQuestions {
       zone: zone?.prefix ?? "/",
       consistency: zone?.consistency ?? "",
       owner: node.receipt.position.cluster,
+      readAtMs: Date.now(),
+      stalenessMs: Math.min(node.receipt.stalenessMs, 2 ** 40),
     };
   }
 
-  /** Lists the values that lost to concurrent writes, newest first. */
-  async losses(): Promise<object> {
+  /** Lists the values that lost to concurrent writes, newest first, and the regions that failed. */
+  async losses(regions: readonly string[]): Promise<object> {
     const client = await this.#connected();
-    const found = await client.journal.list({ limit: lossesMax, deadlineMs });
-    return { entries: found.map((loss) => ({ ...loss, ...encodeData(loss.data) })) };
+    const answers = await Promise.allSettled(
+      regions.map((region) => client.journal.list({ region, limit: lossesMax, deadlineMs })),
+    );
+    const failures = answers.filter((answer) => answer.status === "rejected");
+    if (failures[0] !== undefined && failures.length === regions.length) throw failures[0].reason;
+    const all = answers.flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []));
+    // Most losses are in the journals of all regions.
+    const entries = [...new Map(all.map((loss) => [loss.id, loss])).values()]
+      .toSorted((a, b) => b.timeMs - a.timeMs)
+      .slice(0, lossesMax)
+      .map((loss) => ({ ...loss, ...encodeData(loss.data) }));
+    return { entries, unreachable: regions.filter((_, at) => answers[at]?.status === "rejected") };
   }
 
   async close(): Promise<void> {

@@ -1,26 +1,70 @@
-import type { ConsistencyScore, FleetEvent } from "@meridian/admin";
+import type { FleetEvent } from "@meridian/admin";
 import { duration } from "./format.ts";
+import type { Seen } from "./state.ts";
 
 /** How long a failover summary stays on the page. */
 const newsMs = 900_000;
+/**
+ * Elections this close are one pause. A leader that ends sooner may have served no write, and a
+ * node of an earlier release dates an election only from its own timeout, which is up to 5.2 s.
+ */
+const togetherMs = 6_000;
 
 /**
- * Summarizes the last failover: how long writes stalled, and whether the checks confirm that no
- * write was lost. Returns undefined if there was no recent failover.
+ * Summarizes the last failover: how long writes stalled, over all elections that it took, and
+ * whether checks before and after it confirm that no write was lost. Returns undefined if there was
+ * no recent failover, or while the global tier has no confirmed leader.
  */
-export function aftermath(
-  events: readonly FleetEvent[],
-  score: ConsistencyScore | undefined,
-  nowMs: number,
-): string | undefined {
-  const last = events.find(({ kind, fromMs, toMs = 0 }) => {
-    return kind === "failover" && toMs > fromMs && toMs > nowMs - newsMs;
+export function aftermath({
+  events,
+  score,
+  checked,
+  view,
+}: Pick<Seen, "events" | "score" | "checked" | "view">): string | undefined {
+  if (view.clusters.find(({ name }) => name === "global")?.leader === "") return undefined;
+  const witnesses = view.nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
+  const pause = pausesOf(events, witnesses).findLast(({ elections, toMs }) => {
+    return toMs > view.atMs - newsMs && elections.some(({ kind }) => kind === "failover");
   });
-  if (last?.toMs === undefined) return undefined;
-  const waited = duration(last.toMs - last.fromMs);
-  const cost = `Strict writes were paused for ${waited} until ${last.region} took over.`;
+  if (pause === undefined || pause.toMs === pause.fromMs) return undefined;
+  const { elections, fromMs, toMs } = pause;
+  // Clients need a moment more to find the new leader.
+  const waited = duration(toMs - fromMs);
+  const span =
+    elections.length === 1
+      ? `at least ${waited}`
+      : `about ${waited}, over ${elections.length} elections,`;
+  const cost = `Strict writes were paused for ${span} until ${elections.at(-1)?.region} took over.`;
   const promises = score?.promises ?? [];
-  const checked = promises.reduce((sum, each) => sum + each.checked, 0);
-  if (checked === 0 || promises.some(({ violated }) => violated > 0)) return cost;
-  return `${cost} ${checked.toLocaleString("en")} checks found no lost writes.`;
+  const isCovered = checked !== undefined && checked.fromMs < fromMs && checked.toMs > toMs;
+  if (!isCovered || promises.some(({ violated }) => violated > 0)) return cost;
+  const count = promises.reduce((sum, each) => sum + each.checked, 0);
+  return `${cost} ${count.toLocaleString("en")} checks found no lost writes.`;
+}
+
+/** A time in which the global tier had no leader that served. */
+interface Pause {
+  readonly elections: FleetEvent[];
+  readonly fromMs: number;
+  toMs: number;
+}
+
+/** Joins the finished elections of the global tier into pauses, oldest first. */
+function pausesOf(events: readonly FleetEvent[], witnesses: readonly string[]): readonly Pause[] {
+  const pauses: Pause[] = [];
+  for (const event of events.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const { id, kind, fromMs, toMs } = event;
+    // A member that has only lost contact for a while reports the kind "node" under the same key.
+    if (!id.startsWith("election/global/") || kind === "node" || toMs === undefined) continue;
+    const last = pauses.at(-1);
+    // A witness that leads serves no write, for however long it leads.
+    const isIdle = witnesses.some((name) => last?.elections.at(-1)?.text.startsWith(`${name} in `));
+    if (last === undefined || (fromMs - last.toMs > togetherMs && !isIdle)) {
+      pauses.push({ elections: [event], fromMs, toMs });
+    } else {
+      last.elections.push(event);
+      last.toMs = Math.max(last.toMs, toMs);
+    }
+  }
+  return pauses;
 }

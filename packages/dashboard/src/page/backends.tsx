@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import type { View } from "../server/view.ts";
+import { Lacking } from "./query.tsx";
 import { Table } from "./table.tsx";
 
 type Root = View["backends"][number];
@@ -7,9 +8,11 @@ type Root = View["backends"][number];
 /** Shows the stores of each root that has backends. Renders nothing if no region has a backend. */
 export function Backends({ view }: { readonly view: View }): JSX.Element | null {
   if (view.backends.length === 0) return null;
+  const unled = view.clusters.filter(({ name, leader }) => name !== "global" && leader === "");
   return (
     <section class="wide">
       <h2>Backends</h2>
+      <Lacking what="the backends" of={unled.map(({ name }) => name)} />
       <Table heads={["region", "root", "store", "role", "epoch", "state", "behind"]}>
         {view.backends.flatMap((root) =>
           root.stores.map(({ name, role, state, reason, waiting }) => (

@@ -7,6 +7,8 @@ import { timeOfDay, unknown } from "./format.ts";
 export interface Series {
   readonly name: string;
   readonly values: readonly (number | null)[];
+  /** For each value, whether it leaves out nodes that did not respond. */
+  readonly isPartial?: readonly boolean[];
   /** URL that the line's legend entry links to. */
   readonly link?: string;
 }
@@ -70,7 +72,7 @@ export function Chart(props: {
         {isEmpty ? <p class="quiet">No data</p> : null}
       </div>
       <ul class="legend">
-        {series.map(({ name, values, link }, line) => {
+        {series.map(({ name, values, link, isPartial }, line) => {
           const value = values[index] ?? undefined;
           return (
             <li>
@@ -80,6 +82,9 @@ export function Chart(props: {
               />
               {link === undefined ? name : <a href={link}>{name}</a>}
               <b class="number">{value === undefined ? unknown : format(value)}</b>
+              {value !== undefined && isPartial?.[index] ? (
+                <span class="unknown">of some nodes</span>
+              ) : null}
             </li>
           );
         })}

@@ -43,10 +43,10 @@ export function Charts(props: {
   const isNode = scope.node !== undefined;
   const isAll = !isNode && scope.region === undefined;
   const linesOf = (figure: Figure): readonly Series[] =>
-    (answer?.lines ?? []).map(({ name, [figure]: values }) => {
+    (answer?.lines ?? []).map(({ name, isPartial, [figure]: values }) => {
       return isNode
         ? { name, values }
-        : { name, values, link: linkTo(isAll ? "charts" : "nodes", name) };
+        : { name, values, isPartial, link: linkTo(isAll ? "charts" : "nodes", name) };
     });
   const latencies = isNode
     ? Object.entries(percentiles).flatMap(([name, figure]) => {

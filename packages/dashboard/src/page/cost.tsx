@@ -1,6 +1,6 @@
 import type { FleetCost } from "@meridian/admin";
 import type { JSX } from "preact";
-import { Note, useAnswer } from "./query.tsx";
+import { Lacking, Note, useAnswer } from "./query.tsx";
 import { Table } from "./table.tsx";
 
 /** Shows the cost since the nodes started, by tier, region and link. */
@@ -12,6 +12,7 @@ export function Cost(): JSX.Element {
     <>
       <section>
         <h2>Cost of cross-region traffic</h2>
+        <Lacking what="the operations and traffic" of={answer.unreachable} />
         <Table heads={["", "operations", "dollars", "per million"]}>
           {[total, ...tiers, ...regions].map((share) => (
             <tr>

@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { duration, timeOfDay } from "./format.ts";
 import { ask } from "./state.ts";
 import { Table } from "./table.tsx";
 
@@ -12,6 +13,9 @@ interface FoundNode {
   readonly consistency: string;
   readonly zone: string;
   readonly owner: string;
+  /** When the node was read, and how old the copy may have been then. */
+  readonly readAtMs: number;
+  readonly stalenessMs: number;
   readonly stat: Readonly<Record<string, unknown>>;
   readonly siblings: readonly { readonly data: string; readonly region: string }[];
   readonly children: readonly string[];
@@ -31,7 +35,11 @@ export function DataBrowser(): JSX.Element {
         setNode(found);
         setError("");
       },
-      (failure: unknown) => isCurrent && setError((failure as Error).message),
+      (failure: unknown) => {
+        if (!isCurrent) return;
+        setNode(undefined);
+        setError((failure as Error).message);
+      },
     );
     return () => (isCurrent = false);
   }, [path]);
@@ -65,6 +73,9 @@ function NodeDetails(props: {
 }): JSX.Element {
   const { node, onPath } = props;
   const { children, data, encoding, siblings, stat, more } = node;
+  const age =
+    node.stalenessMs < 2 ** 40 ? `at most ${duration(node.stalenessMs)} old` : "of unknown age";
+  const read = `read at ${timeOfDay(node.readAtMs)} from a copy ${age}`;
   const below = node.path === "/" ? "" : node.path;
   return (
     <div class="columns">
@@ -82,7 +93,7 @@ function NodeDetails(props: {
       </div>
       <div>
         <h3>{`${node.consistency}, owned by ${node.owner}`}</h3>
-        <p class="quiet">{`zone ${node.zone}`}</p>
+        <p class="quiet">{`zone ${node.zone}; ${read}`}</p>
         <pre>{data === "" ? "no data" : data}</pre>
         {encoding === undefined ? null : <p class="quiet">base64</p>}
         {siblings.length === 0 ? null : <h3>Concurrent values</h3>}

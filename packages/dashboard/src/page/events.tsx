@@ -1,10 +1,10 @@
 import type { FleetEvent } from "@meridian/admin";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { View } from "../server/view.ts";
 import { type EventFilter, filterEvents, isLogged } from "./event-filter.ts";
 import { duration, timeOfDay } from "./format.ts";
 import { Linked } from "./names.tsx";
+import { Lacking } from "./query.tsx";
 import type { Seen } from "./state.ts";
 
 const hourMs = 3_600_000;
@@ -48,7 +48,7 @@ export function Events({ seen }: { readonly seen: Seen }): JSX.Element {
       {older.length === 0 ? null : (
         <p class="quiet">{`The release on ${older.join(", ")} does not record events.`}</p>
       )}
-      <TimeLine events={shown} view={view} isWhole />
+      <TimeLine events={shown} seen={seen} isWhole />
     </section>
   );
 }
@@ -80,32 +80,46 @@ export function EventBand(props: {
 /** Lists events in the given order. An event that has ended is grey. */
 export function TimeLine(props: {
   readonly events: readonly FleetEvent[];
-  readonly view: View;
+  readonly seen: Seen;
   /** Whether to show the evidence. */
   readonly isWhole?: boolean;
 }): JSX.Element {
-  const { events, view, isWhole = false } = props;
-  if (events.length === 0) return <p class="quiet">No events.</p>;
+  const { events, seen, isWhole = false } = props;
+  const { view, unheard, eventsRefusal } = seen;
+  const lacking =
+    eventsRefusal === undefined ? (
+      <Lacking what="the latest events" of={unheard} />
+    ) : (
+      <p class="unknown note">{`Not known: ${eventsRefusal}`}</p>
+    );
+  if (events.length === 0) {
+    return unheard.length > 0 || eventsRefusal ? lacking : <p class="quiet">No events.</p>;
+  }
   return (
-    <ol class="time-line">
-      {events.map((event) => {
-        const { id, level, kind, fromMs, toMs, evidence } = event;
-        const isEnded = durationMs(event) > 0;
-        return (
-          <li key={id} class={isEnded ? "ended" : ""}>
-            <time dateTime={new Date(fromMs).toISOString()}>{timeOf(fromMs, view.atMs)}</time>
-            <b class={isEnded ? "" : level}>{kind}</b>
-            <span class="note">
-              <Linked text={sentenceOf(event)} view={view} />
-              {evidence === "" || !isWhole ? null : <code>{evidence}</code>}
-            </span>
-            <span class={toMs === undefined ? `ongoing ${level}` : ""}>
-              {stateOf(event, view.atMs)}
-            </span>
-          </li>
-        );
-      })}
-    </ol>
+    <>
+      {lacking}
+      <ol class="time-line">
+        {events.map((event) => {
+          const { id, level, kind, fromMs, toMs, evidence } = event;
+          const isEnded = durationMs(event) > 0;
+          // Only the nodes that reported an event can report its end.
+          const isOrphan = toMs === undefined && event.seenBy.every((it) => unheard.includes(it));
+          return (
+            <li key={id} class={isEnded ? "ended" : ""}>
+              <time dateTime={new Date(fromMs).toISOString()}>{timeOf(fromMs, view.atMs)}</time>
+              <b class={isEnded ? "" : level}>{kind}</b>
+              <span class="note">
+                <Linked text={sentenceOf(event)} view={view} />
+                {evidence === "" || !isWhole ? null : <code>{evidence}</code>}
+              </span>
+              <span class={toMs === undefined ? `ongoing ${isOrphan ? "unknown" : level}` : ""}>
+                {isOrphan ? "end not known" : stateOf(event, view.atMs)}
+              </span>
+            </li>
+          );
+        })}
+      </ol>
+    </>
   );
 }
 

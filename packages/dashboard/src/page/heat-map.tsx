@@ -1,7 +1,8 @@
 import type { JSX } from "preact";
 import type { View } from "../server/view.ts";
-import { amount, unknown } from "./format.ts";
+import { amount } from "./format.ts";
 import { linkTo } from "./route.ts";
+import { clientsText } from "./sections.tsx";
 
 /** Shows each node's client connections, by region. Stronger colours mean more clients. */
 export function ClientHeatMap({ view }: { readonly view: View }): JSX.Element {
@@ -10,22 +11,26 @@ export function ClientHeatMap({ view }: { readonly view: View }): JSX.Element {
     <section class="wide">
       <h2>Client connections by region and node</h2>
       <div class="heat">
-        {view.regions.map(({ name: region, clients, condition }) => (
+        {view.regions.map(({ name: region, ...count }) => (
           <div>
             <b>
-              {region} <span class="quiet">{condition === "down" ? unknown : amount(clients)}</span>
+              {region} <span class="quiet">{clientsText(count)}</span>
             </b>
             <span class="cells">
               {view.nodes
                 .filter((node) => node.region === region)
-                .map(({ name, connections, report }) => (
+                .map(({ name, connections, report, state }) => (
                   <a
                     href={linkTo("nodes", name)}
-                    class={report === undefined ? "down" : ""}
+                    class={report === undefined ? state : ""}
                     style={{ "--heat": connections / most }}
                   >
                     <small>{name}</small>
-                    {report === undefined ? "down" : amount(connections)}
+                    {report !== undefined
+                      ? amount(connections)
+                      : state === "down"
+                        ? state
+                        : "not known"}
                   </a>
                 ))}
             </span>

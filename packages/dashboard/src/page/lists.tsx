@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { duration } from "./format.ts";
-import { Note, useAnswer } from "./query.tsx";
+import { Lacking, Note, useAnswer } from "./query.tsx";
 import { Table } from "./table.tsx";
 
 /** A value that lost a conflict, as reported by the server. */
@@ -14,13 +14,23 @@ interface Loss {
   readonly lostTo: string;
 }
 
+/** The nodes or regions that could not be asked. */
+interface Gaps {
+  readonly unreachable?: readonly string[];
+}
+
 /** Lists values that lost to concurrent writes. */
 export function Conflicts(): JSX.Element {
-  const { answer, error } = useAnswer<{ readonly entries: readonly Loss[] }>("ask/journal");
+  const { answer, error } = useAnswer<Gaps & { readonly entries: readonly Loss[] }>("ask/journal");
   return (
     <section class="wide">
       <h2>Values that lost to concurrent writes</h2>
-      <Note error={error} isEmpty={answer?.entries.length === 0} empty="No conflicts." />
+      <Lacking what="the conflicts" of={answer?.unreachable} />
+      <Note
+        error={error}
+        isEmpty={answer?.entries.length === 0 && !answer.unreachable?.length}
+        empty="No conflicts."
+      />
       {answer === undefined || answer.entries.length === 0 ? null : (
         <Table heads={["time", "path", "value", "written in", "lost to", "reason"]}>
           {answer.entries.map((loss) => (
@@ -54,13 +64,18 @@ export function Sessions(props: {
   readonly onEnd: ((target: string) => void) | undefined;
 }): JSX.Element {
   const { onEnd } = props;
-  const { answer, error } = useAnswer<{ readonly sessions: readonly ListedSession[] }>(
+  const { answer, error } = useAnswer<Gaps & { readonly sessions: readonly ListedSession[] }>(
     "ask/sessions",
   );
   return (
     <section class="wide">
       <h2>Sessions</h2>
-      <Note error={error} isEmpty={answer?.sessions.length === 0} empty="No open sessions." />
+      <Lacking what="the sessions and clients" of={answer?.unreachable} />
+      <Note
+        error={error}
+        isEmpty={answer?.sessions.length === 0 && !answer.unreachable?.length}
+        empty="No open sessions."
+      />
       {answer === undefined || answer.sessions.length === 0 ? null : (
         <Table
           heads={["session", "cluster", "client", "region", "ephemeral nodes", "last seen", ""]}
@@ -69,12 +84,14 @@ export function Sessions(props: {
             <tr>
               <th scope="row">{session.session}</th>
               <td>{session.cluster}</td>
-              <td>{session.client ?? "not connected"}</td>
+              <td>
+                {session.client ?? (answer.unreachable?.length ? "not known" : "not connected")}
+              </td>
               <td>{session.region ?? ""}</td>
               <td class="number">{session.ephemerals}</td>
               <td class="number">
                 {session.silentMs === undefined
-                  ? ""
+                  ? "not known"
                   : `${duration(session.silentMs)} ago, timeout ${duration(session.timeoutMs)}`}
               </td>
               <td>

@@ -18,6 +18,8 @@ import { Nodes } from "./sections.tsx";
 import type { Message, Seen } from "./state.ts";
 
 const reloadMs = 2_000;
+/** A poll of silent nodes takes several seconds. After this long, the server itself is silent. */
+const silenceMsMax = 10_000;
 
 /** Subscribes to the server's event stream. The browser reconnects automatically. */
 function useMessages(): { readonly message: Message | undefined; readonly isLive: boolean } {
@@ -25,7 +27,11 @@ function useMessages(): { readonly message: Message | undefined; readonly isLive
   const [isLive, setLive] = useState(true);
   useEffect(() => {
     const source = new EventSource("/api/stream");
+    let watchdog: ReturnType<typeof setTimeout> | undefined;
     source.onmessage = ({ data }) => {
+      // A frozen server, or a network that drops packets, leaves the stream open.
+      clearTimeout(watchdog);
+      watchdog = setTimeout(() => setLive(false), silenceMsMax);
       setLive(true);
       setMessage(JSON.parse(String(data)) as Message);
     };
@@ -35,7 +41,10 @@ function useMessages(): { readonly message: Message | undefined; readonly isLive
       // form.
       if (source.readyState === EventSource.CLOSED) setTimeout(() => location.reload(), reloadMs);
     };
-    return () => source.close();
+    return () => {
+      clearTimeout(watchdog);
+      source.close();
+    };
   }, []);
   return { message, isLive };
 }
@@ -48,8 +57,9 @@ function Page(): JSX.Element {
   // Close the dialog when one of its links opens another page, so that it does not cover the page.
   useEffect(() => setRegion(undefined), [page, subject]);
   const view = message?.view;
+  const failure = message?.error ?? (isLive ? undefined : "the dashboard is not responding");
   if (message === undefined || view === undefined) {
-    return <p class="loading">{message?.error ?? "Connecting to the platform …"}</p>;
+    return <p class="loading">{failure ?? "Connecting to the platform …"}</p>;
   }
   const seen: Seen = { ...message, view };
   const canEnd = seen.actions.some(({ on }) => on === "session");
@@ -78,8 +88,8 @@ function Page(): JSX.Element {
     ),
   };
   return (
-    <>
-      <Header seen={seen} page={page} isLive={isLive} />
+    <div class={failure === undefined ? "" : "outdated"}>
+      <Header seen={seen} page={page} failure={failure} />
       <main>{content[page]()}</main>
       {region === undefined ? null : (
         <RegionDialog view={view} region={region} onClose={() => setRegion(undefined)} />
@@ -87,7 +97,7 @@ function Page(): JSX.Element {
       {session === undefined ? null : (
         <SessionDialog target={session} onClose={() => setSession(undefined)} />
       )}
-    </>
+    </div>
   );
 }
 
@@ -95,19 +105,21 @@ function Page(): JSX.Element {
 function Header(props: {
   readonly seen: Seen;
   readonly page: PageName;
-  readonly isLive: boolean;
+  /** Why the view is outdated, if it is. */
+  readonly failure: string | undefined;
 }): JSX.Element {
-  const { seen, page, isLive } = props;
+  const { seen, page, failure } = props;
   const { view } = seen;
-  const stale = isLive ? seen.error : "the dashboard is not responding";
+  const sentence =
+    failure === undefined ? view.sentence : "The state of the platform is not known.";
   return (
     <>
-      <header class={stale === undefined ? view.level : "quiet"}>
+      <header class={failure === undefined ? view.level : "unknown"}>
         <h1>Meridian</h1>
         <p role="status">
-          <Linked text={view.sentence} view={view} />
+          <Linked text={sentence} view={view} />
         </p>
-        {seen.isChecked ? <Score score={seen.score} /> : null}
+        {seen.isChecked && failure === undefined ? <Score seen={seen} /> : null}
       </header>
       <nav>
         {pages.map((name) => (
@@ -120,10 +132,12 @@ function Header(props: {
           {seen.login === "none" ? null : <button type="submit">Log out</button>}
         </form>
       </nav>
+      {failure === undefined ? null : (
+        <p class="since" role="alert">
+          {`Not updated since ${timeOfDay(view.atMs)}: ${failure}. Everything below is from then.`}
+        </p>
+      )}
       <div class="banners" role="alert">
-        {stale === undefined ? null : (
-          <p class="banner bad">{`Not updated since ${timeOfDay(view.atMs)}: ${stale}.`}</p>
-        )}
         {view.clusters.map(({ warning }) =>
           warning === undefined ? null : (
             <p class="banner warning">

@@ -3,14 +3,16 @@ import { useEffect, useState } from "preact/hooks";
 import type { Condition } from "../server/region-health.ts";
 import type { View } from "../server/view.ts";
 import type { WorldMap } from "../server/world-map.ts";
+import { clientsText } from "./sections.tsx";
 
 /** Map markers. Each condition has a distinct shape as well as a distinct colour. */
 const markers: Readonly<Record<Condition, { readonly path: string; readonly label: string }>> = {
   healthy: { path: "M-7 0a7 7 0 1 0 14 0a7 7 0 1 0-14 0", label: "healthy" },
   slow: { path: "M0-10 9 0 0 10-9 0z", label: "slow" },
-  degraded: { path: "M0-10 10 7H-10z", label: "node down or alarm" },
-  unavailable: { path: "M-7-7H7V7H-7z", label: "cut off or no leader" },
+  degraded: { path: "M0-10 10 7H-10z", label: "node fault or alarm" },
+  unavailable: { path: "M-7-7H7V7H-7z", label: "cut off or no writes" },
   down: { path: "M-5-9 0-4 5-9 9-5 4 0 9 5 5 9 0 4-5 9-9 5-4 0-9-5z", label: "down" },
+  unknown: { path: "M-6 0a6 6 0 1 0 12 0a6 6 0 1 0-12 0", label: "not known" },
 };
 
 /** The inhabited part of the map, as fractions of its width and height. */
@@ -48,12 +50,18 @@ export function RegionMap(props: {
         {placed.map(({ x, y, clients }) => (
           <circle class="halo" cx={x} cy={y} r={haloRadiusMax * Math.sqrt(clients / most)} />
         ))}
-        {placed.map(({ name, x, y, condition, details, clients }) => (
+        {placed.map(({ name, x, y, condition, details, clients, isCounted }) => (
           <g class="region" transform={`translate(${x} ${y})`} onClick={() => onRegion(name)}>
             {name === leader ? <circle class="leader" r={14} /> : null}
             <path class={`marker ${condition}`} d={markers[condition].path} />
             <text {...labelPlace(name, map)}>{name}</text>
-            <title>{[name, ...details, `clients: ${clients}`].join("\n")}</title>
+            <title>
+              {[
+                name,
+                ...details,
+                `clients: ${clientsText({ clients, isCounted, condition })}`,
+              ].join("\n")}
+            </title>
           </g>
         ))}
       </svg>

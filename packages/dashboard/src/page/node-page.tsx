@@ -6,7 +6,6 @@ import { TimeLine } from "./events.tsx";
 import { amount, bytes, duration, unknown } from "./format.ts";
 import { Linked } from "./names.tsx";
 import { linkTo } from "./route.ts";
-import { levelOfAlarm } from "./sections.tsx";
 import type { Seen } from "./state.ts";
 
 type Fact = readonly [label: string, value: string];
@@ -40,18 +39,18 @@ export function NodePage(props: { readonly seen: Seen; readonly name: string }):
       <Charts scope={{ node: name }} />
       <section>
         <h2>Events</h2>
-        <TimeLine events={events.slice(0, eventsMax)} view={view} />
+        <TimeLine events={events.slice(0, eventsMax)} seen={seen} />
       </section>
     </>
   );
 }
 
 function Alarms({ node }: { readonly node: NodeRow }): JSX.Element {
-  const { name, report, error = "unknown cause" } = node;
+  const { report, verdict, reason } = node;
   if (report === undefined) {
     return (
       <>
-        <p class="banner bad">{`${name} is not responding: ${error}`}</p>
+        <p class={`banner ${verdict}`}>{reason}</p>
         <p class="note">
           If its process is running, check the network to {node.address}. Otherwise start it again:
           it catches up by itself, and its log gives the reason if it exits. If its machine or disk
@@ -60,11 +59,13 @@ function Alarms({ node }: { readonly node: NodeRow }): JSX.Element {
       </>
     );
   }
-  if (report.alarms.length === 0) return <p class="good">No alarms.</p>;
+  if (report.alarms.length === 0 && verdict === "good") return <p class="good">No alarms.</p>;
+  const isTold = verdict === "good" || report.alarms.some(({ text }) => text === reason);
   return (
     <>
-      {report.alarms.map(({ kind, text }) => (
-        <p class={`banner ${levelOfAlarm(kind)}`}>
+      {isTold ? null : <p class={`banner ${verdict}`}>{reason}</p>}
+      {report.alarms.map(({ kind, text, level }) => (
+        <p class={`banner ${level}`}>
           <b>{kind}</b> {text}
         </p>
       ))}
@@ -75,7 +76,7 @@ function Alarms({ node }: { readonly node: NodeRow }): JSX.Element {
 function factsOf(node: NodeRow, view: View): readonly Fact[] {
   const { report, role, group, cluster, region, address, state } = node;
   const place: readonly Fact[] = [
-    ["state", state],
+    ["state", state === "unknown" ? "not known" : state],
     ["role", group === "" ? role : `${role}, group ${group}`],
     ["cluster", cluster],
     ["region", region],
@@ -98,12 +99,14 @@ function factsOf(node: NodeRow, view: View): readonly Fact[] {
 }
 
 function raftFactsOf(cluster: string, report: NodeReport, { clusters }: View): readonly Fact[] {
-  const commitIndex = clusters.find(({ name }) => name === cluster)?.commitIndex ?? 0;
+  // Only a leader knows how far the log reaches.
+  const led = clusters.find(({ name, leader }) => name === cluster && leader !== "");
+  const behind = led && amount(Math.max(0, led.commitIndex - report.appliedIndex));
   return [
     ["leader", report.leader || "none"],
     ["term", amount(report.term)],
     ["applied index", amount(report.appliedIndex)],
-    ["entries behind", amount(Math.max(0, commitIndex - report.appliedIndex))],
+    ["entries behind", behind ?? "not known"],
   ];
 }
 

@@ -7,6 +7,7 @@ import { RegionMap } from "./map.tsx";
 import { Linked } from "./names.tsx";
 import { Clusters, HealthMatrix } from "./sections.tsx";
 import type { Seen } from "./state.ts";
+import { Table } from "./table.tsx";
 
 const listedMax = 6;
 
@@ -16,11 +17,12 @@ export function Overview(props: {
   readonly onRegion: (name: string) => void;
 }): JSX.Element {
   const { seen, onRegion } = props;
-  const { view, checks, events, score } = seen;
-  const after = aftermath(events, score, view.atMs);
+  const { view, checks, events } = seen;
+  const after = aftermath(seen);
   return (
     <>
       <Problems seen={seen} />
+      <Stranded seen={seen} />
       <RegionMap view={view} onRegion={onRegion} />
       <section>
         <h2>Health by region</h2>
@@ -37,17 +39,20 @@ export function Overview(props: {
         </h2>
         <EventBand events={events} nowMs={view.atMs} />
         {after === undefined ? null : <p>{after}</p>}
-        <TimeLine events={filterEvents(events, {}).slice(0, listedMax)} view={view} />
+        <TimeLine events={filterEvents(events, {}).slice(0, listedMax)} seen={seen} />
       </section>
     </>
   );
 }
 
 function Problems({ seen: { view } }: { readonly seen: Seen }): JSX.Element | null {
-  if (view.problems.length === 0) return null;
-  const items = view.problems.map((problem) => (
-    <li>
-      <Linked text={problem} view={view} />
+  const listed = view.findings.filter(({ kind, subject }) => {
+    return kind !== "zone" || !view.stranded?.some(({ prefix }) => prefix === subject);
+  });
+  if (listed.length === 0) return null;
+  const items = listed.map(({ text, verdict }) => (
+    <li class={verdict === "unknown" ? verdict : ""}>
+      <Linked text={text} view={view} />
     </li>
   ));
   return (
@@ -60,6 +65,37 @@ function Problems({ seen: { view } }: { readonly seen: Seen }): JSX.Element | nu
           <ul>{items.slice(listedMax)}</ul>
         </details>
       )}
+    </section>
+  );
+}
+
+/** Lists the zones whose owner is lost, each with the command that gives it a new one. */
+function Stranded({ seen: { view } }: { readonly seen: Seen }): JSX.Element | null {
+  const { stranded, clusters } = view;
+  if (stranded === undefined && clusters.some(({ isLost }) => isLost)) {
+    return (
+      <p class="wide unknown">Not known: which zones are stranded. No node supplied the zones.</p>
+    );
+  }
+  if (stranded === undefined || stranded.length === 0) return null;
+  return (
+    <section class="wide">
+      <h2>Stranded zones</h2>
+      <Table heads={["zone", "owner", "repair, if the owner will not return"]}>
+        {stranded.map(({ prefix, owner, remedy }) => (
+          <tr>
+            <th scope="row" class="bad">
+              {prefix}
+            </th>
+            <td>{owner}</td>
+            <td>{remedy === "" ? "no command would help now" : <code>{remedy}</code>}</td>
+          </tr>
+        ))}
+      </Table>
+      <p class="quiet">
+        A repair gives up the writes that only the owner had. <code>meridian plan lose</code> tells
+        how many, and what to do where no command helps.
+      </p>
     </section>
   );
 }

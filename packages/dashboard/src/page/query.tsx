@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "./state.ts";
 
-/** The last response to a query, and the error of the last attempt ("" if it succeeded). */
+/** The response to the last attempt at a query, or its error ("" if it succeeded). */
 export interface Answer<T> {
   readonly answer: T | undefined;
   readonly error: string;
@@ -19,8 +19,8 @@ export function useAnswer<T>(
   useEffect(() => {
     let isCurrent = true;
     let timer: ReturnType<typeof setTimeout> | undefined;
-    let answer: T | undefined;
     const poll = async (): Promise<void> => {
+      let answer: T | undefined;
       let error = "";
       try {
         answer = await ask<T>(path, about);
@@ -48,4 +48,16 @@ export function Note(props: {
 }): JSX.Element | null {
   if (props.error !== "") return <p class="bad note">{props.error}</p>;
   return props.isEmpty ? <p class="quiet">{props.empty}</p> : null;
+}
+
+/** Says that a list or a sum lacks what some nodes or regions know. */
+export function Lacking(props: {
+  readonly what: string;
+  readonly of: readonly string[] | undefined;
+}): JSX.Element | null {
+  const { what, of = [] } = props;
+  if (of.length === 0) return null;
+  const names =
+    of.length > 6 ? `${of.slice(0, 5).join(", ")} and ${of.length - 5} more` : of.join(", ");
+  return <p class="unknown note">{`Not known: ${what} of ${names}.`}</p>;
 }

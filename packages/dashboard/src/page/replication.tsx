@@ -36,6 +36,6 @@ export function Replication({ view }: { readonly view: View }): JSX.Element {
 function StalenessChart(): JSX.Element {
   const { answer, error } = useAnswer<Charted>("history", { spanMs: "300000" });
   if (answer === undefined) return <Note error={error} isEmpty empty="Loading …" />;
-  const series = answer.lines.map(({ name, globalAgeMs }) => ({ name, values: globalAgeMs }));
+  const series = answer.lines.map((line) => ({ ...line, values: line.globalAgeMs }));
   return <Chart charted={answer} series={series} format={duration} />;
 }

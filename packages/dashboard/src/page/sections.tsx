@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import type { RegionRow } from "../server/region-health.ts";
 import type { NodeRow, View } from "../server/view.ts";
 import { amount, bytes, unknown } from "./format.ts";
 import { NodeLink } from "./names.tsx";
@@ -18,7 +19,7 @@ export function HealthMatrix(props: {
   const columns = ["alarms", ...checks.filter((check) => check !== "alarms")];
   return (
     <Table class="matrix" heads={["region", ...columns, "clients"]}>
-      {view.regions.map(({ name, condition, health, labels, details, clients }) => (
+      {view.regions.map(({ name, health, labels, details, ...count }) => (
         <tr key={name}>
           <th scope="row">
             <button type="button" onClick={() => onRegion(name)}>
@@ -35,7 +36,7 @@ export function HealthMatrix(props: {
               </td>
             );
           })}
-          <td class="number">{condition === "down" ? unknown : amount(clients)}</td>
+          <td class="number">{clientsText(count)}</td>
         </tr>
       ))}
     </Table>
@@ -47,16 +48,25 @@ export function Clusters({ view }: { readonly view: View }): JSX.Element {
   return (
     <Table heads={["cluster", "leader", "up", "survives", "term", "commit", "sessions"]}>
       {view.clusters.map((cluster) => {
-        const known = (value: number): string => (cluster.up === 0 ? unknown : amount(value));
+        // Without a leader, the members that respond may be far behind.
+        const known = (value: number): string => (cluster.leader === "" ? unknown : amount(value));
+        const isUnknown = cluster.state === "unknown";
+        const margin = cluster.warning === undefined ? "" : "warning";
         return (
           <tr>
             <th scope="row">{cluster.name}</th>
-            <td class={cluster.leader === "" ? "bad" : ""}>
-              {cluster.leader === "" ? "none" : <NodeLink name={cluster.leader} />}
+            <td class={cluster.verdict === "good" ? "" : cluster.verdict} title={cluster.reason}>
+              {cluster.leader !== "" ? (
+                <NodeLink name={cluster.leader} />
+              ) : isUnknown ? (
+                "not known"
+              ) : (
+                "none"
+              )}
             </td>
             <td class="number">{`${cluster.up}/${cluster.members}`}</td>
-            <td class={cluster.warning === undefined ? "" : "warning"}>
-              {cluster.leader === "" ? unknown : cluster.survives}
+            <td class={cluster.survives === "not known" ? "unknown" : margin}>
+              {cluster.leader === "" && !isUnknown ? unknown : cluster.survives}
             </td>
             <td class="number">{known(cluster.term)}</td>
             <td class="number">{known(cluster.commitIndex)}</td>
@@ -68,26 +78,28 @@ export function Clusters({ view }: { readonly view: View }): JSX.Element {
   );
 }
 
-/** Lists nodes, starting with those that are down or have an alarm. */
+/** Lists nodes, starting with those that are not known to be well. */
 export function Nodes({ nodes }: { readonly nodes: readonly NodeRow[] }): JSX.Element {
-  const rank = ({ report }: NodeRow): number => (report?.alarms.length === 0 ? 1 : 0);
+  const rank = ({ report, verdict }: NodeRow): number =>
+    verdict === "good" && report?.alarms.length === 0 ? 1 : 0;
   const heads = ["node", "alarms", "state", "role", "version", "clients", "memory", "free disk"];
   return (
     <Table heads={heads}>
       {nodes
         .toSorted((a, b) => rank(a) - rank(b))
-        .map(({ name, role, state, connections, memoryBytes, report }) => (
+        .map(({ name, role, state, connections, memoryBytes, report, verdict, reason }) => (
           <tr key={name}>
             <th scope="row">
               <NodeLink name={name} />
             </th>
             <td>
               {report?.alarms.length === 0 ? <span class="quiet">none</span> : null}
-              {report?.alarms.map(({ kind }) => (
-                <b class={`alarm ${levelOfAlarm(kind)}`}>{kind}</b>
-              )) ?? unknown}
+              {report?.alarms.map(({ kind, level }) => <b class={`alarm ${level}`}>{kind}</b>) ??
+                unknown}
             </td>
-            <td class={report === undefined ? "bad" : ""}>{state}</td>
+            <td class={verdict === "good" ? "" : verdict} title={reason}>
+              {state === "unknown" ? "not known" : state}
+            </td>
             <td>{role}</td>
             <td>{report?.version || unknown}</td>
             <td class="number">{amount(report && connections)}</td>
@@ -99,7 +111,9 @@ export function Nodes({ nodes }: { readonly nodes: readonly NodeRow[] }): JSX.El
   );
 }
 
-/** Returns the CSS class of an alarm. */
-export function levelOfAlarm(kind: string): string {
-  return kind.endsWith("-low") ? "warning" : "bad";
+/** Formats a region's clients. Nodes that did not respond may have more. */
+export function clientsText(count: Pick<RegionRow, "clients" | "isCounted" | "condition">): string {
+  const { clients, isCounted, condition } = count;
+  if (condition === "down" || (!isCounted && clients === 0)) return unknown;
+  return isCounted ? amount(clients) : `≥ ${amount(clients)}`;
 }

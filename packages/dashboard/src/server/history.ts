@@ -30,6 +30,8 @@ export type Figure =
 /** The metrics of one region or node, with one value per timestamp. Null marks a gap. */
 export interface Line extends Readonly<Record<Figure, readonly (number | null)[]>> {
   readonly name: string;
+  /** For each timestamp, whether some nodes did not respond, so that the values leave them out. */
+  readonly isPartial: readonly boolean[];
 }
 
 /** The response of `/api/history`. */
@@ -50,6 +52,7 @@ export interface Scope {
 interface Sample {
   readonly node: string;
   readonly region: string;
+  readonly hasResponded: boolean;
   readonly requests?: number | undefined;
   readonly errors?: number | undefined;
   readonly latencies?: readonly LatencyBucket[] | undefined;
@@ -73,6 +76,8 @@ const gapMs = 3 * samplePeriodMs;
 const earlyMs = 500;
 /** Latency window. Nodes sample one in sixteen operations, too few for a percentile per period. */
 const latencyWindowMs = 30_000;
+/** The age that a node reports for a copy that it has not confirmed since it started. */
+const neverMs = 2 ** 40;
 /** Error codes of conditional operations, which recipes such as locks cause routinely. */
 const expectedCodes = new Set(["NO_NODE", "NODE_EXISTS", "BAD_VERSION", "NOT_EMPTY"]);
 
@@ -136,12 +141,14 @@ export function diskFreeBytesOf(usage: NodeUsage | undefined): number | undefine
 }
 
 function gaugesOf({ node, region, status }: NodeView, usage: NodeUsage | undefined): Sample {
+  const ageMs = status?.mirrors.find(({ origin }) => origin === "global")?.stalenessMs;
   return {
     node,
     region,
+    hasResponded: usage !== undefined,
     diskFreeBytes: diskFreeBytesOf(usage),
     memoryBytes: status?.memoryBytes,
-    globalAgeMs: status?.mirrors.find(({ origin }) => origin === "global")?.stalenessMs,
+    globalAgeMs: ageMs !== undefined && ageMs < neverMs ? ageMs : undefined,
   };
 }
 
@@ -192,6 +199,7 @@ function lineOf(name: string, atMs: readonly number[], group: readonly Sample[][
     });
   return {
     name,
+    isPartial: group.map((samples) => samples.some(({ hasResponded }) => !hasResponded)),
     requests: combined("requests", add),
     errors: combined("errors", add),
     p50Ms: percentile(0.5),

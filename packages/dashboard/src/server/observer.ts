@@ -1,8 +1,13 @@
-import type { ConsistencyScore, FleetEvent, FleetEventList, FleetStatus } from "@meridian/admin";
+import type {
+  ConsistencyScore,
+  FleetEvent,
+  FleetEventList,
+  FleetStatus,
+  Membership,
+} from "@meridian/admin";
 import { type Charted, History, type NodeUsage, type Scope } from "./history.ts";
-import type { Membership } from "./quorum.ts";
 import { checks } from "./region-health.ts";
-import { type View, viewOf } from "./view.ts";
+import { outdated, type View, viewOf } from "./view.ts";
 
 /** A handle to running consistency checks. */
 export interface ObservedChecks {
@@ -14,7 +19,7 @@ export interface ObservedChecks {
 
 /** The dashboard's data sources. */
 export interface ObserverOptions {
-  /** Polls the fleet's status. If it rejects, the page shows the error and keeps the last view. */
+  /** Polls the fleet's status. If it rejects, the page shows the last view as outdated. */
   readonly look: () => Promise<FleetStatus>;
   /** Fetches the nodes' events. */
   readonly events?: (fleet: FleetStatus) => Promise<FleetEventList>;
@@ -38,9 +43,21 @@ export interface Observation {
   readonly events: readonly FleetEvent[];
   /** Nodes whose release is too old to record events. */
   readonly older: readonly string[];
+  /** Nodes that did not supply their events in the last poll. */
+  readonly unheard: readonly string[];
+  /** Why the platform refuses to list its events, if it does. */
+  readonly eventsRefusal: string | undefined;
   readonly score: ConsistencyScore | undefined;
+  /** When the checks first and last read their register strictly; undefined before the first read. */
+  readonly checked: CheckedSpan | undefined;
   /** Regions whose consistency is not checked. */
   readonly unchecked: readonly string[];
+}
+
+/** A time span in milliseconds since 1970, exact to one poll. */
+export interface CheckedSpan {
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 const eventsMax = 200;
@@ -55,6 +72,8 @@ export class Observer {
   #running: ObservedChecks | undefined;
   #found: FleetEventList = { events: [], unreachable: [], older: [] };
   #view: View | undefined;
+  #checked: CheckedSpan | undefined;
+  #strictReads = 0;
 
   constructor(options: ObserverOptions) {
     this.#options = options;
@@ -90,6 +109,8 @@ export class Observer {
     const checking = this.#checks;
     this.#checks = undefined;
     this.#running = undefined;
+    this.#checked = undefined;
+    this.#strictReads = 0;
     await (await checking)?.close();
   }
 
@@ -98,13 +119,20 @@ export class Observer {
     let error: string | undefined;
     try {
       const fleet = inOrder(await look());
-      const [membership] = await Promise.all([this.#membership(fleet), this.#sample(fleet)]);
-      this.#view = viewOf(fleet, nowMs(), { membership, usages: this.#history.usages });
+      const atMs = nowMs();
+      const [found, membership] = await Promise.all([
+        events?.(fleet),
+        this.#membership(fleet),
+        this.#sample(fleet),
+      ]);
+      this.#view = viewOf(fleet, atMs, { membership, usages: this.#history.usages });
       this.#running?.noteFleet(fleet);
-      this.#found = (await events?.(fleet)) ?? this.#found;
+      this.#found = found ?? this.#found;
     } catch (failure) {
       error = (failure as Error).message;
+      this.#view &&= outdated(this.#view);
     }
+    this.#noteChecks();
     const newestFirst = this.#found.events.toReversed();
     return {
       view: this.#view,
@@ -112,9 +140,20 @@ export class Observer {
       checks,
       events: newestFirst.filter(({ toMs }, index) => index < eventsMax || toMs === undefined),
       older: this.#found.older,
+      unheard: this.#found.unreachable,
+      eventsRefusal: this.#found.refusal?.message,
       score: this.#running?.score,
+      checked: this.#checked,
       unchecked: this.#running?.missing ?? [],
     };
+  }
+
+  #noteChecks(): void {
+    const tally = this.#running?.score.promises.find(({ promise }) => promise === "strict reads");
+    if (tally === undefined || tally.checked === this.#strictReads) return;
+    this.#strictReads = tally.checked;
+    const toMs = this.#options.nowMs();
+    this.#checked = { fromMs: this.#checked?.fromMs ?? toMs, toMs };
   }
 
   /** Adds the counters of all responding nodes to the history, if a sample is due. */

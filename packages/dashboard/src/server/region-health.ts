@@ -1,10 +1,10 @@
-import type { FleetStatus, NodeView } from "@meridian/admin";
+import type { FleetHealth, FleetStatus, NodeHealth, NodeView } from "@meridian/admin";
 
-/** The result of one health check for a region. */
-export type Health = "good" | "warning" | "bad" | "none";
+/** The result of one check for a region. "none" means that the check does not apply. */
+export type Health = "good" | "warning" | "bad" | "unknown" | "none";
 
-/** The state of a region on the map, from best to worst. */
-export type Condition = "healthy" | "slow" | "degraded" | "unavailable" | "down";
+/** The state of a region on the map. */
+export type Condition = "healthy" | "slow" | "degraded" | "unavailable" | "down" | "unknown";
 
 /** A row of the health matrix. The arrays have one entry for each of `checks`. */
 export interface RegionRow {
@@ -14,11 +14,14 @@ export interface RegionRow {
   /** A short label for each cell. */
   readonly labels: readonly string[];
   readonly details: readonly string[];
+  /** Clients of the nodes that responded. */
   readonly clients: number;
+  /** Whether every node responded, so that `clients` is the whole number. */
+  readonly isCounted: boolean;
 }
 
-type Status = NonNullable<NodeView["status"]>;
 type Result = readonly [health: Health, label: string, detail: string];
+type JudgedNode = NodeHealth & Pick<NodeView, "status">;
 
 /** Columns of the health matrix. */
 export const checks: readonly string[] = [
@@ -30,23 +33,22 @@ export const checks: readonly string[] = [
   "alarms",
 ];
 
-/** Staleness that triggers a warning. At five times this value, the check is rated bad. */
-const ageWarningMs = 2_000;
-/** Event loop delay that triggers a warning. */
-const delayWarningMs = 100;
-const unknown = "–";
+/** Event loop delay from which a region is drawn as slow. It is a figure, and never a fault. */
+const slowLoopMs = 100;
 
-/** Runs the health checks of a region. */
-export function regionRow(name: string, fleet: FleetStatus): RegionRow {
-  const all = fleet.nodes.filter(({ region }) => region === name);
-  const up = all.flatMap(({ status }) => status ?? []);
+/** Sorts what the health model says of a region into the columns of the matrix. */
+export function regionRow(name: string, fleet: FleetStatus, model: FleetHealth): RegionRow {
+  const nodes = model.nodes.flatMap((judged, at): readonly JudgedNode[] => {
+    const view = fleet.nodes[at];
+    return view?.region === name ? [{ ...judged, status: view.status }] : [];
+  });
   const results = [
-    checkNodes(up.length, all.length),
-    checkLeader(fleet.clusters[name]?.leader),
-    checkConnection(up),
-    checkCopies(up, fleet),
-    checkLoad(up),
-    checkAlarms(up),
+    checkNodes(nodes),
+    checkLeader(name, model),
+    checkConnection(name, nodes, model),
+    checkCopies(name, model),
+    checkLoad(nodes),
+    checkAlarms(nodes),
   ];
   const health = results.map(([each]) => each);
   return {
@@ -55,69 +57,111 @@ export function regionRow(name: string, fleet: FleetStatus): RegionRow {
     health,
     labels: results.map(([, label]) => label),
     details: results.map(([, , detail]) => detail),
-    clients: up.reduce((sum, { connections }) => sum + connections, 0),
+    clients: nodes.reduce((sum, { status }) => sum + (status?.connections ?? 0), 0),
+    isCounted: nodes.every(({ presence }) => presence !== "silent"),
   };
 }
 
 /** Derives a region's condition. If only delay checks fail, a serving region is rated slow. */
 function conditionOf(health: readonly Health[]): Condition {
-  const fails = (check: string): boolean => {
-    return ["warning", "bad"].includes(health[checks.indexOf(check)] ?? "none");
-  };
-  if (health[checks.indexOf("nodes")] === "bad") return "down";
-  if (fails("leader") || fails("connection")) return "unavailable";
+  const of = (check: string): Health => health[checks.indexOf(check)] ?? "none";
+  const fails = (check: string): boolean => ["warning", "bad"].includes(of(check));
+  if (of("nodes") === "bad") return "down";
+  if (of("leader") === "bad" || of("connection") === "bad") return "unavailable";
+  if (of("leader") === "unknown") return "unknown";
   if (fails("nodes") || fails("alarms")) return "degraded";
-  return fails("copies") || fails("load") ? "slow" : "healthy";
+  if (fails("copies") || fails("load") || fails("connection")) return "slow";
+  return health.includes("unknown") ? "unknown" : "healthy";
 }
 
-function checkNodes(up: number, all: number): Result {
-  const health = up === all ? "good" : up === 0 ? "bad" : "warning";
-  return [health, `${up}/${all}`, `${up} of ${all} nodes responding`];
+function notKnown(detail: string): Result {
+  return ["unknown", "not known", detail];
 }
 
-function checkLeader(leader: string | undefined): Result {
-  if (leader === undefined) return ["none", unknown, "no regional cluster"];
-  return leader === "" ? ["bad", "none", "leader: none"] : ["good", "ok", `leader: ${leader}`];
+/** A check that has found nothing is good only if it could ask every node that may be running. */
+function unlessSilent(nodes: readonly JudgedNode[], result: Result): Result {
+  const silent = nodes.filter(({ presence }) => presence === "silent").map(({ node }) => node);
+  if (silent.length > 0) return notKnown(`no response from ${silent.join(", ")}`);
+  return nodes.some(({ presence }) => presence === "up") ? result : ["none", "–", "no node runs"];
 }
 
-function checkConnection(up: readonly Status[]): Result {
-  const states = up.map(({ partitionState }) => partitionState).filter((state) => state !== "");
-  const state = (states.find((each) => each !== "CONNECTED") ?? states[0])?.toLowerCase();
-  if (state === undefined) return ["none", unknown, "not measured"];
-  return state === "connected" ? ["good", "ok", state] : ["bad", state, state];
+function checkNodes(nodes: readonly JudgedNode[]): Result {
+  const up = nodes.filter(({ presence }) => presence === "up").length;
+  // An alarm has a column of its own.
+  const unwell = nodes.filter(({ verdict, reason, findings }) => {
+    return verdict !== "good" && !findings.some((it) => it.kind === "alarm" && it.text === reason);
+  });
+  const label = `${up}/${nodes.length}`;
+  const count = `${up} of ${nodes.length} nodes responding`;
+  const detail = [count, ...unwell.map(({ reason }) => reason)].join("\n");
+  if (nodes.every(({ presence }) => presence === "down")) return ["bad", label, detail];
+  if (up > 0 && unwell.some(({ verdict }) => verdict === "bad")) return ["warning", label, detail];
+  return [unwell.length === 0 ? "good" : "unknown", label, detail];
 }
 
-function checkCopies(up: readonly Status[], { clusters }: FleetStatus): Result {
-  // Mirrors of a cluster that is down go stale in every region, so they are ignored here.
-  const ages = up
-    .flatMap(({ mirrors }) => mirrors)
-    .filter(({ origin }) => clusters[origin]?.leader !== "")
-    .map(({ stalenessMs }) => stalenessMs);
-  if (ages.length === 0) return ["none", unknown, "no copies"];
-  const oldestMs = Math.max(...ages);
-  const health = grade(oldestMs, ageWarningMs);
-  return [health, health === "good" ? "ok" : "stale", `oldest copy: ${inWords(oldestMs)}`];
+function checkLeader(region: string, { clusters }: FleetHealth): Result {
+  const cluster = clusters.find(({ name }) => name === region);
+  if (cluster === undefined) return ["none", "–", "no regional cluster"];
+  const { state, leader, reason } = cluster;
+  if (state === "writable") return ["good", "ok", `leader: ${leader}`];
+  if (state === "unknown") return notKnown(reason);
+  return ["bad", state === "refusing" ? state : "none", reason];
 }
 
-function checkLoad(up: readonly Status[]): Result {
-  if (up.length === 0) return ["none", unknown, "not measured"];
-  const delayMs = Math.max(...up.map(({ loopDelayP99Us }) => loopDelayP99Us / 1000));
-  const health = grade(delayMs, delayWarningMs);
-  return [health, health === "good" ? "ok" : "slow", `event loop delay: ${inWords(delayMs)}`];
+function checkConnection(region: string, nodes: readonly JudgedNode[], model: FleetHealth): Result {
+  const cut = model.findings.find(({ kind, subject }) => kind === "cut-off" && subject === region);
+  if (cut !== undefined) {
+    return cut.isNotice ? ["warning", "unsteady", cut.text] : ["bad", "isolated", cut.text];
+  }
+  const cluster = model.clusters.find(({ name }) => name === region);
+  const hasGlobal = model.clusters.some(({ name }) => name === "global");
+  if (cluster === undefined || !hasGlobal) return ["none", "–", "not measured"];
+  // Only a leader keeps the connection to the global tier.
+  const leader = nodes.find(({ node }) => node === cluster.leader);
+  return leader === undefined ? notKnown(cluster.reason) : ["good", "ok", "connected"];
 }
 
-function checkAlarms(up: readonly Status[]): Result {
-  if (up.length === 0) return ["none", unknown, "not measured"];
-  const alarms = up.flatMap((status) => status.alarms);
-  const severe = alarms.find(({ kind }) => !kind.endsWith("-low"));
-  const worst = severe ?? alarms[0];
-  if (worst === undefined) return ["good", "ok", "no alarms"];
-  return [severe === undefined ? "warning" : "bad", worst.kind, worst.text];
+function checkCopies(region: string, { mirrors, findings, clusters }: FleetHealth): Result {
+  const stale = findings.filter((it) => it.kind === "mirror-stale" && it.subject === region);
+  if (stale.length > 0) return ["bad", "stale", stale.map(({ text }) => text).join("\n")];
+  // Copies of a lost cluster go stale in every region, which is no fault of theirs.
+  const own = mirrors.filter(({ region: holder, origin }) => {
+    return holder === region && !clusters.some(({ name, isLost }) => name === origin && isLost);
+  });
+  if (own.length === 0) return ["none", "–", "no copies of a running cluster"];
+  const unwell = own.find(({ verdict }) => verdict !== "good");
+  if (unwell?.verdict === "unknown") return notKnown(unwell.reason);
+  if (unwell !== undefined) return ["warning", "stale", unwell.reason];
+  return ["good", "ok", `oldest copy: ${inWords(Math.max(...own.map(({ ageMs = 0 }) => ageMs)))}`];
 }
 
-function grade(value: number, warning: number): Health {
-  if (value < warning) return "good";
-  return value < 5 * warning ? "warning" : "bad";
+function checkLoad(nodes: readonly JudgedNode[]): Result {
+  const delayMs = Math.max(...nodes.map(({ status }) => (status?.loopDelayP99Us ?? 0) / 1000));
+  const detail = `event loop delay: ${inWords(delayMs)}`;
+  if (delayMs >= slowLoopMs) return ["warning", "slow", detail];
+  return unlessSilent(nodes, ["good", "ok", detail]);
+}
+
+function checkAlarms(nodes: readonly JudgedNode[]): Result {
+  const alarms = nodes.flatMap((node) => alarmsOf(node, node.status));
+  const worst = alarms.find(({ level }) => level === "bad") ?? alarms[0];
+  if (worst !== undefined) return [worst.level, worst.kind, worst.text];
+  return unlessSilent(nodes, ["good", "ok", "no alarms"]);
+}
+
+/** An alarm of a node, as severe as the health model takes it to be. */
+export interface RatedAlarm {
+  readonly kind: string;
+  readonly text: string;
+  readonly level: "warning" | "bad";
+}
+
+/** Lists a node's alarms. */
+export function alarmsOf({ findings }: NodeHealth, status: NodeView["status"]): RatedAlarm[] {
+  return (status?.alarms ?? []).map(({ kind, text }) => {
+    const isNotice = findings.some((finding) => finding.text === text && finding.isNotice);
+    return { kind, text, level: isNotice ? "warning" : "bad" };
+  });
 }
 
 function inWords(ms: number): string {

@@ -1,10 +1,20 @@
-import type { ClusterStatus, FleetStatus } from "@meridian/admin";
-import { isQuorum, votersOf } from "./quorum.ts";
+import {
+  type ClusterHealth,
+  type FleetHealth,
+  type FleetStatus,
+  isInService,
+  isQuorum,
+  type Judgement,
+  votersOf,
+} from "@meridian/admin";
 
-/** A region's mirror of a cluster: staleness (ms), entries behind, round trip (ms), connected. */
+/**
+ * A region's mirror of a cluster: staleness (ms), entries behind (null if not known), round trip
+ * (ms), connected.
+ */
 export type CopyCell = readonly [
   ageMs: number,
-  behind: number,
+  behind: number | null,
   roundTripMs: number,
   isConnected: 0 | 1,
 ];
@@ -15,68 +25,82 @@ export interface CopyMatrix {
   readonly origins: readonly string[];
   readonly rows: readonly {
     readonly region: string;
-    /** One cell per origin, or null if no node reports that mirror. */
+    /** One cell per origin, or null if the age of that mirror is not known. */
     readonly cells: readonly (CopyCell | null)[];
+    /** The health of each cell's mirror, or null if the region keeps none of that origin. */
+    readonly judgements: readonly (Judgement | null)[];
   }[];
 }
 
 /** The data that a cluster would lose if its region failed permanently now. */
 export interface ExpectedLoss {
   readonly cluster: string;
-  /** Upper bound on the log entries lost, or undefined if no copy is known. */
+  /** Upper bound on the log entries lost, or undefined if it is not known. */
   readonly entries: number | undefined;
-  /** Upper bound on the window of lost writes, in milliseconds. */
+  /** Upper bound on the window of lost writes in milliseconds, or undefined if it is not known. */
   readonly ageMs: number | undefined;
+  /** Why `entries` is not known; otherwise "". */
+  readonly reason: string;
+  /** The zones that would be lost whole, because no other region may hold them. */
+  readonly whole: readonly string[];
 }
 
-/** Builds the matrix of mirrors by region and origin, as each region's leader reports them. */
-export function copyMatrix({ nodes, clusters }: FleetStatus): CopyMatrix {
-  const best = new Map<string, CopyCell>();
-  for (const { region, cluster, status } of nodes) {
-    // Edges and global tier members are located in a region, but do not hold its mirrors.
-    if (cluster !== region) continue;
-    for (const mirror of status?.mirrors ?? []) {
-      const { origin, index, stalenessMs, connected, roundTripMs } = mirror;
-      const behind = Math.max(0, (clusters[origin]?.commitIndex ?? 0) - index);
-      const key = `${region} ${origin}`;
-      // Only the leader measures round trips, so prefer its report.
-      if (best.has(key) && status?.state !== "leader") continue;
-      best.set(key, [stalenessMs, behind, roundTripMs ?? 0, connected ? 1 : 0]);
-    }
-  }
-  const regions = [
-    ...new Set(nodes.flatMap((node) => (node.cluster === node.region ? node.region : []))),
-  ];
-  const origins = Object.keys(clusters);
-  return {
-    origins,
-    rows: regions.map((region) => {
-      return { region, cells: origins.map((origin) => best.get(`${region} ${origin}`) ?? null) };
-    }),
-  };
+/** Builds the matrix of mirrors by region and origin. */
+export function copyMatrix({ nodes }: FleetStatus, { clusters, mirrors }: FleetHealth): CopyMatrix {
+  const origins = clusters.map(({ name }) => name);
+  const rows = clusters.flatMap(({ name: region, leader }) => {
+    if (region === "global") return [];
+    const own = origins.map((origin) => {
+      return mirrors.find((it) => it.region === region && it.origin === origin);
+    });
+    // Only the leader has a connection to the origin.
+    const links = nodes.find(({ node }) => node === leader)?.status?.mirrors;
+    const cells = own.map((mirror): CopyCell | null => {
+      if (mirror?.ageMs === undefined) return null;
+      const link = links?.find(({ origin }) => origin === mirror.origin);
+      return [mirror.ageMs, mirror.behind ?? null, link?.roundTripMs ?? 0, link?.connected ? 1 : 0];
+    });
+    const judgements = own.map((it) => (it ? { verdict: it.verdict, reason: it.reason } : null));
+    return [{ region, cells, judgements }];
+  });
+  return { origins, rows };
 }
 
 /** Returns the expected data loss of each cluster. */
-export function expectedLosses(
-  { clusters }: FleetStatus,
-  { origins, rows }: CopyMatrix,
-): readonly ExpectedLoss[] {
-  return Object.values(clusters).map((cluster): ExpectedLoss => {
-    const { name } = cluster;
-    if (isSpread(cluster)) return { cluster: name, entries: 0, ageMs: 0 };
-    const column = origins.indexOf(name);
-    const copies = rows.flatMap(({ cells }): readonly CopyCell[] => {
-      const cell = cells[column];
-      return cell === null || cell === undefined ? [] : [cell];
-    });
-    const newest = copies.toSorted(([a], [b]) => a - b)[0];
-    return { cluster: name, entries: newest?.[1], ageMs: newest?.[0] };
+export function expectedLosses(fleet: FleetStatus, health: FleetHealth): readonly ExpectedLoss[] {
+  return health.clusters.map((judged): ExpectedLoss => {
+    const { name: cluster, leader } = judged;
+    const known = { cluster, reason: "", whole: zonesOnlyIn(cluster, fleet) };
+    if (isSpread(judged, fleet, health)) return { ...known, entries: 0, ageMs: 0 };
+    const copies = health.mirrors.filter(({ origin }) => origin === cluster);
+    const entries = least(copies.map(({ behind }) => behind));
+    const ageMs = least(copies.map((copy) => copy.ageMs));
+    if (entries !== undefined) return { ...known, entries, ageMs };
+    const reason = leader === "" ? judged.reason : `no region reports a copy of ${cluster}`;
+    return { ...known, entries, ageMs, reason };
   });
 }
 
-/** Whether every quorum spans regions, so that two regions hold each acknowledged write. */
-function isSpread(cluster: ClusterStatus): boolean {
-  const voters = votersOf(cluster);
-  const isAlone = (region: string): boolean => isQuorum(voters, (it) => it.region === region);
-  return voters.length > 0 && !voters.some(({ region }) => isAlone(region));
+function least(values: readonly (number | undefined)[]): number | undefined {
+  const known = values.flatMap((value) => value ?? []);
+  return known.length === 0 ? undefined : Math.min(...known);
+}
+
+function zonesOnlyIn(region: string, { zones = [] }: FleetStatus): readonly string[] {
+  if (region === "global") return [];
+  const fill = (text: string): string => text.replaceAll("{region}", region);
+  return zones
+    .filter(({ residency }) => residency.length > 0 && residency.every((it) => fill(it) === region))
+    .map(({ prefix }) => fill(prefix));
+}
+
+/** Whether every acknowledged write is on a voter in service, whichever region fails. */
+function isSpread({ name }: ClusterHealth, fleet: FleetStatus, { nodes }: FleetHealth): boolean {
+  const cluster = fleet.clusters[name];
+  const voters = cluster === undefined ? [] : votersOf(cluster);
+  const out = new Set(nodes.flatMap((it) => (isInService(it, cluster) ? [] : it.node)));
+  const hasAll = (region: string): boolean => {
+    return isQuorum(voters, (voter) => voter.region === region || out.has(voter.node));
+  };
+  return voters.length > 0 && !voters.some(({ region }) => hasAll(region));
 }

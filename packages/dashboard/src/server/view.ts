@@ -1,26 +1,32 @@
 import {
   type BackendRoot,
   backendRoots,
+  type ClusterHealth,
+  type Finding,
+  type FleetHealth,
+  fleetHealth,
   type FleetStatus,
-  fleetProblems,
+  type Judgement,
+  type Margin,
+  marginOf,
+  type Membership,
+  type NodeHealth,
   type NodeView,
-  writeRefusals,
+  type ZoneHealth,
 } from "@meridian/admin";
 import { diskFreeBytesOf, type NodeUsage, type NodeVitals } from "./history.ts";
-import { type Margin, marginOf, type Membership } from "./quorum.ts";
-import { type RegionRow, regionRow } from "./region-health.ts";
+import { alarmsOf, type RatedAlarm, type RegionRow, regionRow } from "./region-health.ts";
 import { type CopyMatrix, copyMatrix, type ExpectedLoss, expectedLosses } from "./replication.ts";
 
 /** A one-sentence summary of the platform's state, and its severity. */
-interface Verdict {
-  readonly level: "good" | "warning" | "bad";
+interface Headline {
+  readonly level: "good" | "warning" | "bad" | "unknown";
   readonly sentence: string;
 }
 
 /** A row of the cluster table. */
-interface ClusterRow extends Margin {
-  readonly name: string;
-  readonly leader: string;
+interface ClusterRow extends Omit<Margin, "survives">, ClusterHealth {
+  readonly survives: Margin["survives"] | "not known";
   readonly leaderRegion: string;
   readonly term: number;
   readonly commitIndex: number;
@@ -29,15 +35,15 @@ interface ClusterRow extends Margin {
   readonly sessions: number;
 }
 
-/** A row of the node table. If the node is down, its numbers are 0 and it has no `report`. */
-export interface NodeRow {
+/** A row of the node table. A node that did not respond has no `report`, and numbers of 0. */
+export interface NodeRow extends Judgement {
   readonly name: string;
   readonly region: string;
   readonly cluster: string;
   readonly role: string;
   readonly group: string;
   readonly address: string;
-  /** The Raft state, such as leader or follower, or "down" if the node did not respond. */
+  /** The Raft state, such as leader or follower, or else "down" if that is proven, or "unknown". */
   readonly state: string;
   /** Why the node did not respond. */
   readonly error: string | undefined;
@@ -52,7 +58,7 @@ export interface NodeRow {
 export interface NodeReport {
   readonly version: string;
   readonly uptimeMs: number;
-  readonly alarms: readonly { readonly kind: string; readonly text: string }[];
+  readonly alarms: readonly RatedAlarm[];
   readonly leader: string;
   readonly term: number;
   readonly appliedIndex: number;
@@ -62,9 +68,13 @@ export interface NodeReport {
 }
 
 /** A snapshot of everything that the page shows. */
-export interface View extends Verdict {
+export interface View extends Headline {
   readonly atMs: number;
+  /** The texts of `findings`. */
   readonly problems: readonly string[];
+  readonly findings: readonly Finding[];
+  /** The zones whose owner is lost, each with its repair. Undefined without a zone table. */
+  readonly stranded: readonly ZoneHealth[] | undefined;
   readonly clusters: readonly ClusterRow[];
   readonly backends: readonly BackendRoot[];
   readonly regions: readonly RegionRow[];
@@ -86,65 +96,98 @@ export interface Readings {
 /** Builds the view from a fleet status polled at `atMs`. */
 export function viewOf(fleet: FleetStatus, atMs: number, readings: Readings = {}): View {
   const { usages, membership } = readings;
-  const problems = fleetProblems(fleet);
-  const clusters = Object.values(fleet.clusters).map((cluster): ClusterRow => {
-    const { name, leader, leaderRegion, term, commitIndex, members, sessions } = cluster;
-    const up = members.filter(({ isReachable }) => isReachable).length;
-    const margin = marginOf(cluster, fleet, name === "global" ? membership : undefined);
-    const counts = { up, members: members.length, sessions };
-    return { name, leader, leaderRegion, term, commitIndex, ...counts, ...margin };
-  });
+  const health = fleetHealth(fleet);
   const regions = [...new Set(fleet.nodes.map(({ region }) => region))];
-  const copies = copyMatrix(fleet);
   return {
-    ...verdict(clusters, fleet, problems),
+    ...headlineOf(health),
     atMs,
-    problems,
-    clusters,
+    problems: health.findings.map(({ text }) => text),
+    findings: health.findings,
+    stranded: health.zones?.filter(({ isStranded }) => isStranded),
+    clusters: health.clusters.flatMap((judged) => clusterRow(judged, fleet, health, membership)),
     backends: backendRoots(fleet),
-    regions: regions.map((region) => regionRow(region, fleet)),
-    copies,
-    losses: expectedLosses(fleet, copies),
-    nodes: fleet.nodes.map((node) => nodeRow(node, usages?.get(node.node))),
-    failoverReady: fleet.failoverReady,
+    regions: regions.map((region) => regionRow(region, fleet, health)),
+    copies: copyMatrix(fleet, health),
+    losses: expectedLosses(fleet, health),
+    nodes: fleet.nodes.flatMap((node, at) => {
+      const judged = health.nodes[at];
+      return judged === undefined ? [] : [nodeRow(node, judged, usages?.get(node.node))];
+    }),
+    failoverReady: health.failover?.verdict === "good",
     heldBy: membership?.heldBy,
   };
 }
 
-function verdict(
-  clusters: readonly ClusterRow[],
-  fleet: FleetStatus,
-  problems: readonly string[],
-): Verdict {
-  const { unreachable, nodes } = fleet;
-  const leaderless = clusters.filter(({ leader }) => leader === "").map(({ name }) => name);
-  if (leaderless.length > 0) {
-    return {
-      level: "bad",
-      sentence: `Writes are unavailable in ${leaderless.join(", ")}: no leader.`,
-    };
+/** Marks a view that a later poll could not confirm. */
+export function outdated(view: View): View {
+  const sentence = "The state of the platform is not known.";
+  return { ...view, level: "unknown", sentence, failoverReady: false };
+}
+
+function headlineOf({ verdict, reason, clusters, nodes, findings, zones }: FleetHealth): Headline {
+  const names = (...states: readonly ClusterHealth["state"][]): string => {
+    return clusters.flatMap(({ name, state }) => (states.includes(state) ? name : [])).join(", ");
+  };
+  const [leaderless, down, unknown] = [names("leaderless"), names("down"), names("unknown")];
+  const failing = [
+    ...(down === "" ? [] : [`Writes are unavailable in ${down}: no member runs.`]),
+    ...(leaderless === "" ? [] : [`Writes are unavailable in ${leaderless}: no leader.`]),
+    ...clusters.flatMap((it) => (it.state === "refusing" ? `${it.reason}.` : [])),
+  ];
+  const doubt = unknown === "" ? [] : [`It is not known whether writes succeed in ${unknown}.`];
+  if (failing.length + doubt.length > 0) {
+    const count = zones?.filter(({ isStranded }) => isStranded).length ?? 0;
+    const stranded =
+      count === 0 ? [] : [`${count} ${count === 1 ? "zone is" : "zones are"} stranded.`];
+    const level = failing.length + count > 0 ? "bad" : "unknown";
+    return { level, sentence: [...failing, ...doubt, ...stranded].join(" ") };
   }
-  const [refusal] = writeRefusals(fleet);
-  if (refusal !== undefined) return { level: "bad", sentence: `${refusal}.` };
-  const verb = unreachable.length === 1 ? "is" : "are";
-  const silent = `${unreachable.length} of ${nodes.length} nodes ${verb} not responding`;
-  const problem = unreachable.length > 0 ? silent : problems[0];
+  const zone = findings.find((it) => it.kind === "zone" && it.verdict === "bad");
+  if (zone !== undefined) return { level: "bad", sentence: `All clusters run, but ${zone.text}.` };
+  const absent = nodes.filter(({ presence }) => presence !== "up").length;
+  const silent = `${absent} of ${nodes.length} nodes ${absent === 1 ? "is" : "are"} not responding`;
+  const problem = absent > 0 ? silent : reason || findings[0]?.text;
   if (problem !== undefined) {
-    return { level: "warning", sentence: `All clusters accept writes, but ${problem}.` };
+    const level = verdict === "unknown" ? verdict : "warning";
+    return { level, sentence: `All clusters accept writes, but ${problem}.` };
   }
   const all = nodes.length === 1 ? "The node is" : `All ${nodes.length} nodes are`;
   return { level: "good", sentence: `${all} up, and every cluster accepts writes.` };
 }
 
-function nodeRow(view: NodeView, usage: NodeUsage | undefined): NodeRow {
+function clusterRow(
+  judged: ClusterHealth,
+  { clusters }: FleetStatus,
+  { nodes }: FleetHealth,
+  membership: Membership | undefined,
+): readonly ClusterRow[] {
+  const cluster = clusters[judged.name];
+  if (cluster === undefined) return [];
+  const { name, term, commitIndex, members, sessions } = cluster;
+  const isGlobal = name === "global";
+  const { survives, warning } = marginOf(cluster, nodes, isGlobal ? membership : undefined);
+  // A hold narrows the margin of the global tier, and only its membership tells of one.
+  const isKnown = judged.state !== "unknown" && !(isGlobal && membership === undefined);
+  const margin = { survives: isKnown ? survives : "not known", warning } as const;
+  const up = members.filter(({ isReachable }) => isReachable).length;
+  const leaderRegion = judged.leader === "" ? "" : cluster.leaderRegion;
+  const counts = { term, commitIndex, up, members: members.length, sessions };
+  return [{ ...judged, leaderRegion, ...counts, ...margin }];
+}
+
+function nodeRow(view: NodeView, judged: NodeHealth, usage: NodeUsage | undefined): NodeRow {
   const { node: name, region, cluster, role, group, address, status, error } = view;
-  const place = { name, region, cluster, role, group, address, error: error?.description };
+  const { verdict, reason, presence } = judged;
+  const told = { verdict, reason, error: error?.description };
+  const place = { name, region, cluster, role, group, address, ...told };
   if (status === undefined) {
     const numbers = { connections: 0, watches: 0, memoryBytes: 0, loopDelayMs: 0 };
-    return { ...place, ...numbers, state: "down", report: undefined };
+    const state = presence === "down" ? presence : "unknown";
+    return { ...place, ...numbers, state, report: undefined };
   }
   const { state, connections, watches, memoryBytes, loopDelayP99Us } = status;
-  const { version, uptimeMs, alarms, leader, term, appliedIndex, znodes } = status;
+  const alarms = alarmsOf(judged, status);
+  const { version, uptimeMs, leader, term, appliedIndex, znodes } = status;
   const vitals = { diskFreeBytes: diskFreeBytesOf(usage), errors: usage?.vitals?.errors };
   const report = { version, uptimeMs, alarms, leader, term, appliedIndex, znodes, ...vitals };
   const loopDelayMs = loopDelayP99Us / 1000;

@@ -124,6 +124,8 @@ export class Visit {
       this.#timer = undefined;
       this.#rest = setTimeout(() => void this.#observer.rest(), restAfterMs).unref();
     });
+    // Unless another page is open, the last message may be hours old.
+    if (this.#timer === undefined) this.#last = undefined;
     if (this.#last !== undefined) response.write(`data: ${this.#last}\n\n`);
     this.#timer ??= setInterval(() => void this.#look(), periodMs);
     void this.#look();

@@ -1,6 +1,5 @@
-import type { ClusterStatus, FleetStatus } from "@meridian/admin";
 import { expect, test } from "vitest";
-import { type Margin, marginOf } from "../src/server/quorum.ts";
+import { type ClusterStatus, type Margin, marginOf, type NodeHealth } from "../src/index.ts";
 
 /**
  * Each word of a layout is a region and its voter group, and each character a member: `.` is
@@ -14,15 +13,15 @@ function marginIn(layout: string, heldBy = ""): Margin {
     return word.split("").map((mark, index) => ({ ...place, node: `${region}${index + 1}`, mark }));
   });
   const nodes = members.map(({ node, mark }) => {
-    const alarms = mark === "f" ? [{ kind: "disk-full" }] : [];
-    return { node, status: "xl".includes(mark) ? undefined : { alarms } };
+    const findings = mark === "f" ? [{ kind: "alarm", isNotice: false }] : [];
+    return { node, presence: "xl".includes(mark) ? "down" : "up", findings };
   });
   const progress = members.map(({ node, mark }) => ({ node, active: mark !== "c" }));
   const standings = members.map(({ node, mark }) => {
     return { node, standing: mark === "l" ? "learner" : "voter" };
   });
   const cluster = { name: "global", members, progress } as unknown as ClusterStatus;
-  return marginOf(cluster, { nodes } as unknown as FleetStatus, { heldBy, members: standings });
+  return marginOf(cluster, nodes as unknown as NodeHealth[], { heldBy, members: standings });
 }
 
 test.each([

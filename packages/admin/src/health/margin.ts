@@ -1,4 +1,6 @@
-import type { ClusterMember, ClusterStatus, FleetStatus } from "@meridian/admin";
+import type { ClusterMember, ClusterStatus } from "../cluster-status.ts";
+import { isQuorum, votersOf } from "./cluster-health.ts";
+import type { NodeHealth } from "./node-health.ts";
 
 /** The membership of the global tier, as one of its members reports it. */
 export interface Membership {
@@ -15,26 +17,19 @@ export interface Margin {
   readonly warning: string | undefined;
 }
 
-/** A member with one of these alarms does not count towards a quorum for new data. */
-const fullDisk = new Set(["disk-full", "disk-exhausted", "disk-stalled"]);
 const namesMax = 4;
 
-/** Returns the voting members. An unresponsive learner is recognized only with `membership`. */
-export function votersOf({ members }: ClusterStatus, membership?: Membership): ClusterMember[] {
-  const standings = new Map(membership?.members.map(({ node, standing }) => [node, standing]));
-  return members.filter(({ node, role, state }) => {
-    return role !== "regional-observer" && (standings.get(node) ?? state) !== "learner";
-  });
-}
-
-/** Whether the matching voters form a majority within each of a majority of the voter groups. */
-export function isQuorum(
-  voters: readonly ClusterMember[],
-  test: (voter: ClusterMember) => boolean,
+/**
+ * Whether a member can be counted on in the next quorum: it responds, keeps up, has no alarm, and
+ * its leader, if there is one, hears it.
+ */
+export function isInService(
+  { node, presence, findings }: NodeHealth,
+  cluster: ClusterStatus | undefined,
 ): boolean {
-  const names = [...new Set(voters.map(({ group }) => group))];
-  const groups = names.map((name) => voters.filter(({ group }) => group === name));
-  return isMajority(groups, (group) => isMajority(group, test));
+  if (presence !== "up") return false;
+  if (findings.some(({ kind, isNotice }) => !isNotice && kind !== "clock")) return false;
+  return cluster?.progress.find((each) => each.node === node)?.active !== false;
 }
 
 /**
@@ -43,16 +38,15 @@ export function isQuorum(
  */
 export function marginOf(
   cluster: ClusterStatus,
-  { nodes }: FleetStatus,
+  nodes: readonly NodeHealth[],
   membership?: Membership,
 ): Margin {
-  const voters = votersOf(cluster, membership);
+  // A learner that does not respond is recognized only with `membership`.
+  const voters = votersOf(cluster).filter(({ node }) => {
+    return membership?.members.find((each) => each.node === node)?.standing !== "learner";
+  });
   const working = voters.filter(({ node }) => {
-    const { status } = nodes.find((each) => each.node === node) ?? {};
-    if (status === undefined || status.recovering) return false;
-    if (status.alarms.some(({ kind }) => fullDisk.has(kind))) return false;
-    // The dashboard may be able to reach a voter that is partitioned from its leader.
-    return cluster.progress.find((each) => each.node === node)?.active !== false;
+    return nodes.some((each) => each.node === node && isInService(each, cluster));
   });
   const heldBy = membership?.heldBy ?? "";
   if (!takesWrites(voters, working, heldBy)) return { survives: "no failure", warning: undefined };
@@ -102,8 +96,4 @@ function listed(names: readonly string[], word: "and" | "or"): string {
   return shown.length === 1
     ? shown.join("")
     : `${shown.slice(0, -1).join(", ")} ${word} ${shown.at(-1)}`;
-}
-
-function isMajority<T>(items: readonly T[], test: (item: T) => boolean): boolean {
-  return items.filter((item) => test(item)).length * 2 > items.length;
 }
