@@ -159,6 +159,12 @@ test("by geography: a lost region stops its own writes, until another takes over
   await america.create("/users/us-east/bob", "Bob");
   const write = america.set("/users/eu-west/ada", "A.", { deadlineMs: 2_000 });
   await expect(write).rejects.toMatchObject({ code: expect.stringMatching(/UNAVAILABLE|UNKNOWN/) });
+  // The zone is listed with its repair, whichever loss the plan is asked about.
+  for (const region of ["eu-west", "us-west"]) {
+    const plan = await until("a plan", 60_000, () => pattern.command("plan", "lose", region));
+    expect(plan).toMatch(/ \/users\/eu-west +regional +until repaired /);
+    expect(plan).toContain("eu-west-1 is not responding and is treated as lost");
+  }
   pattern.run("eu-west");
   await until("its home takes writes again", 60_000, () => america.set("/users/eu-west/ada", "A."));
   await pattern.lose("eu-west");

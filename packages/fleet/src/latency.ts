@@ -5,4 +5,4 @@ export {
   type PlacementCost,
   strictWriteMs,
 } from "./plan/strict-writes.ts";
-export { type PlannedNode, writeLatency } from "./plan/write-latency.ts";
+export { type PlannedNode, type WriteLatency, writeLatency } from "./plan/write-latency.ts";

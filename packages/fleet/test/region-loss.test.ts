@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 
 import { brokenGoals } from "../src/plan/goals.ts";
 import { loseRegion, type PlacedPlatform, type PlacedZone } from "../src/plan/region-loss.ts";
+import { writeLatency } from "../src/plan/write-latency.ts";
 
 const regions = ["a", "b", "c"];
 const regional = regions.map((region) => ({ node: region, region, role: "regional-voter" }));
@@ -12,13 +13,13 @@ const voter = (region: string, group: string) => {
 const global = [voter("a", "primary"), voter("b", "secondary"), voter("c", "witness")];
 
 function zone(prefix: string, consistency: string, more: Partial<PlacedZone> = {}): PlacedZone {
-  return { prefix, consistency, home: "", hasAcks: false, ...more };
+  return { prefix, consistency, home: "", acks: 0, ...more };
 }
 
 const zones = [
   zone("/", "strict"),
   zone("/regions/{region}", "regional", { home: "{region}" }),
-  zone("/orders", "regional", { home: "a", hasAcks: true }),
+  zone("/orders", "regional", { home: "a", acks: 1 }),
   zone("/private", "regional", { home: "a", residency: ["a"] }),
   zone("/shared", "eventual"),
 ];
@@ -94,4 +95,94 @@ test("goals are broken by what is longer, and by what is not known", () => {
   expect(brokenGoals(loseRegion(unknown, "a"), { maxLoss: 60_000 })).toContain(
     "without a, /shared may lose the most recent writes",
   );
+});
+
+/** The platform while the named nodes, or all nodes of the named regions, are down. */
+function without(...names: readonly string[]): PlacedPlatform {
+  const nodes = platform.nodes.map((node) => {
+    return { ...node, isDown: names.includes(node.region) || names.includes(node.node) };
+  });
+  return { ...platform, nodes };
+}
+
+function repairs(of: PlacedPlatform, region: string): Record<string, string> {
+  const stopped = loseRegion(of, region).zones.filter(({ downtimeMs }) => downtimeMs === Infinity);
+  return Object.fromEntries(
+    stopped.map(({ prefix, remedy, advice }) => [prefix, remedy || advice]),
+  );
+}
+
+test("a region that is down already has the repairs that were foretold for it", () => {
+  expect(repairs(without("a"), "a")).toEqual(repairs(platform, "a"));
+  expect(repairs(without("a"), "a")).toEqual({
+    "/regions/a": "meridian zone move /regions/a --lost --yes",
+    "/orders": "meridian zone move /orders --lost --yes",
+    "/private": "no other region has a copy: bring a back, or restore a backup",
+  });
+  expect(outcome(without("a"), "a")).toMatchObject({ "/shared": [0, 20] });
+});
+
+test("the loss of another region comes on top of the one that is down", () => {
+  expect(repairs(without("a"), "c")).toMatchObject({
+    "/": "meridian global force-promote --accept-loss --region b",
+    "/regions/a": "meridian zone move /regions/a --lost --yes",
+    "/regions/c": "meridian zone move /regions/c --lost --yes",
+  });
+  // Region c may be the one that acknowledged the last orders.
+  expect(outcome(without("a"), "c")).toMatchObject({ "/orders": [Infinity, 20] });
+  expect(loseRegion(without("a"), "c").nodes).toEqual({ all: 6, before: 4, after: 2 });
+});
+
+test("a home with a minority of its voters does not serve", () => {
+  const more = [2, 3].map((at) => ({ ...regional[1]!, node: `b${at}`, isDown: true }));
+  const nodes = [...platform.nodes, ...more];
+  expect(repairs({ ...platform, nodes }, "c")).toHaveProperty(["/regions/b"]);
+});
+
+test("a zone stops when too few regions are left to acknowledge its writes", () => {
+  const asking = (acks: number) => [zone("/orders", "regional", { home: "a", acks })];
+  expect(repairs({ ...platform, zones: asking(1) }, "c")).toEqual({});
+  for (const acks of [2, Infinity]) {
+    expect(repairs({ ...platform, zones: asking(acks) }, "c")["/orders"]).toMatch(
+      /lower its --acks/,
+    );
+  }
+});
+
+test("a region's zone that has moved is judged by its new home", () => {
+  const moved = [...zones.slice(0, 2), zone("/regions/a", "regional", { home: "b" })];
+  expect(repairs({ ...without("a"), zones: moved }, "a")).toEqual({});
+  expect(repairs({ ...platform, zones: moved }, "b")).toHaveProperty(["/regions/a"]);
+});
+
+test("without a global tier, zones move only while the home of the zone table serves", () => {
+  const owned = {
+    ...platform,
+    nodes: regional,
+    zones: [zone("/", "regional", { home: "a" }), zones[1]!],
+  };
+  expect(repairs(owned, "b")).toEqual({
+    "/regions/b": "meridian zone move /regions/b --lost --yes",
+  });
+  expect(repairs(owned, "a")["/regions/a"]).toMatch(/^no zone can move without the zone table/);
+});
+
+test("a zone that is not known to accept writes now meets no goal", () => {
+  const unsure = { ...platform, zones: zones.slice(0, 1), verdictOn: () => "unknown" as const };
+  expect(brokenGoals(loseRegion(unsure, "c"), { maxDowntime: 10_000 })).toEqual([
+    "without c, / is not known to accept writes",
+  ]);
+});
+
+test("strict writes cost what the present leader and the voters in service make them cost", () => {
+  const real = { a: "eu-west", b: "us-east", c: "us-west" } as Record<string, string>;
+  const costs = (leader: string | undefined, ...down: readonly string[]) => {
+    const nodes = without(...down).nodes.map((it) => ({ ...it, region: real[it.region]! }));
+    return writeLatency(nodes, "real", undefined, { ...platform, nodes, leader });
+  };
+  const { now, presentMs } = costs("eu-west");
+  expect(presentMs).toEqual(now.writeMs);
+  expect(costs("eu-west", "b").presentMs?.["eu-west"]).toBeGreaterThan(now.writeMs["eu-west"]!);
+  expect(costs("eu-west", "b", "c").presentMs).toBeUndefined();
+  expect(costs(undefined).presentMs).toBeUndefined();
 });

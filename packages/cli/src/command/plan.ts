@@ -67,8 +67,9 @@ function addLose(plan: Command): void {
       "after",
       `
 Shows which region would lead, which zones would still accept writes, and what
-could be lost. A missed goal gives exit code 1, so that CI can reject a change
-to the fleet file. In JSON output, null means unbounded.
+could be lost. Nodes that are down or do not respond count as lost too. A missed
+goal gives exit code 1, so that CI can reject a change to the fleet file. In
+JSON output, null means unbounded.
 
 Examples:
   $ meridian plan lose us-east

@@ -1,18 +1,22 @@
 import { readFleet } from "@meridian/fleet/file";
 import {
   type Placement,
-  type PlacementCost,
   type PlannedNode,
+  type WriteLatency,
   writeLatency,
 } from "@meridian/fleet/latency";
+import { type FoundPlatform, runningPlatform } from "@meridian/fleet/loss";
 import { line, listOf } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
+import { accessTo } from "../connection/fleet-access.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
-import { usageError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { terminalWidth } from "../output/fitting-table.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import { section } from "./paragraphs.ts";
 
 /** Options for `meridian plan latency`. */
 export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
@@ -28,7 +32,8 @@ export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
 
 /**
  * `meridian plan latency`: estimates strict write latency from each region, for the current and the
- * optimal placement of the global tier.
+ * optimal placement of the global tier. Without a fleet file it asks the nodes too, because an
+ * outage changes the leader and the quorum.
  */
 export async function latency(
   file: string | undefined,
@@ -38,10 +43,31 @@ export async function latency(
     throw usageError("specify a fleet file or --topology FILE, not both");
   }
   const nodes = file === undefined ? nodesOf(topology) : readFleet(file).nodes;
-  const { source, now, best } = writeLatency(nodes, wan, from === undefined ? from : listOf(from));
-  if (output === "json") await printJson({ source, now, best: best ?? null });
-  else await print(textOf(now, best));
+  const { platform, problems, unknown } = file === undefined ? await stateOf(topology) : planned;
+  const found = writeLatency(nodes, wan, from === undefined ? from : listOf(from), platform);
+  const { source, now, best = null, presentMs = null } = found;
+  if (output === "json") await printJson({ source, now, best, presentMs, problems, unknown });
+  else {
+    const width = terminalWidth();
+    const notes = [section("Wrong already", problems, width), section("Not known", unknown, width)];
+    const parts = [...notes, textOf(found, file === undefined)];
+    await print(parts.filter((part) => part !== "").join("\n"));
+  }
   return exitCodes.ok;
+}
+
+type State = Pick<FoundPlatform, "problems" | "unknown"> & Partial<Pick<FoundPlatform, "platform">>;
+
+const planned: State = { problems: [], unknown: [] };
+
+/** The estimate for a placement needs no node, so a platform that does not respond is no error. */
+async function stateOf(topology: string | undefined): Promise<State> {
+  try {
+    return await runningPlatform(accessTo({ topology }));
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.exitCode !== exitCodes.unavailable) throw error;
+    return { problems: [], unknown: [error.message] };
+  }
 }
 
 function nodesOf(topology: string | undefined): readonly PlannedNode[] {
@@ -52,12 +78,21 @@ function nodesOf(topology: string | undefined): readonly PlannedNode[] {
   );
 }
 
-function textOf(now: PlacementCost, best: PlacementCost | undefined): string {
-  const rows = Object.entries(now.writeMs).map(([region, ms]) => {
-    return [region, ms, best?.writeMs[region] ?? ""];
+function textOf({ now, best, presentMs }: WriteLatency, isRunning: boolean): string {
+  const usual = Object.entries(now.writeMs);
+  const differs = isRunning && usual.some(([region, ms]) => presentMs?.[region] !== ms);
+  const present = (cell: unknown): readonly unknown[] => (differs ? [cell] : []);
+  const rows = usual.map(([region, ms]) => {
+    return [
+      region,
+      ms,
+      best?.writeMs[region] ?? "",
+      ...present(presentMs?.[region] ?? "not known"),
+    ];
   });
   rows.push(["mean", now.meanMs, best?.meanMs ?? ""]);
-  const costs = table(["STRICT WRITE FROM", "NOW MS", "BEST MS"], rows);
+  const head = ["STRICT WRITE FROM", differs ? "USUAL MS" : "NOW MS", "BEST MS"];
+  const costs = table(differs ? [...head, "PRESENT MS"] : head, rows);
   const placed = (
     name: string,
     { primary, secondary, witnesses }: Placement,

@@ -1,5 +1,6 @@
 import {
   brokenGoals,
+  type FoundPlatform,
   type Goals,
   loseRegion,
   lossText,
@@ -7,16 +8,18 @@ import {
   platformOfFile,
   type RegionLoss,
   runningPlatform,
+  zonesOf,
 } from "@meridian/fleet/loss";
-import { counted, line } from "@meridian/input";
+import { counted } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
 import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { table } from "../output/table.ts";
+import { section, wrapped } from "./paragraphs.ts";
 
 /** Options for `meridian plan lose`. */
 export interface LoseOptions extends PlatformChoice, Goals {
@@ -48,20 +51,20 @@ export async function lose(region: string | undefined, options: LoseOptions): Pr
   }
   const found =
     fleet === undefined ? await runningPlatform(accessTo(options)) : platformOfFile(fleet, wan);
-  const { nodes, zones } = found.platform;
-  const regions = [...new Set(nodes.map((node) => node.region))];
+  const { platform, problems, unknown } = found;
+  const regions = [...new Set(platform.nodes.map((node) => node.region))];
   checkNames("region", region === undefined ? [] : [region], regions);
-  const known = zones.map(({ prefix }) => prefix);
-  checkNames("zone", prefixes ?? [], known);
-  const chosen = zones.filter(({ prefix }) => prefixes?.includes(prefix) ?? true);
-  const platform = { ...found.platform, zones: chosen };
+  const named = zonesOf(platform).map(({ zone }) => zone);
+  const known = new Set([...platform.zones, ...named].map(({ prefix }) => prefix));
+  checkNames("zone", prefixes ?? [], [...known]);
   const losses = (region === undefined ? regions : [region]).map((name): ToldLoss => {
-    return { ...loseRegion(platform, name), clients: found.clientsIn(name) };
+    return { ...loseRegion(platform, name, prefixes), clients: found.clientsIn(name) };
   });
   const broken = losses.flatMap((loss) => brokenGoals(loss, options));
   const assumptions = [...assumed, ...found.assumptions];
-  if (output === "json") await printJson({ losses: losses.map(jsonOf), broken, assumptions });
-  else await print(textOf(losses, assumptions));
+  if (output === "json") {
+    await printJson({ losses: losses.map(jsonOf), broken, assumptions, problems, unknown });
+  } else await print(textOf(losses, { ...found, assumptions }, terminalWidth()));
   if (output === "text") for (const sentence of broken) note(sentence);
   return broken.length === 0 ? exitCodes.ok : exitCodes.failure;
 }
@@ -77,24 +80,53 @@ function jsonOf({ leader, ...loss }: ToldLoss): object {
   return { ...loss, leader: leader ?? null };
 }
 
-function textOf(losses: readonly ToldLoss[], assumptions: readonly string[]): string {
-  const rows = losses.flatMap(({ region, zones }) => {
-    return zones.map((zone) => {
-      const { prefix, consistency, remedy } = zone;
-      return [region, prefix, consistency, pauseText(zone), lossText(zone), remedy];
-    });
+type Row = RegionLoss["zones"][number] & { readonly region: string };
+
+const columns: readonly Column<Row>[] = [
+  { head: "WITHOUT", cell: ({ region }) => region },
+  { head: "ZONE", cell: ({ prefix }) => prefix },
+  { head: "CONSISTENCY", cell: ({ consistency }) => consistency, expendable: 1 },
+  { head: "DOWNTIME", cell: pauseText },
+  { head: "LOST", cell: lossText },
+  { head: "REPAIR", cell: ({ remedy }) => remedy, expendable: 2 },
+];
+
+/** Renders the plan for a terminal of `width` columns. Repairs that do not fit follow the table. */
+export function textOf(
+  losses: readonly ToldLoss[],
+  { platform, problems, unknown, assumptions }: FoundPlatform,
+  width: number | undefined,
+): string {
+  const rows = losses.flatMap(({ region, zones }) => zones.map((zone) => ({ ...zone, region })));
+  const table = fittingTable(columns, rows, width);
+  const hasRepairs = /^.* REPAIR\n/.test(table);
+  // A zone can move only once the global tier accepts writes, so its repair comes first.
+  const ordered = rows.toSorted((a, b) => Number(a.home !== "") - Number(b.home !== ""));
+  const repairs = ordered.flatMap(({ region, prefix, remedy, advice }) => {
+    const without = losses.length > 1 ? `without ${region}, ` : "";
+    if (advice !== "") return [wrapped(`- ${without}${prefix}: ${advice}`, width, "  ")];
+    // A command stays on one line, so that it can be copied.
+    return remedy === "" || hasRepairs ? [] : [wrapped(`- ${without}${remedy}`, undefined)];
   });
-  const head = ["WITHOUT", "ZONE", "CONSISTENCY", "DOWNTIME", "LOST", "REPAIR"];
-  const sentences = losses.map((loss) => line`${sentenceOf(loss)}\n`);
-  const told = assumptions.map((assumption) => line`- ${assumption}\n`);
-  return `${table(head, rows)}\n${sentences.join("")}\nAssumptions:\n${told.join("")}`;
+  const hasGlobal = platform.nodes.some(({ role }) => role === "global-voter");
+  return [
+    table,
+    losses.map((loss) => wrapped(sentenceOf(loss, hasGlobal), width)).join(""),
+    repairs.length === 0 ? "" : `Repairs:\n${[...new Set(repairs)].join("")}`,
+    section("Wrong already", problems, width),
+    section("Not known", unknown, width),
+    section("Assumptions", assumptions, width),
+  ]
+    .filter((part) => part !== "")
+    .join("\n");
 }
 
-function sentenceOf({ region, leader, nodes, clients, critical }: ToldLoss): string {
-  const leads = leader === undefined ? "no region leads" : `${leader} leads`;
-  const left = `${nodes.after} of ${counted(nodes.before, "node")} remain`;
+function sentenceOf(loss: ToldLoss, hasGlobal: boolean): string {
+  const { region, leader, nodes, clients, critical } = loss;
+  const leads = hasGlobal ? `${leader ?? "no region"} leads and ` : "";
+  const left = `${nodes.after} of ${counted(nodes.all, "node")} remain`;
   const moved = clients ? ` to serve ${counted(clients, "additional client")}` : "";
   const next = critical.join(" or ");
   const then = next === "" ? "" : `; losing ${next} as well would stop strict writes`;
-  return `Without ${region}, ${leads} and ${left}${moved}${then}.`;
+  return `Without ${region}, ${leads}${left}${moved}${then}.`;
 }

@@ -15,7 +15,7 @@ export function brokenGoals({ region, zones }: RegionLoss, goals: Goals): readon
   const { maxLoss = Infinity, maxDowntime = Infinity } = goals;
   return zones.flatMap((zone) => [
     ...(zone.downtimeMs > maxDowntime
-      ? [`without ${region}, ${zone.prefix} cannot accept writes ${pauseText(zone)}`]
+      ? [`without ${region}, ${zone.prefix} ${stopText(zone)}`]
       : []),
     ...(zone.lossMs > maxLoss
       ? [`without ${region}, ${zone.prefix} may lose ${lossText(zone)}`]
@@ -23,8 +23,19 @@ export function brokenGoals({ region, zones }: RegionLoss, goals: Goals): readon
   ]);
 }
 
+function stopText(zone: ZoneLoss): string {
+  if (zone.remedy !== "" || zone.advice !== "" || zone.downtimeMs < Infinity) {
+    return `cannot accept writes ${pauseText(zone)}`;
+  }
+  return zone.now === "bad" ? "accepts no writes even now" : "is not known to accept writes";
+}
+
 /** Describes a zone's write downtime. */
-export function pauseText({ downtimeMs }: ZoneLoss): string {
+export function pauseText({ downtimeMs, now, remedy, advice }: ZoneLoss): string {
+  if (remedy === "" && advice === "") {
+    if (now === "unknown") return "not known";
+    if (now === "bad") return "stopped already";
+  }
   if (downtimeMs === 0) return "no pause";
   return downtimeMs === Infinity ? "until repaired" : `for up to ${durationText(downtimeMs)}`;
 }

@@ -1,4 +1,4 @@
-import type { FleetStatus } from "@meridian/admin";
+import { fleetHealth, type FleetStatus, isInService } from "@meridian/admin";
 import { defaultZones, zonesOwnedBy } from "@meridian/server/topology";
 import type { IZone } from "@meridian/wire";
 
@@ -12,12 +12,15 @@ import type { PlacedPlatform } from "./region-loss.ts";
 export interface FoundPlatform {
   readonly platform: PlacedPlatform;
   readonly assumptions: readonly string[];
-  /** Number of clients connected in a region, or undefined if the platform is not running. */
+  /** What is wrong already, one sentence each. */
+  readonly problems: readonly string[];
+  /** What could not be determined, one sentence each. */
+  readonly unknown: readonly string[];
+  /** Number of clients connected in a region, or undefined if it is not known. */
   clientsIn(region: string): number | undefined;
 }
 
-/** A mirror age above this value means that the node has never heard from the origin cluster. */
-const ageMsMax = 86_400_000;
+const answerMsMax = 2_000;
 
 /** Builds a platform model from a fleet file. */
 export function platformOfFile(file: string, wan: string): FoundPlatform {
@@ -37,7 +40,7 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
   return {
     platform: {
       nodes: nodes.map(({ name, region, role, group }) => ({ node: name, region, role, group })),
-      zones: zones.map(({ acks = "async", ...zone }) => ({ ...zone, hasAcks: acks !== "async" })),
+      zones: zones.map(({ acks = "async", ...zone }) => ({ ...zone, acks: acksOf(acks) })),
       copyAgeMs(cluster, region) {
         const ways = sources(cluster).map((from) => roundTripMs(times, from, region) ?? Infinity);
         const nearest = Math.min(...ways);
@@ -45,54 +48,87 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
       },
     },
     assumptions: [`copies lag by one round trip: ${times.source}`],
+    problems: [],
+    unknown: [],
     clientsIn: () => undefined,
   };
 }
 
 /** Builds a model of a running platform, with its current leader, failed nodes and lag. */
 export async function runningPlatform(access: FleetAccess): Promise<FoundPlatform> {
-  const [fleet, { zones }] = await Promise.all([access.look(), access.topology()]);
-  const leader = fleet.clusters["global"]?.leaderRegion;
-  const members = fleet.nodes.filter(({ role }) => role !== "removed" && role !== "waiting");
+  const polled = await access.look();
+  const [zones, heldBy] = await Promise.all([
+    polled.zones ?? access.topology().then((topology) => topology.zones),
+    holderOf(access, polled),
+  ]);
+  return platformOfFleet({ ...polled, zones }, heldBy);
+}
+
+/**
+ * Builds a model from a poll, as the health model judges it. `heldBy` is the voter group that holds
+ * leadership: "" if none does, and undefined if that is not known.
+ */
+export function platformOfFleet(fleet: FleetStatus, heldBy: string | undefined): FoundPlatform {
+  const health = fleetHealth(fleet);
+  const global = health.clusters.find(({ name }) => name === "global");
+  const nodes = fleet.nodes.flatMap(({ node, region, role, group, cluster, status }, at) => {
+    const judged = health.nodes[at];
+    if (role === "removed" || role === "waiting" || judged === undefined) return [];
+    const isDown = !isInService(judged, fleet.clusters[cluster]);
+    return [{ node, region, group, isDown, role: status?.state === "learner" ? "learner" : role }];
+  });
+  // The plan's own table tells of the zones.
+  const findings = health.findings.filter(({ kind, isNotice }) => !isNotice && kind !== "zone");
+  const texts = (wanted: string) =>
+    findings.flatMap((it) => (it.verdict === wanted ? it.text : []));
+  const hold = "no global voter told whether leadership is held; the plan assumes that it is not";
   return {
     platform: {
-      nodes: members.map(({ status, ...node }) => ({ ...node, isDown: status === undefined })),
-      zones: zones.map(placedZone),
-      leader: leader === "" ? undefined : leader,
-      heldBy: leader === undefined ? undefined : await holderOf(access),
-      copyAgeMs: (cluster, region) => copyAgeMs(fleet, cluster, region),
+      nodes,
+      zones: (fleet.zones ?? []).map(placedZone),
+      leader: fleet.nodes.find(({ node }) => node === global?.leader)?.region,
+      heldBy: heldBy || undefined,
+      copyAgeMs: (cluster, region) => {
+        return health.mirrors.find((it) => it.origin === cluster && it.region === region)?.ageMs;
+      },
+      verdictOn: (prefix) => health.zones?.find((it) => it.prefix === prefix)?.verdict ?? "unknown",
     },
     assumptions: [
       "copies keep their current replication lag",
-      ...fleet.unreachable.map((node) => `${node} is not responding and is treated as lost`),
+      ...nodes.flatMap(({ node, isDown }) => {
+        if (!isDown) return [];
+        const state = fleet.unreachable.includes(node) ? "not responding" : "out of service";
+        return [`${node} is ${state} and is treated as lost`];
+      }),
     ],
+    problems: texts("bad"),
+    unknown: [...texts("unknown"), ...(global !== undefined && heldBy === undefined ? [hold] : [])],
     clientsIn: (region) => {
-      const own = members.filter((node) => node.region === region);
+      const own = fleet.nodes.filter((node) => node.region === region);
+      if (own.some(({ status }) => status === undefined)) return undefined;
       return own.reduce((sum, { status }) => sum + (status?.connections ?? 0), 0);
     },
   };
 }
 
 function placedZone({ residency, acks, ...zone }: IZone): PlacedPlatform["zones"][number] {
-  return {
-    ...zone,
-    residency: residency.length === 0 ? undefined : residency,
-    hasAcks: acks !== "" && acks !== "async",
-  };
+  return { ...zone, residency: residency.length === 0 ? undefined : residency, acks: acksOf(acks) };
 }
 
-/** Returns the voter group that leadership is pinned to, if any. This requires a leader. */
-async function holderOf(access: FleetAccess): Promise<string | undefined> {
-  const operator = await access.group("global", 2_000);
-  const { heldBy } = await operator.membership().catch(() => ({ heldBy: "" }));
-  return heldBy === "" ? undefined : heldBy;
+function acksOf(acks: string | number): number {
+  return acks === "all" ? Infinity : Number(acks) || 0;
 }
 
-function copyAgeMs({ nodes }: FleetStatus, cluster: string, region: string): number | undefined {
-  const ages = nodes.flatMap((node) => {
-    const mirrors = node.cluster === region ? (node.status?.mirrors ?? []) : [];
-    return mirrors.flatMap(({ origin, stalenessMs }) => (origin === cluster ? [stalenessMs] : []));
-  });
-  const newest = Math.min(...ages);
-  return newest > ageMsMax ? undefined : newest;
+/** Asks for the voter group that holds leadership. A hold matters most when there is no leader. */
+async function holderOf(access: FleetAccess, fleet: FleetStatus): Promise<string | undefined> {
+  const up = fleet.clusters["global"]?.members.filter(({ isReachable }) => isReachable) ?? [];
+  const [newest] = up.toSorted((a, b) => b.appliedIndex - a.appliedIndex);
+  const address = fleet.nodes.find(({ node }) => node === newest?.node)?.address;
+  if (address === undefined) return undefined;
+  return await access
+    .withChannel(address, (channel) => channel.members({ deadlineMs: answerMsMax }))
+    .then(
+      ({ membership }) => membership?.heldBy,
+      () => undefined,
+    );
 }

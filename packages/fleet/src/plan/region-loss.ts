@@ -1,3 +1,4 @@
+import type { Verdict } from "@meridian/admin";
 import { Quorum, type VoterGroup } from "@meridian/consensus";
 import { electionTiming, type GroupRank } from "@meridian/global";
 
@@ -7,7 +8,7 @@ export interface PlacedNode {
   readonly region: string;
   readonly role: string;
   readonly group?: string | undefined;
-  /** Whether the node is already unreachable, in which case it also counts as lost. */
+  /** Whether the node is already out of service, in which case it also counts as lost. */
   readonly isDown?: boolean;
 }
 
@@ -19,8 +20,8 @@ export interface PlacedZone {
   readonly home: string;
   /** Regions that may hold the data, or undefined for all. */
   readonly residency?: readonly string[] | undefined;
-  /** Whether writes wait for acknowledgements from other regions. */
-  readonly hasAcks: boolean;
+  /** Number of other regions that must have a write before it is acknowledged; Infinity for all. */
+  readonly acks: number;
 }
 
 /** A platform in the region loss model. */
@@ -33,6 +34,8 @@ export interface PlacedPlatform {
   readonly heldBy?: string | undefined;
   /** Age of a region's copy of a cluster in milliseconds, or undefined if unknown. */
   copyAgeMs(cluster: string, region: string): number | undefined;
+  /** Whether a zone accepts writes at present. Only a running platform has this. */
+  verdictOn?(prefix: string): Verdict;
 }
 
 /** The effect of a region's loss on a zone. */
@@ -53,6 +56,10 @@ export interface ZoneLoss {
   readonly lossMs: number;
   /** Command that restores writes, or "" if none is needed or none would help. */
   readonly remedy: string;
+  /** What to do if writes stop and no command restores them; otherwise "". */
+  readonly advice: string;
+  /** Whether the zone accepts writes before the loss; undefined for a fleet file. */
+  readonly now: Verdict | undefined;
 }
 
 /** The effect of a region's loss on a platform. */
@@ -61,19 +68,31 @@ export interface RegionLoss {
   /** Region of the global leader after the loss; undefined without a leader or a global tier. */
   readonly leader: string | undefined;
   readonly zones: readonly ZoneLoss[];
-  /** Number of nodes that are up, before and after the loss. */
-  readonly nodes: { readonly before: number; readonly after: number };
+  /** Number of nodes that are up, before and after the loss, and the number of all nodes. */
+  readonly nodes: { readonly before: number; readonly after: number; readonly all: number };
   /** Regions whose loss, after this one, would stop strict writes. */
   readonly critical: readonly string[];
 }
 
-const template = "{region}";
-const noLoss = { loss: "none", lossMs: 0 } as const;
-const noPause = { downtimeMs: 0, remedy: "" } as const;
+type Pause = Pick<ZoneLoss, "downtimeMs" | "remedy" | "advice">;
+type Loss = Pick<ZoneLoss, "loss" | "lossMs">;
 
-/** Predicts the effect of losing all nodes of a region at once. */
-export function loseRegion(platform: PlacedPlatform, region: string): RegionLoss {
-  const { nodes, zones } = platform;
+const template = "{region}";
+/** The node that holds the zone table. A zone can move only while this node can be written. */
+const tablePath = "/meridian/zones";
+const noLoss: Loss = { loss: "none", lossMs: 0 };
+const noPause: Pause = { downtimeMs: 0, remedy: "", advice: "" };
+
+/**
+ * Predicts the effect of losing all nodes of a region at once, on top of what is already down. With
+ * `prefixes`, only those zones are listed.
+ */
+export function loseRegion(
+  platform: PlacedPlatform,
+  region: string,
+  prefixes?: readonly string[],
+): RegionLoss {
+  const { nodes } = platform;
   const now = new Survivors(platform, []);
   const then = new Survivors(platform, [region]);
   const elected = then.leader();
@@ -81,42 +100,98 @@ export function loseRegion(platform: PlacedPlatform, region: string): RegionLoss
   const critical = others.filter((name) => {
     return elected !== undefined && !new Survivors(platform, [region, name]).hasQuorum;
   });
-  return {
-    region,
-    leader: elected?.region,
-    zones: zones
-      // A region without its own cluster has no per-region zone either.
-      .filter(({ home }) => home !== template || now.serves(region))
-      .map((zone) => zoneLoss(named(zone, region), region, now, then)),
-    nodes: { before: now.nodes.length, after: then.nodes.length },
-    critical,
-  };
+  const zones = zonesOf(platform).flatMap(({ entry, of, zone }) => {
+    if (prefixes?.some((prefix) => prefix === entry || prefix === zone.prefix) === false) return [];
+    const loss = zoneLoss(zone, platform, now, then);
+    // The zones of the other regions are listed only if they suffer too.
+    const isListed = (of ?? region) === region || prefixes?.includes(zone.prefix) === true;
+    return isListed || loss.downtimeMs > 0 ? [loss] : [];
+  });
+  const counts = { before: now.nodes.length, after: then.nodes.length, all: nodes.length };
+  return { region, leader: elected?.region, zones, nodes: counts, critical };
 }
 
-/** Substitutes the lost region for `{region}` in a per-region zone. */
-function named(zone: PlacedZone, region: string): PlacedZone {
-  const fill = (text: string): string => text.replaceAll(template, region);
-  const { prefix, home, residency } = zone;
-  return { ...zone, prefix: fill(prefix), home: fill(home), residency: residency?.map(fill) };
+/** A zone, the prefix of its entry in the zone table, and the region that `{region}` stands for. */
+interface NamedZone {
+  readonly zone: PlacedZone;
+  readonly entry: string;
+  readonly of?: string;
 }
 
-function zoneLoss(zone: PlacedZone, region: string, now: Survivors, then: Survivors): ZoneLoss {
+/** Lists a platform's zones. An entry with `{region}` has one for each region with a cluster. */
+export function zonesOf({ nodes, zones }: PlacedPlatform): readonly NamedZone[] {
+  return zones.flatMap((zone): readonly NamedZone[] => {
+    const { prefix: entry, home, residency } = zone;
+    if (!entry.includes(template)) return [{ zone, entry }];
+    return clustersOf(nodes).flatMap((of) => {
+      const fill = (text: string): string => text.replaceAll(template, of);
+      const named = { prefix: fill(entry), home: fill(home), residency: residency?.map(fill) };
+      // A region's zone that was moved or changed has an entry of its own.
+      const hasEntry = zones.some(({ prefix }) => prefix === named.prefix);
+      return hasEntry ? [] : [{ zone: { ...zone, ...named }, entry, of }];
+    });
+  });
+}
+
+function zoneLoss(
+  zone: PlacedZone,
+  platform: PlacedPlatform,
+  before: Survivors,
+  then: Survivors,
+): ZoneLoss {
   const { prefix, consistency, home } = zone;
-  const known = { prefix, consistency, home };
-  const copied = (cluster: string) => (zone.hasAcks ? noLoss : then.lossOf(cluster, zone));
-  switch (consistency) {
-    case "strict":
-      return { ...known, ...then.strictPause(now), ...(then.hasAll ? noLoss : copied("global")) };
-    case "eventual":
-      return { ...known, ...noPause, ...(now.serves(region) ? copied(region) : noLoss) };
-    default: {
-      if (home !== region) return { ...known, ...noPause, ...noLoss };
-      const loss = copied(region);
-      const canMove = then.hasQuorum && loss.loss !== "all";
-      const remedy = canMove ? `meridian zone move ${prefix} --lost --yes` : "";
-      return { ...known, ...loss, downtimeMs: Infinity, remedy };
-    }
+  const [pause, loss] =
+    consistency === "strict"
+      ? [then.strictPause(before), then.hasAll ? noLoss : then.lossOf("global", zone)]
+      : consistency === "eventual"
+        ? eventualLoss(zone, then)
+        : regionalLoss(zone, platform, then);
+  const now = platform.verdictOn?.(prefix);
+  // No bound can be promised for a zone that is not known to accept writes even now.
+  const downtimeMs = (now ?? "good") === "good" ? pause.downtimeMs : Infinity;
+  return { prefix, consistency, home, ...pause, downtimeMs, ...loss, now };
+}
+
+function regionalLoss(
+  zone: PlacedZone,
+  { zones }: PlacedPlatform,
+  then: Survivors,
+): readonly [Pause, Loss] {
+  const { prefix, home } = zone;
+  if (then.serves(home)) return [then.acksPause(zone), noLoss];
+  const loss = then.lossOf(home, zone);
+  const [keeper] = zones
+    .filter((each) => each.prefix === "/" || `${tablePath}/`.startsWith(`${each.prefix}/`))
+    .toSorted((a, b) => b.prefix.length - a.prefix.length);
+  const restore = (cluster: string): string => `bring ${cluster} back, or restore a backup`;
+  if (loss.loss === "all")
+    return [stopped("", `no other region has a copy: ${restore(home)}`), loss];
+  const isRegional = keeper?.consistency === "regional";
+  if (!(isRegional ? then.serves(keeper.home) : then.canLead)) {
+    const owner = isRegional ? keeper.home : "the global tier";
+    return [stopped("", `no zone can move without the zone table: ${restore(owner)}`), loss];
   }
+  return [stopped(`meridian zone move ${prefix} --lost --yes`), loss];
+}
+
+/** Each region that holds an eventual zone accepts its writes, and can take the last ones along. */
+function eventualLoss(zone: PlacedZone, then: Survivors): readonly [Pause, Loss] {
+  const { left, lost } = then.holdersOf(zone);
+  const losses = lost.map((region) => then.lossOf(region, zone));
+  const loss = losses.toSorted((a, b) => b.lossMs - a.lossMs)[0] ?? noLoss;
+  const advice = "no region that may hold it is left: bring one back, or restore a backup";
+  return [left.length === 0 ? stopped("", advice) : then.acksPause(zone), loss];
+}
+
+function stopped(remedy: string, advice: string = ""): Pause {
+  return { downtimeMs: Infinity, remedy, advice };
+}
+
+/** The regions that have a cluster of their own. */
+function clustersOf(nodes: readonly PlacedNode[]): readonly string[] {
+  return [
+    ...new Set(nodes.flatMap(({ role, region }) => (role === "regional-voter" ? region : []))),
+  ];
 }
 
 /** The part of a platform that survives the loss of some regions. */
@@ -155,27 +230,55 @@ class Survivors {
     return candidates.find(({ region }) => region === leader) ?? candidates[0];
   }
 
-  /** Estimates how long strict writes are unavailable, given the platform before the loss. */
-  strictPause(before: Survivors): Pick<ZoneLoss, "downtimeMs" | "remedy"> {
-    const elected = this.leader();
-    if (elected === undefined) return { downtimeMs: Infinity, remedy: this.#rescue() };
-    if (elected.region === before.leader()?.region) return noPause;
-    return { downtimeMs: electionMsMax(elected.rank), remedy: "" };
+  /** Whether the global tier has a leader, or a command can give it one. */
+  get canLead(): boolean {
+    return this.leader() !== undefined || this.#rescue() !== "";
   }
 
-  /** Whether a region has a surviving regional voter. */
+  /** Estimates how long strict writes are unavailable, given the platform before the loss. */
+  strictPause(before: Survivors): Pause {
+    const elected = this.leader();
+    if (elected === undefined) {
+      const remedy = this.#rescue();
+      const advice = "no voter group with data is left: bring one back, or restore a backup";
+      return stopped(remedy, remedy === "" ? advice : "");
+    }
+    if (elected.region === before.leader()?.region) return noPause;
+    return { ...noPause, downtimeMs: electionMsMax(elected.rank) };
+  }
+
+  /** Whether a majority of the voters of a region's own cluster survives. */
   serves(region: string): boolean {
-    return this.nodes.some((node) => node.region === region && node.role === "regional-voter");
+    const count = (nodes: readonly PlacedNode[]): number => {
+      return nodes.filter((it) => it.region === region && it.role === "regional-voter").length;
+    };
+    return 2 * count(this.nodes) > count(this.#platform.nodes);
+  }
+
+  /** Divides the regions that may hold a zone into those that still serve, and the others. */
+  holdersOf({ residency }: PlacedZone): Readonly<Record<"left" | "lost", readonly string[]>> {
+    const all = clustersOf(this.#platform.nodes).filter((it) => residency?.includes(it) ?? true);
+    const left = all.filter((region) => this.serves(region));
+    return { left, lost: all.filter((region) => !left.includes(region)) };
+  }
+
+  /** Stops a zone whose surviving writer has too few other regions to acknowledge its writes. */
+  acksPause(zone: PlacedZone): Pause {
+    const { left, lost } = this.holdersOf(zone);
+    const isShort =
+      zone.acks === Infinity ? lost.length > 0 : zone.acks > Math.max(0, left.length - 1);
+    const advice = "too few regions are left to acknowledge its writes: lower its --acks";
+    return isShort ? stopped("", advice) : noPause;
   }
 
   /** Estimates a zone's data loss from the freshest surviving mirror that may hold it. */
-  lossOf(cluster: string, { residency }: PlacedZone): Pick<ZoneLoss, "loss" | "lossMs"> {
-    const regions = [...new Set(this.nodes.map(({ region }) => region))];
-    const holders = regions.filter((region) => {
-      return this.serves(region) && (residency?.includes(region) ?? true);
-    });
-    if (holders.length === 0) return { loss: "all", lossMs: Infinity };
-    const ages = holders.map((region) => this.#platform.copyAgeMs(cluster, region) ?? Infinity);
+  lossOf(cluster: string, zone: PlacedZone): Loss {
+    const { left, lost } = this.holdersOf(zone);
+    if (left.length === 0) return { loss: "all", lossMs: Infinity };
+    // The regions that acknowledged a write may be the ones that are lost too.
+    const othersLost = lost.filter((region) => region !== cluster).length;
+    if (cluster !== "global" && zone.acks > othersLost) return noLoss;
+    const ages = left.map((region) => this.#platform.copyAgeMs(cluster, region) ?? Infinity);
     // However close the mirror is, an unreplicated write can be lost with its region.
     return { loss: "last", lossMs: Math.max(1, Math.ceil(Math.min(...ages))) };
   }

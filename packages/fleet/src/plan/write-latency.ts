@@ -1,7 +1,9 @@
+import { isQuorum } from "@meridian/admin";
 import { InputError } from "@meridian/input";
 
-import { roundTripMs } from "../wan/round-trip-times.ts";
+import { roundTripMs, type RoundTripTimes } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
+import type { PlacedPlatform } from "./region-loss.ts";
 import { bestPlacement, costOf, type Placement, type PlacementCost } from "./strict-writes.ts";
 
 /** A node of a fleet file or of a topology file. */
@@ -18,6 +20,11 @@ export interface WriteLatency {
   readonly now: PlacementCost;
   /** The optimal placement, or undefined with fewer than three regions. */
   readonly best: PlacementCost | undefined;
+  /**
+   * Latency by the caller's region with the leader and the voters that a running platform has at
+   * present. Undefined without such a platform, or if it has no confirmed leader or no quorum.
+   */
+  readonly presentMs: Readonly<Record<string, number>> | undefined;
 }
 
 /**
@@ -28,6 +35,7 @@ export function writeLatency(
   nodes: readonly PlannedNode[],
   wan: string,
   from?: readonly string[],
+  running?: PlacedPlatform,
 ): WriteLatency {
   const regions = [...new Set(nodes.map(({ region }) => region))];
   const times = roundTripTimesOf(wan, regions);
@@ -39,7 +47,31 @@ export function writeLatency(
   }
   const now = costOf(times, placementOf(nodes), callers);
   const best = bestPlacement(times, regions, callers);
-  return { source: times.source, now, best };
+  return {
+    source: times.source,
+    now,
+    best,
+    presentMs: running && present(times, running, callers),
+  };
+}
+
+/** A write commits once the nearest voters that are in service form a quorum. */
+function present(
+  times: RoundTripTimes,
+  { nodes, leader }: PlacedPlatform,
+  callers: readonly string[],
+): WriteLatency["presentMs"] {
+  if (leader === undefined) return undefined;
+  const awayMs = (region: string): number => roundTripMs(times, leader, region) ?? Infinity;
+  const voters = nodes
+    .filter(({ role }) => role === "global-voter" || role === "witness")
+    .map(({ group = "", region, isDown }) => ({ group, ms: isDown ? Infinity : awayMs(region) }));
+  const enough = voters.filter(({ ms }) => isQuorum(voters, (voter) => voter.ms <= ms));
+  const commitMs = Math.min(...enough.map(({ ms }) => ms));
+  if (commitMs === Infinity) return undefined;
+  return Object.fromEntries(
+    callers.map((it) => [it, Math.round(10 * (awayMs(it) + commitMs)) / 10]),
+  );
 }
 
 /** Derives the placement of the global tier from its voter groups. */

@@ -1,0 +1,23 @@
+import { visible } from "@meridian/input";
+
+/** Renders a heading and its list, or nothing if the list is empty. */
+export function section(
+  title: string,
+  items: readonly string[],
+  width: number | undefined,
+): string {
+  if (items.length === 0) return "";
+  return `${title}:\n${items.map((item) => wrapped(`- ${item}`, width, "  ")).join("")}`;
+}
+
+/** Breaks a sentence between words into lines of `width`. Without a width, it stays one line. */
+export function wrapped(text: string, width: number | undefined, indent: string = ""): string {
+  const lines: string[] = [];
+  for (const word of visible(text).split(" ")) {
+    const last = lines.at(-1);
+    if (last === undefined) lines.push(word);
+    else if (last.length + 1 + word.length > (width ?? Infinity)) lines.push(indent + word);
+    else lines[lines.length - 1] = `${last} ${word}`;
+  }
+  return `${lines.join("\n")}\n`;
+}
