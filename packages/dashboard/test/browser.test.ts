@@ -166,11 +166,12 @@ test("backends are shown with their authority, and only where there are some", a
 function greenTexts(page: Page): Promise<readonly string[]> {
   return page.evaluate(`[...document.querySelectorAll("#page *")]
     .filter((it) => !it.closest(".legend") && it.childElementCount === 0)
-    .filter((it) => ["color", "fill"].some((name) => getComputedStyle(it)[name] === "rgb(18, 128, 92)"))
+    .filter((it) => ["color", "fill"].some((name) =>
+      getComputedStyle(it)[name] === "rgb(18, 128, 92)"))
     .map((it) => it.closest("tr, g")?.firstElementChild.textContent ?? it.textContent)`);
 }
 
-test("nothing of a silent region is green, and nothing at all once the server is gone", async () => {
+test("a silent region is never green, and nothing is once the server is gone", async () => {
   if (isMissing) return console.log(`skipped: ${why}`);
   const fleet = fleetOf({ silent: "apac", silentMs: 60_000 });
   const served = await serveDashboard(optionsOf(fakePlatform(fleet)));

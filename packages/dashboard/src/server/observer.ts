@@ -48,7 +48,7 @@ export interface Observation {
   /** Why the platform refuses to list its events, if it does. */
   readonly eventsRefusal: string | undefined;
   readonly score: ConsistencyScore | undefined;
-  /** When the checks first and last read their register strictly; undefined before the first read. */
+  /** The first and the last strict read of the checks; undefined before the first. */
   readonly checked: CheckedSpan | undefined;
   /** Regions whose consistency is not checked. */
   readonly unchecked: readonly string[];
