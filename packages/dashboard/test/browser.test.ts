@@ -207,7 +207,7 @@ test("a server that falls silent, with its stream open, outdates the page", asyn
   await page.goto(served.url);
   await page.waitForSelector(".matrix");
   await page.clock.fastForward(10_000);
-  await page.waitForSelector(".outdated .since");
+  expect(await page.innerText(".outdated .since")).toContain("the dashboard is not responding");
   await page.close();
 });
 

@@ -99,7 +99,7 @@ export function viewOf(fleet: FleetStatus, atMs: number, readings: Readings = {}
   const health = fleetHealth(fleet);
   const regions = [...new Set(fleet.nodes.map(({ region }) => region))];
   return {
-    ...headlineOf(health),
+    ...(outageOf(health) ?? headlineOf(health)),
     atMs,
     problems: health.findings.map(({ text }) => text),
     findings: health.findings,
@@ -124,24 +124,27 @@ export function outdated(view: View): View {
   return { ...view, level: "unknown", sentence, failoverReady: false };
 }
 
-function headlineOf({ verdict, reason, clusters, nodes, findings, zones }: FleetHealth): Headline {
-  const names = (...states: readonly ClusterHealth["state"][]): string => {
-    return clusters.flatMap(({ name, state }) => (states.includes(state) ? name : [])).join(", ");
+/** Names the clusters that are not known to accept writes. Undefined if all of them do. */
+function outageOf({ clusters, zones = [] }: FleetHealth): Headline | undefined {
+  if (clusters.every(({ verdict }) => verdict === "good")) return undefined;
+  const told = (state: ClusterHealth["state"], say: (names: string) => string): string[] => {
+    const names = clusters.flatMap((it) => (it.state === state ? it.name : []));
+    return names.length === 0 ? [] : [say(names.join(", "))];
   };
-  const [leaderless, down, unknown] = [names("leaderless"), names("down"), names("unknown")];
-  const failing = [
-    ...(down === "" ? [] : [`Writes are unavailable in ${down}: no member runs.`]),
-    ...(leaderless === "" ? [] : [`Writes are unavailable in ${leaderless}: no leader.`]),
+  const count = zones.filter(({ isStranded }) => isStranded).length;
+  const sentences = [
+    ...told("down", (names) => `Writes are unavailable in ${names}: no member runs.`),
+    ...told("leaderless", (names) => `Writes are unavailable in ${names}: no leader.`),
     ...clusters.flatMap((it) => (it.state === "refusing" ? `${it.reason}.` : [])),
+    ...told("unknown", (names) => `It is not known whether writes succeed in ${names}.`),
+    ...(count === 0 ? [] : [`${count} ${count === 1 ? "zone is" : "zones are"} stranded.`]),
   ];
-  const doubt = unknown === "" ? [] : [`It is not known whether writes succeed in ${unknown}.`];
-  if (failing.length + doubt.length > 0) {
-    const count = zones?.filter(({ isStranded }) => isStranded).length ?? 0;
-    const stranded =
-      count === 0 ? [] : [`${count} ${count === 1 ? "zone is" : "zones are"} stranded.`];
-    const level = failing.length + count > 0 ? "bad" : "unknown";
-    return { level, sentence: [...failing, ...doubt, ...stranded].join(" ") };
-  }
+  const isBad = count > 0 || clusters.some(({ verdict }) => verdict === "bad");
+  return { level: isBad ? "bad" : "unknown", sentence: sentences.join(" ") };
+}
+
+/** Sums up a platform whose clusters all accept writes. */
+function headlineOf({ verdict, reason, nodes, findings }: FleetHealth): Headline {
   const zone = findings.find((it) => it.kind === "zone" && it.verdict === "bad");
   if (zone !== undefined) return { level: "bad", sentence: `All clusters run, but ${zone.text}.` };
   const absent = nodes.filter(({ presence }) => presence !== "up").length;
