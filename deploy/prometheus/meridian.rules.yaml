@@ -41,12 +41,18 @@ groups:
           summary: "{{ $labels.cluster }} takes no more data"
           description: "`meridian status` names the disk or memory that is full. Deletes still work."
       - alert: MeridianRunningFull
-        expr: meridian_alarm{kind!="disk-stalled", kind!~"connections-.*"} == 1
+        expr: meridian_alarm{kind!="disk-stalled", kind!~"connections-.*|files-.*"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} is running full ({{ $labels.kind }})"
           description: Delete data, or give the node more disk space or memory.
+      - alert: MeridianFilesDamaged
+        expr: increase(meridian_file_damages_total[1h]) > 0 or on (node) meridian_alarm{kind="files-damaged"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} has found damage in its files"
+          description: Check its disk. Do not restart it while `meridian status` shows the alarm.
       - alert: MeridianConnectionsRunOut
         expr: meridian_alarm{kind=~"connections-.*"} == 1
         for: 30s

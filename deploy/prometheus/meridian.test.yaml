@@ -123,3 +123,24 @@ tests:
             exp_annotations:
               summary: apac-1 drops log lines
               description: The program that reads its log is stalled or too slow.
+  - interval: 1m
+    input_series:
+      - series: meridian_file_damages_total{node="apac-1"}
+        values: 0x3 1x6
+      - series: meridian_alarm{kind="files-damaged",node="apac-2"}
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MeridianRunningFull
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MeridianFilesDamaged
+        exp_alerts:
+          - exp_labels: { node: apac-1, severity: warning }
+            exp_annotations:
+              summary: apac-1 has found damage in its files
+              description: Check its disk. Do not restart it while `meridian status` shows the alarm.
+          - exp_labels: { node: apac-2, kind: files-damaged, severity: warning }
+            exp_annotations:
+              summary: apac-2 has found damage in its files
+              description: Check its disk. Do not restart it while `meridian status` shows the alarm.

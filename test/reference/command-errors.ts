@@ -13,8 +13,8 @@ export const startCodes: CodeGroup = {
   errorName: "StartError",
   texts: {
     CORRUPT:
-      "The data directory is damaged. Keep it for diagnosis. Restore the node from a backup, or " +
-      "remove it from its cluster and add it again.",
+      "The data directory is damaged. Keep it for diagnosis. Start the node again once its " +
+      "cluster has a leader, remove it and add it again, or restore it from a backup.",
     FULL: "The data volume is full. Free some space, or enlarge it.",
     IN_USE: "Another process uses the data directory. Stop it, or choose another directory.",
     LATER_FORMAT:

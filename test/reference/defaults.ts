@@ -40,7 +40,13 @@ const behaviours: Readonly<Record<string, string>> = {
  */
 export function runtimeDefaults(): Readonly<Record<string, string>> {
   const config = singleNode({});
-  const { timeoutMinMs, timeoutMaxMs, leaderlessMaxMs, ...limits } = limitsOf(config);
+  const {
+    timeoutMinMs,
+    timeoutMaxMs,
+    leaderlessMaxMs,
+    verifyPauseMs: _,
+    ...limits
+  } = limitsOf(config);
   const { tickMs, heartbeatTicks } = timingOf(config);
   return {
     ...behaviours,

@@ -105,7 +105,31 @@ test("an encrypted node has its data in no file, and needs its key to start", as
   });
   expect(told.map(({ name }) => name)).toEqual([]);
 
-  expect(await meridianOk(["certs", "key", keys])).toMatch(new RegExp(`^[0-9a-f]{16}\n${first}$`));
+  const both = await meridianOk(["certs", "key", keys]);
+  expect(both).toMatch(new RegExp(`^[0-9a-f]{16}\n${first}$`));
+  node?.start();
+  await cluster.untilWritable();
+  expect((await cluster.run(["get", path])).stdout).toContain(data);
+
+  // The node is idle, so only the command makes it give up the first key.
+  const retire = (key: string) => cluster.run(["certs", "retire-key", key.trim()]);
+  const [newer = "", older = ""] = both.split("\n");
+  expect(await retire(newer)).toMatchObject({
+    code: 5,
+    stdout: expect.stringMatching(/local-1 +local +yes/),
+  });
+  expect(await retire("0".repeat(16))).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/no member has the key/),
+  });
+  expect(await retire(older)).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/local-1 +local +no +rewrote/),
+  });
+  expect((await cluster.run(["audit"])).stdout).toMatch(new RegExp(`retireKey +${older}`));
+  await node?.stop("SIGKILL");
+  const lines = readFileSync(keys, "utf8").split("\n");
+  writeFileSync(keys, `${lines.find((line) => /^[0-9a-f]/.test(line))}\n`);
   node?.start();
   await cluster.untilWritable();
   expect((await cluster.run(["get", path])).stdout).toContain(data);

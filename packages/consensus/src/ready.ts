@@ -21,6 +21,12 @@ export interface Log {
    * entries.
    */
   entries(from: number, to: number, bytesMax: number): readonly Entry[];
+  /**
+   * Like `entries`, but returns undefined if they are damaged. A leader reads in this way what it
+   * needs only for a lagging member, which then waits until the driver has repaired or compacted
+   * the log. A log that cannot be damaged omits this method.
+   */
+  intactEntries?(from: number, to: number, bytesMax: number): readonly Entry[] | undefined;
   /** The newest durable snapshot, for members that need entries below `firstIndex`. */
   snapshot(): SnapshotMark | undefined;
 }

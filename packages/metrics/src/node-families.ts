@@ -328,6 +328,12 @@ function servingFamilies(status: NodeStatus): readonly Family[] {
       type: "counter",
       samples: misdirected,
     },
+    {
+      name: "meridian_file_damages_total",
+      help: "Times that this member found damage in its files.",
+      type: "counter",
+      samples: [{ value: status.damagesFound ?? 0 }],
+    },
   ];
 }
 

@@ -58,6 +58,7 @@ import { departedFrom, noteOf } from "./membership/member-note.ts";
 import { ClusterAbilities } from "./membership/cluster-abilities.ts";
 import { Membership } from "./membership/membership.ts";
 import { Relays } from "./peers/relays.ts";
+import { FileCare } from "./recovery/file-care.ts";
 import { FirstCatchUp } from "./recovery/first-catch-up.ts";
 import { Replica } from "./replica.ts";
 import { raiseRevisions } from "./revision-raise.ts";
@@ -135,9 +136,11 @@ export interface MemberLimits extends SessionLimits {
   readonly keptEntries: number;
   /** Time without a leader after which clients are redirected to other members. */
   readonly leaderlessMaxMs: number;
+  /** Pause between two verifications of the member's files. */
+  readonly verifyPauseMs: number;
 }
 
-/** The default limits of a server. Each can be set in the node's configuration. */
+/** The default limits of a server. Most can be set in the node's configuration. */
 export const memberLimits: MemberLimits = {
   timeoutMinMs: 2_000,
   timeoutMaxMs: 120_000,
@@ -147,6 +150,7 @@ export const memberLimits: MemberLimits = {
   snapshotEntries: 50_000,
   keptEntries: 10_000,
   leaderlessMaxMs: 3_000,
+  verifyPauseMs: 600_000,
 };
 
 /** Staleness above which a member is no longer a target for redirected reads. */
@@ -183,6 +187,7 @@ export class GroupMember implements ServingNode {
   #isFarewellSaid = false;
   readonly #admission: Admission;
   readonly #firstCatchUp: FirstCatchUp;
+  readonly #files: FileCare;
   readonly #relays: Relays;
   /** Number of refused streams and calls from members of other clusters or incarnations. */
   #strangers = 0;
@@ -218,11 +223,8 @@ export class GroupMember implements ServingNode {
 
   constructor(given: GroupMemberOptions) {
     const clock = new SteadyClock(given.clock, (notice) => {
-      given.log.warn(
-        notice,
-        `the clock of ${given.place.node} jumped or differs from ` +
-          "its cluster; check its time source",
-      );
+      const what = `the clock of ${given.place.node} jumped or differs from its cluster`;
+      given.log.warn(notice, `${what}; check its time source`);
     });
     const options = { ...given, clock };
     const { place, incarnation, random, limits } = options;
@@ -247,6 +249,8 @@ export class GroupMember implements ServingNode {
       keptEntries: limits.keptEntries,
     });
     this.#firstCatchUp = new FirstCatchUp(this.replica, clock);
+    const { rewrite } = this.replica;
+    this.#files = new FileCare({ ...options, rewrite, pauseMs: limits.verifyPauseMs });
     this.sessions = new SessionService(this, clock, random, limits, options);
     this.feed = new ChangeFeed(this, clock, this.sessions.pipeline);
     this.leaderHeard = new RecentLeader(this.replica, options);
@@ -290,6 +294,7 @@ export class GroupMember implements ServingNode {
   #listen(): void {
     this.replica.listen({
       onApplied: (_index, applied) => this.sessions.onApplied(applied),
+      onSweep: () => this.#files.sweep(),
       onStale: (leader) => this.#admission.onStale(leader),
       onRestored: () => {
         this.sessions.onRestored();
@@ -501,7 +506,8 @@ export class GroupMember implements ServingNode {
     const { laggingMembers } = this.#abilities;
     const told = { version, admission, strangers, lacking, laggingMembers };
     const clockAheadMs = Math.round(this.clock.ownMs() - this.clock.wallMs());
-    const facts = { role, group, clockAheadMs, ...told, ...process };
+    const { damagesFound } = this.#files;
+    const facts = { role, group, clockAheadMs, ...told, damagesFound, ...process };
     return memberStatus(this, facts);
   }
 
@@ -513,6 +519,7 @@ export class GroupMember implements ServingNode {
   /** Stops the member. Its storage may be closed afterwards. */
   stop(): void {
     this.#admission.stop();
+    this.#files.stop();
     this.work?.stop();
     this.#balance?.stop();
     this.#transfer.stop();

@@ -13,6 +13,7 @@ export {
   type MemberData,
   type MemberDataOptions,
   type MemberDisk,
+  NoBetterCopyError,
   openMemberData,
 } from "./recovery/member-data.ts";
 export { Replica } from "./replica.ts";

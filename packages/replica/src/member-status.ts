@@ -25,6 +25,8 @@ export interface NodeFacts {
   /** See `Admission.waitsFor`. */
   readonly admission: string;
   readonly strangers: number;
+  /** See `FileCare`. */
+  readonly damagesFound: number;
   /** How far the machine's clock is ahead of the trusted time. */
   readonly clockAheadMs: number;
   /** See `ClusterAbilities`. */

@@ -214,6 +214,9 @@ export class Replica implements PeerHandler {
     return this.#snapshots.holdsResidue;
   }
 
+  /** Writes all files anew from memory; see `SnapshotTaker.rewrite`. */
+  readonly rewrite = (): Promise<void> => this.#snapshots.rewrite();
+
   /** Whether the disk has not completed a write for several seconds. */
   get isDiskFailing(): boolean {
     return this.#persister.isFailing;
@@ -455,7 +458,7 @@ export class Replica implements PeerHandler {
     this.#turn(beats);
   }
 
-  /** Runs a turn. Log corruption stops the member, and the next start repairs it. */
+  /** Runs a turn. Damage to an entry that has yet to be applied stops the member. */
   #turn(isDue: boolean): void {
     this.#scheduled = false;
     this.#isDue ||= isDue;
@@ -681,11 +684,8 @@ export class Replica implements PeerHandler {
     this.#persister.check();
     this.#raft.reportStalled(this.#persister.isFailing);
     for (const listener of this.#listeners) listener.onSweep?.();
-    this.#snapshots.release(this.#applied, this.#persister.stalled);
-    // An idle cluster applies nothing that would trigger another check.
-    if ((this.holdsResidue || this.#snapshots.disk !== "ample") && !this.#restoring) {
-      this.#snapshots.consider(this.#applied, this.contact.safeIndex);
-    }
+    const { stalled } = this.#persister;
+    if (!this.#restoring) this.#snapshots.sweep(this.#applied, this.contact.safeIndex, stalled);
     this.#keepContact(contactMsMax);
     this.wake();
   }

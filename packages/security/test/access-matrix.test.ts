@@ -109,6 +109,7 @@ const rows: Readonly<Record<string, Row>> = {
     "HoldLeadership",
     "ChangeAuthority",
     "RaiseRevisions",
+    "RetireKey",
     "StandForElection",
     "FinalizeUpgrade",
     "ForcePromote",
@@ -260,6 +261,7 @@ async function openNode() {
     changeAuthority: nothing,
     forcePromote: nothing,
     raiseRevisions: nothing,
+    retireKey: nothing,
     standForElection: nothing,
   };
   const all = { ...ofSomeNodes, ...admin, events, zones, usage: nothing, doors: nothing };

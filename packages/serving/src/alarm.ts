@@ -9,6 +9,7 @@ export const alarmKinds = [
   "memory-exhausted",
   "connections-low",
   "connections-full",
+  "files-damaged",
 ] as const;
 
 /** The name of an alarm condition. */
@@ -35,6 +36,7 @@ export function alarmOf(kind: AlarmKind, node: string): Alarm {
     "memory-exhausted": `${node} has no memory for changes from other regions: ${memory}`,
     "connections-low": `${node} is running out of room for connections: ${connections}`,
     "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
+    "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
   };
   return { kind, text: texts[kind] };
 }

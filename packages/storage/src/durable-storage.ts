@@ -9,12 +9,15 @@ import { writeMember } from "./member/member.ts";
 import type { StorageOptions } from "./options.ts";
 import type { PackedRecords } from "./log/packed-records.ts";
 import type { Pages } from "./pages/pages.ts";
+import { copyLog } from "./recovery/log-copy.ts";
 import type { Recovered } from "./recovery/recovery.ts";
+import { readBytesMin, verifyPages, verifyRecords, verifyState } from "./recovery/verification.ts";
 import type { SnapshotDescription } from "./snapshot/snapshot-description.ts";
 import { encodeDescription } from "./snapshot/snapshot-description.ts";
 import { damagedPlace } from "./member/retirement.ts";
 import {
   readSnapshotFile,
+  type SnapshotFile,
   snapshotFilePrefix,
   writeSnapshotFile,
 } from "./snapshot/snapshot-file.ts";
@@ -23,6 +26,7 @@ import type { DurableState, LogExtent } from "./state.ts";
 import { encodeState } from "./state.ts";
 import type {
   Acquaintance,
+  FreshSnapshot,
   Identity,
   MemberRecord,
   SnapshotRecords,
@@ -30,7 +34,7 @@ import type {
   Storage,
   Write,
 } from "./storage.ts";
-import { StorageError } from "./storage.ts";
+import { isDamage, reasonOf, StorageError } from "./storage.ts";
 import type { LargeData } from "./log/large-data.ts";
 import type { LogChange, StoredLog } from "./log/stored-log.ts";
 import { Turns } from "./turns.ts";
@@ -51,12 +55,12 @@ interface Change {
 export class DurableStorage implements Storage {
   readonly identity: Identity;
   readonly #medium: Medium;
-  readonly #table: Table;
+  #table: Table;
   readonly #options: StorageOptions;
   readonly #log: StoredLog;
   readonly #large: LargeData;
   readonly #turns = new Turns();
-  readonly #watermark: Watermark;
+  #watermark: Watermark;
   readonly #births: Map<NodeId, string>;
   #member: Member;
   #state: DurableState;
@@ -74,6 +78,7 @@ export class DurableStorage implements Storage {
   readonly #deletions = new Set<Promise<void>>();
   /** The first failure. After it, the disk's contents are unknown, so nothing more is written. */
   #failure: unknown;
+  #damage: string | undefined;
   #closed: Promise<void> | undefined;
 
   private constructor(
@@ -96,6 +101,7 @@ export class DurableStorage implements Storage {
     this.#watermark = watermark;
     this.#options = options;
     this.#durableCommitIndex = state.commitIndex;
+    log.onDamage = (error) => this.#found(error);
   }
 
   /** Creates a storage on top of a recovered table. */
@@ -134,6 +140,10 @@ export class DurableStorage implements Storage {
     return this.#births;
   }
 
+  get keys(): readonly string[] {
+    return this.#options.cipher?.ids ?? [];
+  }
+
   get log(): Log {
     return this.#log;
   }
@@ -144,6 +154,10 @@ export class DurableStorage implements Storage {
 
   get pages(): Pages | undefined {
     return this.#medium.pages;
+  }
+
+  get damage(): string | undefined {
+    return this.#damage;
   }
 
   space(): Space | undefined {
@@ -200,7 +214,43 @@ export class DurableStorage implements Storage {
   readSnapshot(): AsyncIterable<PackedRecords> {
     const file = this.#snapshot?.file;
     if (file === undefined) throw new StorageError("NO_SNAPSHOT", "there is no snapshot yet");
-    return readSnapshotFile(this.#medium.files, file, this.#options.cipher);
+    return this.#readSnapshot(file);
+  }
+
+  async *verify(): AsyncGenerator<number, void> {
+    const table = this.#table;
+    // A finding says nothing about files that have been replaced or closed meanwhile.
+    const isCurrent = (): boolean => table === this.#table && this.#closed === undefined;
+    try {
+      for await (const bytes of this.#verify(table)) {
+        yield bytes;
+        if (!isCurrent()) return;
+      }
+    } catch (error) {
+      if (!isCurrent() || (error instanceof StorageError && error.code === "NO_SNAPSHOT")) return;
+      if (!isDamage(error)) throw error;
+      this.#found(error);
+    }
+  }
+
+  async rewrite(fresh: FreshSnapshot | undefined): Promise<void> {
+    this.#checkUsable(false);
+    invariant((fresh?.mark.index ?? 0) <= this.#log.lastIndex(), "a snapshot ends inside the log");
+    const snapshot = fresh && (await this.#writeSnapshot(fresh.mark, fresh.records));
+    const refusal = await this.#change(async () => {
+      // The leader's snapshot may have replaced this one in the meantime.
+      const isNewest = snapshot !== undefined && snapshot.mark.index >= this.#snapshotIndex();
+      await this.#rewriteFiles();
+      const refused = await this.#rewriteTable(isNewest ? snapshot : this.#snapshot);
+      if (refused === undefined) this.#damage = undefined;
+      if (refused !== undefined || !isNewest) this.#discard(snapshot);
+      return refused;
+    });
+    if (refusal !== undefined) {
+      throw new StorageError(refusal.code, reasonOf(refusal), { cause: refusal, retryable: true });
+    }
+    await Promise.all(this.#deletions);
+    await this.#medium.pages?.reseal();
   }
 
   compact(index: number): Promise<void> {
@@ -278,10 +328,155 @@ export class DurableStorage implements Storage {
       try {
         return await task();
       } catch (error) {
-        this.#fail(error);
-        throw error;
+        return await this.#repeat(task, error);
       }
     });
+  }
+
+  /**
+   * Repeats a change on a new table if the old one refused it as damaged. LevelDB does so, without
+   * writing anything, once one of its compactions has met a damaged file.
+   */
+  async #repeat<T>(task: () => Promise<T>, error: unknown): Promise<T> {
+    try {
+      if (!isDamage(error)) throw error;
+      this.#found(error);
+      if ((await this.#rewriteTable(this.#snapshot)) !== undefined) throw error;
+      return await task();
+    } catch (last) {
+      this.#fail(last);
+      throw last;
+    }
+  }
+
+  #found(error: StorageError): void {
+    this.#damage ??= reasonOf(error);
+  }
+
+  async *#readSnapshot(file: SnapshotFile): AsyncGenerator<PackedRecords> {
+    try {
+      yield* readSnapshotFile(this.#medium.files, file, this.#options.cipher);
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      const isLost = isDamage(error) || error.code === "NO_SNAPSHOT";
+      if (isLost && file === this.#snapshot?.file) this.#found(error);
+      throw error;
+    }
+  }
+
+  /** LevelDB's files come first, since reading a damaged one through LevelDB is not safe. */
+  async *#verify(table: Table): AsyncGenerator<number> {
+    yield* table.verify();
+    await this.#turns.take(async () => {
+      this.#checkUsable(false);
+      const [member, state] = [this.#member, this.#state];
+      const written = { member, state, births: this.#encodeBirths(), codec: this.#options.codec };
+      await verifyState(this.#medium.files, table, written);
+    });
+    yield readBytesMin;
+    for (let from = 0, end = this.#log.lastIndex(); from <= end;) {
+      const { bytes, next } = await this.#turns.take(async () => verifyRecords(this.#log, from));
+      from = next;
+      yield bytes;
+    }
+    const file = this.#snapshot?.file;
+    if (file !== undefined)
+      for await (const { bytes } of this.#readSnapshot(file)) yield bytes.length;
+    if (this.#medium.pages !== undefined) yield* verifyPages(this.#medium.pages);
+  }
+
+  #encodeBirths(): Buffer {
+    return encodeBirths(this.#births, this.#member);
+  }
+
+  /** Writes the files beside the table again, with the same content. */
+  async #rewriteFiles(): Promise<void> {
+    const { files } = this.#medium;
+    await writeMember(files, this.#options.codec, this.#member);
+    await files.replace(acquaintancesFile, this.#encodeBirths());
+    const former = this.#watermark;
+    this.#watermark = await Watermark.begin(files, this.#state);
+    this.#watermark.onFailure = former.onFailure;
+    await former.close();
+  }
+
+  /**
+   * Replaces the table and the files of large entries with new ones. If the disk is full or a
+   * needed entry is damaged, nothing changes, and the error is returned.
+   */
+  async #rewriteTable(
+    snapshot: SnapshotDescription | undefined,
+  ): Promise<StorageError | undefined> {
+    await Promise.all(this.#deletions);
+    await this.#large.close();
+    const next = await this.#medium.nextTable();
+    let filled: { readonly log: StoredLog; readonly state: DurableState };
+    try {
+      filled = await this.#fill(next.table, snapshot);
+    } catch (error) {
+      await next.abandon();
+      if (!isDamage(error) && !(error instanceof StorageError && error.retryable)) throw error;
+      await this.#large.close();
+      this.#inBackground(this.#large.keepOnly(this.#log.largeFiles));
+      return error;
+    }
+    // Readers move before the former table closes. Its files stay until the change is durable.
+    const [former, before] = [this.#table, this.#snapshot];
+    this.#table = next.table;
+    this.#log.adopt(filled.log);
+    this.#snapshot = snapshot;
+    this.#log.setSnapshot(snapshot?.mark);
+    await former.close();
+    await next.adopt();
+    await this.#watermark.advance(filled.state);
+    this.#state = filled.state;
+    this.#durableCommitIndex = filled.state.commitIndex;
+    if (before !== snapshot) this.#discard(before);
+    this.#inBackground(this.#large.keepOnly(this.#log.largeFiles));
+    return undefined;
+  }
+
+  /** Fills a new table. The state record is written last, so an unfinished table never opens. */
+  async #fill(
+    table: Table,
+    snapshot: SnapshotDescription | undefined,
+  ): Promise<{ readonly log: StoredLog; readonly state: DurableState }> {
+    const described = snapshot && encodeDescription(snapshot, this.#options.codec);
+    const stateWith = (extent: LogExtent): DurableState => {
+      return this.#nextState(extent, undefined, described?.checksum);
+    };
+    const log = await copyLog(this.#log, snapshot?.mark.index ?? 0, {
+      table,
+      large: this.#large,
+      encode: (extent) => encodeState(stateWith(extent)),
+      checkRoom: (bytes) => this.#checkRoom(bytes),
+    });
+    const state = stateWith(log.extent);
+    const records: TableOperation[] = [
+      { type: "put", key: identityKey, value: encodeChecked(this.identity) },
+      { type: "put", key: acquaintancesKey, value: this.#encodeBirths() },
+      { type: "put", key: stateKey, value: encodeState(state) },
+    ];
+    if (described) records.push({ type: "put", key: snapshotKey, value: described.value });
+    await table.batch(records);
+    return { log, state };
+  }
+
+  /** The state of the next batch. */
+  #nextState(
+    log: LogExtent,
+    commitIndex: number | undefined,
+    snapshotChecksum: number | undefined,
+  ): DurableState {
+    return {
+      sequence: this.#state.sequence + 1,
+      log,
+      commitIndex: commitIndex ?? this.#state.commitIndex,
+      term: this.#member.term,
+      vote: this.#member.vote,
+      memberRevision: this.#member.revision,
+      snapshotChecksum: snapshotChecksum ?? this.#state.snapshotChecksum,
+    };
   }
 
   /** Throws if the storage is unusable. Changes requested before `close` are still performed. */
@@ -355,15 +550,9 @@ export class DurableStorage implements Storage {
   async #commit(change: Change): Promise<void> {
     const { entries = [], snapshot, more = [] } = change;
     const described = snapshot && encodeDescription(snapshot, this.#options.codec);
-    const stateWith = (extent: LogExtent): DurableState => ({
-      sequence: this.#state.sequence + 1,
-      log: extent,
-      commitIndex: change.hardState?.commitIndex ?? this.#state.commitIndex,
-      term: this.#member.term,
-      vote: this.#member.vote,
-      memberRevision: this.#member.revision,
-      snapshotChecksum: described?.checksum ?? this.#state.snapshotChecksum,
-    });
+    const stateWith = (extent: LogExtent): DurableState => {
+      return this.#nextState(extent, change.hardState?.commitIndex, described?.checksum);
+    };
     const log = this.#prepareLog(change, (extent) => encodeState(stateWith(extent)));
     const state = stateWith(log.extent);
     const operations = log.operations.concat(more);

@@ -1,6 +1,7 @@
 export type {
   Acquaintance,
   ForcedConfiguration,
+  FreshSnapshot,
   Identity,
   MemberRecord,
   SnapshotRecords,
@@ -9,7 +10,7 @@ export type {
   StorageErrorCode,
   Write,
 } from "./storage.ts";
-export { StorageError } from "./storage.ts";
+export { reasonOf, StorageError } from "./storage.ts";
 export { Cipher, type SealingKey } from "./sealing/cipher.ts";
 export { FreeSpace } from "./space/free-space.ts";
 export { PackedRecords } from "./log/packed-records.ts";
@@ -21,6 +22,7 @@ export {
   refoundLevelStorage,
   retireLevelStorage,
 } from "./level/level-storage.ts";
+export { isSetAside } from "./member/retirement.ts";
 export type { Refounding } from "./member/refounding.ts";
 export type { OpenProgress, StorageNotice, StorageOptions } from "./options.ts";
 export type { ConfigurationCodec } from "./snapshot/snapshot-description.ts";

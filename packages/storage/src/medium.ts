@@ -16,6 +16,8 @@ export interface Medium {
    * FULL, IO.
    */
   openTable(mayCreate: boolean): Promise<Table>;
+  /** Creates an empty table beside the open one, to take its place. */
+  nextTable(): Promise<NextTable>;
   /**
    * Claims the medium and records its owner. Call this before moving data.
    * @throws {StorageError} IN_USE.
@@ -35,6 +37,15 @@ export interface Medium {
   space(): Space | undefined;
   /** Releases the lock. The table must be closed first. */
   release(): Promise<void>;
+}
+
+/** A table that is being filled. Until it is adopted, a crash leaves the former table in place. */
+export interface NextTable {
+  readonly table: Table;
+  /** Deletes the former table, which must be closed. Resolves once the change is durable. */
+  adopt(): Promise<void>;
+  /** Closes and deletes this table. */
+  abandon(): Promise<void>;
 }
 
 /** One operation in a batch. */
@@ -62,6 +73,11 @@ export interface Table {
   scan(from: Buffer, to: Buffer): AsyncIterable<readonly TableRecord[]>;
   /** Returns the last record in `[from, to)`. */
   last(from: Buffer, to: Buffer): Promise<TableRecord | undefined>;
+  /**
+   * Checks the files that hold the table, and yields the size of each.
+   * @throws {StorageError} CORRUPT, MISSING, IO.
+   */
+  verify(): AsyncIterable<number>;
   close(): Promise<void>;
 }
 

@@ -88,6 +88,8 @@ export interface Storage {
    * The births of the other members that have met this one, keyed by name. The map is not a copy.
    */
   readonly acquaintances: ReadonlyMap<NodeId, string>;
+  /** The IDs of the encryption keys, with the current one first; empty without encryption. */
+  readonly keys: readonly string[];
   /** The durable log, read synchronously. */
   readonly log: Log;
   /**
@@ -98,6 +100,11 @@ export interface Storage {
    * Space for optional pages, available until the storage is closed; undefined if there is none.
    */
   readonly pages: Pages | undefined;
+  /**
+   * The first damage that a read or `verify` has found since the last `rewrite`, or undefined if
+   * there is none. The member could not restart from these files.
+   */
+  readonly damage: string | undefined;
   /**
    * Returns the remaining space, or undefined if it is not monitored. Unfinished snapshots count as
    * free, because they replace the current one.
@@ -134,6 +141,20 @@ export interface Storage {
    */
   compact(index: number): Promise<void>;
   /**
+   * Reads everything back from the disk and checks it, in steps that the caller paces. Each step
+   * yields the number of bytes that it read. The first finding becomes `damage` and ends the pass.
+   * @throws {StorageError} IO if a file cannot be checked. The storage stays usable.
+   */
+  verify(): AsyncGenerator<number, void>;
+  /**
+   * Writes every file anew, under the current key, and deletes the old ones. This ends `damage`.
+   * `snapshot` replaces the current snapshot, even at the same index. Of the entries that the
+   * snapshot covers, only those in memory are kept. A crash leaves the old or the new data.
+   * @throws {StorageError} a retryable error if the disk is full, or if an entry after the snapshot
+   * is neither in memory nor intact. The storage then stays usable.
+   */
+  rewrite(snapshot: FreshSnapshot | undefined): Promise<void>;
+  /**
    * Records that the other members know this member. Like the next four methods, it resolves once
    * the change is durable.
    */
@@ -157,6 +178,12 @@ export interface Storage {
 
 /** Snapshot records in order, in batches of up to about 256 KiB. */
 export type SnapshotRecords = AsyncIterable<readonly Uint8Array[] | PackedRecords>;
+
+/** A snapshot that is made from a member's memory. */
+export interface FreshSnapshot {
+  readonly mark: SnapshotMark;
+  readonly records: SnapshotRecords;
+}
 
 /** Storage error codes. They are part of the API; messages are not. */
 export type StorageErrorCode =
@@ -183,9 +210,9 @@ export class StorageError extends Error {
    */
   readonly repairable: boolean;
   /**
-   * Whether the caller may retry on the same storage: the error is FULL and the write had not
-   * started. After any other failed write the storage must be closed, since the content of the disk
-   * is unknown.
+   * Whether the caller may retry on the same storage: a write found the disk FULL before it
+   * started, or a `rewrite` was given up. After any other failed write the storage must be closed,
+   * since the content of the disk is unknown.
    */
   readonly retryable: boolean;
 
@@ -213,6 +240,17 @@ export function laterFormat(what: string, format: unknown): StorageError {
 
 /** Returns the same error, marked as not repairable. */
 export function asUnrepairable(error: StorageError): StorageError {
-  const message = error.message.slice(`[${error.code}] `.length);
-  return new StorageError(error.code, message, { cause: error, repairable: false });
+  return new StorageError(error.code, reasonOf(error), { cause: error, repairable: false });
+}
+
+/** Whether an error means that stored data is not what was written. */
+export function isDamage(
+  error: unknown,
+): error is StorageError & { readonly code: "CORRUPT" | "MISSING" } {
+  return error instanceof StorageError && (error.code === "CORRUPT" || error.code === "MISSING");
+}
+
+/** Returns an error's message without its code. */
+export function reasonOf({ code, message }: StorageError): string {
+  return message.slice(`[${code}] `.length);
 }

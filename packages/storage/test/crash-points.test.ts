@@ -37,6 +37,10 @@ const steps: readonly Step[] = [
   { name: "vote", run: (storage) => storage.write(promise(2, "n2", 6)) },
   { name: "replace", run: (storage) => storage.write(append(9, 14, 2)) },
   { name: "save over", run: (storage) => storage.saveSnapshot(mark(10, 2), records(["ten"])) },
+  {
+    name: "rewrite",
+    run: (storage) => storage.rewrite({ mark: mark(10, 2), records: records(["ten again"]) }),
+  },
   { name: "compact all", run: (storage) => storage.compact(99) },
   { name: "stage", run: (storage) => storage.stageSnapshot(mark(30, 3), records(["thirty"])) },
   { name: "stage late", run: (storage) => storage.stageSnapshot(mark(20, 3), records(["20"])) },

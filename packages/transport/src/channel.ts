@@ -17,6 +17,8 @@ import type {
   INoteEventResponse,
   IRaiseRevisionsRequest,
   IRaiseRevisionsResponse,
+  IRetireKeyRequest,
+  IRetireKeyResponse,
   IUsageResponse,
   IEndSessionRequest,
   IEndSessionResponse,
@@ -106,6 +108,10 @@ export interface Channel {
     request: Encodable<IRaiseRevisionsRequest>,
     options?: CallOptions,
   ): Promise<IRaiseRevisionsResponse>;
+  retireKey(
+    request: Encodable<IRetireKeyRequest>,
+    options?: CallOptions,
+  ): Promise<IRetireKeyResponse>;
   finalizeUpgrade(options?: CallOptions): Promise<IFinalizeUpgradeResponse>;
   standForElection(options?: CallOptions): Promise<IStandForElectionResponse>;
   sessions(request: Encodable<ISessionsRequest>, options?: CallOptions): Promise<ISessionsResponse>;

@@ -87,6 +87,9 @@ export class ConnectedChannel implements Channel {
   raiseRevisions: Channel["raiseRevisions"] = (request, options) =>
     this.#call(AdminService.raiseRevisions, request, options, true);
 
+  retireKey: Channel["retireKey"] = (request, options) =>
+    this.#call(AdminService.retireKey, request, options, true);
+
   finalizeUpgrade: Channel["finalizeUpgrade"] = (options) =>
     this.#call(AdminService.finalizeUpgrade, {}, options);
 

@@ -14,6 +14,8 @@ import type {
   INoteEventResponse,
   IRaiseRevisionsRequest,
   IRaiseRevisionsResponse,
+  IRetireKeyRequest,
+  IRetireKeyResponse,
   IUsageRequest,
   IUsageResponse,
   IEndSessionRequest,
@@ -201,6 +203,11 @@ export interface AdminHandlers {
     request: IRaiseRevisionsRequest,
     caller: Caller,
   ) => Eventually<Encodable<IRaiseRevisionsResponse>>;
+  /** Handles the `RetireKey` method. Present on members. */
+  readonly retireKey?: (
+    request: IRetireKeyRequest,
+    caller: Caller,
+  ) => Eventually<Encodable<IRetireKeyResponse>>;
   /** Promotes the group by force. Present on voters of a group. */
   forcePromote?(
     request: IForcePromoteRequest,

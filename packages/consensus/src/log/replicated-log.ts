@@ -90,11 +90,21 @@ export class ReplicatedLog {
       : this.#stable.entries(from, Math.min(end, offset), bytesMax);
   }
 
-  /** Whether the data of the entries in `[from, to)` fits in `bytesMax`. */
+  /** Like `entries`, but returns undefined if they are damaged; see `Log.intactEntries`. */
+  intactEntries(from: number, to: number, bytesMax: number): readonly Entry[] | undefined {
+    const { offset } = this.#unstable;
+    if (from >= offset || this.#stable.intactEntries === undefined) {
+      return this.entries(from, to, bytesMax);
+    }
+    return this.#stable.intactEntries(from, Math.min(to, from + sliceCountMax, offset), bytesMax);
+  }
+
+  /** Whether the entries in `[from, to)` are intact, and their data fits in `bytesMax`. */
   fits(from: number, to: number, bytesMax: number): boolean {
     let room = bytesMax;
     for (let at = from; at < to && room >= 0;) {
-      const entries = this.entries(at, to, room);
+      const entries = this.intactEntries(at, to, room);
+      if (entries === undefined) return false;
       for (const entry of entries) room -= entry.data.byteLength;
       at += entries.length;
     }

@@ -137,6 +137,10 @@ function sendAppend(
   if (logTerm === undefined) return sendSnapshot(core, to, progress);
   const full = progress.state === "replicate" && progress.inflight.full;
   const entries = full || slices === undefined ? [] : slices.from(progress.next);
+  if (entries === undefined) {
+    progress.paused = true;
+    return false;
+  }
   const commit = log.commitIndex;
   const quiet = mayBeQuiet && index === log.lastIndex ? true : undefined;
   core.send({ type: "append", from: id, to, term, index, logTerm, entries, commit, quiet });
@@ -190,7 +194,7 @@ function agreement(core: Core, progress: Progress, message: MessageOf<"append-an
 class Slices {
   readonly #core: Core;
   #start = 0;
-  #entries: readonly Entry[] = [];
+  #entries: readonly Entry[] | undefined = [];
   /** Sum of `data.byteLength` over the most recent slice. */
   bytes = 0;
 
@@ -198,14 +202,17 @@ class Slices {
     this.#core = core;
   }
 
-  from(start: number): readonly Entry[] {
+  /** Returns the entries from `start` on, or undefined if they are damaged. */
+  from(start: number): readonly Entry[] | undefined {
     const { log, limits } = this.#core;
     if (start === this.#start) return this.#entries;
     this.#start = start;
     this.bytes = 0;
     this.#entries =
-      start > log.lastIndex ? [] : log.entries(start, log.lastIndex + 1, limits.appendBytesMax);
-    for (const entry of this.#entries) this.bytes += entry.data.byteLength;
+      start > log.lastIndex
+        ? []
+        : log.intactEntries(start, log.lastIndex + 1, limits.appendBytesMax);
+    for (const entry of this.#entries ?? []) this.bytes += entry.data.byteLength;
     return this.#entries;
   }
 }

@@ -22,7 +22,7 @@ const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 /** The dependencies of `MemberHealth`. */
 export interface HealthOptions {
   readonly place: { readonly node: NodeId; readonly cluster: string };
-  readonly storage: Pick<Storage, "space">;
+  readonly storage: Pick<Storage, "space" | "damage">;
   readonly memoryBudget?: MemoryBudget | undefined;
   readonly clock: Clock;
   readonly log: Log;
@@ -94,6 +94,7 @@ export class MemberHealth {
     const kinds: AlarmKind[] = replica.isDiskFailing ? ["disk-stalled"] : [];
     if (disk !== "ample") kinds.push(`disk-${disk}`);
     if (memory !== "ample") kinds.push(`memory-${memory}`);
+    if (storage.damage !== undefined) kinds.push("files-damaged");
     const hadAlarms = this.#kinds.length > 0;
     if (hadAlarms || kinds.length > 0) this.#raise(kinds);
     if (replica.isLeader) this.#decide();

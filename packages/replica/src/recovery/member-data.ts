@@ -1,5 +1,5 @@
 import type { Configuration } from "@meridian/consensus";
-import { type Identity, type Storage, StorageError } from "@meridian/storage";
+import { type Identity, reasonOf, type Storage, StorageError } from "@meridian/storage";
 import type { Tree, TreeLimits } from "@meridian/tree";
 import type { Clock, Log } from "@meridian/serving";
 import { checkReadable } from "../membership/abilities-note.ts";
@@ -36,15 +36,35 @@ export interface MemberDataOptions {
   readonly limits?: Partial<TreeLimits>;
   /** Number of other voters, from which lost data can be restored. */
   readonly otherVoters: number;
+  /**
+   * Asks the other members, and returns the one that leads this incarnation of the cluster, unless
+   * it is a witness. A leader has every committed entry, and no other member is known to.
+   */
+  readonly findLeader: () => Promise<string | undefined>;
+  /** How long a damaged member waits for such a leader, as when all members start together. */
+  readonly patienceMs: number;
   readonly clock: Clock;
   readonly log: Log;
 }
 
+/** Thrown when a member's data is damaged, and no better copy is known. The data is untouched. */
+export class NoBetterCopyError extends StorageError {
+  constructor(damage: StorageError) {
+    const why = "no other member leads the cluster, so this may be its best copy";
+    super(damage.code, `${reasonOf(damage)}, and ${why}`, { cause: damage, repairable: false });
+  }
+}
+
+/** Interval at which a damaged member asks for a leader. */
+const askMs = 500;
+
 /**
- * Opens the data of a member. If it is damaged, the member starts empty and recovers its data from
- * the other voters. It keeps its term and vote, and does not vote again until it holds everything
- * that it had acknowledged. A sole voter cannot be repaired this way.
+ * Opens the data of a member. If it is damaged and another member leads, the member starts empty
+ * and recovers its data from the leader. It keeps its term and vote, and does not vote again until
+ * it holds everything that it had acknowledged. Waiting for a leader delays no election, since an
+ * emptied member could not vote either.
  * @throws {StorageError} if the data cannot be opened, or is damaged beyond repair.
+ * @throws {NoBetterCopyError}
  */
 export async function openMemberData(options: MemberDataOptions): Promise<MemberData> {
   try {
@@ -52,12 +72,30 @@ export async function openMemberData(options: MemberDataOptions): Promise<Member
   } catch (error) {
     const canRepair = error instanceof StorageError && error.repairable && options.otherVoters > 0;
     if (!canRepair) throw error;
+    const leader = await awaitLeader(error, options);
+    if (leader === undefined) throw new NoBetterCopyError(error);
     options.log.error(
-      { damage: error.message },
+      { damage: error.message, leader },
       "the data is corrupt: discarding it and recovering from the other members",
     );
     return await begin(await options.rebuild(), options);
   }
+}
+
+async function awaitLeader(
+  damage: StorageError,
+  { findLeader, patienceMs, clock, log }: MemberDataOptions,
+): Promise<string | undefined> {
+  const untilMs = clock.nowMs() + patienceMs;
+  let leader = await findLeader();
+  if (leader === undefined) {
+    log.warn({ error: damage.message }, "the data is damaged: waiting for a leader to repair it");
+  }
+  while (leader === undefined && clock.nowMs() < untilMs) {
+    await new Promise<void>((resolve) => clock.after(askMs, resolve));
+    leader = await findLeader();
+  }
+  return leader;
 }
 
 async function begin(storage: Storage, options: MemberDataOptions): Promise<MemberData> {

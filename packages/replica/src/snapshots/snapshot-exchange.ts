@@ -22,7 +22,7 @@ export interface SnapshotExchangeOptions {
   readonly turn: () => void;
   /** Schedules a turn of the replica's loop. */
   readonly wake: () => void;
-  /** Called when the member's own snapshot is damaged, or the disk has failed. */
+  /** Called when the disk has failed. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -76,7 +76,7 @@ export class SnapshotExchange {
     // Read the snapshot now rather than when the first record is sent, since a newer snapshot may
     // replace it by then.
     const newest = storage.log.snapshot() ?? mark;
-    const records = witness ? noRecords() : this.#guarded(newest, storage.readSnapshot());
+    const records = witness ? noRecords() : this.#guarded(storage.readSnapshot());
     this.#sending.set(to, newest.index);
     const installed = await peers().sendSnapshot(to, {
       // A newer snapshot may have been saved since the core asked, and the mark must match the
@@ -170,20 +170,15 @@ export class SnapshotExchange {
   }
 
   /**
-   * Stops the member if its snapshot is damaged, because every further attempt would fail as well;
-   * the next start rebuilds the data from the other members. A snapshot that was replaced before it
-   * was read is not damaged.
+   * Stops the member if its disk fails. Damage only fails this transfer: the storage notes it, the
+   * member writes a new snapshot from memory, and the core asks again.
    */
-  async *#guarded(
-    mark: SnapshotMark,
-    pieces: AsyncIterable<PackedRecords>,
-  ): AsyncGenerator<readonly Uint8Array[]> {
-    const { storage, onFailure } = this.#options;
+  async *#guarded(pieces: AsyncIterable<PackedRecords>): AsyncGenerator<readonly Uint8Array[]> {
+    const { onFailure } = this.#options;
     try {
       for await (const records of pieces) yield [...records];
     } catch (error) {
-      const replaced = storage.log.snapshot()?.index !== mark.index;
-      if (!this.#stopped && !replaced && error instanceof StorageError) onFailure(error);
+      if (!this.#stopped && error instanceof StorageError && error.code === "IO") onFailure(error);
       throw error;
     }
   }

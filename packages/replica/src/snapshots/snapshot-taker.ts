@@ -1,5 +1,10 @@
 import type { Configuration, NodeId } from "@meridian/consensus";
-import { type PackedRecords, type Storage, StorageError } from "@meridian/storage";
+import {
+  type FreshSnapshot,
+  type PackedRecords,
+  type Storage,
+  StorageError,
+} from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
 import { type Clock, invariant, type Log } from "@meridian/serving";
 import type { Level } from "../health/capacity.ts";
@@ -76,6 +81,13 @@ export interface AppliedLog {
   catchingUp(): ReadonlyMap<NodeId, number>;
 }
 
+/** A request to write all files anew. */
+interface Rewrite {
+  readonly done: Promise<void>;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
 /**
  * Takes a snapshot when the log has grown enough, and then compacts the log. Snapshots are written
  * in slices, interleaved with other work.
@@ -97,6 +109,8 @@ export class SnapshotTaker {
   #savedBytes: number;
   #pausedUntilMs = -Infinity;
   #cancelWait: (() => void) | undefined;
+  /** The requested rewrite, until it has ended. */
+  #rewrite: Rewrite | undefined;
 
   constructor(options: SnapshotOptions, tree: () => Tree, onFailure: (error: unknown) => void) {
     this.#options = options;
@@ -123,6 +137,7 @@ export class SnapshotTaker {
     this.#entryBytes += entryBytes;
     this.#hold.grow(entryBytes);
     if (this.#busy || this.#stopped) return;
+    if (this.#rewrite !== undefined) return this.#beginRewrite(this.#rewrite, applied, safeIndex);
     const { storage, witness, snapshotEntries, keptEntries } = this.#options;
     const lastIndex = storage.log.lastIndex();
     const firstIndex = storage.log.firstIndex();
@@ -143,10 +158,34 @@ export class SnapshotTaker {
   }
 
   /**
-   * Drops entries that were kept for members that have since caught up or stopped. Call this
-   * periodically. On a full disk they are dropped immediately.
+   * Writes all of the member's files anew, with a snapshot of the tree in memory; see
+   * `Storage.rewrite`. Callers share a rewrite that has not ended yet. If it rejects while the
+   * member keeps running, it may be tried again.
    */
-  release(applied: AppliedLog, isFull: boolean): void {
+  rewrite(): Promise<void> {
+    if (this.#stopped) return Promise.reject(stoppedError());
+    if (this.#rewrite !== undefined) return this.#rewrite.done;
+    let ends!: Omit<Rewrite, "done">;
+    const done = new Promise<void>((resolve, reject) => (ends = { resolve, reject }));
+    this.#rewrite = { done, ...ends };
+    return done;
+  }
+
+  /**
+   * Starts the work that no applied entry triggers, as on an idle cluster. Call this periodically,
+   * unless the tree is being replaced.
+   */
+  sweep(applied: AppliedLog, safeIndex: number, isFull: boolean): void {
+    this.#release(applied, isFull);
+    const isWanted = this.#rewrite !== undefined || this.holdsResidue || this.disk !== "ample";
+    if (isWanted) this.consider(applied, safeIndex);
+  }
+
+  /**
+   * Drops entries that were kept for members that have since caught up or stopped. On a full disk
+   * they are dropped immediately.
+   */
+  #release(applied: AppliedLog, isFull: boolean): void {
     if (!this.#hold.isActive || this.#busy || this.#stopped) return;
     const { storage } = this.#options;
     const wanted = this.#dispensable(storage.log.snapshot()?.index ?? 0);
@@ -161,6 +200,7 @@ export class SnapshotTaker {
   stop(): void {
     this.#stopped = true;
     this.#cancelWait?.();
+    this.#rewrite?.reject(stoppedError());
   }
 
   /**
@@ -229,6 +269,38 @@ export class SnapshotTaker {
     if (configuration !== undefined) void this.#run(() => this.#take(applied, configuration));
   }
 
+  /**
+   * A witness has no tree to take the place of its log. It gives up only the entries that every
+   * full member has, and must be able to read the others.
+   */
+  #beginRewrite(rewrite: Rewrite, applied: AppliedLog, safeIndex: number): void {
+    const { storage, witness } = this.#options;
+    const { appliedIndex } = this.#tree();
+    const index = witness ? Math.min(safeIndex, appliedIndex) : appliedIndex;
+    const former = storage.log.snapshot();
+    const configuration = applied.configurationAt(index);
+    const term = storage.log.term(index) ?? 0;
+    const isNew = index > 0 && index >= (former?.index ?? 0) && this.#isStored(applied, index);
+    let work: () => Promise<void>;
+    if (witness || (index === 0 && former === undefined)) {
+      const mark = isNew && configuration ? { index, term, configuration } : former;
+      work = () => storage.rewrite(mark && { mark, records: noRecords() });
+    } else if (isNew && configuration !== undefined) {
+      work = () => this.#save(configuration, (snapshot) => storage.rewrite(snapshot));
+    } else return;
+    void this.#run(async () => {
+      try {
+        await work();
+        rewrite.resolve();
+      } catch (error) {
+        rewrite.reject(error);
+        if (!isViewLost(error) && !isRetryable(error)) throw error;
+      } finally {
+        this.#rewrite = undefined;
+      }
+    });
+  }
+
   /** Schedules another check, since nothing else triggers one while there are no writes. */
   #awaitQuiet(applied: AppliedLog): void {
     if (this.#cancelWait !== undefined) return;
@@ -254,6 +326,20 @@ export class SnapshotTaker {
   async #take(applied: AppliedLog, configuration: Configuration): Promise<void> {
     const { storage, clock, log } = this.#options;
     const startedAtMs = clock.nowMs();
+    const { appliedIndex: index } = this.#tree();
+    await this.#save(configuration, (fresh) => storage.saveSnapshot(fresh.mark, fresh.records));
+    const limit = this.#limit(this.#dispensable(index), applied);
+    invariant(limit <= index, "the log keeps the entries after its snapshot");
+    await storage.compact(Math.max(0, limit, this.#tree().residueIndex));
+    log.info({ index, ms: Math.round(clock.nowMs() - startedAtMs) }, "snapshot taken");
+  }
+
+  /** Passes a snapshot of the tree to `store`. The last applied entry must be durable. */
+  async #save(
+    configuration: Configuration,
+    store: (snapshot: FreshSnapshot) => Promise<void>,
+  ): Promise<void> {
+    const { storage, clock } = this.#options;
     const snapshot = this.#tree().snapshot();
     const entryBytes = this.#entryBytes;
     const { snapshotBytes } = this.#tree().footprint;
@@ -261,7 +347,7 @@ export class SnapshotTaker {
     this.#hold.mark(snapshot.index);
     const { index } = snapshot;
     const term = storage.log.term(index);
-    if (term === undefined) return snapshot.release();
+    invariant(term !== undefined, "a snapshot ends with a durable entry");
     try {
       // A restart replays the log from the snapshot onwards, and needs the earlier versions.
       const sealed = this.#tree().sealHistory();
@@ -269,17 +355,13 @@ export class SnapshotTaker {
         const former = labelOf(storage.log.snapshot());
         await storage.pages?.keep(labelOf({ index, term }), sealed, former);
       }
-      await storage.saveSnapshot({ index, term, configuration }, records(snapshot, clock));
+      await store({ mark: { index, term, configuration }, records: records(snapshot, clock) });
     } finally {
       snapshot.release();
     }
     this.#entryBytes -= entryBytes;
     this.#largeBytesBefore = largeBytes;
     this.#savedBytes = snapshotBytes;
-    const limit = this.#limit(this.#dispensable(index), applied);
-    invariant(limit <= index, "the log keeps the entries after its snapshot");
-    await storage.compact(Math.max(0, limit, this.#tree().residueIndex));
-    log.info({ index, ms: Math.round(clock.nowMs() - startedAtMs) }, "snapshot taken");
   }
 
   /**
@@ -322,7 +404,7 @@ export class SnapshotTaker {
         // Too much changed while the snapshot was being read. The log keeps growing until the next
         // attempt succeeds.
         this.#options.log.warn({}, "snapshot aborted: it was written too slowly");
-      } else if (error instanceof StorageError && error.retryable) {
+      } else if (isRetryable(error)) {
         this.#pausedUntilMs = this.#options.clock.nowMs() + fullPauseMs;
         this.#options.log.warn({}, "snapshot aborted: the disk is nearly full");
       } else if (!this.#stopped) this.#onFailure(error);
@@ -330,6 +412,14 @@ export class SnapshotTaker {
       this.#busy = false;
     }
   }
+}
+
+function isRetryable(error: unknown): boolean {
+  return error instanceof StorageError && error.retryable;
+}
+
+function stoppedError(): Error {
+  return new Error("the member is stopping");
 }
 
 function isViewLost(error: unknown): boolean {

@@ -47,6 +47,8 @@ export interface GroupOptions {
   readonly tree: Partial<TreeLimits>;
   /** Disk space for history that no longer fits in memory. */
   readonly pageBytesMax: number;
+  /** How much of each log is in memory. */
+  readonly storage?: { readonly cacheBytesMax: number };
   readonly timing: GroupMemberOptions["timing"];
   /** The members to start initially. Defaults to all members. */
   readonly starts: readonly string[];
@@ -139,6 +141,12 @@ export class Group {
       witness,
       limits: this.#options.tree,
       otherVoters: voters.filter((voter) => voter !== name).length,
+      findLeader: async () => {
+        const { node = "" } = this.leader?.place ?? {};
+        const isWitness = witnesses.includes(node) || this.#newcomers.get(node)?.role === "witness";
+        return node === "" || isWitness ? undefined : node;
+      },
+      patienceMs: 0,
       clock,
       log: silentLog,
     });
@@ -188,6 +196,7 @@ export class Group {
       create: true,
       witness,
       pageBytesMax: this.#options.pageBytesMax,
+      ...this.#options.storage,
       birth: () => this.#newBirth(name),
     };
   }

@@ -1,7 +1,8 @@
 /** A member with damaged data recovers it from its peers, or reports why it cannot. */
-import { PackedRecords, StorageError } from "@meridian/storage";
+import { NoBetterCopyError } from "@meridian/replica";
+import { StorageError } from "@meridian/storage";
 import { CreateMode } from "@meridian/wire";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { codeOf, type Group, randomOf, Scene, SessionClient } from "../harness/index.ts";
 
 const root = "/regions/us-west";
@@ -50,6 +51,7 @@ test("a flipped bit anywhere in a member's data does no harm", async () => {
     const victim = group.names[Math.floor(random() * 3)] ?? "";
     group.crash(victim);
     const where = group.disk(victim)?.flipBit(random);
+    await group.led();
     const refusal = await boot(group, victim);
     const outcome =
       refusal !== undefined
@@ -85,8 +87,9 @@ test("a rebuilt member does not vote before it has all its data again", async ()
   group.crash(behind);
   await write(scene, client, 50);
   group.crash(victim);
-  group.crash(leader.place.node);
+  // The victim is rebuilt while the leader runs, and stops before it has received anything.
   await damage(group, victim, 3);
+  group.crash(leader.place.node);
   await group.boot(victim);
   await group.boot(behind);
   expect(group.life(victim).storage.member.recovering).toBe(true);
@@ -149,25 +152,21 @@ test("a sole voter is not rebuilt, because no other member has its data", async 
   expect(refusal).toMatchObject({ code: expect.stringMatching(/CORRUPT|MISSING/) });
 });
 
-test("a damaged snapshot ends its sender, whose next start repairs it", async () => {
+test("members that all start damaged keep their data, and refuse", async () => {
   const { scene, group, client } = await started(7, { cluster: "us-west", voters: 3 });
-  const leader = await group.led();
-  const [behind = ""] = group.followers.map(({ place }) => place.node);
-  group.crash(behind);
-  await write(scene, client, 300);
-  const sender = leader.place.node;
-  const { storage } = group.life(sender);
-  vi.spyOn(storage, "readSnapshot").mockImplementation(async function* () {
-    yield new PackedRecords(Buffer.alloc(0));
-    throw new StorageError("CORRUPT", "the snapshot does not match its digest");
-  });
-  await group.boot(behind);
-  await scene.until("the sender ends", () => group.fatal.has(sender));
-  expect(group.fatal.get(sender)).toMatchObject({ code: "CORRUPT" });
-  group.crash(sender);
-  await group.boot(sender);
+  await write(scene, client, 250);
+  await scene.run(3_000);
+  for (const name of group.names) await group.stop(name);
+  const flipAll = (): void => {
+    for (const name of group.names) group.disk(name)?.flipBit(() => 0.5, ["snapshot"]);
+  };
+  flipAll();
+  for (const name of group.names) expect(await boot(group, name)).toBeInstanceOf(NoBetterCopyError);
+  flipAll();
+  await group.start();
   await group.led();
   await group.level();
+  for (const { tree } of group.members) expect(tree.children(root)?.names).toHaveLength(250);
 });
 
 /** Flips bits on a stopped member's disk until the member detects the damage at startup. */

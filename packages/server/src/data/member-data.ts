@@ -19,10 +19,13 @@ import {
 import type { NodeConfig } from "../config/node-config.ts";
 import { cipherOf } from "./data-keys.ts";
 import { writeLines } from "./divergence-file.ts";
+import { leaderOfOthers } from "../node/other-members.ts";
 import type { Log } from "../observability/log.ts";
 
 /** Incarnation of a newly bootstrapped cluster. */
 const firstIncarnation = 1;
+/** How long a member with damaged data waits for a leader before it refuses to start. */
+const patienceMs = 30_000;
 
 /** A node's position in its cluster, according to its configuration. */
 export interface MemberPlace {
@@ -62,6 +65,8 @@ export async function openData(
     rebuild: () => rebuildLevelStorage(options),
     witness: role === "witness",
     otherVoters: others.length,
+    findLeader: () => leaderOfOthers(config, identity.incarnation, log),
+    patienceMs,
     clock: systemClock,
     log,
   });

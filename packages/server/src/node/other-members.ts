@@ -29,6 +29,19 @@ export async function incarnationOfOthers(
   return led.length === 0 ? undefined : Math.max(...led.map(({ incarnation }) => incarnation));
 }
 
+/** The other member that says that it leads this incarnation and holds its tree, if any. */
+export async function leaderOfOthers(
+  config: NodeConfig,
+  own: number,
+  log: Log,
+): Promise<string | undefined> {
+  const others = await statusOfOthers(config, log);
+  return others.find(({ state, role, cluster, incarnation }) => {
+    const isOwn = cluster === clusterOf(config) && incarnation === own;
+    return isOwn && state === "leader" && role !== "witness";
+  })?.node;
+}
+
 /**
  * Polls the other members while a node is not admitted, and returns their incarnation if it is
  * later than `own`. A node that could not reach them at its first start assumes the first

@@ -6,6 +6,7 @@ import { platformOf } from "@meridian/tree";
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
 import { withEncryption } from "../data/data-keys.ts";
+import { withKeyRetirement } from "../data/key-retirement.ts";
 import { openData } from "../data/member-data.ts";
 import { Doors, withDoors } from "../listeners/doors.ts";
 import { serveAtOwnAddress } from "../listeners/own-address.ts";
@@ -72,7 +73,7 @@ export async function startServer(
   const ports = { tls, onRefusal, input: new InputBudget() };
   const relayed = member?.place.tier === "global" ? new RelayedDoors(member, ports) : undefined;
   const crowding = watchConnections(config, dependencies, disposers);
-  const parts = { ...context, doors, relayed, events };
+  const parts = { ...context, doors, relayed, events, storage: data?.storage };
   const services = crowding.reportedBy(servicesOf(config, tier, parts, disposers));
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
@@ -135,6 +136,7 @@ function servicesOf(
   tier: Tier,
   context: TierContext & {
     readonly doors: Doors;
+    readonly storage: Server["storage"];
     readonly relayed: RelayedDoors | undefined;
     readonly events: ReturnType<typeof watchEvents>;
   },
@@ -147,6 +149,11 @@ function servicesOf(
   let services = withZones(tier.services(), { region: config.region, channelTo: channels.to });
   services = withDoors(services, doors, context.relayed);
   services = withEncryption(services, config);
+  const { storage, log } = context;
+  if (member !== undefined && storage !== undefined) {
+    const { rewrite } = member.replica;
+    services = withKeyRetirement(services, { directory: config.data ?? "", storage, rewrite, log });
+  }
   services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });
   services = withEvents(services, journal, events.elections);
   services = withAudit(services, audit, config);

@@ -5,6 +5,7 @@ import {
   parseAddress,
   portHolder,
 } from "@meridian/input";
+import { NoBetterCopyError } from "@meridian/replica";
 
 import type { NodeConfig } from "../config/node-config.ts";
 
@@ -26,6 +27,9 @@ export function startFailure(config: NodeConfig, cause: unknown): unknown {
     new StartError(code, `${what} ${message}`, { cause });
   if (cause.name === "AdmissionError") return fail("WIPED", `was rejected: ${cause.message}`);
   if (cause.name === "LostClusterError") return fail("LOST", cause.message);
+  if (cause instanceof NoBetterCopyError) {
+    return fail("CORRUPT", `is damaged: ${cause.message}. ${noBetterCopyAdvice}`);
+  }
   if (cause.name !== "StorageError") return cause;
   switch ((cause as Error & { code?: string }).code) {
     case "IN_USE":
@@ -60,6 +64,12 @@ export function startFailure(config: NodeConfig, cause: unknown): unknown {
       return fail("IO", `cannot be read or written: ${cause.message}`);
   }
 }
+
+const noBetterCopyAdvice =
+  "Refusing to start; nothing was changed. Start the other members: once they have a leader, " +
+  "start this one again, and it repairs itself. If most voters are damaged, run " +
+  "`meridian member recover` on an intact one. If all are, keep the directories for diagnosis, " +
+  "and start every node on an empty one with --restore and a backup";
 
 function cannotListen(config: NodeConfig, cause: Error): InputError {
   const { code } = cause as Error & { readonly code: string };

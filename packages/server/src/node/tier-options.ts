@@ -95,6 +95,7 @@ export function limitsOf({ limits, timeouts }: NodeConfig): typeof memberLimits 
     writeBytesMax: limits.writeBytesMax ?? memberLimits.writeBytesMax,
     snapshotEntries: limits.snapshotEntries ?? memberLimits.snapshotEntries,
     keptEntries: limits.keptEntries ?? memberLimits.keptEntries,
+    verifyPauseMs: memberLimits.verifyPauseMs,
     callers: limits.callers,
     admission: limits.admission,
   };

@@ -100,6 +100,7 @@ export function withAudit(services: Services, trail: AuditTrail, config: NodeCon
       changeAuthority: recorded("changeAuthority", changeAuthority, ({ root }) => root),
     }),
     ...(raiseRevisions && { raiseRevisions: recorded("raiseRevisions", raiseRevisions) }),
+    ...(admin.retireKey && { retireKey: recorded("retireKey", admin.retireKey, ({ key }) => key) }),
     ...(zones && { zones: auditedZones(zones, recorded) }),
     ...(roster && {
       roster: {

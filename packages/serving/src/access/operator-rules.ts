@@ -43,7 +43,7 @@ export function mayInspect(rules: AccessRules | undefined, identities: readonly 
 }
 
 function changes(admin: AdminHandlers, guard: Guard): Partial<AdminHandlers> {
-  const { membership, changeAuthority, raiseRevisions } = admin;
+  const { membership, changeAuthority, raiseRevisions, retireKey } = admin;
   return {
     transferLeadership: guard("transferLeadership", admin.transferLeadership.bind(admin)),
     ...(admin.standForElection && {
@@ -54,6 +54,7 @@ function changes(admin: AdminHandlers, guard: Guard): Partial<AdminHandlers> {
     }),
     ...(changeAuthority && { changeAuthority: guard("changeAuthority", changeAuthority) }),
     ...(raiseRevisions && { raiseRevisions: guard("raiseRevisions", raiseRevisions) }),
+    ...(retireKey && { retireKey: guard("retireKey", retireKey) }),
     ...(membership && {
       membership: {
         members: membership.members.bind(membership),

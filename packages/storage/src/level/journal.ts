@@ -6,6 +6,8 @@ export interface Journal {
   readonly records: readonly Buffer[];
   /** The first range without intact records. LevelDB silently skips such ranges. */
   readonly dropped: Dropped | undefined;
+  /** Whether zeros stand where a record belongs. LevelDB skips the rest of such a block too. */
+  readonly hasHole: boolean;
 }
 
 /** A byte range in a journal that has no intact records. */
@@ -34,6 +36,7 @@ class JournalReader {
   /** Fragments of an unfinished record, and the offset of the first. */
   #parts: Buffer[] = [];
   #begun = 0;
+  #hasHole = false;
 
   constructor(data: Buffer) {
     this.#data = data;
@@ -56,6 +59,7 @@ class JournalReader {
         this.#drop(this.#parts.length > 0 ? this.#begun : at);
         break;
       case "padding":
+        this.#hasHole ||= end - at >= headerBytes;
         break;
     }
     if ((kind === "full" || kind === "last") && this.#parts.length > 0) {
@@ -67,7 +71,7 @@ class JournalReader {
 
   finish(): Journal {
     if (this.#parts.length > 0) this.#drop(this.#begun);
-    return { records: this.#records, dropped: this.#dropped };
+    return { records: this.#records, dropped: this.#dropped, hasHole: this.#hasHole };
   }
 
   #begin(at: number, content: Buffer): void {

@@ -5,7 +5,8 @@ import { toStorageError } from "./level-error.ts";
 import { DirectoryFiles, moveInto, syncDirectory } from "./files.ts";
 import { inspectLevel } from "./inspection.ts";
 import { LevelTable } from "./table.ts";
-import type { Files, Medium, Table } from "../medium.ts";
+import { tableFolder, TableFolders } from "./table-folders.ts";
+import type { Files, Medium, NextTable, Table } from "../medium.ts";
 import { openStorage } from "../open-storage.ts";
 import { pageBytesDefault, type StorageNotice, type StorageOptions } from "../options.ts";
 import { OwnerNote } from "../member/owner-note.ts";
@@ -88,6 +89,7 @@ class LevelMedium implements Medium {
   readonly files: Files;
   readonly #directory: string;
   readonly #owner: OwnerNote;
+  readonly #folders: TableFolders;
   readonly pages: PageFiles | undefined;
   readonly #reserve: Reserve;
   readonly #onNotice: LevelStorageOptions["onNotice"];
@@ -98,6 +100,7 @@ class LevelMedium implements Medium {
     this.files = new DirectoryFiles(directory);
     this.#directory = directory;
     this.#owner = new OwnerNote(directory);
+    this.#folders = new TableFolders(directory);
     this.#onNotice = options.onNotice;
     const bytes = options.reserveBytes ?? reserveBytesDefault;
     this.#reserve = new Reserve(directory, bytes, () => options.onNotice?.(reserveFreed));
@@ -113,6 +116,7 @@ class LevelMedium implements Medium {
   }
 
   async openTable(mayCreate: boolean): Promise<Table> {
+    if (!(await this.#folders.settle())) throw await this.#inUse(undefined);
     const location = join(this.#directory, tableFolder);
     const notices = await this.#inspect(location);
     // LevelDB compacts as soon as it is open, and never recovers if it runs out of space.
@@ -131,8 +135,13 @@ class LevelMedium implements Medium {
     }
   }
 
+  nextTable(): Promise<NextTable> {
+    return this.#folders.next();
+  }
+
   async claim(): Promise<void> {
-    if (await this.#isHeld()) throw await this.#inUse(undefined);
+    if ((await this.#isHeld()) || !(await this.#folders.settle()))
+      throw await this.#inUse(undefined);
     if (await LevelTable.isOpen(join(this.#directory, tableFolder)))
       throw await this.#inUse(undefined);
     this.#claimed = true;
@@ -154,6 +163,7 @@ class LevelMedium implements Medium {
   async release(): Promise<void> {
     this.#claimed = false;
     await this.pages?.close();
+    await this.#folders.close();
     await this.#owner.remove();
   }
 
@@ -203,8 +213,6 @@ const pagesFolder = "history";
  * writes to be refused.
  */
 const spareReserves = 4;
-/** Folder for LevelDB's files. */
-const tableFolder = "log";
 const reserveBytesDefault = 48 * 1024 * 1024;
 const reserveFreed: StorageNotice = { kind: "reserve-freed" };
 

@@ -1,16 +1,23 @@
 import { StorageError } from "../storage.ts";
 
 /** The live tables listed in LevelDB's manifest, as a map from table number to size. */
-export type LiveTables = ReadonlyMap<number, number>;
+type LiveTables = ReadonlyMap<number, number>;
+
+/** The files that hold a database's data, according to its manifest. */
+export interface LiveFiles {
+  readonly tables: LiveTables;
+  /** Number of the oldest journal whose records are not in a table yet. */
+  readonly journal: number;
+}
 
 /**
- * Replays the edits of a manifest and returns the tables that are live at its end. The directory
+ * Replays the edits of a manifest and returns the files that are live at its end. The directory
  * may contain other tables that were unfinished or not yet deleted when a process died; those are
  * ignored.
  * @throws {StorageError} CORRUPT.
  */
-export function liveTables(edits: readonly Buffer[]): LiveTables {
-  const live = new Map<number, number>();
+export function liveFiles(edits: readonly Buffer[]): LiveFiles {
+  const live = { tables: new Map<number, number>(), journal: 0 };
   for (const edit of edits) {
     for (const reader = new VarintReader(edit); reader.hasMore();) applyField(reader, live);
   }
@@ -64,12 +71,17 @@ const tags = {
   previousLogNumber: 9,
 } as const;
 
-function applyField(reader: VarintReader, live: Map<number, number>): void {
+function applyField(
+  reader: VarintReader,
+  live: { readonly tables: Map<number, number>; journal: number },
+): void {
   switch (reader.number()) {
     case tags.comparator:
       skipString(reader);
       return;
     case tags.logNumber:
+      live.journal = reader.number();
+      return;
     case tags.nextFile:
     case tags.lastSequence:
     case tags.previousLogNumber:
@@ -81,11 +93,11 @@ function applyField(reader: VarintReader, live: Map<number, number>): void {
       return;
     case tags.deletedFile:
       reader.number();
-      live.delete(reader.number());
+      live.tables.delete(reader.number());
       return;
     case tags.newFile:
       reader.number();
-      live.set(reader.number(), reader.number());
+      live.tables.set(reader.number(), reader.number());
       skipString(reader);
       skipString(reader);
       return;

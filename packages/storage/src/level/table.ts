@@ -4,6 +4,7 @@ import { open, readdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { Level } from "level";
 import { claimDirectory, isClaimed } from "./claims.ts";
+import { inspectOpenLevel } from "./inspection.ts";
 import { toReadError, toStorageError } from "./level-error.ts";
 import type { Table, TableOperation, TableRecord } from "../medium.ts";
 import { StorageError } from "../storage.ts";
@@ -16,6 +17,10 @@ import { StorageError } from "../storage.ts";
 export class LevelTable implements Table {
   readonly #level: Level<Buffer, Buffer>;
   readonly #folder: FileHandle;
+  /** A value of the newest batch, which is in a journal unless a deletion has flushed it. */
+  #newest: Buffer | undefined;
+  /** Number of deletions that have begun, and that have ended. */
+  readonly #clears = { begun: 0, ended: 0 };
   /** Modification time of the folder at its last sync. */
   #syncedMs: number | undefined;
 
@@ -27,10 +32,17 @@ export class LevelTable implements Table {
     this.#giveBack = giveBack;
   }
 
-  /** @throws {StorageError} IN_USE, MISSING, CORRUPT, FULL, IO. */
-  static async open(directory: string, mayCreate: boolean): Promise<LevelTable> {
+  /**
+   * Opens a table. `isNext` marks one that is opened beside the table that it will replace.
+   * @throws {StorageError} IN_USE, MISSING, CORRUPT, FULL, IO.
+   */
+  static async open(
+    directory: string,
+    mayCreate: boolean,
+    isNext: boolean = false,
+  ): Promise<LevelTable> {
     const createIfMissing = await isNew(directory, mayCreate);
-    const giveBack = await claimDirectory(dirname(directory));
+    const giveBack = await claimDirectory(dirname(directory), isNext);
     const level = new Level<Buffer, Buffer>(directory, {
       keyEncoding: "buffer",
       valueEncoding: "buffer",
@@ -78,6 +90,8 @@ export class LevelTable implements Table {
     try {
       if (this.#level.status !== "open") throw new Error("the table is not open");
       await this.#implementation._batch(operations, synced);
+      const last = operations.at(-1);
+      this.#newest = last?.type === "put" ? last.value : undefined;
       const changedMs = this.#changedMs();
       if (changedMs !== undefined) await this.#syncNames(changedMs);
     } catch (error) {
@@ -102,6 +116,7 @@ export class LevelTable implements Table {
   }
 
   async clear(from: Buffer, to: Buffer): Promise<void> {
+    this.#clears.begun += 1;
     try {
       // Flush the write buffer by compacting an empty range. Otherwise a record and its tombstone
       // could share a file and land on the lowest level, which no compaction rewrites.
@@ -112,7 +127,18 @@ export class LevelTable implements Table {
       await this.#implementation.compactRange(from, to);
     } catch (error) {
       throw toStorageError(error, "deleting");
+    } finally {
+      this.#clears.ended += 1;
+      this.#newest = undefined;
     }
+  }
+
+  verify(): AsyncIterable<number> {
+    return inspectOpenLevel(this.#level.location, () => {
+      const { begun, ended } = this.#clears;
+      const value = begun === ended ? this.#newest : undefined;
+      return () => (this.#clears.begun === begun ? value : undefined);
+    });
   }
 
   /**

@@ -12,6 +12,11 @@ export class EntryCache {
     this.#bytesMax = bytesMax;
   }
 
+  /** Index of the oldest entry, or undefined if the cache is empty. */
+  get firstIndex(): number | undefined {
+    return this.#entries[this.#head]?.index;
+  }
+
   /** Returns an entry, or undefined if it is not cached. */
   get(index: number): Entry | undefined {
     const first = this.#entries[this.#head];

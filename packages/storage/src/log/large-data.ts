@@ -122,8 +122,11 @@ export class LargeData {
     for (const number of others) await this.#files.remove(nameOf(number));
   }
 
+  /** Closes the file that is being written. Later data goes into a new one. */
   async close(): Promise<void> {
-    await this.#current?.file.close();
+    const current = this.#current;
+    this.#current = undefined;
+    await current?.file.close();
   }
 
   #begin(): LargeWrite {

@@ -9,7 +9,7 @@ import { packEntries, unpackRecord } from "./record.ts";
 import { RecordIndex } from "./record-index.ts";
 import type { LogExtent } from "../state.ts";
 import { emptyExtent, endingAt } from "../state.ts";
-import { StorageError } from "../storage.ts";
+import { isDamage, StorageError } from "../storage.ts";
 import { TermRuns } from "./term-runs.ts";
 
 /** A prepared change to the log. It is applied in memory once it is durable. */
@@ -38,10 +38,12 @@ interface LogEnd {
  * anything that is not durable.
  */
 export class StoredLog implements Log {
-  readonly #table: Table;
+  /** Called when a read finds a damaged record. */
+  onDamage: ((error: StorageError) => void) | undefined;
+  #table: Table;
   readonly #large: LargeData;
-  readonly #records = new RecordIndex();
-  readonly #terms = new TermRuns();
+  #records = new RecordIndex();
+  #terms = new TermRuns();
   readonly #cache: EntryCache;
   #extent: LogExtent;
   #snapshot: SnapshotMark | undefined;
@@ -66,6 +68,11 @@ export class StoredLog implements Log {
   /** The large-entry files that the log refers to. */
   get largeFiles(): ReadonlySet<number> {
     return this.#records.files;
+  }
+
+  /** Index from which on all entries are in memory. */
+  get cachedFrom(): number {
+    return this.#cache.firstIndex ?? this.#extent.lastIndex + 1;
   }
 
   firstIndex(): number {
@@ -103,6 +110,38 @@ export class StoredLog implements Log {
       entries.push(entry);
     }
     return entries;
+  }
+
+  intactEntries(from: number, to: number, bytesMax: number): readonly Entry[] | undefined {
+    try {
+      return this.entries(from, to, bytesMax);
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      this.onDamage?.(error);
+      return undefined;
+    }
+  }
+
+  /**
+   * Checks the record of entry `index` on the disk. Returns its size and the index after it.
+   * @throws {StorageError} CORRUPT, MISSING, IO.
+   */
+  verify(index: number): { readonly bytes: number; readonly next: number } {
+    const position = this.#records.find(index);
+    const entries = this.#read(position);
+    const bytes = entries.reduce((sum, { data }) => sum + data.byteLength, 0);
+    return { bytes, next: this.#records.firstIndex(position) + entries.length };
+  }
+
+  /** Continues on a copy of this log's end, which is in another table. */
+  adopt(copy: StoredLog): void {
+    invariant(copy.lastIndex() === this.lastIndex(), "a copy ends where the log ends");
+    this.#table = copy.#table;
+    this.#records = copy.#records;
+    this.#terms = copy.#terms;
+    this.#extent = copy.#extent;
+    this.#opened = undefined;
+    this.#cache.dropBefore(copy.firstIndex());
   }
 
   snapshot(): SnapshotMark | undefined {
@@ -219,8 +258,8 @@ export class StoredLog implements Log {
     if (truncateFrom === undefined) return { kept: [], previous: extent.lastChain, deletions: [] };
     const position = this.#records.find(truncateFrom);
     const firstIndex = this.#records.firstIndex(position);
-    const kept =
-      firstIndex < truncateFrom ? this.#open(position).slice(0, truncateFrom - firstIndex) : [];
+    const kept: Entry[] = [];
+    for (let index = firstIndex; index < truncateFrom; index++) kept.push(this.#entry(index));
     const deletions: TableOperation[] = [];
     for (let i = position; i < this.#records.length; i++) {
       const key = recordKey(extent.generation, this.#records.firstIndex(i));
@@ -241,7 +280,7 @@ export class StoredLog implements Log {
     const gone = extent.firstIndex > extent.lastIndex;
     this.#records.dropBefore(gone ? this.#records.length : this.#records.find(extent.recordsFrom));
     this.#terms.dropBefore(extent.firstIndex);
-    this.#cache.dropBefore(extent.firstIndex);
+    this.#cache.dropBefore(extent.recordsFrom);
   }
 
   #entry(index: number): Entry {
@@ -260,16 +299,21 @@ export class StoredLog implements Log {
     if (this.#opened?.chain === chain && this.#opened.entries[0]?.index === firstIndex) {
       return this.#opened.entries;
     }
+    this.#opened = { chain, entries: this.#read(position) };
+    return this.#opened.entries;
+  }
+
+  #read(position: number): readonly Entry[] {
+    const firstIndex = this.#records.firstIndex(position);
     const value = this.#table.get(recordKey(this.#extent.generation, firstIndex));
     if (value === undefined) {
       throw new StorageError("CORRUPT", `log record at index ${firstIndex} is missing`);
     }
     const before = this.#chainBefore(position);
     const record = unpackRecord(firstIndex, value, before, (it) => this.#large.read(it));
-    if (record.chain !== chain) {
+    if (record.chain !== this.#records.chain(position)) {
       throw new StorageError("CORRUPT", `log record at index ${firstIndex} is stale`);
     }
-    this.#opened = record;
     return record.entries;
   }
 

@@ -64,6 +64,11 @@ async function finishRetirement(medium: Medium, { identity }: Member): Promise<v
 /** Name of the folder for damaged data that was set aside. */
 export const damagedPlace = "damaged";
 
+/** Whether a name in a member's directory is that of a folder with data that was set aside. */
+export function isSetAside(name: string): boolean {
+  return name === damagedPlace || /^abandoned-\d+$/.test(name);
+}
+
 /**
  * Moves all of a member's data except its term and vote. The watermark is moved first, since no
  * table is valid without it.

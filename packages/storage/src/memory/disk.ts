@@ -47,7 +47,7 @@ export class MemoryDisk {
   readFault: ((name: string) => StorageError | undefined) | undefined;
   readonly #schedule: DiskSchedule;
   readonly #files = new Map<string, MemoryFile>();
-  readonly #table = new MemoryRecords();
+  #table = new MemoryRecords();
   /**
    * Identifies the storage that has the disk open. A crashed storage holds a stale token, so its
    * operations have no effect.
@@ -121,9 +121,8 @@ export class MemoryDisk {
     return this.#table.lose(count);
   }
 
-  /** Removes one of the files stored next to the table. The disk must not be open. */
+  /** Removes one of the files stored next to the table. Open handles keep working. */
   lose(file: string): void {
-    invariant(this.#session === undefined, "files are removed only while the disk is closed");
     invariant(this.#files.delete(file), `${file} is on the disk`);
   }
 
@@ -146,10 +145,12 @@ export class MemoryDisk {
    * while the disk is closed.
    */
   copy(): () => void {
-    const putTableBack = this.#table.copy();
+    const table = this.#table;
+    const putTableBack = table.copy();
     const files = [...this.#files].map(([name, file]) => [name, file.copy()] as const);
     return () => {
       this.wipe();
+      this.#table = table;
       putTableBack();
       for (const [name, file] of files) if (file !== undefined) this.#files.set(name, file);
     };
@@ -175,8 +176,8 @@ export class MemoryDisk {
     };
     return {
       files: new MemoryFiles(this.#files, use),
-      pages: new MemoryPages(pageBytesMax, () => {
-        return this.full || this.readFault?.("pages") !== undefined;
+      pages: new MemoryPages(pageBytesMax, (access) => {
+        return (this.full && access === "write") || this.readFault?.("pages") !== undefined;
       }),
       claim: async () => this.#claim(session),
       moveTable: () => use.run({ kind: "move", name: "table", bytes: 0 }, () => this.#table.wipe()),
@@ -187,6 +188,15 @@ export class MemoryDisk {
           throw new StorageError("MISSING", "there is no data on the disk");
         }
         return new MemoryTable(this.#table, use);
+      },
+      nextTable: async () => {
+        const records = new MemoryRecords();
+        return {
+          table: new MemoryTable(records, use),
+          adopt: () =>
+            use.run({ kind: "move", name: "table", bytes: 0 }, () => (this.#table = records)),
+          abandon: async () => undefined,
+        };
       },
       hasRoom: () => !this.full,
       space: () => this.space,

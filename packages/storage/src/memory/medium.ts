@@ -67,6 +67,10 @@ export class MemoryTable implements Table {
     return key && [key, this.#records.get(key) as Buffer];
   }
 
+  async *verify(): AsyncGenerator<number> {
+    // The records are all there is, and their owner checks them.
+  }
+
   async close(): Promise<void> {
     // There is nothing to release.
   }

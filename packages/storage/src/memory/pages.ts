@@ -6,13 +6,13 @@ import { pageLength, type Pages, readPage, type ReadPage, writePage } from "../p
  */
 export class MemoryPages implements Pages {
   readonly #bytesMax: number;
-  readonly #fails: () => boolean;
+  readonly #fails: (access: "read" | "write") => boolean;
   #pages: Buffer[] = [];
   #bytes = 0;
   #first = 0;
 
-  /** `fails` returns whether the disk currently refuses reads and writes. */
-  constructor(bytesMax: number, fails: () => boolean = () => false) {
+  /** `fails` returns whether the disk currently refuses reads or writes. */
+  constructor(bytesMax: number, fails: (access: "read" | "write") => boolean = () => false) {
     this.#bytesMax = bytesMax;
     this.#fails = fails;
   }
@@ -21,13 +21,17 @@ export class MemoryPages implements Pages {
     return this.#first;
   }
 
+  get end(): number {
+    return this.#first + this.#pages.length;
+  }
+
   add(bytes: readonly Uint8Array[], text: string): number {
     const number = this.#first + this.#pages.length;
     const page = Buffer.alloc(pageLength(bytes, text));
     writePage(page, number, bytes, text);
     this.#pages.push(page);
     this.#bytes += page.length;
-    if (this.#fails()) this.#dropTo(number + 1);
+    if (this.#fails("write")) this.#dropTo(number + 1);
     while (this.#bytes > this.#bytesMax) this.#dropTo(this.#first + 1);
     return number;
   }
@@ -35,7 +39,7 @@ export class MemoryPages implements Pages {
   read(number: number): ReadPage | undefined {
     const data = this.#pages[number - this.#first];
     // The reader owns its copy.
-    const page = data && !this.#fails() ? readPage(Buffer.from(data), number) : undefined;
+    const page = data && !this.#fails("read") ? readPage(Buffer.from(data), number) : undefined;
     if (page === undefined) this.#dropTo(number + 1);
     return page;
   }
@@ -46,6 +50,11 @@ export class MemoryPages implements Pages {
 
   /** Does nothing, because memory does not outlive the process. */
   keep(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** Does nothing, because these pages are not encrypted. */
+  reseal(): Promise<void> {
     return Promise.resolve();
   }
 

@@ -1,8 +1,10 @@
-import { readSync } from "node:fs";
+import { readSync, writeSync } from "node:fs";
 import { type FileHandle, mkdir, open, readdir, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { FreeSpace } from "../space/free-space.ts";
+import { toStorageError } from "../level/level-error.ts";
 import type { Cipher } from "../sealing/cipher.ts";
+import { reasonOf, StorageError } from "../storage.ts";
 import { type PageNote, PageNotes } from "./page-notes.ts";
 import { pageLength, type Pages, readPage, type ReadPage, writePage } from "./pages.ts";
 
@@ -116,6 +118,10 @@ export class PageFiles implements Pages {
     return this.#first;
   }
 
+  get end(): number {
+    return this.#next;
+  }
+
   add(bytes: readonly Uint8Array[], text: string, isDear: boolean = false): number {
     this.#isUsed = true;
     const number = this.#next;
@@ -187,6 +193,42 @@ export class PageFiles implements Pages {
       this.clear();
       return undefined;
     }
+  }
+
+  async reseal(): Promise<void> {
+    const { cipher } = this.#options;
+    if (cipher === undefined) return;
+    this.#isUsed = true;
+    this.#goOn();
+    while (this.#folder === "untouched") await this.#work;
+    try {
+      for (const file of this.#files.slice()) await this.#resealFile(file, cipher);
+      await this.#notes.reseal();
+    } catch (cause) {
+      const error = toStorageError(cause, "encrypting the history");
+      throw new StorageError(error.code, reasonOf(error), { cause, retryable: true });
+    }
+  }
+
+  /**
+   * Overwrites each page in place, which keeps its length. The write is synchronous, so that no
+   * reader sees half of it. The file may be deleted to make room during any wait.
+   */
+  async #resealFile(file: PageFile, cipher: Cipher): Promise<void> {
+    const { handle, first, ends } = file;
+    for (const [at, to] of ends.slice().entries()) {
+      if (!this.#files.includes(file)) return;
+      const from = ends[at - 1] ?? 0;
+      const { buffer } = await handle.read(Buffer.alloc(to - from), 0, to - from, from);
+      if (!cipher.isOutdated(buffer) || !this.#files.includes(file)) continue;
+      const page = this.#opened(first + at, buffer);
+      // A page that cannot be decrypted is lost already, and is only erased.
+      const sealed = page.length === 0 ? buffer.fill(0) : cipher.seal(placeOf(first + at), page);
+      if (writeSync(handle.fd, sealed, 0, sealed.length, from) < sealed.length) {
+        throw new Error("the disk wrote only part of a page");
+      }
+    }
+    if (this.#files.includes(file)) await handle.datasync();
   }
 
   /** Deletes all files, unless the pages were preserved with `keep`. */

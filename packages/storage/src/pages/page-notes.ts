@@ -52,6 +52,15 @@ export class PageNotes {
     }
   }
 
+  /** Writes every note again with the current key, and deletes those that cannot be read. */
+  async reseal(): Promise<void> {
+    for (const label of await this.labels()) {
+      const note = await this.read(label);
+      if (note === undefined) await rm(this.#pathOf(label), { force: true });
+      else await this.write(label, note);
+    }
+  }
+
   /** Deletes all notes except those in `kept`. */
   async dropOthers(kept: readonly string[]): Promise<void> {
     const others = (await this.labels()).filter((label) => !kept.includes(label));

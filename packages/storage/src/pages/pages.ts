@@ -15,6 +15,8 @@ export interface ReadPage {
 export interface Pages {
   /** Number of the oldest available page. No later page is known to be lost. */
   readonly first: number;
+  /** Number that the next page gets. */
+  readonly end: number;
   /**
    * Adds a page and returns its number. The parts of `bytes` are concatenated. With `isDear`, more
    * pages may wait in memory for a slow disk before any is dropped.
@@ -35,6 +37,12 @@ export interface Pages {
    * the note. Returns undefined if there is no such note, or if this object has already been used.
    */
   reopen(label: string): Promise<string | undefined>;
+  /**
+   * Encrypts the pages and notes of an earlier process with the current key. Must not run at the
+   * same time as `keep`.
+   * @throws {StorageError} IO or FULL, both retryable.
+   */
+  reseal(): Promise<void>;
 }
 
 /** Size of a page header; a multiple of 8. */

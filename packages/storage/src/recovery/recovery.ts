@@ -41,13 +41,14 @@ export interface Recovered {
  */
 export async function readState(table: Table): Promise<DurableState | undefined> {
   const value = table.get(stateKey);
-  const last = await table.last(recordKey(0, 0), recordKey(generationMax, 0));
-  if (value === undefined && last !== undefined) {
+  const recorded = value && decodeState(value);
+  // Earlier records were dropped, and a crash may have brought them back in any condition.
+  const { generation = 0, recordsFrom = 0 } = recorded?.log ?? {};
+  const last = await table.last(recordKey(generation, recordsFrom), recordKey(generationMax, 0));
+  if (recorded === undefined && last !== undefined) {
     throw new StorageError("CORRUPT", "the state record of the table is missing");
   }
-  if (value === undefined) return undefined;
-  const recorded = decodeState(value);
-  if (last === undefined) return recorded;
+  if (recorded === undefined || last === undefined) return recorded;
   const carried = readCarriedState(last);
   return carried.sequence > recorded.sequence ? carried : recorded;
 }
@@ -92,7 +93,8 @@ export async function recover(
   return { state: { ...state, log: log.extent }, log, large, snapshot, acquaintances };
 }
 
-function checkIdentity(table: Table, { identity, refoundedFrom }: Member): void {
+/** Checks the table's record of its member. @throws {StorageError} CORRUPT, WRONG_IDENTITY. */
+export function checkIdentity(table: Table, { identity, refoundedFrom }: Member): void {
   const value = table.get(identityKey);
   if (value === undefined) throw new StorageError("CORRUPT", "the table has no member record");
   const stored = parseIdentity(value);

@@ -60,9 +60,14 @@ export class Cipher {
     this.#keys = new Map(keys.map(({ id, secret }) => [id, secret]));
   }
 
+  /** The IDs of all keys. The first one encrypts. */
+  get ids(): readonly string[] {
+    return [...this.#keys.keys()];
+  }
+
   /** The older keys that no value decrypted so far has needed. */
   get idle(): readonly string[] {
-    return [...this.#keys.keys()].filter((id) => id !== this.#first.id && !this.#met.has(id));
+    return this.ids.filter((id) => id !== this.#first.id && !this.#met.has(id));
   }
 
   /** Encrypts a value and binds it to a location. It cannot be decrypted at any other location. */
@@ -96,6 +101,11 @@ export class Cipher {
       throw damaged();
     }
     return opened;
+  }
+
+  /** Whether a value is encrypted with another key than the first. */
+  isOutdated(value: Buffer): boolean {
+    return isSealed(value) && keyIdOf(value) !== this.#first.id;
   }
 
   /** Checks that the key for a value is configured, based on the value's prefix. */

@@ -20,6 +20,10 @@ export function sealedMedium(medium: Medium, cipher: Cipher | undefined): Medium
       await medium.release();
       throw keyMissing(keyIdOf(identity));
     },
+    async nextTable() {
+      const next = await medium.nextTable();
+      return cipher === undefined ? next : { ...next, table: new SealedTable(next.table, cipher) };
+    },
     claim: () => medium.claim(),
     moveTable: (place) => medium.moveTable(place),
     hasRoom: (bytes) => medium.hasRoom(bytes),
@@ -80,6 +84,10 @@ class SealedTable implements Table {
   async last(from: Buffer, to: Buffer): Promise<TableRecord | undefined> {
     const record = await this.#table.last(from, to);
     return record && [record[0], this.#cipher.open(record[0], record[1])];
+  }
+
+  verify(): AsyncIterable<number> {
+    return this.#table.verify();
   }
 
   close(): Promise<void> {

@@ -49,6 +49,10 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
       if (handlers.raiseRevisions !== undefined) return handlers.raiseRevisions(request, caller);
       throw new MeridianError("UNSUPPORTED", "this node has no cluster log");
     }),
+    unaryCall(AdminService.retireKey, (request, caller) => {
+      if (handlers.retireKey !== undefined) return handlers.retireKey(request, caller);
+      throw new MeridianError("UNSUPPORTED", "this node stores no data");
+    }),
     unaryCall(AdminService.forcePromote, (request, caller) => {
       if (handlers.forcePromote !== undefined) return handlers.forcePromote(request, caller);
       throw new MeridianError("UNSUPPORTED", "this node is not a voter of any group");

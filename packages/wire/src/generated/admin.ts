@@ -150,6 +150,8 @@ export interface IStatusResponse {
   readonly treeMemoryPercent: number;
   /** Identity of the platform; empty while it is unknown. */
   readonly platform: string;
+  /** Number of times that the member has found damage in its files since startup. */
+  readonly damagesFound: number;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -311,6 +313,9 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.platform !== undefined && m.platform !== "") {
     w.uint32(674).string(m.platform);
   }
+  if (m.damagesFound !== undefined && m.damagesFound !== 0) {
+    writeUint64(w.uint32(960), m.damagesFound);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -359,6 +364,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let writeRefusalValue = "";
   let treeMemoryPercentValue = 0;
   let platformValue = "";
+  let damagesFoundValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -497,6 +503,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 674:
         platformValue = readString(r);
         break;
+      case 960:
+        damagesFoundValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -547,6 +556,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     writeRefusal: writeRefusalValue,
     treeMemoryPercent: treeMemoryPercentValue,
     platform: platformValue,
+    damagesFound: damagesFoundValue,
   };
 }
 
@@ -554,7 +564,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
 export interface IAlarm {
   /**
    * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, memory-low, memory-full,
-   * memory-exhausted, connections-low or connections-full.
+   * memory-exhausted, connections-low, connections-full or files-damaged.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */
@@ -853,6 +863,94 @@ export function readChangeAuthorityResponse(r: Reader): IChangeAuthorityResponse
     }
   }
   return { root: rootValue, backends: backendsValue };
+}
+
+/** Requests that a member stop depending on an encryption key. */
+export interface IRetireKeyRequest {
+  /** Id of the key. */
+  readonly key: string;
+}
+/** Codec of RetireKeyRequest. */
+export const RetireKeyRequest: Codec<IRetireKeyRequest> = codec(
+  "RetireKeyRequest",
+  writeRetireKeyRequest,
+  readRetireKeyRequest,
+);
+
+export function writeRetireKeyRequest(m: Encodable<IRetireKeyRequest>, w: Writer): void {
+  if (m.key !== undefined && m.key !== "") {
+    w.uint32(10).string(m.key);
+  }
+}
+
+export function readRetireKeyRequest(r: Reader): IRetireKeyRequest {
+  let keyValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        keyValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { key: keyValue };
+}
+
+/** Reports whether a member depends on an encryption key. */
+export interface IRetireKeyResponse {
+  /**
+   * The key's standing on the member: retired (its files were rewritten under the current key),
+   * current (it still encrypts with this key) or absent (it runs without this key).
+   */
+  readonly standing: string;
+  /** Id of the key that the member encrypts with. Empty if it does not encrypt. */
+  readonly currentKey: string;
+  /** Folders with data that the member has set aside. It neither reads nor rewrites them. */
+  readonly setAside: readonly string[];
+}
+/** Codec of RetireKeyResponse. */
+export const RetireKeyResponse: Codec<IRetireKeyResponse> = codec(
+  "RetireKeyResponse",
+  writeRetireKeyResponse,
+  readRetireKeyResponse,
+);
+
+export function writeRetireKeyResponse(m: Encodable<IRetireKeyResponse>, w: Writer): void {
+  if (m.standing !== undefined && m.standing !== "") {
+    w.uint32(10).string(m.standing);
+  }
+  if (m.currentKey !== undefined && m.currentKey !== "") {
+    w.uint32(18).string(m.currentKey);
+  }
+  if (m.setAside !== undefined)
+    for (const item of m.setAside) {
+      w.uint32(26).string(item);
+    }
+}
+
+export function readRetireKeyResponse(r: Reader): IRetireKeyResponse {
+  let standingValue = "";
+  let currentKeyValue = "";
+  const setAsideValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        standingValue = readString(r);
+        break;
+      case 18:
+        currentKeyValue = readString(r);
+        break;
+      case 26:
+        setAsideValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { standing: standingValue, currentKey: currentKeyValue, setAside: setAsideValue };
 }
 
 /** Requests a lower bound for the revisions and zxids of the doors. */
@@ -4749,6 +4847,11 @@ export const AdminService: {
    * system. Returns once committed.
    */
   readonly raiseRevisions: Method<IRaiseRevisionsRequest, IRaiseRevisionsResponse>;
+  /**
+   * Rewrites this member's files under its current encryption key, and reports whether it still
+   * needs an older key. Returns once the files are durable.
+   */
+  readonly retireKey: Method<IRetireKeyRequest, IRetireKeyResponse>;
   /** Returns this node's audit records. */
   readonly audit: Method<IAuditRequest, IAuditResponse>;
 } = {
@@ -4924,6 +5027,13 @@ export const AdminService: {
     path: "/meridian.v1.Admin/RaiseRevisions",
     request: RaiseRevisionsRequest,
     response: RaiseRevisionsResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  retireKey: {
+    path: "/meridian.v1.Admin/RetireKey",
+    request: RetireKeyRequest,
+    response: RetireKeyResponse,
     requestStream: false,
     responseStream: false,
   },

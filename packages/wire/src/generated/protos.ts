@@ -62,6 +62,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   requestType: "RaiseRevisionsRequest",
                   responseType: "RaiseRevisionsResponse",
                 },
+                RetireKey: { requestType: "RetireKeyRequest", responseType: "RetireKeyResponse" },
                 Audit: { requestType: "AuditRequest", responseType: "AuditResponse" },
               },
             },
@@ -118,6 +119,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 writeRefusal: { type: "string", id: 82, protoName: "write_refusal" },
                 treeMemoryPercent: { type: "uint32", id: 83, protoName: "tree_memory_percent" },
                 platform: { type: "string", id: 84 },
+                damagesFound: { type: "uint64", id: 120, protoName: "damages_found" },
               },
             },
             Alarm: { fields: { kind: { type: "string", id: 1 }, text: { type: "string", id: 2 } } },
@@ -149,6 +151,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 root: { type: "string", id: 1 },
                 backends: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            RetireKeyRequest: { fields: { key: { type: "string", id: 1 } } },
+            RetireKeyResponse: {
+              fields: {
+                standing: { type: "string", id: 1 },
+                currentKey: { type: "string", id: 2, protoName: "current_key" },
+                setAside: { rule: "repeated", type: "string", id: 3, protoName: "set_aside" },
               },
             },
             RaiseRevisionsRequest: { fields: { above: { type: "uint64", id: 1 } } },

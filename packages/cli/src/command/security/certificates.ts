@@ -1,12 +1,20 @@
 import { Option, type Command } from "commander";
 
 import type { CertsOptions, IssueOptions } from "../../certs/certs.ts";
+import type { RetireKeyOptions } from "../../certs/key-retirement.ts";
 import type { RevokeOptions, TargetOptions } from "../../certs/revocations.ts";
 import type { ContextOptions } from "../../context/context-commands.ts";
 import type { DataOptions } from "../../data/options.ts";
 import { usageError } from "../../failure/command-error.ts";
 import { dataCommand } from "../data-command.ts";
-import { collect, outputOption, type Output, wholeNumber } from "../options.ts";
+import {
+  collect,
+  duration,
+  outputOption,
+  type Output,
+  platformOptions,
+  wholeNumber,
+} from "../options.ts";
 
 /** Maximum certificate lifetime: ten years. */
 const daysMax = 3_650;
@@ -94,6 +102,24 @@ function addDataKeyCommand(certs: Command): void {
     .action(async (file: string, options: { output: Output }) => {
       const { addDataKey } = await import("../../certs/data-keys.ts");
       process.exitCode = await addDataKey(file, options);
+    });
+  const retire = certs
+    .command("retire-key <id>")
+    .description("finish a key rotation: rewrite all data that an old key encrypts");
+  outputOption(platformOptions(retire))
+    .option("--timeout <time>", "time limit for each member (default: 10m)", duration(1))
+    .addHelpText(
+      "after",
+      `
+Exits with 0 if no member needs the key any more, with 5 if one does, and with 8
+if that is not known.
+
+Examples:
+  $ meridian certs retire-key 5f3a9c0e41d27b86`,
+    )
+    .action(async (id: string, options: RetireKeyOptions) => {
+      const { retireKey } = await import("../../certs/key-retirement.ts");
+      process.exitCode = await retireKey(id, options);
     });
 }
 

@@ -1,0 +1,44 @@
+import { readdir } from "node:fs/promises";
+
+import { isSetAside, type Storage } from "@meridian/storage";
+import type { Services } from "@meridian/transport";
+import { MeridianError } from "@meridian/wire";
+
+import type { Log } from "../observability/log.ts";
+
+/** The parts of a member that retire a key. */
+export interface KeyHolder {
+  readonly directory: string;
+  readonly storage: Pick<Storage, "keys">;
+  /** Writes all files anew under the current key. */
+  readonly rewrite: () => Promise<void>;
+  readonly log: Log;
+}
+
+/** Extends a member's services with `RetireKey`. */
+export function withKeyRetirement(services: Services, holder: KeyHolder): Services {
+  const { admin } = services;
+  if (admin === undefined) return services;
+  const retireKey: typeof admin.retireKey = async ({ key }) => {
+    if (!/^[0-9a-f]{16}$/.test(key)) {
+      throw new MeridianError("BAD_ARGUMENTS", "expected a key's id: 16 hexadecimal digits");
+    }
+    const { keys } = holder.storage;
+    const [currentKey = ""] = keys;
+    const standing = key === currentKey ? "current" : keys.includes(key) ? "retired" : "absent";
+    if (standing === "retired") await retire(holder, key);
+    const setAside = (await readdir(holder.directory)).filter(isSetAside).sort();
+    return { standing, currentKey, setAside };
+  };
+  return { ...services, admin: { ...admin, retireKey } };
+}
+
+async function retire({ rewrite, log }: KeyHolder, key: string): Promise<void> {
+  try {
+    await rewrite();
+  } catch (cause) {
+    const message = `cannot rewrite the files now: ${(cause as Error).message}`;
+    throw new MeridianError("CHANGE_EARLY", message, { cause });
+  }
+  log.info({ key }, "rewrote all files: no data is encrypted with this old key any more");
+}
