@@ -3,6 +3,7 @@ import { AdmissionError } from "@meridian/replica";
 import type { Group } from "@meridian/replica/harness";
 import type { StorageError } from "@meridian/storage";
 import type { Ledger } from "./ledger.ts";
+import type { Rot } from "./rot.ts";
 import type { Setup } from "./setup.ts";
 
 /** The parts of the world that `Damages` uses. */
@@ -11,6 +12,7 @@ export interface DamagedWorld {
   readonly group: Group;
   readonly setup: Setup;
   readonly ledger: Ledger;
+  readonly rot: Rot;
   /** A random integer in [0, bound). */
   below(bound: number): number;
   count(kind: string): void;
@@ -29,6 +31,8 @@ export class Damages {
   readonly #spoiled = new Map<string, Damage>();
   /** Rebuilt nodes that have not caught up yet. */
   readonly #recovering = new Set<string>();
+  /** Like `#recovering`, but a further damage does not remove a node from it. */
+  readonly #rebuilt = new Set<string>();
   /** The latest configuration of each node that is down. */
   readonly #remembered = new Map<string, Configuration>();
   /** Requested configurations. Each may take effect before the requester finds out. */
@@ -108,6 +112,18 @@ export class Damages {
     world.count("damaged disk");
   }
 
+  /** Whether a node may end. One with rotten files may not if the quorum needs its memory. */
+  mayEnd(name: string): boolean {
+    return !this.#world.rot.has(name) || this.#mayLose(name);
+  }
+
+  /** Counts a node with rotten files as damaged, since it may end before it has repaired them. */
+  release(name: string): void {
+    if (!this.#world.rot.has(name)) return;
+    this.#world.rot.forget(name);
+    this.#spoil(name, "damaged");
+  }
+
   /** Wipes the data of a node that is down. Returns false if that could cost a quorum. */
   wipe(name: string): boolean {
     const disk = this.#world.group.disk(name);
@@ -132,13 +148,17 @@ export class Damages {
     return true;
   }
 
-  /** Records that a node has started. */
-  booted(name: string): void {
+  /** Records that a node has started. `wasLed` tells whether a leader had all data beforehand. */
+  booted(name: string, wasLed: boolean): void {
     this.#remembered.delete(name);
     if (!this.#world.group.life(name).storage.member.recovering) return;
     if (this.#recovering.has(name)) return;
     this.#recovering.add(name);
     this.#world.count("rebuilt member");
+    if (!wasLed && !this.#rebuilt.has(name)) {
+      this.#world.ledger.violate(`${name} set its data aside although no better copy was known`);
+    }
+    this.#rebuilt.add(name);
     if (this.#spoiled.get(name) === "damaged") return;
     this.#world.ledger.violate(`${name} was rebuilt although nothing was wrong with its data`);
   }
@@ -174,6 +194,7 @@ export class Damages {
     for (const name of this.#recovering) {
       if (!group.runs(name) || group.life(name).storage.member.recovering) continue;
       this.#recovering.delete(name);
+      this.#rebuilt.delete(name);
       this.#spoiled.delete(name);
       this.#world.count("recovered member");
     }

@@ -150,6 +150,7 @@ export const strikes: Readonly<Record<string, Strike>> = {
     const victim = world.victim();
     if (victim === undefined) return;
     world.count("broken disk");
+    world.damages.release(victim);
     world.expectFatal(victim);
     world.group.trouble(victim, { broken: true });
     world.later(300, () => world.group.trouble(victim, { broken: false }));
@@ -194,6 +195,21 @@ export const strikes: Readonly<Record<string, Strike>> = {
   damage(world) {
     const victim = world.victim();
     if (victim !== undefined) world.damages.damage(victim);
+  },
+
+  /** Half of the time, the snapshots of all nodes are hit, and one node soon needs a snapshot. */
+  rot(world) {
+    const isSnapshot = world.chance(0.5);
+    const away = isSnapshot ? world.pick(world.namesOf("up")) : undefined;
+    const awayMs = away === undefined ? 0 : 1_000 + world.below(2_000);
+    if (away !== undefined) world.pause(away, awayMs + 1);
+    world.later(awayMs, () => {
+      if (world.isHealing) return;
+      for (const name of world.namesOf("up")) {
+        const isFit = world.damages.isSound(name) && !world.mayGiveUp(name);
+        if (isFit && (isSnapshot || world.chance(0.6))) world.rot.strike(name, isSnapshot);
+      }
+    });
   },
 
   wipe(world) {

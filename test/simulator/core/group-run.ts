@@ -160,6 +160,8 @@ export class GroupRun {
     if (open > 0) return `${open} writes are not answered`;
     const behind = names.filter((name) => group.member(name).tree.appliedIndex < status.lastIndex);
     if (behind.length > 0) return `${behind.join(" ")} lack what the leader has`;
+    const rotten = this.#world.rot.names.filter((name) => this.#members.includes(name));
+    if (rotten.length > 0) return `${rotten.join(" ")} may still have damaged files`;
     const history = ledger.committed;
     if (this.#watchers.every((watcher) => watcher.isAt(ledger.appliedIndex, history))) return "";
     return "a watch has not been told of everything";

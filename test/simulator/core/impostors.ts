@@ -11,10 +11,10 @@ export function oldCopy(world: World): void {
   const victim = world.pick(world.namesOf("up"));
   const putBack = victim === undefined ? undefined : group.disk(victim)?.copy();
   if (victim === undefined || putBack === undefined) return;
-  if (!group.member(victim).isAdmitted || !damages.isSound(victim)) return;
+  if (!group.member(victim).isAdmitted || !damages.isSound(victim) || world.rot.has(victim)) return;
   world.later(200 + world.below(1_000), () => {
     const { leader } = group;
-    if (leader === undefined || world.stateOf(victim) !== "up") return;
+    if (world.isHealing || leader === undefined || world.stateOf(victim) !== "up") return;
     const { node } = leader.place;
     const isFollower = group.member(victim).replica.soft.term === leader.replica.soft.term;
     if (node === victim || !isFollower || !damages.putBack(victim, putBack)) return;

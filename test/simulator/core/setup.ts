@@ -5,6 +5,8 @@ export interface Setup {
   readonly clients: number;
   readonly snapshotEntries: number;
   readonly keptEntries: number;
+  /** Pause between two verifications of a node's files. */
+  readonly verifyPauseMs: number;
   /** Maximum drift of the nodes' monotonic clocks in either direction, as a fraction. */
   readonly drift: number;
   /** Duration of the fault phase. */
@@ -54,6 +56,7 @@ export class Draw {
       faults: some.length > 0 ? some : ["crash"],
       operated: this.random() < 0.65,
       keepUnsynced: this.random() < 0.5 ? 0 : this.random() * 0.2,
+      verifyPauseMs: some.includes("rot") ? this.pick(250, 1_000, 3_000) : 5_000,
     };
   }
 }

@@ -9,11 +9,14 @@ import {
   standIn,
   type VotersPlan,
 } from "@meridian/replica/harness";
+import { NoBetterCopyError } from "@meridian/replica";
+import { every } from "@meridian/serving";
 import { type CrashOutcome, StorageError } from "@meridian/storage";
 import type { PeerFrame, PeerTransport } from "@meridian/transport";
 import type { Trace } from "../scenario.ts";
 import { Damages } from "./damages.ts";
 import { Ledger } from "./ledger.ts";
+import { Rot } from "./rot.ts";
 import type { Setup } from "./setup.ts";
 
 /** A node's state. "gone" is permanent. */
@@ -49,8 +52,11 @@ export class World {
   /** Event counts by name. */
   readonly counts = new Map<string, number>();
   readonly damages: Damages = new Damages(this);
+  readonly rot: Rot = new Rot(this);
   /** Number of membership changes that were requested but not yet answered. */
   changing = 0;
+  /** Whether faults have ended. One that was to begin later then does not. */
+  isHealing = false;
   /** Client addresses. */
   readonly clients: string[] = [];
   readonly #random: () => number;
@@ -61,6 +67,8 @@ export class World {
   readonly restarted: Set<string> = new Set();
   /** Nodes that are allowed to exit because their disk was broken. */
   readonly #excused = new Set<string>();
+  /** Damaged nodes that start again once another node leads. */
+  readonly #waiting = new Set<string>();
   readonly #newcomers: string[] = [];
   #dues: Due[] = [];
   #group: Group | undefined;
@@ -108,15 +116,15 @@ export class World {
   /** Starts the group. */
   async start(): Promise<void> {
     const { setup, stage, scene, ledger } = this;
-    const { snapshotEntries, keptEntries } = setup;
+    const { snapshotEntries, keptEntries, verifyPauseMs } = setup;
     this.#group = await scene.group(stage.plan, {
-      limits: { snapshotEntries, keptEntries },
+      limits: { snapshotEntries, keptEntries, verifyPauseMs },
       // Keep most of the history on disk, where the oldest part is compacted during the run.
       tree: { historyTransactionsMax: 8 },
       pageBytesMax: 64 * 1024,
       ...stage.options,
       hooks: {
-        storage: (name, storage) => ledger.watchStorage(name, storage),
+        storage: (name, storage) => ledger.watchStorage(name, this.rot.watch(name, storage)),
         peers: (name, peers) =>
           flakyPeers(this.#counted(name, peers), {
             flakiness: this.flakiness,
@@ -211,7 +219,7 @@ export class World {
 
   /** Picks a running node. Half of the time it is the leader, on which the most depends. */
   victim(): string | undefined {
-    const up = this.namesOf("up");
+    const up = this.namesOf("up").filter((name) => this.damages.mayEnd(name));
     const leader = this.group.leader?.place.node;
     if (leader !== undefined && up.includes(leader) && this.chance(0.5)) return leader;
     return this.pick(up);
@@ -231,18 +239,21 @@ export class World {
       this.ledger.check();
       if (this.scene.clock.steps > stepsMax) throw new Error("too much happens in this seed");
       await this.#doDue(this.nowMs);
+      if (this.#waiting.size === 0 || !this.#isLed) continue;
+      for (const name of Array.from(this.#waiting)) await this.boot(name);
     }
   }
 
   /** Runs all scheduled tasks immediately, until none is left. */
   async undoAll(): Promise<void> {
+    this.isHealing = true;
     this.#armed.clear();
     while (this.#dues.length > 0) await this.#doDue(Infinity);
   }
 
-  /** Crashes a node and restarts it after `downMs`. */
+  /** Crashes a node and restarts it after `downMs`, unless the quorum needs its memory. */
   crash(name: string, keepUnsynced: number, downMs: number): void {
-    if (!this.runs(name)) return;
+    if (!this.runs(name) || !this.damages.mayEnd(name)) return;
     const { batchesLost, torn, filesLost, filesTorn } = this.#end(name, keepUnsynced);
     if (torn || filesTorn.length > 0) this.count("torn tail");
     if (batchesLost + filesLost.length > 0) this.count("unsynced write lost");
@@ -273,17 +284,30 @@ export class World {
     this.#excused.add(name);
   }
 
+  /** Whether a node is allowed to exit. */
+  mayGiveUp(name: string): boolean {
+    return this.#excused.has(name);
+  }
+
   /** Starts a node that is down. */
   async boot(name: string): Promise<void> {
+    this.#waiting.delete(name);
     if (this.stateOf(name) !== "down") return;
     if (!this.group.isTroubled(name)) this.#excused.delete(name);
     this.group.fatal.delete(name);
+    // A start takes time, during which a leader may come or go.
+    let wasLed = this.#isLed;
+    const stopLooking = every(this.scene.clock, 1, () => (wasLed ||= this.#isLed));
     try {
-      await this.group.boot(name);
-      this.damages.booted(name);
+      await this.group.boot(name).finally(stopLooking);
+      this.damages.booted(name, wasLed);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       this.ledger.note(`${name} cannot start: ${error.message}`);
+      if (error instanceof NoBetterCopyError && !this.damages.isSound(name)) {
+        this.count("damaged member kept its data");
+        return void this.#waiting.add(name);
+      }
       if (this.damages.cannotStart(name, error)) return this.bury(name);
       if (!this.#excused.has(name)) throw error;
       this.count("start failed");
@@ -319,7 +343,14 @@ export class World {
     });
   }
 
+  /** Whether a running node leads and has a tree. */
+  get #isLed(): boolean {
+    const leader = this.group.leader?.place.node;
+    return leader !== undefined && !this.isWitness(leader);
+  }
+
   #end(name: string, keepUnsynced: number): CrashOutcome {
+    this.damages.release(name);
     this.damages.remember(name);
     if (this.stateOf(name) === "paused") this.links.mend(`pause of ${name}`);
     this.#states.set(name, "down");

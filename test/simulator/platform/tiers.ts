@@ -235,17 +235,13 @@ export class Tiers {
     const group = this.#groupOf(node);
     const disk = group?.disk(node);
     if (group === undefined || disk === undefined || group.runs(node)) return false;
-    const draws = [this.scene.random(), this.scene.random()];
-    const flip = (): void => {
-      let drawn = 0;
-      disk.flipBit(() => draws[drawn++] ?? 0);
-    };
-    flip();
+    const undo = disk.copy();
+    disk.flipBit(() => this.scene.random());
     try {
       await group.boot(node);
     } catch (error) {
       if (!(error instanceof StorageError) || error.repairable) throw error;
-      flip();
+      undo();
       await group.boot(node);
     }
     return group.life(node).storage.member.recovering;
