@@ -69,5 +69,5 @@ function formOf(json: string): unknown {
 /** Keys whose values vary between runs, depend on the leader, or are prose. */
 const varying: ReadonlySet<string> = new Set(
   `token czxid mzxid pzxid index vector address servedBy clients count last
-  message effects reason weaknesses`.split(/\s+/),
+  message effects reason weaknesses assumptions broken`.split(/\s+/),
 );

@@ -52,7 +52,7 @@ const nodes = [
 ] as const;
 
 /** The zones that the platform is bootstrapped with. `contents.ts` adds more at run time. */
-const zones = [
+export const zones: readonly object[] = [
   { prefix: "/", consistency: "strict" },
   { prefix: "/global", consistency: "strict" },
   { prefix: "/meridian", consistency: "strict" },
@@ -63,7 +63,7 @@ const zones = [
 ];
 
 /** Every key of `limits` except `mirrorBytes`, which only an edge has. */
-const limits = {
+export const limits: object = {
   streamsMax: 1_000,
   writesMax: 10_000,
   writeBytesMax: 32 << 20,
@@ -159,7 +159,8 @@ export function writeFleetFile(folder: string, basePort: number): void {
   });
 }
 
-function writeJson(file: string, document: object): string {
+/** Writes a document, and returns the file. */
+export function writeJson(file: string, document: object): string {
   writeFileSync(file, `${JSON.stringify(document, undefined, 2)}\n`);
   return file;
 }

@@ -35,7 +35,10 @@ export async function writeSecrets(platform: Platform): Promise<void> {
 }
 
 /** Fills a new platform and backs it up. Its clients stay open, so their sessions are stored. */
-export async function writeContents(platform: Platform): Promise<Tokens> {
+export async function writeContents(
+  platform: Platform,
+  backup = "--to backups/all",
+): Promise<Tokens> {
   const west = await platform.connect("us-west");
   const east = await platform.connect("eu-west");
   await until("a founded platform", 20_000, () => west.create("/global/motto", "strict"));
@@ -63,7 +66,7 @@ export async function writeContents(platform: Platform): Promise<Tokens> {
   await west.create(`${westOnly}/large-in-log`, "in the log ".repeat(30_000));
   await east.create("/patients/scan", "encrypted ".repeat(6_600));
   await writeKeyHistory(platform);
-  await backUp(platform, west);
+  await backUp(platform, west, backup);
   return { west: west.token, east: east.token };
 }
 
@@ -131,7 +134,7 @@ async function moveHomes(platform: Platform, west: Meridian): Promise<void> {
 }
 
 /** Takes a backup of all data in us-west, and an encrypted backup that follows changes. */
-async function backUp(platform: Platform, west: Meridian): Promise<void> {
+async function backUp(platform: Platform, west: Meridian, backup: string): Promise<void> {
   const book = "/regions/us-west/library/1";
   await west.create(book, "in the snapshot", { parents: true });
   const place = "--to backups/library --key keys/backup.key";
@@ -147,6 +150,6 @@ async function backUp(platform: Platform, west: Meridian): Promise<void> {
   });
   follower.kill("SIGINT");
   await ended;
-  await platform.run("backup create --to backups/all");
+  await platform.run(`backup create ${backup}`);
   await west.set(book, "in no backup");
 }

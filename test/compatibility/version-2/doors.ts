@@ -55,13 +55,14 @@ export async function tryAccessLists(platform: Platform): Promise<object> {
 }
 
 /** The parts of etcd responses that later requests depend on. */
-interface EtcdAnswer {
+export interface EtcdAnswer {
   readonly kvs?: readonly { readonly create_revision: string }[];
   readonly result?: { readonly events?: readonly object[]; readonly canceled?: boolean };
 }
 
 const lease = "7587";
-const base64 = (text: string): string => Buffer.from(text).toString("base64");
+/** Encodes a key or a value for etcd's JSON gateway. */
+export const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const key = (text: string) => ({ key: base64(text) });
 const allKeys = { key: base64("\0"), range_end: base64("\0") };
 
@@ -87,7 +88,14 @@ export async function writeKeyHistory(platform: Platform): Promise<void> {
   await ask("kv/deleterange", key("/brief"));
 }
 
-function writerAt(platform: Platform) {
+/** Requests to the etcd door that throw unless they succeed. */
+interface EtcdWriter {
+  readonly ask: (method: string, request: object) => Promise<void>;
+  readonly put: (name: string, value: string, options?: object) => Promise<void>;
+}
+
+/** Returns a writer at the platform's etcd door. */
+export function writerAt(platform: Platform): EtcdWriter {
   const ask = async (method: string, request: object): Promise<void> => {
     const response = await post(platform, method, request);
     const answer = await response.text();
@@ -100,8 +108,7 @@ function writerAt(platform: Platform) {
 
 /** Returns the door's responses for all keys. Revokes the lease and enables authentication. */
 export async function readKeys(platform: Platform): Promise<object> {
-  const ask = async (method: string, request: object): Promise<EtcdAnswer> =>
-    parseAnswer(await (await post(platform, method, request)).text());
+  const ask = (method: string, request: object) => askEtcd(platform, method, request);
   const { kvs: [large] = [] } = await ask("kv/range", key("/large"));
   return {
     keys: await ask("kv/range", allKeys),
@@ -116,8 +123,17 @@ export async function readKeys(platform: Platform): Promise<object> {
   };
 }
 
+/** The door's response or refusal, without the values that vary between runs. */
+export async function askEtcd(
+  platform: Platform,
+  method: string,
+  request: object,
+): Promise<EtcdAnswer> {
+  return parseAnswer(await (await post(platform, method, request)).text());
+}
+
 /** The first `count` events of a watch, or fewer if the door cancels it. */
-async function watch(platform: Platform, request: object, count: number): Promise<object[]> {
+export async function watch(platform: Platform, request: object, count: number): Promise<object[]> {
   const { body } = await post(platform, "watch", { create_request: request });
   const input = Readable.from(body ?? []);
   const events: object[] = [];

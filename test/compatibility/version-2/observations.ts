@@ -17,9 +17,11 @@ import type { Platform } from "./platform.ts";
 
 /** A running platform with an administrator's client in each region. */
 export interface Scene {
+  /** Where the backup is from which the nodes start. Defaults to `backups/all`. */
+  readonly backup?: string;
   /** Flags that the program needs beside `--restore`. */
   readonly restoreFlags?: readonly string[];
-  /** Nodes that the platform creates in the background after a restore. */
+  /** Nodes that the platform creates or copies in the background after a restore. */
   readonly createdAfterRestore?: readonly string[];
   readonly platform: Platform;
   readonly west: Meridian;
@@ -70,7 +72,7 @@ const codeOf = (error: unknown): string => (error as MeridianError).code;
 const unlisted = [zookeeperRoot, `${etcdRoot}/%!members`, "/meridian/provisional"];
 
 /** Every node at and below a path: the digest of its data and its Stat, or the refusal's code. */
-async function readTree(client: Meridian, path = "/"): Promise<Record<string, unknown>> {
+export async function readTree(client: Meridian, path = "/"): Promise<Record<string, unknown>> {
   const options = { consistency: "regional" } as const;
   const node = await client.get(path, options).catch(codeOf);
   if (typeof node === "string") return { [path]: node };
@@ -81,7 +83,8 @@ async function readTree(client: Meridian, path = "/"): Promise<Record<string, un
   return tree;
 }
 
-async function tryAsAnn({ platform }: Scene): Promise<object> {
+/** What the rules and the ACLs permit to a caller with a token. */
+export async function tryAsAnn({ platform }: Scene): Promise<object> {
   const ann = await platform.connect("us-west", "ann");
   const outcomeOf = (call: Promise<unknown>) => call.then(() => "permitted", codeOf);
   return {
@@ -95,7 +98,7 @@ async function tryAsAnn({ platform }: Scene): Promise<object> {
 }
 
 /** The type of each metric that a global voter, a regional voter or an edge exports. */
-async function readMetrics({ platform }: Scene): Promise<object> {
+export async function readMetrics({ platform }: Scene): Promise<object> {
   const scrape = async (tier: "global" | "regional" | "edge"): Promise<string> =>
     (await fetch(`http://${platform.addressOf(`${tier}-metrics`)}/metrics`)).text();
   // Only a leader exports the metrics of its members.
@@ -109,8 +112,8 @@ async function readMetrics({ platform }: Scene): Promise<object> {
 }
 
 /** Replaces the platform with the one that the fleet file describes, on empty data directories. */
-async function restoreFleet(scene: Scene): Promise<object> {
-  const { platform, restoreFlags = [], createdAfterRestore = [] } = scene;
+export async function restoreFleet(scene: Scene): Promise<object> {
+  const { platform, backup = "backups/all", restoreFlags = [], createdAfterRestore = [] } = scene;
   await platform.stop();
   await platform.run("fleet render fleet.yaml --to rendered --format config");
   const folder = join(platform.folder, "rendered/config");
@@ -120,7 +123,7 @@ async function restoreFleet(scene: Scene): Promise<object> {
   for (const path of paths) {
     writeFileSync(path, readFileSync(path, "utf8").replaceAll("0.0.0.0", "127.0.0.1"));
   }
-  platform.start(paths, ["--restore", "backups/all", ...restoreFlags]);
+  platform.start(paths, ["--restore", backup, ...restoreFlags]);
   const west = await platform.connect("us-west");
   await platform.connect("eu-west");
   const copied = ["/global/motto", "/orders/1", ...createdAfterRestore];

@@ -16,6 +16,25 @@ export interface Release {
   readonly sdk: Pick<typeof client, "connect">;
 }
 
+/** Where a fixture's nodes listen, and how callers reach them. */
+export interface Layout {
+  addressOf(listener: Listener, basePort: number): string;
+  /** Writes the configurations and the fleet file into `folder`. Returns the configurations. */
+  writeFiles(folder: string, basePort: number): readonly string[];
+  /** The CA certificate, relative to the folder, if clients use TLS. */
+  readonly authority?: string;
+  /** Variables that replace the default ones of a command line. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+}
+
+const version2: Layout = {
+  addressOf,
+  writeFiles(folder, basePort) {
+    writeFleetFile(folder, basePort);
+    return writeConfigurations(folder, basePort);
+  },
+};
+
 /** The owner of a token in `keys`. `root` is an administrator. */
 export type User = "root" | "ann";
 
@@ -24,23 +43,24 @@ export class Platform {
   readonly folder: string;
   readonly #release: Release;
   readonly #basePort: number;
+  readonly #layout: Layout;
   readonly #configurations: readonly string[];
   readonly #clients: client.Meridian[] = [];
   #server: ChildProcess | undefined;
   #log = "";
 
   /** Writes the configurations and the fleet file into `folder`, but starts nothing. */
-  constructor(release: Release, folder: string, basePort: number) {
+  constructor(release: Release, folder: string, basePort: number, layout: Layout = version2) {
     this.folder = folder;
     this.#release = release;
     this.#basePort = basePort;
-    this.#configurations = writeConfigurations(folder, basePort);
-    writeFleetFile(folder, basePort);
+    this.#configurations = layout.writeFiles(folder, basePort);
+    this.#layout = layout;
   }
 
   /** The `host:port` of a listener. */
   addressOf(listener: Listener): string {
-    return addressOf(listener, this.#basePort);
+    return this.#layout.addressOf(listener, this.#basePort);
   }
 
   /** Starts all nodes in one process. `options` are extra arguments for `meridian server`. */
@@ -72,10 +92,13 @@ export class Platform {
 
   /** Connects a client once its region is serving. `stop` closes it. */
   async connect(region: "us-west" | "eu-west", user: User = "root"): Promise<client.Meridian> {
+    const read = (file: string): string => readFileSync(join(this.folder, file), "utf8");
+    const { authority } = this.#layout;
     const options = {
       region,
       endpoints: [this.addressOf(`${region}-1`)],
-      bearerToken: readFileSync(join(this.folder, `keys/${user}.token`), "utf8").trim(),
+      bearerToken: read(`keys/${user}.token`).trim(),
+      ...(authority !== undefined && { tls: { authority: read(authority) } }),
       sessionTimeoutMs: 3_600_000,
       deadlineMs: 60_000,
       strictDeadlineMs: 60_000,
@@ -96,6 +119,7 @@ export class Platform {
       MERIDIAN_ENDPOINTS: this.addressOf("us-west-1"),
       MERIDIAN_REGION: "us-west",
       MERIDIAN_TOKEN_FILE: "keys/root.token",
+      ...this.#layout.environment,
     };
     return spawn(process.execPath, [this.#release.program, ...line.split(" ")], {
       cwd: this.folder,

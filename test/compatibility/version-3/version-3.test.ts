@@ -1,0 +1,45 @@
+/** Checks that current programs observe the same results on version 3 data as that release did. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import * as sdk from "@meridian/client";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { program } from "../../system/support/program.ts";
+import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import type { Tokens } from "../version-2/contents.ts";
+import type { Scene } from "../version-2/observations.ts";
+import { Platform } from "../version-2/platform.ts";
+import { grown } from "./configurations.ts";
+import { observations, openScene } from "./observations.ts";
+
+const fixture = join(import.meta.dirname, "../fixtures/52126d82.tar.gz");
+
+let scratch: Scratch;
+let record: { readonly tokens: Tokens; readonly observed: Readonly<Record<string, object>> };
+let platform: Platform;
+let scene: Scene;
+
+beforeAll(async () => {
+  scratch = new Scratch("compatibility-3");
+  execFileSync("tar", ["-xzf", fixture, "-C", scratch.path]);
+  record = JSON.parse(readFileSync(join(scratch.path, "record.json"), "utf8")) as typeof record;
+  platform = new Platform({ program, sdk }, scratch.path, await claimPorts("servers"), grown);
+  scene = await openScene(platform, record.tokens);
+});
+
+afterAll(async () => {
+  await platform.stop();
+  await scratch[Symbol.asyncDispose]();
+});
+
+test("every recorded observation is repeated", () => {
+  expect(Object.keys(observations)).toEqual(Object.keys(record.observed));
+});
+
+test.for(Object.entries(observations))("%s", async ([name, observe]) => {
+  // The record went through JSON, which drops keys whose value is undefined.
+  const observed: unknown = JSON.parse(JSON.stringify(await observe(scene)));
+  expect(observed).toMatchObject(record.observed[name] ?? {});
+});
