@@ -1,5 +1,6 @@
 /** Tests the S3 store against s3rver, and against loopback mocks for credentials and faults. */
 import { createHash } from "node:crypto";
+import dns from "node:dns";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -106,6 +107,25 @@ test("a profile gives keys and region", async () => {
   stub({ AWS_PROFILE: "own" });
   await (await openStore("s3://copies")).write("a", content);
   expect(requests[0]?.headers.authorization).toMatch(/Credential=OWN\/\d+\/ap-south-1\//);
+});
+
+test.for([
+  ["endpoint_url = URL", "store.test/copies/a"],
+  ["services = own\n[services own]\ns3 =\n  endpoint_url = URL", "store.test/copies/a"],
+  ["endpoint_url = URL\ns3 =\n  addressing_style = virtual", "copies.store.test/a"],
+] as const)("a profile with %j addresses %s", async ([lines, place]) => {
+  const requests = await mock("MOCK_URL", ok);
+  // The SDK always uses a path with an IP address. Every name leads to the mock.
+  const { lookup } = dns;
+  const toMock = vi.spyOn(dns, "lookup");
+  toMock.mockImplementation((_, ...rest) => lookup("127.0.0.1", ...rest));
+  onTestFinished(() => toMock.mockRestore());
+  const url = String(process.env["MOCK_URL"]).replace("127.0.0.1", "store.test");
+  writeFileSync(join(directory, "config"), `[default]\n${lines.replace("URL", url)}\n`);
+  withKeys();
+  await (await openStore("s3://copies")).write("a", content);
+  const asked = new URL(`http://${requests[0]?.headers.host}${requests[0]?.url}`);
+  expect(`${asked.hostname}${asked.pathname}`).toBe(place);
 });
 
 test("a web identity is exchanged for the keys of its role", async () => {

@@ -7,6 +7,7 @@ import {
   PutObjectCommand,
   S3Client,
 } from "@aws-sdk/client-s3";
+import { loadConfig } from "@smithy/core/config";
 import { OperatorError } from "@meridian/input";
 import type { BackupStore, StoreOptions } from "./store.ts";
 
@@ -120,20 +121,36 @@ export class S3Store implements BackupStore {
 }
 
 function newClient(silenceMs: number): S3Client {
-  const { AWS_ENDPOINT_URL_S3: own, AWS_ENDPOINT_URL: common } = process.env;
   const { AWS_REGION: region, AWS_DEFAULT_REGION: usual } = process.env;
   // The SDK's warning about future Node versions is relevant to maintainers, not to users.
   process.env["AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED"] ??= "true";
   let found: Promise<string> | undefined;
-  return new S3Client({
+  let isPathStyle: Promise<boolean> | undefined;
+  const client: S3Client = new S3Client({
     region: region || usual || (() => (found ??= regionOfProfile())),
-    // Other S3-compatible stores rarely support virtual-hosted-style bucket addresses.
-    forcePathStyle: Boolean(own || common),
+    // The SDK accepts a provider here, but only its endpoint parameters are typed that way.
+    forcePathStyle: (() => (isPathStyle ??= needsPathStyle(client))) as unknown as boolean,
     followRegionRedirects: true,
     maxAttempts: 1,
     requestChecksumCalculation: "WHEN_REQUIRED",
     requestHandler: { connectionTimeout: silenceMs, socketTimeout: silenceMs },
   });
+  return client;
+}
+
+/**
+ * Whether the bucket goes into the path rather than the host name. Stores other than AWS rarely
+ * have a host name for each bucket; the profile that names such a store can say that it does.
+ */
+async function needsPathStyle(client: S3Client): Promise<boolean> {
+  if ((await client.config.serviceConfiguredEndpoint?.()) === undefined) return false;
+  const style = await loadConfig({
+    environmentVariableSelector: (env) =>
+      env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"] ? "path" : undefined,
+    configFileSelector: (profile) => profile["s3.addressing_style"],
+    default: "path",
+  })();
+  return style !== "virtual";
 }
 
 function regionOfProfile(): Promise<string> {
