@@ -6,8 +6,8 @@ const imports = /((?:from|import\()\s*)"([^"]+)"/g;
 
 /**
  * Copies the declarations of the package `name` to the directory `to`. `packages` is the directory
- * of built packages. Imported workspace packages are copied alongside it. Third-party types, which
- * callers never construct, are replaced with `any`.
+ * of built packages. Imported workspace packages are copied alongside it. The types of Node's modules
+ * and of third parties, which callers never construct, are replaced with `any`.
  */
 export function copyTypes(packages, name, to) {
   const open = [join(name, "dist/index.d.ts")];
@@ -17,7 +17,6 @@ export function copyTypes(packages, name, to) {
     const text = readFileSync(join(packages, file), "utf8");
     const own = dirname(file);
     const copied = text.replace(imports, (all, before, what) => {
-      if (what.startsWith("node:")) return all;
       const found = fileOf(what, own);
       if (found === undefined) noteNames(libraries, what, text);
       else if (!done.has(found)) {
@@ -26,9 +25,25 @@ export function copyTypes(packages, name, to) {
       }
       return `${before}"${pathTo(found ?? libraryFile(what), own)}"`;
     });
-    write(join(to, file), copied.replace(/^\/\/# sourceMappingURL=.*$/m, ""));
+    write(join(to, file), withGlobals(copied.replace(/^\/\/# sourceMappingURL=.*$/m, "")));
   }
   for (const [library, names] of libraries) write(join(to, libraryFile(library)), stubOf(names));
+}
+
+/** Node's `Buffer` in a project that has `@types/node`, and `Uint8Array` in any other. */
+const bufferType = `type Buffer = typeof globalThis extends {
+  Buffer: { isBuffer(value: any): value is infer Own };
+} ? Own : Uint8Array;
+export {};
+`;
+
+/** Declares the globals that a file uses, and that a project may lack. */
+function withGlobals(text) {
+  const head = /Disposable\b|Symbol\.\w*[dD]ispose/.test(text)
+    ? '/// <reference lib="esnext.disposable" />\n'
+    : "";
+  const lacksBuffer = /\bBuffer\b/.test(text) && !/^import .*\bBuffer\b/m.test(text);
+  return `${head}${text}\n${lacksBuffer ? bufferType : ""}`;
 }
 
 /** Resolves an import to its declaration file, or returns undefined for a third-party import. */
@@ -72,9 +87,11 @@ function noteNames(libraries, library, text) {
   }
 }
 
+/** Declares each name as a type and as a value, because a class may extend it. */
 function stubOf({ alone, behind }) {
-  const types = [...alone].map((name) => `export type ${name} = any;\n`).join("");
-  const inner = [...behind].map((name) => `  type ${name} = any;\n`).join("");
+  const declared = (name) => `export type ${name} = any;\nexport const ${name}: any;\n`;
+  const types = [...alone].map(declared).join("");
+  const inner = [...behind].map(declared).join("");
   return `${types}declare namespace library {\n${inner}}\nexport default library;\n`;
 }
 

@@ -80,6 +80,7 @@ const worked: readonly Ended[] = [
   { code: 0, output: "0\n" },
   { code: 0, output: "world" },
   // Once as JavaScript, and once compiled with the settings that `tsc --init` writes.
+  // The compiler also checks the package's declarations, in a project without `@types/node`.
   { code: 0, output: expect.stringMatching(printed) as string },
   { code: 0, output: "" },
   { code: 0, output: expect.stringMatching(printed) as string },
@@ -114,7 +115,7 @@ async function used(name: string, node: string): Promise<readonly Ended[]> {
       await typed("put", "/hello", "world"),
       await typed("get", "/hello"),
       await run(node, ["plain.js"], project),
-      await run(process.execPath, [compiler, "-p", "."], project),
+      await run(process.execPath, [compiler, "-p", ".", "--skipLibCheck", "false"], project),
       await run(node, ["typed.js"], project),
       await run(node, ["failing.js"], project),
     ];
