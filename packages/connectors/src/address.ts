@@ -30,10 +30,50 @@ export const sourceForm =
  * @throws {InputError}
  */
 export function parseSource(text: string): ImportSource {
+  const fault = faultOfList(text);
+  if (fault !== undefined) throw new InputError(fault);
+  return parseRecordedSource(text);
+}
+
+/**
+ * Returns advice if the servers of an address are not one list before one path. In
+ * `a:2181/app,b:2181/app` the path would be `/app,b:2181/app`. Other paths may contain commas.
+ */
+export function faultOfList(text: string): string | undefined {
+  const [, scheme, rest = ""] = /^((?:zookeeper|etcd|consul):\/\/)(.*)$/s.exec(text) ?? [];
+  const entries = rest.split(/[,;\s]+/).map((entry) => {
+    const [, url, server = "", path = ""] = /^(\w+:\/\/)?([^/]*)(.*)$/.exec(entry) ?? [];
+    return {
+      server,
+      path,
+      isServer: url !== undefined || /.:\d{2,5}$|^\d+(?:\.\d+){3}$/.test(server),
+    };
+  });
+  const first = entries.findIndex(({ path }) => path !== "");
+  const bare = (path = ""): string => path.replace(/\/+$/, "");
+  const isRepeated = (path: string): boolean =>
+    path !== "" && bare(path) === bare(entries[first]?.path);
+  const later = first < 0 ? [] : entries.slice(first + 1);
+  const isInPath = later.some(({ isServer, path }) => isServer || isRepeated(path));
+  const isMisspelt = /^[^/]*(?:;|:\/\/|[^,\s]\s+[^,\s/])/.test(rest);
+  if (scheme === undefined || entries.length < 2 || !(isInPath || isMisspelt)) return undefined;
+  const rule = "write the scheme once, then all servers with commas between them, then one path";
+  const servers = entries.map(({ server }) => server).filter((server) => server !== "");
+  const meant = later.every(({ path }) => path === "" || isRepeated(path))
+    ? ` (did you mean ${scheme}${servers.join(",")}${entries[first]?.path ?? ""}?)`
+    : ", which is the same for all servers";
+  return `"${text}" is not one list of servers: ${rule}${meant}`;
+}
+
+/**
+ * Like `parseSource`, for an address that a platform has already accepted and now reports.
+ * @throws {InputError}
+ */
+export function parseRecordedSource(text: string): ImportSource {
   const [, kind, list = "", part = ""] =
     /^(zookeeper|etcd|consul):\/\/([^/]+)(\/.*)?$/.exec(text) ?? [];
   const servers = list.split(",").map((each): Server | undefined => {
-    const [, host, port] = /^(\[[^\]]+\]|[^:]+)(?::(\d{1,5}))?$/.exec(each) ?? [];
+    const [, host, port] = /^(\[[^\]]+\]|[^:]+)(?::(\d{1,5}))?$/.exec(each.trim()) ?? [];
     if (host === undefined || Number(port ?? 0) > 65_535) return undefined;
     const usual = ports[kind as ImportSource["kind"]];
     return { host: host.replaceAll(/^\[|\]$/g, ""), port: Number(port ?? usual) };

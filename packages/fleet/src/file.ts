@@ -1,2 +1,9 @@
-export { type FleetNode, hostsOf, nodeConfig, parseFleet, readFleet } from "./deployment/fleet.ts";
+export {
+  type FleetNode,
+  hostsOf,
+  nodeConfig,
+  parseFleet,
+  readFleet,
+  warningsOf,
+} from "./deployment/fleet.ts";
 export { fleetSchema, passedKeys } from "./deployment/fleet-schema.ts";

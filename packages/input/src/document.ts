@@ -4,6 +4,7 @@ import { safeParse } from "zod/v4/core";
 
 import { ambiguousNumber } from "./text/integer.ts";
 import { nearest } from "./text/nearest.ts";
+import { dotted, placeholdersIn } from "./text/placeholders.ts";
 import { numberAdvice } from "./documents/number-advice.ts";
 import { plainValue } from "./documents/plain.ts";
 import { ConfigError, type Problem } from "./documents/problem.ts";
@@ -12,9 +13,15 @@ import { yaml } from "./documents/yaml.ts";
 
 /**
  * Parses YAML and validates it against a schema. `file` is the name used in messages.
+ * `substituted` lists the placeholders that the caller replaces afterwards, such as `{region}`.
  * @throws {ConfigError} with every problem found, each with its line and column.
  */
-export function readDocument<T>(file: string, text: string, schema: $ZodType<T>): T {
+export function readDocument<T>(
+  file: string,
+  text: string,
+  schema: $ZodType<T>,
+  substituted: readonly string[] = [],
+): T {
   const plain = ambiguousNumber.test(text) ? undefined : plainValue(text);
   const known = plain === undefined ? undefined : safeParse(schema, plain);
   if (known?.success === true) return known.data;
@@ -22,7 +29,10 @@ export function readDocument<T>(file: string, text: string, schema: $ZodType<T>)
   const result = safeParse(schema, value);
   const problems = result.success
     ? shrunkNumbers(document, schema)
-    : result.error.issues.flatMap((issue) => problemsOf(issue, value, schema));
+    : result.error.issues.flatMap((issue) => {
+        const found = problemsOf(issue, value, schema);
+        return found.map((each) => withPlaceholderAdvice(each, value, substituted));
+      });
   if (result.success && problems.length === 0) return result.data;
   const placed = problems.map(({ path, key, message }) => ({
     ...place(offsetOf(document, path, key)),
@@ -100,6 +110,25 @@ function problemsOf(issue: $ZodIssue, root: unknown, schema: $ZodType): readonly
     case "invalid_element":
       return [{ path, message: `${issue.message}, found ${show(found)}` }];
   }
+}
+
+/** Names the cause if the invalid key or value is a placeholder that nothing has replaced. */
+function withPlaceholderAdvice(
+  finding: Finding,
+  root: unknown,
+  substituted: readonly string[],
+): Finding {
+  const { path, key, message } = finding;
+  const found = valueAt(root, path);
+  // Without quotes, YAML reads `{region}` as a map with one key and no value.
+  const [, unquoted] = /^\{"([^"]+)":null\}$/.exec(show(found)) ?? [];
+  const written = unquoted === undefined || key !== undefined ? found : `{${unquoted}}`;
+  const texts = [key ?? path.at(-1), typeof written === "string" ? written : ""];
+  const stray = placeholdersIn(texts).find(({ text }) => !substituted.includes(text));
+  if (stray === undefined || message.includes("is not expanded")) return finding;
+  const advice =
+    written === found ? "write the value itself" : "write the value itself, or quote the text";
+  return { ...finding, message: `${message}; ${stray.text} is not substituted: ${advice}` };
 }
 
 const listForm = "a list, such as [a, b]";
@@ -221,13 +250,6 @@ function offsetOf(
     return node.range[0];
   }
   return 0;
-}
-
-function dotted(path: readonly PropertyKey[]): string {
-  return path.reduce<string>((text, key) => {
-    if (typeof key === "number") return `${text}[${key}]`;
-    return text === "" ? String(key) : `${text}.${String(key)}`;
-  }, "");
 }
 
 /** Formats a value for an error message, truncated to 60 characters. */

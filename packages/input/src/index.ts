@@ -29,6 +29,7 @@ export { integerOf } from "./text/integer.ts";
 export { parseJson } from "./text/json.ts";
 export { listOf } from "./text/list.ts";
 export { nearest } from "./text/nearest.ts";
+export { dotted, type Placeholder, placeholdersIn } from "./text/placeholders.ts";
 export { bytesOf, sizeForm } from "./text/size.ts";
 export { timeOf } from "./text/time.ts";
 export { escapeJson, line, visible, visibleLines } from "./text/visible.ts";

@@ -1,6 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import { startOf } from "@meridian/connectors";
-import { type ImportSource, parseSource } from "@meridian/connectors/address";
+import { type ImportSource, parseRecordedSource } from "@meridian/connectors/address";
 import { hasCode, InputError } from "@meridian/input";
 
 import { MigrationError } from "./migration-error.ts";
@@ -35,7 +35,7 @@ export async function refuseLateImport(
       unchecked.push(at);
     });
     if (record?.cutOverMs === undefined) return;
-    const moved = parseSource(record.source);
+    const moved = parseRecordedSource(record.source);
     if (moved.kind !== source.kind || (at !== to && !sharesServer(moved, source))) return;
     const [theirs, ours] = [startOf(moved, at), startOf(source, to)];
     if (!theirs.startsWith(ours) && !ours.startsWith(theirs)) return;

@@ -7,6 +7,7 @@ export {
   type ZoneConfig,
 } from "./config/node-config.ts";
 export { filePath, pathSchema } from "./config/path-schema.ts";
+export { literalPlaceholders } from "./config/placeholders.ts";
 export { nodeConfigSchema } from "./config/schema.ts";
 export type { BackendConfig, BackendPolicy, Limits } from "./config/settings.ts";
 export { singleNode, type SingleNodeOptions } from "./config/single-node.ts";

@@ -13,7 +13,7 @@ import {
   statusAs,
   weaknesses,
 } from "@meridian/fleet/deployment";
-import { parseFleet, readFleet } from "@meridian/fleet/file";
+import { parseFleet, readFleet, warningsOf } from "@meridian/fleet/file";
 import { ConfigError, counted, listOf, makeDirectory } from "@meridian/input";
 import { version } from "@meridian/server/version";
 
@@ -49,6 +49,7 @@ export function init(
  */
 export async function check(file: string, output: Output): Promise<ExitCode> {
   const fleet = readFleet(file);
+  for (const warning of warningsOf(fleet)) note(`warning: ${warning}`);
   const found = weaknesses(fleet);
   const { nodes, document } = fleet;
   if (output === "json") {
@@ -79,6 +80,7 @@ export function render(file: string, choice: RenderChoice): ExitCode {
     throw usageError(`--image: expected a name such as meridian:${version()}, found "${image}"`);
   }
   const fleet = readFleet(file);
+  for (const warning of warningsOf(fleet)) note(`warning: ${warning}`);
   const files = (format ?? renderings).flatMap((kind) => {
     try {
       return rendered(fleet, kind, image);

@@ -1,5 +1,5 @@
 import type { Meridian } from "@meridian/client";
-import { type ImportSource, parseSource } from "@meridian/connectors/address";
+import { type ImportSource, parseRecordedSource, parseSource } from "@meridian/connectors/address";
 import { hasCode } from "@meridian/input";
 import { isWithin } from "@meridian/tree";
 
@@ -77,12 +77,12 @@ async function backendsMet(
   const source = parseSource(address);
   return (await visibleBackends(choice)).filter(({ name, root, region: home }) => {
     const isThere = path === undefined ? home === region : overlaps(path, root);
-    return isThere && sharesData(source, parseSource(name));
+    return isThere && sharesData(source, parseRecordedSource(name));
   });
 }
 
 function isSame({ name, root }: RegionBackend, { address, path = root }: AskedMove): boolean {
-  return path === root && parseSource(name).part === parseSource(address).part;
+  return path === root && parseRecordedSource(name).part === parseSource(address).part;
 }
 
 function sharesData(one: ImportSource, other: ImportSource): boolean {

@@ -1,4 +1,12 @@
-import { ConfigError, InputError, nearest, parseAddress, readText } from "@meridian/input";
+import {
+  ConfigError,
+  InputError,
+  nearest,
+  parseAddress,
+  parseYaml,
+  plainValue,
+  readText,
+} from "@meridian/input";
 import { problemsIn, readDocument } from "@meridian/input/document";
 import { type NodeConfig, parseNodeConfig } from "@meridian/server/config";
 import { tierOf } from "@meridian/server/topology";
@@ -7,6 +15,12 @@ import { type FleetDocument, fleetSchema, hasKnownNames, namesForm } from "./fle
 import { filesOf } from "./footprint.ts";
 import { type Fleet, type FleetNode, type Seat, seatsOf } from "./layout.ts";
 import { nodeDocument } from "./node-document.ts";
+import {
+  misspeltPlaceholders,
+  type Remark,
+  substituted,
+  unknownPlaceholders,
+} from "./placeholders.ts";
 import { filled, isMap, originOf, settingsOf } from "./settings.ts";
 
 export type { Fleet, FleetNode } from "./layout.ts";
@@ -21,7 +35,9 @@ export function readFleet(file: string): Fleet {
 
 /** Like `readFleet`, but from text. */
 export function parseFleet(file: string, text: string): Fleet {
-  const document = readDocument(file, text, fleetSchema);
+  const misspelt = misspeltPlaceholders(plainValue(text) ?? parseYaml(file, text).value);
+  if (misspelt.length > 0) throw errorAt({ file, text }, misspelt);
+  const document = readDocument(file, text, fleetSchema, substituted);
   const nodes = seatsOf(document).map((seat) => nodeAt(document, seat));
   const fleet = { file, text, document, nodes };
   checkNames(fleet);
@@ -44,6 +60,11 @@ export function parseFleet(file: string, text: string): Fleet {
     readsByCluster.set(cluster, reads);
   }
   return fleet;
+}
+
+/** Returns a line for each likely mistake in a valid fleet file, with its position. */
+export function warningsOf(fleet: Fleet): readonly string[] {
+  return unknownPlaceholders(fleet.document).map((remark) => errorAt(fleet, [remark]).message);
 }
 
 /**
@@ -94,8 +115,8 @@ function sourceOf({ document }: Fleet, node: FleetNode, path: string): string {
 }
 
 function errorAt(
-  { file, text }: Fleet,
-  problems: readonly { readonly path: string; readonly message: string }[],
+  { file, text }: Pick<Fleet, "file" | "text">,
+  problems: readonly Remark[],
 ): ConfigError {
   const unplaced = problems.map((problem) => ({ ...problem, line: 1, column: 1 }));
   return new ConfigError(file, problemsIn(text, unplaced));

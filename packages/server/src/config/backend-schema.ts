@@ -1,4 +1,4 @@
-import { parseSource, sourceForm } from "@meridian/connectors/address";
+import { faultOfList, parseSource, sourceForm } from "@meridian/connectors/address";
 import { z } from "zod";
 
 import { filePath, pathPrefix } from "./path-schema.ts";
@@ -8,7 +8,12 @@ import type { BackendConfig, BackendPolicy } from "./settings.ts";
 export const backendSchema: z.ZodType<BackendConfig> = z.strictObject({
   address: z
     .string()
-    .refine((text) => isStore(text), `${sourceForm}, or meridian`)
+    .superRefine((text, context) => {
+      if (isStore(text)) return;
+      const fault = faultOfList(text);
+      const message = fault ?? `${sourceForm}, or meridian`;
+      context.addIssue({ code: "custom", message, params: { rule: fault !== undefined } });
+    })
     .describe(
       "URL of the system, starting with `etcd://`, `zookeeper://` or `consul://`; or `meridian` " +
         "for the region's own log.",

@@ -5,6 +5,7 @@ import { readDocument } from "@meridian/input/document";
 import type { TraceSettings } from "@meridian/metrics";
 import type { TokenSettings } from "@meridian/security";
 
+import { placeholderWarnings } from "./placeholders.ts";
 import type { Role } from "./role.ts";
 import { nodeConfigSchema } from "./schema.ts";
 import type {
@@ -74,6 +75,8 @@ export interface NodeConfig {
   readonly timeouts: Timeouts;
   readonly limits: Limits;
   readonly log: { readonly level: LogLevel };
+  /** Likely mistakes in the file, which the node logs when it starts. Absent if there are none. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /**
@@ -96,8 +99,10 @@ export function readNodeConfig(file: string): NodeConfig {
 export function parseNodeConfig(file: string, text: string): NodeConfig {
   const raw = readDocument(file, text, nodeConfigSchema);
   const own = [...raw.cluster, ...raw.edges].find(({ node }) => node === raw.node);
+  const warnings = placeholderWarnings(raw);
   return {
     ...raw,
+    ...(warnings.length > 0 && { warnings }),
     group: raw.group,
     advertise: raw.advertise ?? own?.address ?? raw.listen,
     data: raw.data === undefined ? undefined : resolve(dirname(file), raw.data),

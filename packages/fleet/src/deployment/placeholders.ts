@@ -1,0 +1,39 @@
+import { dotted, type Placeholder } from "@meridian/input";
+import { literalPlaceholders } from "@meridian/server/config";
+
+/** The placeholders that a fleet file substitutes in its settings. */
+export const substituted: readonly string[] = ["{node}", "{set}", "{region}"];
+
+/** A message about the value at a dotted path of the fleet file. */
+export interface Remark {
+  readonly path: string;
+  readonly message: string;
+}
+
+/** Finds the fleet's own placeholders in another spelling, such as `${region}`. These are errors. */
+export function misspeltPlaceholders(document: unknown): readonly Remark[] {
+  return strays(document)
+    .filter(({ path, name }) => knownAt(path).includes(`{${name}}`))
+    .map(({ path, text, name }) => {
+      const remedy = `write {${name}}, and move any data that nodes stored under the other name`;
+      return { path: dotted(path), message: `${text} is not a placeholder here: ${remedy}` };
+    });
+}
+
+/** Finds all other placeholders. These are warnings, because a name may contain braces. */
+export function unknownPlaceholders(document: unknown): readonly Remark[] {
+  return strays(document).map(({ path, text }) => ({
+    path: dotted(path),
+    message:
+      `${text} is not substituted and is used as it stands; ` +
+      `if that is not intended, write the value itself or use ${knownAt(path).join(", ")}`,
+  }));
+}
+
+function strays(document: unknown): readonly Placeholder[] {
+  return literalPlaceholders(document).filter(({ path, text }) => !knownAt(path).includes(text));
+}
+
+function knownAt(path: readonly PropertyKey[]): readonly string[] {
+  return path[0] === "zones" ? ["{region}"] : substituted;
+}
