@@ -6,8 +6,8 @@ const imports = /((?:from|import\()\s*)"([^"]+)"/g;
 
 /**
  * Copies the declarations of the package `name` to the directory `to`. `packages` is the directory
- * of built packages. Imported workspace packages are copied alongside it. The types of Node's modules
- * and of third parties, which callers never construct, are replaced with `any`.
+ * of built packages. Imported workspace packages are copied alongside it. The types of Node and
+ * of third parties, which callers never construct, are replaced with `any`.
  */
 export function copyTypes(packages, name, to) {
   const open = [join(name, "dist/index.d.ts")];

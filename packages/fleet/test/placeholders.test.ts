@@ -26,7 +26,8 @@ const settings = Object.entries({
   "traces.endpoint": 'traces: { endpoint: "http://collector/X" }',
   "limits.callers.user:X": 'limits: { callers: { "user:X": { streamsMax: 1 } } }',
   "zones[1].prefix":
-    'zones: [{ prefix: /, consistency: regional, home: eu }, { prefix: "/X", consistency: eventual }]',
+    "zones: [{ prefix: /, consistency: regional, home: eu }, " +
+    '{ prefix: "/X", consistency: eventual }]',
 });
 
 const put = (text: string, value: string): string => text.replace("X", () => value);
@@ -77,7 +78,8 @@ test.for([
 test("real placeholders, and names that only resemble one, get no warning", () => {
   const fleet = fleetWith(`doors: { etcd: { listen: "0.0.0.0:2379", root: "/{region}/a$b/{}/{1}" } }
 tokens:
-  issuers: [{ issuer: "https://a/%C3%A9", jwks: /a, audience: "{afa85f64-5717-4562-b3fc-2c963f66afa6}" }]
+  issuers:
+    - { issuer: "https://a/%C3%A9", jwks: /a, audience: "{afa85f64-5717-4562-b3fc-2c963f66afa6}" }
   admins: ["user:HOST$"]
 tls: { identities: [{ commonName: "{job}", identity: "meridian://shop/any/client/{job}" }] }
 zones:

@@ -8,7 +8,7 @@ const lease = "3003";
 const leaseSeconds = 3_600;
 const checkpointSeconds = 60;
 
-/** Writes five revisions of a key, and compacts the first. Snapshots follow, so only disk has them. */
+/** Writes five revisions of a key, and compacts the first. Snapshots follow. */
 export async function writeHistory(platform: Platform): Promise<void> {
   const { ask, put } = writerAt(platform);
   await put("/history-began", "");

@@ -10,7 +10,7 @@ export interface Remark {
   readonly message: string;
 }
 
-/** Finds the fleet's own placeholders in another spelling, such as `${region}`. These are errors. */
+/** Finds the fleet's own placeholders in another spelling, such as `${region}`: errors. */
 export function misspeltPlaceholders(document: unknown): readonly Remark[] {
   return strays(document)
     .filter(({ path, name }) => knownAt(path).includes(`{${name}}`))
