@@ -33,7 +33,7 @@ test.each(["zookeeper", "etcd", "consul"])("a server of %s is not taken for a pa
     `a:2181/app,${kind}://b:2181/app`,
     `a:2181,${kind}://b:2181/app`,
   ]) {
-    expect(() => parseSource(`${kind}://${list}`), list).toThrow(meant);
+    expect(() => parseSource(`${kind}://${list}`)).toThrow(meant);
   }
   expect(() => parseSource(`${kind}://a/app,b/app`)).toThrow(`did you mean ${kind}://a,b/app?`);
   expect(() => parseSource(`${kind}://a:2181/,b:2181/`)).toThrow("://a:2181,b:2181/?");
