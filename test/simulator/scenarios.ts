@@ -9,6 +9,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["writers", async () => (await import("./writers/writers.ts")).writers],
   ["residency", async () => (await import("./residency/residency.ts")).residency],
   ["homes", async () => (await import("./homes/homes.ts")).homes],
+  ["copies", async () => (await import("./copies/copies.ts")).copies],
   ["scripts", async () => (await import("./scripts.ts")).scripts],
 ]);
 

@@ -110,6 +110,8 @@ export class EdgeObserver implements ServingNode {
   #next: Mirror | undefined;
   /** Whether `#next` has a complete snapshot and can apply changes. */
   #seeded = false;
+  /** How much of its snapshot `#next` has. */
+  #copied = { id: "", parts: 0 };
   /**
    * The current upstream cluster. The previous mirror is served until this cluster's snapshot is
    * complete.
@@ -291,6 +293,7 @@ export class EdgeObserver implements ServingNode {
       parts: this.#followedParts(),
       onDemand: () => this.#choice.chosen.prefixes,
       from: () => this.#begin(),
+      copied: () => (this.#next === undefined || this.#seeded ? undefined : this.#copied),
       onSeed: (seed, costBytes) => this.#onSeed(seed, costBytes),
       onTransactions: (transactions, costBytes, _to, traces) => {
         const arrivals = traces.map(({ traceparent, index }) => {
@@ -348,15 +351,17 @@ export class EdgeObserver implements ServingNode {
   }
 
   #begin(): Position {
-    // Discard an incomplete snapshot.
-    if (!this.#seeded) this.#next = undefined;
+    // Discard an incomplete snapshot that its producer does not keep.
+    if (!this.#seeded && this.#copied.id === "") this.#next = undefined;
     const { incarnation, index } = this.#target ?? { incarnation: 0, index: 0 };
     return { cluster: this.#followed, incarnation, index };
   }
 
   #onSeed(seed: ISeedRemote, costBytes: number): void {
     const { origin: cluster, incarnation, index } = seed;
-    if (this.#seeded || this.#next === undefined) {
+    const isFirst = seed.afterPath === "";
+    this.#copied = { id: seed.copy, parts: isFirst ? 1 : this.#copied.parts + 1 };
+    if (isFirst || this.#next === undefined) {
       const tree = Tree.mirrorOf(cluster, incarnation, this.#options.region);
       const parts = this.#choice.chosen;
       this.#next = { cluster, incarnation, tree, freshness: new Freshness(), index: 0, parts };

@@ -8,7 +8,13 @@ import {
   type OpenFollow,
   type TracedChange,
 } from "@meridian/serving";
-import { hasLongPath, type Lacking, type Position, zonesPath } from "@meridian/tree";
+import {
+  type CopyProgress,
+  hasLongPath,
+  type Lacking,
+  type Position,
+  zonesPath,
+} from "@meridian/tree";
 import {
   Command,
   type IBookmark,
@@ -33,6 +39,8 @@ export interface PullerOptions {
   readonly lacking: () => Lacking;
   /** Whether the region has no room for changes from other clusters. Defaults to false. */
   readonly isExhausted?: () => boolean;
+  /** See `RegionalMemberOptions.copyHeldBytesMax`. */
+  readonly heldBytesMax?: number | undefined;
   readonly clock: Clock;
   readonly random: () => number;
   readonly log: Log;
@@ -86,6 +94,9 @@ const earlyMsMax = 2_000;
  */
 const bareCursorIndexes = 10_000;
 
+/** The default for `heldBytesMax`: about 60,000 small nodes. */
+const heldBytesDefault = 32 * 1024 * 1024;
+
 /**
  * Pulls the changes of one other cluster into this region's log. It runs on the region's leader,
  * for one term. The cursor is replicated with the tree, and a proposal takes effect only if the
@@ -120,6 +131,8 @@ export class Puller {
    * Whether a snapshot is being applied. The cursor advances only when the snapshot is complete.
    */
   #seeding = false;
+  /** Number of the snapshot's last proposed part, or 0 if its parts are not numbered. */
+  #part = 0;
   /**
    * How far the origin has replicated other clusters. All its earlier writes are in this region's
    * log, or have been proposed.
@@ -148,6 +161,7 @@ export class Puller {
       ownOnly: true,
       producers,
       from: () => this.#begin(),
+      copied: () => (this.#part === 0 ? undefined : this.#copy),
       onSeed: (seed, costBytes) => {
         this.#arrive({ bytes: costBytes, take: () => this.#onSeed(seed, costBytes) });
       },
@@ -220,7 +234,7 @@ export class Puller {
     }
     this.#pauseAfter(last);
     this.#follower.credit(costBytes);
-    if (this.#unapplied.length === 0 && !this.#seeding) counted &&= index === this.#proposed.index;
+    if (this.#unapplied.length === 0) counted &&= this.#isInStep(index);
     if (counted) this.#takeArrivals();
     else this.#broken = true;
     if (this.#broken) this.#follower.restart("the replication cursor does not match the stream");
@@ -229,6 +243,17 @@ export class Puller {
   stop(): void {
     this.#cancelPause?.();
     this.#follower.stop();
+  }
+
+  /** The snapshot that has arrived in part, if there is one. */
+  get #copy(): CopyProgress | undefined {
+    return this.#options.replica.tree.copies.all.get(this.#options.origin);
+  }
+
+  /** Whether the tree has taken everything that was proposed, given its cursor's index. */
+  #isInStep(index: number): boolean {
+    if (!this.#seeding) return index === this.#proposed.index && this.#copy === undefined;
+    return this.#part === 0 || (this.#copy?.parts ?? 0) >= this.#part;
   }
 
   #cursor(): { readonly index: number; readonly incarnation: number } {
@@ -337,9 +362,13 @@ export class Puller {
     for (const proposed of this.#unapplied) proposed.costBytes = 0;
     const isCertain = this.#unapplied.length > 0 && !this.#seeding && !this.#broken;
     if (!isCertain) this.#proposed = this.#cursor();
-    const isCopying = this.#options.replaces && !this.isCopied;
+    const replaces = this.#options.replaces && !this.isCopied;
+    const copy = isCertain ? undefined : this.#copy;
+    const isCopying = replaces || copy !== undefined;
     this.#seeding = isCopying;
-    this.#copiedAt = isCopying ? Infinity : this.#copiedAt;
+    this.#copiedAt = replaces ? Infinity : this.#copiedAt;
+    // Parts that are still on their way through the log arrive again, and the tree ignores them.
+    this.#part = copy?.replaces === replaces && copy.id !== "" ? copy.parts : 0;
     this.#broken = false;
     this.#seen = new Map();
     if (isCopying) return { cluster: this.#options.origin, incarnation: 0, index: 0 };
@@ -348,8 +377,9 @@ export class Puller {
   }
 
   #onSeed(told: ISeedRemote, costBytes: number): void {
+    const { lacking, heldBytesMax = heldBytesDefault } = this.#options;
     // Members running the first release ignore this field and do not support zone moves.
-    const seed = this.#options.lacking().has("policies") ? { ...told, zonesSeen: 0 } : told;
+    const seed = lacking().has("policies") ? { ...told, zonesSeen: 0 } : told;
     if (this.#isUnderOtherZones(seed)) {
       this.#follower.restart("the snapshot was taken with a different zone table");
       return;
@@ -357,7 +387,10 @@ export class Puller {
     this.#seeding = true;
     const to = seed.last ? seed.index : 0;
     const replaces = this.#options.replaces && this.#copiedAt === Infinity;
-    const seedRemote = this.#readable(replaces ? { ...seed, replaces } : seed);
+    if (seed.afterPath === "") this.#part = lacking().has("whole-copies") ? 0 : 1;
+    else if (this.#part > 0) this.#part += 1;
+    const numbering = this.#part === 0 ? { copy: "" } : { part: this.#part, heldBytesMax };
+    const seedRemote = this.#readable({ ...seed, replaces, ...numbering });
     if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes) || !seed.last)
       return;
     if (replaces) this.#copiedAt = this.#unapplied.at(-1)?.logIndex ?? Infinity;
@@ -376,10 +409,9 @@ export class Puller {
    * Converts a seed to the format of an earlier release, while any member still runs that release.
    */
   #readable(seed: ISeedRemote): ISeedRemote {
-    const isMixed = this.#options.replica.contact.abilities().length > 0;
-    if (!isMixed) return seed;
-    const nodes = this.#options.lacking().has("null-data") ? withoutNull(seed.nodes) : seed.nodes;
-    return { ...seed, nodes, zonesSeen: 0, replaces: false };
+    const lacking = this.#options.lacking();
+    const nodes = lacking.has("null-data") ? withoutNull(seed.nodes) : seed.nodes;
+    return { ...seed, nodes, replaces: seed.replaces && !lacking.has("policies") };
   }
 
   #onBookmark(index: number, asOfMs: number): void {

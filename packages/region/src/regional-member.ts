@@ -51,6 +51,11 @@ export interface RegionalMemberOptions
   readonly thresholds?: PartitionThresholds;
   /** How long tombstones are retained for a region that is away. */
   readonly retention?: Retention;
+  /**
+   * How many bytes of differences a copy of another cluster may hold back, for its own zones and
+   * for the eventual ones. Beyond that, these zones are unreadable until the copy ends.
+   */
+  readonly copyHeldBytesMax?: number | undefined;
 }
 
 /** Interval between checks for tombstones that all regions have seen. */
@@ -340,13 +345,19 @@ export class RegionalMember {
       this.#pullers.get(origin)?.stop();
       this.#pullers.delete(origin);
       if (pulling === "no") continue;
-      const producers = nodes.map((node) => follow(addressFor(node, place.region)));
+      // A copy that an earlier leader began can be resumed only at the member that keeps it.
+      const { id = "" } = replica.tree.copies.all.get(origin) ?? {};
+      const keeps = ({ node }: TopologyNode): number => Number(id.startsWith(`${node} `));
+      const producers = nodes
+        .toSorted((one, other) => keeps(other) - keeps(one))
+        .map((node) => follow(addressFor(node, place.region)));
       const puller = new Puller({
         origin,
         producers,
         replica,
         lacking: () => this.member.lacking,
         isExhausted: () => this.member.health.verdict.isExhausted,
+        heldBytesMax: this.#options.copyHeldBytesMax,
         clock,
         random,
         log,

@@ -46,15 +46,29 @@ export const tiers: Readonly<Record<TopologyNode["role"], Tier>> = {
   edge: Tier.EDGE,
 };
 
+/** The age of a cluster's data. An unknown age is sent as a very large value. */
+export function ageOf(member: { ageMs(cluster: string): number }, cluster: string): number {
+  return Math.min(Math.ceil(member.ageMs(cluster)), 2 ** 40);
+}
+
 /** The status of a tree's mirrors, with their ages as returned by `ageMs`. */
 export function mirrorsOf(
   member: { ageMs(cluster: string): number },
   tree: Tree,
 ): NonNullable<Encodable<IStatusResponse>["mirrors"]> {
-  const followed = [...tree.cursors().values()].filter(({ cluster }) => !tree.isRemoved(cluster));
+  const { all: copies } = tree.copies;
+  const first = [...copies.keys()].filter((cluster) => !tree.cursors().has(cluster));
+  const followed = [
+    ...[...tree.cursors().values()].filter(({ cluster }) => !tree.isRemoved(cluster)),
+    ...first.map((cluster) => ({ cluster, incarnation: 0, index: 0 })),
+  ];
   return followed.map(({ cluster, incarnation, index }) => {
-    const ageMs = Math.min(Math.ceil(member.ageMs(cluster)), 2 ** 40);
-    return { origin: cluster, incarnation, index, stalenessMs: ageMs, connected: ageMs < 5_000 };
+    const ageMs = ageOf(member, cluster);
+    const mirror = { origin: cluster, incarnation, index, stalenessMs: ageMs };
+    const copy = copies.get(cluster);
+    const unreadable = first.includes(cluster) || (copy?.torn.length ?? 0) > 0;
+    const copying = copy && { copying: true, copiedNodes: copy.nodes, unreadable };
+    return { ...mirror, connected: ageMs < 5_000, ...copying };
   });
 }
 

@@ -37,6 +37,7 @@ export const abilities = [
   "sequence-start",
   "sizes",
   "values",
+  "whole-copies",
   "whole-deletes",
 ] as const;
 
@@ -148,6 +149,7 @@ function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
 
 function neededByKind(operation: Operation): readonly Ability[] {
   if (operation.kind === "refuse" && operation.code !== undefined) return ["authorities"];
+  if (operation.kind === "seed-remote" && (operation.part ?? 0) > 0) return ["whole-copies"];
   const needed = needs[operation.kind];
   return needed === undefined ? [] : [needed];
 }

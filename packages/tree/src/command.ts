@@ -259,6 +259,15 @@ export type Operation =
        */
       readonly zonesSeen?: number;
       readonly replaces?: boolean;
+      /**
+       * Number of the range in its snapshot, from 1. Numbered ranges count only in order, and take
+       * effect together with the last. Without a number, a range takes effect at once.
+       */
+      readonly part?: number;
+      /** The name under which the producer keeps the snapshot, if it does. */
+      readonly copy?: string;
+      /** How much a numbered snapshot may hold back of each share; see `takePart`. */
+      readonly heldBytesMax?: number;
     };
 
 /** The command that bootstrapped a cluster. */

@@ -120,3 +120,4 @@ export type { ZoneViolation } from "./zones/zone-fit.ts";
 export { globalCluster, parseZones, ZoneTable, zonesPath } from "./zones/zone-table.ts";
 export type { Footprint } from "./footprint.ts";
 export { identityPath, platformOf } from "./zones/identity.ts";
+export type { CopyProgress } from "./remote/copies.ts";

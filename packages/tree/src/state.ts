@@ -4,6 +4,7 @@ import { Authorities } from "./authority/authorities.ts";
 import { Absences } from "./zones/absences.ts";
 import type { Position, Transaction } from "./change.ts";
 import type { Founding } from "./command.ts";
+import { Copies } from "./remote/copies.ts";
 import { Draft } from "./nodes/draft.ts";
 import { EventualZones } from "./zones/eventual-zones.ts";
 import { failed } from "./failure.ts";
@@ -77,6 +78,8 @@ export class State {
    * is needed.
    */
   readonly cursors: Map<string, Position> = new Map();
+  /** The snapshots of other clusters that have arrived in part. */
+  readonly copies: Copies = new Copies(this);
   /**
    * For each other cluster, the index after which none of its changes was ignored here. Absent if
    * that is not known.
@@ -142,6 +145,7 @@ export class State {
 
   /** Requests a new snapshot of a cluster, unless that cluster can no longer send one. */
   copyAnew(cluster: string): void {
+    this.copies.abandon(cluster);
     const cursor = this.cursors.get(cluster);
     if (cursor === undefined || this.isRemoved(cluster)) return;
     this.cursors.set(cluster, { ...cursor, index: 0 });
@@ -194,8 +198,7 @@ export class State {
   finish(draft: Draft, source: Source, historyIndex: number, result: Result = done): Applied {
     const { changes, index } = draft;
     for (const loss of draft.losses) this.journal.add(loss);
-    if (draft.regionsChanged) switchRegions(this, draft);
-    const endsHistory = draft.zonesChanged && switchZones(this, draft);
+    const endsHistory = (draft.regionsChanged || draft.zonesChanged) && this.#switchTables(draft);
     if (draft.quotasChanged) switchQuotas(this);
     if (draft.accessChanged) this.rules = rulesInForce(this.nodes);
     if (draft.absencesChanged) this.absences.read();
@@ -225,6 +228,34 @@ export class State {
     const { cluster, incarnation, appliedIndex: index } = this;
     const positions = [{ cluster, incarnation, index }, ...this.cursors.values()];
     this.history.reset(index, positions, earlier);
+    for (const origin of this.copies.all.keys()) this.history.interrupt(origin);
+  }
+
+  /** Activates a new region list or zone table. Returns whether the history ends. */
+  #switchTables(draft: Draft): boolean {
+    const { zones } = this;
+    if (draft.regionsChanged) switchRegions(this, draft);
+    const endsHistory = draft.zonesChanged && switchZones(this, draft);
+    this.#reviewCopies(zones);
+    return endsHistory;
+  }
+
+  /**
+   * Adjusts the copies to new tables. A copy counts only under the zone table that it began with,
+   * and a torn zone stays torn when it moves to another home.
+   */
+  #reviewCopies(before: ZoneTable): void {
+    const { copies, zones } = this;
+    for (const root of zones === before ? [] : this.fixed) {
+      const { cluster = this.cluster } = zones.ownership(root);
+      const old = before.ownership(root).cluster ?? cluster;
+      if (cluster === old || cluster === this.cluster) continue;
+      if (copies.all.get(old)?.torn.includes("mirrored") === true) copies.tear(cluster);
+    }
+    for (const origin of copies.all.keys()) {
+      if (this.isRemoved(origin)) copies.end(origin, this.appliedIndex);
+      else if (zones !== before) copies.abandon(origin);
+    }
   }
 
   #versionsOf(draft: Draft): Transaction["replaced"] {

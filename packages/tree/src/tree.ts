@@ -27,6 +27,7 @@ import { digestOf } from "./snapshot/digest.ts";
 import { finishRestore, restorePlain, restoreRecord, sealHistory } from "./snapshot/restore.ts";
 import type { Applied } from "./result.ts";
 import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
+import type { Copies } from "./remote/copies.ts";
 import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
 import { State, type TreeLimits, unchanged } from "./state.ts";
@@ -333,10 +334,7 @@ export class Tree {
     return node === undefined ? undefined : { data: node.data, stat: node.stat() };
   }
 
-  /**
-   * Number of nodes below a path, or undefined if it does not exist. Takes time proportional to
-   * that number.
-   */
+  /** Number of nodes below a path, counted one by one; undefined if it does not exist. */
   countBelow(path: string): number | undefined {
     const node = this.#state.nodes.get(path);
     return node && countBelow(node);
@@ -370,9 +368,7 @@ export class Tree {
     return node && pageOfNames(node, page);
   }
 
-  /**
-   * Returns a point-in-time list of a node's child names, which can be read while the tree changes.
-   */
+  /** Returns a point-in-time list of a node's child names, readable while the tree changes. */
   childNames(path: string): Iterable<string> {
     return allNames(this.#state.nodes.get(path));
   }
@@ -462,6 +458,16 @@ export class Tree {
    */
   cursors(): ReadonlyMap<string, Position> {
     return this.#state.cursors;
+  }
+
+  /** The snapshots of other clusters that have arrived in part. */
+  get copies(): Pick<Copies, "all" | "hasTorn" | "tornAt"> {
+    return this.#state.copies;
+  }
+
+  /** While set, up to 64 MiB more history stay in memory, for consumers that read a snapshot. */
+  extendHistory(isExtended: boolean): void {
+    this.#state.history.extend(isExtended);
   }
 
   /** Whether all transactions applied after a local index are still retained. */
@@ -661,10 +667,7 @@ export class Tree {
     if (isFirst) state.resetHistory();
   }
 
-  /**
-   * Returns a snapshot at the current index. It can be read in slices while the tree continues to
-   * change.
-   */
+  /** Returns a snapshot at the current index. It is read in slices while the tree changes. */
   snapshot(): TreeSnapshot {
     return takeSnapshot(this.#state);
   }

@@ -1,5 +1,6 @@
 import type { Plant } from "../plant.ts";
 import { consensusPlants } from "./consensus.ts";
+import { copyPlants } from "./copies.ts";
 import { homePlants } from "./homes.ts";
 import { platformPlants } from "./platform.ts";
 import { recipePlants } from "./recipes.ts";
@@ -18,6 +19,7 @@ export const plants: readonly Plant[] = [
   ...treePlants,
   ...watchPlants,
   ...platformPlants,
+  ...copyPlants,
   ...recipePlants,
   ...writerPlants,
   ...residencyPlants,

@@ -36,8 +36,8 @@ export function encodeRecord(record: SnapshotRecord): Uint8Array {
  * @throws {Error} if the record is in an unknown format from a newer release.
  */
 export function decodeRecord(bytes: Uint8Array): SnapshotRecord {
-  const { header, node, session, cursor, tombstone, quota, loss, provisional } =
-    RecordMessage.decode(bytes);
+  const message = RecordMessage.decode(bytes);
+  const { header, node, session, cursor, tombstone, quota, loss, provisional } = message;
   if (node !== undefined) return decodeNode(node);
   if (session?.ended === true) return { kind: "ending", session: session.session };
   if (session !== undefined) return { kind: "session", session: decodeSession(session) };
@@ -50,7 +50,19 @@ export function decodeRecord(bytes: Uint8Array): SnapshotRecord {
     return { kind: "provisional", write: whole as ProvisionalWrite };
   }
   if (loss !== undefined) return { kind: "loss", loss: decodeLoss(loss) };
-  if (header !== undefined) return decodeHeader(header);
+  return header === undefined ? decodeCopy(message) : decodeHeader(header);
+}
+
+function decodeCopy({ copy, difference: held }: ISnapshotRecord): SnapshotRecord {
+  if (copy?.position !== undefined) {
+    const torn = copy.torn.map((share) => (share === "merged" ? share : "mirrored"));
+    return { kind: "copy", copy: { ...copy, position: copy.position, torn } };
+  }
+  if (held !== undefined) {
+    const { origin, isMerged, change, removed } = held;
+    const difference = change === undefined ? removed : decodeChange(change);
+    return { kind: "difference", origin, share: isMerged ? "merged" : "mirrored", difference };
+  }
   throw new Error(
     "the snapshot contains a record type that this version does not support: upgrade this member",
   );
@@ -93,6 +105,16 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
       return { session: { session: record.session, ended: true } };
     case "cursor":
       return { cursor: record.position };
+    case "copy":
+      return { copy: record.copy };
+    case "difference": {
+      const { origin, share, difference } = record;
+      const content =
+        typeof difference === "string"
+          ? { removed: difference }
+          : { change: encodeChange(difference) };
+      return { difference: { origin, isMerged: share === "merged", ...content } };
+    }
     case "tombstone":
       return { tombstone: encodeChange(record.change) };
     case "loss":

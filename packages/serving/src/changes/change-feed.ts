@@ -12,7 +12,6 @@ import {
   type IChangeFrame,
   type IFollowFrame,
   type IOpenChanges,
-  type IPartReads,
   MeridianError,
   OpenOutcome,
 } from "@meridian/wire";
@@ -25,14 +24,23 @@ import { ChangePacker, type FrameContent } from "./change-packer.ts";
 import { type Clock, inStep, inTurn } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { edgeOf, withinEdge } from "./edge-filter.ts";
-import { costOf, isApart } from "./frame-sizes.ts";
+import { costOf, frameBytesMax, isApart } from "./frame-sizes.ts";
 import { Inventory } from "./inventory.ts";
 import { OversizedChanges } from "./oversized-changes.ts";
 import { Popularity } from "./popularity.ts";
-import { nextOf, seedFrames } from "./seed-frames.ts";
+import { OutgoingCopies, type OutgoingCopy } from "./outgoing-copies.ts";
+import { refuseTorn } from "../reads/torn-paths.ts";
 import { StreamAccess } from "./stream-access.ts";
-import { outside, sharedIndex, whereElse } from "./stream-opening.ts";
+import {
+  lacks,
+  outside,
+  popularFor,
+  sharedIndex,
+  whereElse,
+  wholeRoots,
+} from "./stream-opening.ts";
 import type { Refusal } from "../refusal.ts";
+import { ageOf } from "../status.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import type { TracedChange } from "../traces/traces.ts";
 
@@ -42,8 +50,6 @@ const bookmarkPeriodMs = 200;
 const seenPeriodMs = 2_000;
 /** Period after a full bookmark in which small frames to other regions carry only the position. */
 const briefMs = 50;
-/** Approximate size of the changes in one frame. Reading and encoding them takes milliseconds. */
-const frameBytesMax = 64 * 1024;
 /**
  * While another region lags by more than this many indexes, a frame that has reached
  * `frameBytesMin` ends at the next aligned index (see `isApart`). Regions that resume from
@@ -71,8 +77,6 @@ const windowBytesMax = 1024 * 1024;
 const windowBytesMin = 32 * 1024;
 /** Maximum total bytes in flight to all slow consumers. */
 const budgetBytes = 32 * 1024 * 1024;
-/** Number of popular subtrees reported to an edge when it starts. */
-const popularMax = 1_000;
 /** Maximum number of history parts read in one turn if none of their changes match. */
 const partsMax = 4;
 /** Timeout for a consumer to send its request. */
@@ -96,6 +100,8 @@ export class ChangeFeed {
   readonly #cancel: () => void;
   /** Encodes frames once for all consumers. */
   readonly packer: ChangePacker;
+  /** The snapshots that consumers may resume. */
+  readonly copies: OutgoingCopies;
   /** Transactions that are too large for a frame, and must be replaced by a snapshot. */
   readonly oversized: OversizedChanges = new OversizedChanges();
   /** Records refused streams; undefined if auditing is off. */
@@ -112,10 +118,12 @@ export class ChangeFeed {
     this.#member = member;
     this.#clock = clock;
     this.packer = new ChangePacker(clock);
+    this.copies = new OutgoingCopies(member, clock);
     this.popularity = new Popularity(clock);
     this.#cancel = inStep(clock, bookmarkPeriodMs, () => {
       for (const consumer of this.#consumers) consumer.pump(true);
       this.packer.forget();
+      this.copies.sweep(false);
     });
   }
 
@@ -167,6 +175,7 @@ export class ChangeFeed {
   /** Makes consumers reconnect with their positions after the tree was replaced. */
   onRestored(): void {
     for (const consumer of this.#consumers) consumer.cut();
+    this.copies.sweep(true);
   }
 
   /** Ends all streams. */
@@ -222,8 +231,9 @@ class Consumer implements FrameHandler<IFollowFrame> {
   #seenToldAtMs = -Infinity;
   /** Whether clients in the consumer's region are waiting for confirmation of replicated writes. */
   #isAwaited = false;
-  #seeds: Generator<FrameContent, Refusal | undefined> | undefined;
-  #seedsBegun = false;
+  /** The snapshot that the consumer reads, or catches up from. */
+  #copy: OutgoingCopy | undefined;
+  #isSeeding = false;
   /** Whether more data is scheduled for a later turn. Until then, only bookmarks are sent. */
   #isScheduled = false;
   #ended = false;
@@ -253,6 +263,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
     if (this.#open?.chooses === true) {
       for (const { path, reads } of frame.reads) this.#feed.popularity.add(path, reads);
     }
+    if (frame.releasesCopy && !this.#isSeeding) this.#leaveCopy(true);
     if (frame.sentAtMs > 0) {
       this.#echoMs = frame.sentAtMs;
       this.#echoedAtMs = this.#clock.nowMs();
@@ -276,8 +287,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
   onClose(): void {
     this.#ended = true;
     this.#account?.leave(this.#use);
-    this.#seeds?.return(undefined);
-    this.#seeds = undefined;
+    this.#leaveCopy(false);
     this.#feed.forget(this);
   }
 
@@ -310,7 +320,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
    * the resume position is reached). The consumer would treat silence as an error.
    */
   #tellPlace(): void {
-    const hasPosition = this.#seeds === undefined && !this.#isAhead;
+    const hasPosition = !this.#isSeeding && !this.#isAhead;
     this.#stream.send(hasPosition ? { bookmark: this.#bookmark(false) } : {});
   }
 
@@ -319,7 +329,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const startedMs = this.#clock.nowMs();
     const sent =
       this.#sendInventory(isPeriodic) ||
-      (this.#seeds === undefined ? this.#sendTransactions(access) : this.#sendSeed());
+      (this.#isSeeding ? this.#sendSeed() : this.#sendTransactions(access));
     if (!this.#ended && this.#mayGoOn && this.#hasMore) this.#goOnLater(startedMs);
     return sent;
   }
@@ -334,7 +344,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
 
   #goOnLater(startedMs: number): void {
     const nowMs = this.#clock.nowMs();
-    const isBacklog = this.#isFar && this.#seeds === undefined;
+    const isBacklog = this.#isFar && !this.#isSeeding;
     const isGentle = isBacklog && nowMs - this.#acceptedAtMs < gentleMs;
     const restMs = isGentle ? Math.min((nowMs - startedMs) * restsPerFrame, restMsMax) : 0;
     const goOn = (): void => {
@@ -347,7 +357,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
   }
 
   get #hasMore(): boolean {
-    return this.#seeds !== undefined || this.#cursor < this.#member.tree.appliedIndex;
+    return this.#isSeeding || this.#cursor < this.#member.tree.appliedIndex;
   }
 
   #sendTransactions(access: StreamAccess): boolean {
@@ -397,29 +407,37 @@ class Consumer implements FrameHandler<IFollowFrame> {
     const fault = open.prefixes.map(validatePath).find((each) => each !== undefined);
     if (fault !== undefined) return this.#end(new MeridianError("BAD_PATH", fault));
     const position = { cluster: place.cluster, incarnation, index: tree.appliedIndex };
-    const from = open.from?.index ?? 0;
     if (this.#turnsAway(open, position) || !this.#mayEnter(access)) return;
-    if (from > 0 && open.from?.incarnation !== incarnation) return this.#fork(open);
-    const compacted = this.#needsSnapshot(open, access, from);
+    const torn = refuseTorn(this.#member, wholeRoots(open), true);
+    if (torn === undefined) this.#start(open, access, position);
+    else this.#refuse(torn);
+  }
+
+  /** Starts with the rest of a kept snapshot, with a new one, or at the consumer's position. */
+  #start(open: IOpenChanges, access: StreamAccess, position: Position): void {
+    const { tree, incarnation } = this.#member;
+    const from = open.from?.index ?? 0;
+    const kept = (this.#copy = this.#feed.copies.find(this, open, access));
+    const resumes =
+      kept?.rewind(open.copiedParts) === true && !lacks(this.#member, open, kept.index);
+    if (!resumes && from > 0 && open.from?.incarnation !== incarnation) return this.#fork(open);
+    const compacted = resumes || this.#needsSnapshot(open, access, from);
     const outcome = compacted ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
     this.#cursor = compacted ? tree.appliedIndex : from;
-    this.#stream.send({ opened: { outcome, position, popular: this.#popular(open) } });
-    if (compacted) this.#seeds = seedFrames(this.#member, open, access, frameBytesMax);
+    this.#isSeeding = compacted;
+    if (resumes) this.#cursor = kept.index;
+    else if (compacted) {
+      this.#leaveCopy(true);
+      this.#copy = this.#feed.copies.begin(this, open, access);
+    }
+    const popular = popularFor(this.#member, this.#feed.popularity, open);
+    this.#stream.send({ opened: { outcome, position, popular } });
   }
 
   #needsSnapshot(open: IOpenChanges, { identities }: StreamAccess, from: number): boolean {
-    if (from === 0 || !this.#member.tree.reaches(from) || this.#lacks(open, from)) return true;
+    if (from === 0 || !this.#member.tree.reaches(from) || lacks(this.#member, open, from))
+      return true;
     return this.#feed.oversized.follows({ open, identities }, from);
-  }
-
-  /** The most frequently read paths. They are sent only to the platform's own nodes. */
-  #popular({ chooses, unpacks }: IOpenChanges): Encodable<IPartReads>[] {
-    if (!chooses || !unpacks) return [];
-    const { tree } = this.#member;
-    const popular = this.#feed.popularity
-      .top(popularMax)
-      .filter(({ path }) => tree.ownership(path).zone.edge !== "none");
-    return popular.map(({ path, reads }) => ({ path, reads: Math.ceil(reads) }));
   }
 
   /** Disconnects a consumer that sends no request. */
@@ -481,16 +499,9 @@ class Consumer implements FrameHandler<IFollowFrame> {
   #goesOn(open: IOpenChanges): boolean {
     if (this.#isUnheardOf) this.#fork(open);
     // The consumer may now store more zones, so its next stream begins with a snapshot.
-    else if (this.#lacks(open, this.#cursor)) this.cut();
+    else if (lacks(this.#member, open, this.#cursor)) this.cut();
     else return true;
     return false;
-  }
-
-  /** Whether a consumer that has followed up to an index needs a new snapshot. */
-  #lacks({ region, edge }: IOpenChanges, index: number): boolean {
-    const { tree } = this.#member;
-    if (tree.lacks(region, index)) return true;
-    return this.#edge !== undefined && tree.lacksAtEdge(index, edge !== undefined);
   }
 
   /** Refuses a position that belongs to another history. */
@@ -521,25 +532,25 @@ class Consumer implements FrameHandler<IFollowFrame> {
   }
 
   #sendSeed(): boolean {
-    if (this.#seeds === undefined || !this.#mayGoOn) return false;
-    // The snapshot reflects the tree at the time its first part is sent, however late that is.
-    if (!this.#seedsBegun) this.#cursor = this.#member.tree.appliedIndex;
-    this.#seedsBegun = true;
-    const next = nextOf(this.#seeds);
-    if (next === undefined) {
-      this.cut();
-      return false;
+    const copy = this.#copy;
+    if (copy === undefined || !this.#mayGoOn) return false;
+    const next = copy.next((content) => this.#feed.packer.seed(content, this.#isFar));
+    this.#cursor = copy.index;
+    if (next === "end") this.#isSeeding = false;
+    else if (next === "lost") this.cut();
+    else if ("code" in next) this.#refuse(next);
+    else {
+      this.#credit -= next.costBytes;
+      this.#account?.received(next.costBytes);
+      this.#stream.send(next);
+      return true;
     }
-    if (next.done === true) {
-      this.#seeds = undefined;
-      if (next.value !== undefined) this.#refuse(next.value);
-      return false;
-    }
-    this.#credit -= frameBytesMax;
-    this.#account?.received(frameBytesMax);
-    const content = this.#feed.packer.seed(next.value, this.#isFar);
-    this.#stream.send({ ...content, costBytes: frameBytesMax });
-    return true;
+    return false;
+  }
+
+  #leaveCopy(isDone: boolean): void {
+    if (this.#copy !== undefined) this.#feed.copies.leave(this.#copy, isDone);
+    this.#copy = undefined;
   }
 
   /**
@@ -600,9 +611,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
     return this.#isFar && this.#member.tree.appliedIndex - this.#cursor > backlogIndexes;
   }
 
-  /**
-   * The cache key for the changes between an index and the cursor that pass this consumer's filter.
-   */
+  /** The cache key for this consumer's changes between an index and the cursor. */
   #keySince(from: number): string {
     const { ownOnly, prefixes = [], region = "" } = this.#open ?? {};
     const { tree } = this.#member;
@@ -647,9 +656,7 @@ class Consumer implements FrameHandler<IFollowFrame> {
     return changes.some(({ path }) => tree.ownership(path).zone.acks !== undefined);
   }
 
-  /**
-   * The current bookmark. With `brief`, it has only the position if a full one was sent recently.
-   */
+  /** The current bookmark. With `brief`, only the position, if a full one was sent recently. */
   #bookmark(brief: boolean): NonNullable<Encodable<IChangeFrame>["bookmark"]> {
     const { place, incarnation, tree } = this.#member;
     const position = { cluster: place.cluster, incarnation, index: this.#cursor };
@@ -689,9 +696,4 @@ class Consumer implements FrameHandler<IFollowFrame> {
       return { ...cursor, index: this.#member.reach(cursor) };
     });
   }
-}
-
-/** The age of a cluster's data. An unknown age is sent as a very large value. */
-function ageOf(member: ServingNode, cluster: string): number {
-  return Math.min(Math.ceil(member.ageMs(cluster)), 2 ** 40);
 }

@@ -40,6 +40,12 @@ export interface FollowedParts {
   readonly onPopular: (popular: readonly PartReads[]) => void;
 }
 
+/** The beginning of a snapshot that a producer keeps under the name `id`. */
+export interface CopiedParts {
+  readonly id: string;
+  readonly parts: number;
+}
+
 /** What to follow, and the callbacks that receive the data. */
 export interface FollowOptions {
   /** The consumer's name, as shown on the producer's status page. */
@@ -57,7 +63,12 @@ export interface FollowOptions {
   readonly producers: readonly OpenFollow[];
   /** Returns the position to resume from; index 0 requests a snapshot. Called on every connect. */
   readonly from: () => Position;
-  /** Receives one part of a snapshot. After processing it, pass its cost to `credit`. */
+  /** Returns how much of a snapshot the owner has, if it has a part. Called after `from`. */
+  readonly copied?: () => CopiedParts | undefined;
+  /**
+   * Receives one part of a snapshot. A part with an empty `afterPath` starts a new one. After
+   * processing a part, pass its cost to `credit`.
+   */
   readonly onSeed: (seed: ISeedRemote, costBytes: number) => void;
   /**
    * Receives transactions in order, up to index `to`. After processing them, pass their cost to
@@ -106,6 +117,8 @@ const producerAgeMaxMs = 3_000;
  * link, and another producer would have to send it over that link again.
  */
 const laggingAgeMaxMs = 10_000;
+/** How long the producer that keeps an unfinished snapshot is retried before another one. */
+const loyalMs = 20_000;
 const backoffMinMs = 100;
 const backoffMaxMs = 2_000;
 /** Maximum size of a decompressed frame, the same as for an uncompressed one. */
@@ -131,6 +144,10 @@ export class ChangeFollower {
   #opened = false;
   /** Whether the owner's position belongs to an abandoned history, so that a snapshot is needed. */
   #forked = false;
+  /** The snapshot that the producer keeps until this follower has caught up; empty if none. */
+  #copy = "";
+  /** When the producer of `#copy` last sent a part of it, or a change after it. */
+  #copiedAtMs = -Infinity;
   #roundTripMs = 0;
   #receivedBytes = 0;
   /** Received frames that are waiting to be delivered, still compressed. */
@@ -181,6 +198,11 @@ export class ChangeFollower {
 
   /** Reconnects from `from`, for example because the received data could not be used. */
   restart(reason: string): void {
+    this.#copiedAtMs = -Infinity;
+    this.#drop(reason);
+  }
+
+  #drop(reason: string): void {
     const stream = this.#stream;
     if (stream === undefined) return;
     this.#lost(new Error(reason));
@@ -223,6 +245,7 @@ export class ChangeFollower {
     const stream = producer(handler);
     this.#stream = stream;
     const position = from();
+    const copied = this.#options.copied?.();
     // Credit is per stream, so the new stream starts with a full window.
     this.#creditBytes = 0;
     stream.send({
@@ -231,6 +254,9 @@ export class ChangeFollower {
         region,
         ownOnly,
         unpacks: true,
+        resumesCopies: this.#options.copied !== undefined,
+        copy: copied?.id ?? this.#copy,
+        copiedParts: copied?.parts ?? 0,
         chooses: parts !== undefined,
         prefixes: parts?.prefixes() ?? [],
         edge: onDemand && { paths: onDemand() },
@@ -291,6 +317,7 @@ export class ChangeFollower {
     const content = this.#contentOf(frame);
     if (content === undefined) return;
     const { seed, transactions } = content;
+    this.#noteCopy(seed, frame);
     if (seed !== undefined) onSeed(seed, costBytes);
     if (transactions.length > 0) {
       const to = bookmark?.position?.index ?? transactions.at(-1)?.index ?? 0;
@@ -303,6 +330,16 @@ export class ChangeFollower {
     if (bookmark.echoMs > 0)
       onBookmark(bookmark, bookmark.echoMs + Math.max(0, bookmark.heldMs - 1));
     this.#leaveOutdated(bookmark);
+  }
+
+  /** Tracks the producer's kept snapshot. Ages arrive only once the stream has caught up. */
+  #noteCopy(seed: ISeedRemote | undefined, { bookmark, costBytes }: IChangeFrame): void {
+    if (seed !== undefined) this.#copy = seed.copy;
+    if (this.#copy === "") return;
+    if (costBytes > 0) this.#copiedAtMs = this.#heardAtMs;
+    if (bookmark === undefined || bookmark.ages.length === 0) return;
+    this.#copy = "";
+    this.#stream?.send({ releasesCopy: true });
   }
 
   /**
@@ -360,7 +397,7 @@ export class ChangeFollower {
     const nowMs = this.#options.clock.nowMs();
     if (this.#stream === undefined) return;
     if (nowMs - this.#heardAtMs > silenceMaxMs)
-      return this.restart("the producer stopped responding");
+      return this.#drop("the producer stopped responding");
     const sentAtMs = Math.max(1, Math.floor(nowMs));
     const reads = this.#options.parts?.report() ?? [];
     const counts = reads.map(({ path, reads: count }) => ({ path, reads: Math.ceil(count) }));
@@ -381,7 +418,7 @@ export class ChangeFollower {
     const { clock, random, log, consumer } = this.#options;
     if (this.#opened) log.info({ consumer, reason: error?.message }, "change stream lost");
     this.#opened = false;
-    this.#attempt += 1;
+    if (this.#copy === "" || clock.nowMs() - this.#copiedAtMs > loyalMs) this.#attempt += 1;
     this.#failures += 1;
     const ceilingMs = Math.min(backoffMinMs * 2 ** Math.min(this.#failures, 10), backoffMaxMs);
     this.#cancelRetry = clock.after(ceilingMs * (0.5 + random() / 2), () => this.#connect());

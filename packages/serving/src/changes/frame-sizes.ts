@@ -1,5 +1,8 @@
 import type { Transaction } from "@meridian/tree";
 
+/** Approximate size of the changes in one frame. Reading and encoding them takes milliseconds. */
+export const frameBytesMax: number = 64 * 1024;
+
 const frameIndexes = 64;
 
 /** Whether a multiple of `frameIndexes` lies between two indexes. */

@@ -24,6 +24,8 @@ export class Inventory {
   /** Id of the last journal entry that was sent or skipped. */
   #lastLoss: string | undefined;
   #hasMore = false;
+  /** See `tornIn`; as of the last frame. */
+  #torn = 0;
 
   constructor(member: ServingNode, access: StreamAccess) {
     this.#member = member;
@@ -32,11 +34,13 @@ export class Inventory {
 
   /** Whether `next` must be called before any further change is sent. */
   get isDue(): boolean {
-    return this.#hasMore || this.#zones !== this.#member.tree.zonesInForce;
+    const { tree } = this.#member;
+    return this.#hasMore || this.#zones !== tree.zonesInForce || this.#torn !== tornIn(tree);
   }
 
   /** The content of the next frame; undefined if the consumer is up to date. */
   next(): Encodable<IInventory> | undefined {
+    this.#torn = tornIn(this.#member.tree);
     const withheld = this.#withheld();
     const losses = this.#nextLosses();
     const reached = [positionOf(this.#member), ...this.#member.tree.cursors().values()];
@@ -72,6 +76,7 @@ export class Inventory {
     if (place.tier === "global" && home !== globalCluster) return "tier";
     if (!isHeldAt(place, ownership)) return "residency";
     if (!mayHold(ownership, this.#access.region)) return "caller";
+    if (tree.copies.tornAt(path, false) !== undefined) return "uncopied";
     if (home === undefined || home === place.cluster) return undefined;
     const exists = home === globalCluster || tree.regions.includes(home);
     if (!exists) return undefined;
@@ -100,4 +105,9 @@ export class Inventory {
     this.#hasMore = bytes >= lossBytesMax;
     return losses;
   }
+}
+
+/** The number of shares that copies have currently torn. */
+function tornIn({ copies }: ServingNode["tree"]): number {
+  return [...copies.all.values()].reduce((sum, { torn }) => sum + torn.length, 0);
 }

@@ -1,24 +1,11 @@
-import { ViewLostError } from "@meridian/tree";
-import type { IOpenChanges } from "@meridian/wire";
+import type { Encodable, IOpenChanges, ISeedRemote } from "@meridian/wire";
 import { hiddenBy } from "../access/visibility.ts";
 import { encodeChange } from "../codec/change-codec.ts";
+import { refuseTorn } from "../reads/torn-paths.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
-import type { FrameContent } from "./change-packer.ts";
 import { edgeOf } from "./edge-filter.ts";
 import type { StreamAccess } from "./stream-access.ts";
-
-/**
- * The next part of a snapshot; undefined if the reader was too slow and the snapshot was released.
- */
-export function nextOf<T, End>(parts: Generator<T, End>): IteratorResult<T, End> | undefined {
-  try {
-    return parts.next();
-  } catch (error) {
-    if (error instanceof ViewLostError) return undefined;
-    throw error;
-  }
-}
 
 /**
  * Yields a snapshot for a consumer, in frames of about `bytesMax`. If the snapshot is aborted,
@@ -29,9 +16,15 @@ export function* seedFrames(
   open: IOpenChanges,
   access: StreamAccess,
   bytesMax: number,
-): Generator<FrameContent, Refusal | undefined> {
+): Generator<Encodable<ISeedRemote>, Refusal | undefined> {
   const { tree, place, incarnation } = member;
   const { ownOnly, prefixes, region } = open;
+  // Even a cluster's own snapshot has the eventual zones. A region gets them all the same, because
+  // two regions that copy each other would wait forever.
+  const isMixed = [...tree.copies.all.values()].some(({ torn }) => torn.includes("merged"));
+  const isReader = !open.unpacks && !open.takesInventory;
+  const torn = isMixed && isReader ? refuseTorn(member, access.roots, true) : undefined;
+  if (torn !== undefined) return torn;
   const filter = { ownOnly, prefixes, region, edge: edgeOf(open) };
   const index = tree.appliedIndex;
   const zonesSeen = 1 + tree.zones().version;
@@ -47,16 +40,14 @@ export function* seedFrames(
     const isHidden = end.path.length > 1 && hiddenBy(tree, access, "changes", end) !== undefined;
     bound = { actual: end.path, sent: isHidden ? (nodes.at(-1)?.path ?? afterPath) : end.path };
     yield {
-      seed: {
-        origin: place.cluster,
-        incarnation,
-        index,
-        afterPath,
-        toPath: bound.sent,
-        nodes: nodes.map(encodeChange),
-        last: range.last,
-        zonesSeen,
-      },
+      origin: place.cluster,
+      incarnation,
+      index,
+      afterPath,
+      toPath: bound.sent,
+      nodes: nodes.map(encodeChange),
+      last: range.last,
+      zonesSeen,
     };
   }
   return undefined;

@@ -1,6 +1,11 @@
-import { Consistency, type IOpenChanges, MeridianError } from "@meridian/wire";
+import { Consistency, type IOpenChanges, type IPartReads, MeridianError } from "@meridian/wire";
 import { planRead } from "../reads/read-plan.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { edgeOf } from "./edge-filter.ts";
+import type { Popularity } from "./popularity.ts";
+
+/** Number of popular subtrees reported to an edge when it starts. */
+const popularMax = 1_000;
 
 /** The refusal sent by a member that has not been admitted to its cluster yet. */
 export function outside({ node, cluster }: ServingNode["place"]): MeridianError {
@@ -37,4 +42,34 @@ export function whereElse(
 export function sharedIndex({ forkPoint }: ServingNode, { from }: IOpenChanges): number {
   const { incarnation = 0, index = 0 } = from ?? {};
   return forkPoint?.incarnation === incarnation ? Math.min(index, forkPoint.index) : 0;
+}
+
+/** Whether a consumer that has followed up to an index needs a new snapshot. */
+export function lacks({ tree }: ServingNode, open: IOpenChanges, index: number): boolean {
+  if (tree.lacks(open.region, index)) return true;
+  const { copies } = tree;
+  if (copies.hasTorn && wholeRoots(open).some((at) => copies.tornAt(at, true, index))) return true;
+  return edgeOf(open) !== undefined && tree.lacksAtEdge(index, open.edge !== undefined);
+}
+
+/**
+ * The paths that a consumer must never see torn. A region takes only this cluster's own writes, and
+ * a backup learns of torn zones from its inventory.
+ */
+export function wholeRoots({ ownOnly, takesInventory, prefixes }: IOpenChanges): readonly string[] {
+  if (ownOnly || takesInventory) return [];
+  return prefixes.length === 0 ? ["/"] : prefixes;
+}
+
+/** The most frequently read paths. They are sent only to the platform's own nodes. */
+export function popularFor(
+  { tree }: ServingNode,
+  popularity: Popularity,
+  { chooses, unpacks }: IOpenChanges,
+): IPartReads[] {
+  if (!chooses || !unpacks) return [];
+  const popular = popularity
+    .top(popularMax)
+    .filter(({ path }) => tree.ownership(path).zone.edge !== "none");
+  return popular.map(({ path, reads }) => ({ path, reads: Math.ceil(reads) }));
 }

@@ -14,6 +14,7 @@ import { aspectOf } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planRead, type ReadPlan } from "./read-plan.ts";
+import { refuseTornRead } from "./torn-paths.ts";
 import { readZoneDigest } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
@@ -364,9 +365,10 @@ export class Reads {
     const { tree, place } = this.#member;
     const foreign = plan.ageOf !== place.cluster;
     const ageMs = this.#ageMs(plan);
-    const stale = this.#refuseStale(request, plan, ageMs);
-    if (stale !== undefined) return refuse(request, respond, stale);
     const path = pathOf(request);
+    const torn = tree.copies.hasTorn ? refuseTornRead(this.#member, request, path) : undefined;
+    const stale = torn ?? this.#refuseStale(request, plan, ageMs);
+    if (stale !== undefined) return refuse(request, respond, stale);
     const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });
     if (hidden) return refuse(request, respond, hidden);
     // List the fields explicitly, because an object spread would dominate the cost of the read.

@@ -51,6 +51,9 @@ const marksDroppedEvery = 1_024;
  */
 const mergedPathsMax = 32_768;
 
+/** Bytes that a history may exceed its memory limit by while it is extended. */
+const extensionBytesMax = 64 * 1024 * 1024;
+
 /** Limits on the history kept in memory for resuming consumers. */
 export interface HistoryLimits {
   readonly historyTransactionsMax: number;
@@ -78,6 +81,9 @@ export class History {
   readonly #lastMerged = new Map<string, LastMerge & { readonly place: number }>();
   /** Bytes of the transactions in memory. */
   #bytes = 0;
+  #isExtended = false;
+  /** Bytes by which the memory limit may currently be exceeded. */
+  #extensionBytes = 0;
   #localFloor = 0;
   /**
    * The oldest resumable position of each cluster. Transactions up to that position may have been
@@ -103,8 +109,24 @@ export class History {
     }
     kept.add(transaction, index, size);
     this.#bytes += size;
-    const { historyBytesMax, historyTransactionsMax } = this.#limits;
-    while (kept.heldCount > historyTransactionsMax || this.#bytes > historyBytesMax) {
+    // An extension shrinks gradually, because an archive loses pages that come in a burst.
+    if (!this.#isExtended) this.#extensionBytes = Math.max(0, this.#extensionBytes - size);
+    this.#trim();
+  }
+
+  /** See `Tree.extendHistory`. */
+  extend(isExtended: boolean): void {
+    if (isExtended === this.#isExtended) return;
+    this.#isExtended = isExtended;
+    const usedBytes = this.#archive === undefined ? 0 : this.#bytes - this.#limits.historyBytesMax;
+    this.#extensionBytes = isExtended ? extensionBytesMax : Math.max(0, usedBytes);
+    this.#trim();
+  }
+
+  #trim(): void {
+    const bytesMax = this.#limits.historyBytesMax + this.#extensionBytes;
+    const countMax = this.#extensionBytes > 0 ? Infinity : this.#limits.historyTransactionsMax;
+    while (this.#kept.heldCount > countMax || this.#bytes > bytesMax) {
       if (this.#archive !== undefined) this.#archiveFirst();
       else this.#dropFirst();
     }

@@ -3,6 +3,7 @@ import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { comparePaths } from "../nodes/path.ts";
+import type { Difference, Share } from "./copies.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
 import { mayHold } from "../zones/residency.ts";
@@ -38,18 +39,24 @@ function followsFromMove(state: State, origin: string, { path, kind, stat }: Cha
   return isToken && isMoving && state.completeAfter.has(origin);
 }
 
-/** Applies one range of a snapshot, and removes the origin's nodes that are missing from it. */
-export function takeSeed(state: State, draft: Draft, seed: SeedRemote): void {
+/** Applies the nodes of a snapshot, and removes the `missing` ones, which are in tree order. */
+export function takeSeed(
+  state: State,
+  draft: Draft,
+  seed: SeedRemote,
+  missing: readonly Znode[] = missingFrom(state, seed),
+): void {
+  const childrenFirst = missing.toReversed();
   // Parents in a snapshot already count their children. Followers of this tree see only changes and
   // would count the children again, so they receive the parents' final state at the end.
   const parents = new Set<Znode>();
-  for (const node of missingFrom(state, seed)) {
+  for (const node of childrenFirst) {
     // An origin should never send a child without its parent, but tolerate it if one does.
-    if (node.numChildren > 0) continue;
+    if (node.numChildren > 0 || shareOf(state, node.path) === "merged") continue;
     if (node.parent !== undefined) parents.add(node.parent);
     draft.takeOut(node, node.deletion(seed.index));
   }
-  if (seed.replaces === true) dropMissing(state, draft, seed);
+  if (seed.replaces === true) dropMissing(state, draft, seed.origin, childrenFirst);
   for (const change of seed.nodes) {
     const rule = ruleFor(state, seed.origin, change);
     if (rule === "merge") {
@@ -62,6 +69,24 @@ export function takeSeed(state: State, draft: Draft, seed: SeedRemote): void {
   }
   for (const parent of parents) {
     if (state.nodes.get(parent.path) === parent) draft.tell(parent);
+  }
+}
+
+/** Yields what one range of a snapshot would change. The nodes stay as they are. */
+export function* differencesOf(state: State, seed: SeedRemote): Generator<[Share, Difference]> {
+  for (const { path } of missingFrom(state, seed)) yield [shareOf(state, path), path];
+  for (const change of seed.nodes) {
+    const rule = ruleFor(state, seed.origin, change);
+    const node = state.nodes.get(change.path);
+    if (rule === "merge") {
+      const { czxid, ctimeMs } = change.stat;
+      const isAnother = node !== undefined && (node.czxid !== czxid || node.ctimeMs !== ctimeMs);
+      const isKnown = state.eventual.hasMerged(change, state.zones.ownership(change.path).zone);
+      if (!isKnown || (seed.replaces === true && isAnother)) yield ["merged", change];
+    } else if (rule === "mirror" && change.kind !== "deleted") {
+      if (node === undefined || !isAlready(node, lasting(state, change)))
+        yield ["mirrored", change];
+    }
   }
 }
 
@@ -134,55 +159,51 @@ function ruleFor(state: State, origin: string, change: Change): "mirror" | "merg
 }
 
 /**
- * Returns the origin's nodes that are in a seed's range but missing from the seed, children before
- * parents.
+ * Returns the nodes in a seed's range that the seed removes, in tree order: the origin's nodes that
+ * it lacks and, for a returning region, the values in eventual zones that it lacks. Those were
+ * either deleted or never replicated to the origin.
  */
 function missingFrom(state: State, seed: SeedRemote): readonly Znode[] {
-  return absentFrom(state, seed, (ownership) => {
-    return ownership.cluster === seed.origin && !isUncovered(ownership);
-  });
-}
-
-/**
- * Removes values in eventual zones that a returning region has but its resync source lacks. They
- * were either deleted or never replicated to the source.
- */
-function dropMissing(state: State, draft: Draft, seed: SeedRemote): void {
-  const missing = absentFrom(state, seed, (ownership) => {
-    const { replicate } = ownership.zone;
-    // The origin's snapshot covers only the zones that it may hold.
-    const isHeld = replicate === "all" || replicate.includes(seed.origin);
-    return ownership.cluster === undefined && isHeld && mayHold(ownership, seed.origin);
-  });
-  for (const node of missing) {
-    if (node.stamp !== undefined) state.eventual.drop(node, draft, takenOf(state), seed.origin);
-  }
-}
-
-/** Index up to which this region's writes had reached other regions when it was marked as away. */
-function takenOf({ absences, cluster }: State): number {
-  return absences.get(cluster)?.taken ?? 0;
-}
-
-/**
- * Returns the nodes that are in a seed's range but missing from the seed, children before parents.
- */
-function absentFrom(
-  state: State,
-  { afterPath, toPath, nodes }: SeedRemote,
-  isWanted: (ownership: Ownership) => boolean,
-): readonly Znode[] {
+  const { origin, afterPath, toPath, nodes, replaces = false } = seed;
   const present = new Set(nodes.map(({ path }) => path));
   const missing: Znode[] = [];
   state.nodes.walk(afterPath === "" ? undefined : afterPath, (node) => {
     const { path } = node;
     if (toPath !== "" && comparePaths(path, toPath) > 0) return false;
     if (present.has(path) || state.fixed.has(path)) return true;
-    if (isWanted(state.zones.ownership(path))) missing.push(node);
+    const ownership = state.zones.ownership(path);
+    const isCovered =
+      ownership.cluster === undefined
+        ? replaces && isHeldBy(ownership, origin)
+        : ownership.cluster === origin && !isUncovered(ownership);
+    if (isCovered) missing.push(node);
     return true;
   });
-  // Reverse the tree order, so that each node's children are removed before the node itself.
-  return missing.reverse();
+  return missing;
+}
+
+/** Whether a region's snapshot covers an eventual zone. */
+function isHeldBy(ownership: Ownership, region: string): boolean {
+  const { replicate } = ownership.zone;
+  return (replicate === "all" || replicate.includes(region)) && mayHold(ownership, region);
+}
+
+/** The share of a copy that a path belongs to. */
+export function shareOf({ zones }: State, path: string): Share {
+  return zones.ownership(path).cluster === undefined ? "merged" : "mirrored";
+}
+
+/** Removes values that a returning region has, but the region that it copies lacks. */
+function dropMissing(state: State, draft: Draft, origin: string, missing: readonly Znode[]): void {
+  for (const node of missing) {
+    if (node.stamp === undefined || shareOf(state, node.path) !== "merged") continue;
+    state.eventual.drop(node, draft, takenOf(state), origin);
+  }
+}
+
+/** Index up to which this region's writes had reached other regions when it was marked as away. */
+function takenOf({ absences, cluster }: State): number {
+  return absences.get(cluster)?.taken ?? 0;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { boundsOf } from "../bounds.ts";
 import type { Change, Transaction } from "../change.ts";
 import type { Command, Operation } from "../command.ts";
+import { faultOfPart, takePart } from "./copy-part.ts";
 import { takeSeed, takeTransaction } from "./mirror.ts";
 import { type PathBounds, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
@@ -41,8 +42,8 @@ export function applyRemote(
 }
 
 /**
- * Applies one range of another cluster's snapshot. Until the last range arrives, the mirror mixes
- * two points in time, so its changes have no position in the origin's history.
+ * Takes one range of another cluster's snapshot. The differences replace an unknown number of
+ * transactions, so they have no position in the origin's history.
  */
 export function seedRemote(
   state: State,
@@ -54,33 +55,41 @@ export function seedRemote(
   const fault =
     faultOfSeed(state, operation) ?? faultOfPaths(state, operation.nodes, boundsOf(command).path);
   if (fault !== undefined) return refused(index, fault);
-  const { origin, incarnation, last, replaces = false } = operation;
+  const { origin, incarnation, last, replaces = false, part = 0 } = operation;
   const position = { cluster: origin, incarnation, index: operation.index };
-  const known = state.cursors.get(origin);
   state.completeAfter.delete(origin);
-  const draft = state.draft(index, timeMs);
-  takeSeed(state, draft, operation);
-  const source = { origin, incarnation, timeMs };
-  const isPartTold = state.history.isInterrupted(origin);
-  const applied = state.finish(
-    draft,
-    // Followers that received a part must learn that the snapshot is complete, even if the last
-    // range changes nothing.
-    { ...source, index: last ? operation.index : 0, isKept: last && isPartTold },
-    index,
-  );
-  if (last) {
-    state.history.resume(position);
-    state.cursors.set(origin, position);
-    if (command.hasEarlierMerges !== true) state.completeAfter.set(origin, position.index);
-    if (replaces) copyOthersAnew(state, origin);
-    return applied;
-  }
-  if (applied.transactions.length > 0) state.history.interrupt(origin);
+  const transactions = (part === 0 ? takeInPlace : takePart)(state, timeMs, operation);
+  if (transactions.some((each) => each.index === 0)) state.history.interrupt(origin);
+  if (!last) return { ...unchanged(index), transactions };
+  // Followers that received differences must learn that the snapshot is complete.
+  const isKept = part > 0 && state.history.isInterrupted(origin);
+  const source = { origin, incarnation, timeMs, index: position.index, isKept };
+  const end = state.finish(state.draft(index, timeMs), source, index);
+  state.copies.end(origin, index);
+  state.history.resume(position);
+  state.cursors.set(origin, position);
+  if (command.hasEarlierMerges !== true) state.completeAfter.set(origin, position.index);
+  if (replaces) copyOthersAnew(state, origin);
+  return { ...unchanged(index), transactions: [...transactions, ...end.transactions] };
+}
+
+/**
+ * Applies a range as releases without the `whole-copies` ability do: at once, so that the mirror
+ * mixes two states until the last range.
+ */
+function takeInPlace(state: State, timeMs: number, seed: SeedRemote): readonly Transaction[] {
+  const { origin, incarnation, index, last, afterPath } = seed;
+  const known = state.cursors.get(origin);
+  state.copies.abandon(origin);
+  const draft = state.draft(state.appliedIndex, timeMs);
+  takeSeed(state, draft, seed);
+  const isKept = last && state.history.isInterrupted(origin);
+  const source = { origin, incarnation, timeMs, index: last ? index : 0, isKept };
+  const { transactions } = state.finish(draft, source, state.appliedIndex);
   // A cursor at 0 means that the zone table requires a new snapshot. This range starts one under
   // the current table, which satisfies that.
-  if (operation.afterPath === "" && known?.index === 0) state.cursors.delete(origin);
-  return applied;
+  if (!last && afterPath === "" && known?.index === 0) state.cursors.delete(origin);
+  return transactions;
 }
 
 /**
@@ -112,6 +121,7 @@ function faultOfCursor(state: State, { origin, incarnation, from, to }: ApplyRem
   if (origin === state.cluster) return "a cluster cannot replicate from itself";
   if (state.isRemoved(origin)) return `${origin} was removed`;
   if (state.absences.excludes(origin, from)) return excluded(origin);
+  if (state.copies.all.has(origin)) return `a copy of ${origin} has begun, and must end first`;
   const cursor = state.cursors.get(origin);
   const isAtCursor = cursor?.incarnation === incarnation && cursor.index === from && from > 0;
   if (!isAtCursor) return `the cursor of ${origin} is not at ${incarnation}/${from}`;
@@ -141,7 +151,7 @@ function faultOfTransactions(
 }
 
 function faultOfSeed(state: State, seed: SeedRemote): string | undefined {
-  const { origin, incarnation, index, last, afterPath, zonesSeen = 0 } = seed;
+  const { origin, incarnation, index, zonesSeen = 0 } = seed;
   if (origin === state.cluster) return "a cluster cannot replicate from itself";
   if (state.isRemoved(origin)) return `${origin} was removed`;
   if (zonesSeen > 0 && !isUnderOurZones(state, origin, zonesSeen)) {
@@ -155,7 +165,14 @@ function faultOfSeed(state: State, seed: SeedRemote): string | undefined {
     (cursor.incarnation > incarnation ||
       (cursor.incarnation === incarnation && cursor.index > index));
   if (isOlder) return `the copy of ${origin} is already past ${incarnation}/${index}`;
-  if (last && afterPath !== "" && cursor?.index === 0) {
+  return faultOfOrder(state, seed);
+}
+
+/** Describes why a range does not belong to a snapshot that may still end, or returns undefined. */
+function faultOfOrder(state: State, seed: SeedRemote): string | undefined {
+  const { origin, last, afterPath, part = 0 } = seed;
+  if (part > 0) return faultOfPart(state, seed);
+  if (last && afterPath !== "" && state.cursors.get(origin)?.index === 0) {
     return `the zone table has changed since this snapshot of ${origin} began: start again`;
   }
   return undefined;

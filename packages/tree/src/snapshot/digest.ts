@@ -25,6 +25,7 @@ export function digestOf(state: State): string {
   addHash(merged, state.journal.hash());
   addHash(merged, state.provisional.hash());
   addHash(merged, state.authorities.hash());
+  addHash(merged, state.copies.hash());
   for (const part of [nodes.hash(), sessions.hash(), merged, hashOf(cursors), quotas]) {
     hashNumber(hash, part.low);
     hashNumber(hash, part.high);

@@ -26,6 +26,10 @@ export function restoreRecord(state: State, record: SnapshotRecord): void {
     case "cursor":
       state.cursors.set(record.position.cluster, record.position);
       return;
+    case "copy":
+      return state.copies.note(record.copy);
+    case "difference":
+      return state.copies.hold(record.origin, record.share, record.difference);
     case "tombstone":
       return state.eventual.restoreTombstone(record.change);
     case "loss":

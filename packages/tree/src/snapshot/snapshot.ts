@@ -7,6 +7,7 @@ import type { ProvisionalWrite } from "../provisional/provisional-writes.ts";
 import type { Loss } from "../zones/journal.ts";
 import type { NodeRecord, NodeSink } from "../nodes/node-view.ts";
 import type { QuotaRecord } from "../quotas/quota-meter.ts";
+import type { CopyRecord } from "../remote/copies.ts";
 import type { SessionRecord } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
 
@@ -36,6 +37,7 @@ export interface HeaderRecord {
 export type SnapshotRecord =
   | HeaderRecord
   | NodeRecord
+  | CopyRecord
   | { readonly kind: "quota"; readonly quota: QuotaRecord }
   | { readonly kind: "session"; readonly session: SessionRecord }
   /** An ended session that still has ephemeral nodes. */
@@ -106,6 +108,7 @@ interface Head {
   readonly sessions: readonly SessionRecord[];
   readonly ending: readonly number[];
   readonly cursors: readonly Position[];
+  readonly copies: readonly CopyRecord[];
   readonly tombstones: readonly Change[];
   readonly losses: readonly Loss[];
   readonly provisional: readonly ProvisionalWrite[];
@@ -134,6 +137,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
     sessions: sessions.records(),
     ending: sessions.ending(),
     cursors: [...cursors.values()],
+    copies: state.copies.records(),
     tombstones: [...eventual.tombstones()],
     losses: [...state.journal.entries()],
     provisional: [...state.provisional.entries()],
@@ -147,19 +151,20 @@ function* head(parts: Head): Generator<SnapshotRecord, undefined> {
   for (const session of sessions) yield { kind: "session", session };
   for (const session of ending) yield { kind: "ending", session };
   for (const position of cursors) yield { kind: "cursor", position };
+  yield* parts.copies;
   for (const change of tombstones) yield { kind: "tombstone", change };
   for (const loss of losses) yield { kind: "loss", loss };
   for (const write of provisional) yield { kind: "provisional", write };
   return undefined;
 }
 
-/** Splits records into slices. A session is weighted by the size of its cached responses. */
+/** Splits records into slices. */
 function* slices(records: Iterable<SnapshotRecord>): Generator<SnapshotRecord[], undefined> {
   let slice: SnapshotRecord[] = [];
   let weight = 0;
   for (const record of records) {
     slice.push(record);
-    weight += record.kind === "session" ? 1 + record.session.answers.length : 1;
+    weight += weightOf(record);
     if (weight < bounds.recordsMax) continue;
     yield slice;
     slice = [];
@@ -167,4 +172,11 @@ function* slices(records: Iterable<SnapshotRecord>): Generator<SnapshotRecord[],
   }
   if (slice.length > 0) yield slice;
   return undefined;
+}
+
+/** A session weighs as much as its cached responses, and a held node as much as its data. */
+function weightOf(record: SnapshotRecord): number {
+  if (record.kind === "session") return 1 + record.session.answers.length;
+  if (record.kind !== "difference" || typeof record.difference === "string") return 1;
+  return 1 + (record.difference.data.byteLength * bounds.recordsMax) / bounds.bytesMax;
 }

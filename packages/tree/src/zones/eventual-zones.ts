@@ -227,6 +227,18 @@ export class EventualZones {
     else this.#mergeValue(change, node, draft);
   }
 
+  /** Whether merging a change from another region would have no effect. */
+  hasMerged(change: Change, zone: Zone): boolean {
+    const incoming = registerOf(change);
+    if (incoming === undefined || change.stamp === undefined) return true;
+    if (zone.conflict !== "lww") {
+      const before = this.stateOf(change.path, zone);
+      return before !== undefined && mergeValues(before, stateOf(incoming, zone)) === before;
+    }
+    const known = this.#nodes.get(change.path)?.stamp ?? this.#tombstones.get(change.path)?.stamp;
+    return known !== undefined && compareStamps(change.stamp, known) === 0;
+  }
+
   /**
    * Prepares to receive a value while this region resyncs after a long partition. Suppose the other
    * regions have deleted a node, dropped the tombstone, and recreated the node. In a merge with the

@@ -49,6 +49,8 @@ export interface IFollowFrame {
   readonly sentAtMs: number;
   /** The subtrees read since the last report. Sent only by edges that copy part of the tree. */
   readonly reads: readonly IPartReads[];
+  /** Reports that the consumer has caught up after a snapshot, which the producer may now release. */
+  readonly releasesCopy: boolean;
 }
 /** Codec of FollowFrame. */
 export const FollowFrame: Codec<IFollowFrame> = codec(
@@ -75,6 +77,9 @@ export function writeFollowFrame(m: Encodable<IFollowFrame>, w: Writer): void {
       writePartReads(item, w);
       w.ldelim();
     }
+  if (m.releasesCopy !== undefined && m.releasesCopy !== false) {
+    w.uint32(40).bool(m.releasesCopy);
+  }
 }
 
 export function readFollowFrame(r: Reader): IFollowFrame {
@@ -82,6 +87,7 @@ export function readFollowFrame(r: Reader): IFollowFrame {
   let creditBytesValue = 0;
   let sentAtMsValue = 0;
   const readsValue: IPartReads[] = [];
+  let releasesCopyValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -97,6 +103,9 @@ export function readFollowFrame(r: Reader): IFollowFrame {
       case 34:
         readsValue.push(readNested(r, readPartReads));
         break;
+      case 40:
+        releasesCopyValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -106,6 +115,7 @@ export function readFollowFrame(r: Reader): IFollowFrame {
     creditBytes: creditBytesValue,
     sentAtMs: sentAtMsValue,
     reads: readsValue,
+    releasesCopy: releasesCopyValue,
   };
 }
 
@@ -179,6 +189,15 @@ export interface IOpenChanges {
   readonly skipsHidden: boolean;
   /** Whether the consumer is taking a backup, and reads `ChangeFrame.inventory`. */
   readonly takesInventory: boolean;
+  /** Asks the producer to keep a snapshot, and the changes after it, if the stream is lost. */
+  readonly resumesCopies: boolean;
+  /** The kept snapshot that the consumer is reading, or catching up from: its `SeedRemote.copy`. */
+  readonly copy: string;
+  /**
+   * How many parts of that snapshot the consumer has; 0 once it has all. If the producer no longer
+   * has the next part, it sends a new snapshot, whose first part has an empty `after_path`.
+   */
+  readonly copiedParts: number;
 }
 /** Codec of OpenChanges. */
 export const OpenChanges: Codec<IOpenChanges> = codec(
@@ -223,6 +242,15 @@ export function writeOpenChanges(m: Encodable<IOpenChanges>, w: Writer): void {
   if (m.takesInventory !== undefined && m.takesInventory !== false) {
     w.uint32(80).bool(m.takesInventory);
   }
+  if (m.resumesCopies !== undefined && m.resumesCopies !== false) {
+    w.uint32(88).bool(m.resumesCopies);
+  }
+  if (m.copy !== undefined && m.copy !== "") {
+    w.uint32(98).string(m.copy);
+  }
+  if (m.copiedParts !== undefined && m.copiedParts !== 0) {
+    writeUint64(w.uint32(104), m.copiedParts);
+  }
 }
 
 export function readOpenChanges(r: Reader): IOpenChanges {
@@ -236,6 +264,9 @@ export function readOpenChanges(r: Reader): IOpenChanges {
   let edgeValue: IEdgeParts | undefined;
   let skipsHiddenValue = false;
   let takesInventoryValue = false;
+  let resumesCopiesValue = false;
+  let copyValue = "";
+  let copiedPartsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -269,6 +300,15 @@ export function readOpenChanges(r: Reader): IOpenChanges {
       case 80:
         takesInventoryValue = r.uint32() !== 0;
         break;
+      case 88:
+        resumesCopiesValue = r.uint32() !== 0;
+        break;
+      case 98:
+        copyValue = readString(r);
+        break;
+      case 104:
+        copiedPartsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -284,6 +324,9 @@ export function readOpenChanges(r: Reader): IOpenChanges {
     edge: edgeValue,
     skipsHidden: skipsHiddenValue,
     takesInventory: takesInventoryValue,
+    resumesCopies: resumesCopiesValue,
+    copy: copyValue,
+    copiedParts: copiedPartsValue,
   };
 }
 

@@ -2979,6 +2979,15 @@ export interface ISeedRemote {
   readonly zonesSeen: number;
   /** Deletes data in eventual zones that the origin lacks, after the consumer was away too long. */
   readonly replaces: boolean;
+  /** The name under which the producer keeps the snapshot for a consumer that resumes, if it does. */
+  readonly copy: string;
+  /**
+   * In a region's log, the number of this part, from 1. Numbered parts take effect together with
+   * the last. A part with number 0 takes effect at once.
+   */
+  readonly part: number;
+  /** With `part`, how much may be held back for the mirrored zones, and for the eventual ones. */
+  readonly heldBytesMax: number;
 }
 /** Codec of SeedRemote. */
 export const SeedRemote: Codec<ISeedRemote> = codec("SeedRemote", writeSeedRemote, readSeedRemote);
@@ -3014,6 +3023,15 @@ export function writeSeedRemote(m: Encodable<ISeedRemote>, w: Writer): void {
   if (m.replaces !== undefined && m.replaces !== false) {
     w.uint32(64).bool(m.replaces);
   }
+  if (m.copy !== undefined && m.copy !== "") {
+    w.uint32(74).string(m.copy);
+  }
+  if (m.part !== undefined && m.part !== 0) {
+    writeUint64(w.uint32(80), m.part);
+  }
+  if (m.heldBytesMax !== undefined && m.heldBytesMax !== 0) {
+    writeUint64(w.uint32(88), m.heldBytesMax);
+  }
 }
 
 export function readSeedRemote(r: Reader): ISeedRemote {
@@ -3026,6 +3044,9 @@ export function readSeedRemote(r: Reader): ISeedRemote {
   let lastValue = false;
   let zonesSeenValue = 0;
   let replacesValue = false;
+  let copyValue = "";
+  let partValue = 0;
+  let heldBytesMaxValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3056,6 +3077,15 @@ export function readSeedRemote(r: Reader): ISeedRemote {
       case 64:
         replacesValue = r.uint32() !== 0;
         break;
+      case 74:
+        copyValue = readString(r);
+        break;
+      case 80:
+        partValue = readUint64(r);
+        break;
+      case 88:
+        heldBytesMaxValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3070,6 +3100,9 @@ export function readSeedRemote(r: Reader): ISeedRemote {
     last: lastValue,
     zonesSeen: zonesSeenValue,
     replaces: replacesValue,
+    copy: copyValue,
+    part: partValue,
+    heldBytesMax: heldBytesMaxValue,
   };
 }
 
@@ -3093,6 +3126,10 @@ export interface ISnapshotRecord {
   readonly loss: ILoss | undefined;
   /** A provisional write. */
   readonly provisional: IProvisionalWrite | undefined;
+  /** A snapshot of another cluster that has arrived in part. */
+  readonly copy: ISnapshotCopy | undefined;
+  /** A difference that such a snapshot holds back. */
+  readonly difference: ISnapshotDifference | undefined;
 }
 /** Codec of SnapshotRecord. */
 export const SnapshotRecord: Codec<ISnapshotRecord> = codec(
@@ -3147,6 +3184,16 @@ export function writeSnapshotRecord(m: Encodable<ISnapshotRecord>, w: Writer): v
     writeProvisionalWrite(m.provisional, w);
     w.ldelim();
   }
+  if (m.copy !== undefined) {
+    w.uint32(402).fork();
+    writeSnapshotCopy(m.copy, w);
+    w.ldelim();
+  }
+  if (m.difference !== undefined) {
+    w.uint32(410).fork();
+    writeSnapshotDifference(m.difference, w);
+    w.ldelim();
+  }
 }
 
 export function readSnapshotRecord(r: Reader): ISnapshotRecord {
@@ -3191,6 +3238,14 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
         record = readNested(r, readProvisionalWrite);
         recordIs = 40;
         break;
+      case 402:
+        record = readNested(r, readSnapshotCopy);
+        recordIs = 50;
+        break;
+      case 410:
+        record = readNested(r, readSnapshotDifference);
+        recordIs = 51;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3205,6 +3260,163 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
     quota: recordIs === 7 ? (record as ISnapshotQuota) : undefined,
     loss: recordIs === 8 ? (record as ILoss) : undefined,
     provisional: recordIs === 40 ? (record as IProvisionalWrite) : undefined,
+    copy: recordIs === 50 ? (record as ISnapshotCopy) : undefined,
+    difference: recordIs === 51 ? (record as ISnapshotDifference) : undefined,
+  };
+}
+
+/** How far a snapshot of another cluster has arrived. */
+export interface ISnapshotCopy {
+  /** The origin's state that is being copied. */
+  readonly position: IPosition | undefined;
+  /** The name under which the producer keeps the snapshot. */
+  readonly id: string;
+  /** Parts that have arrived; 0 if the copy must start again. */
+  readonly parts: number;
+  /** Nodes that have arrived. */
+  readonly nodes: number;
+  /** See `SeedRemote.replaces`. */
+  readonly replaces: boolean;
+  /** The shares that are applied part by part: "mirrored", "merged", or both. */
+  readonly torn: readonly string[];
+}
+/** Codec of SnapshotCopy. */
+export const SnapshotCopy: Codec<ISnapshotCopy> = codec(
+  "SnapshotCopy",
+  writeSnapshotCopy,
+  readSnapshotCopy,
+);
+
+export function writeSnapshotCopy(m: Encodable<ISnapshotCopy>, w: Writer): void {
+  if (m.position !== undefined) {
+    w.uint32(10).fork();
+    writePosition(m.position, w);
+    w.ldelim();
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.uint32(18).string(m.id);
+  }
+  if (m.parts !== undefined && m.parts !== 0) {
+    writeUint64(w.uint32(24), m.parts);
+  }
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    writeUint64(w.uint32(32), m.nodes);
+  }
+  if (m.replaces !== undefined && m.replaces !== false) {
+    w.uint32(40).bool(m.replaces);
+  }
+  if (m.torn !== undefined)
+    for (const item of m.torn) {
+      w.uint32(50).string(item);
+    }
+}
+
+export function readSnapshotCopy(r: Reader): ISnapshotCopy {
+  let positionValue: IPosition | undefined;
+  let idValue = "";
+  let partsValue = 0;
+  let nodesValue = 0;
+  let replacesValue = false;
+  const tornValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        positionValue = readNested(r, readPosition);
+        break;
+      case 18:
+        idValue = readString(r);
+        break;
+      case 24:
+        partsValue = readUint64(r);
+        break;
+      case 32:
+        nodesValue = readUint64(r);
+        break;
+      case 40:
+        replacesValue = r.uint32() !== 0;
+        break;
+      case 50:
+        tornValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    position: positionValue,
+    id: idValue,
+    parts: partsValue,
+    nodes: nodesValue,
+    replaces: replacesValue,
+    torn: tornValue,
+  };
+}
+
+/** One difference between another cluster's snapshot and the tree. */
+export interface ISnapshotDifference {
+  /** The cluster that is being copied. */
+  readonly origin: string;
+  /** Whether the node is in an eventual zone. */
+  readonly isMerged: boolean;
+  /** The node's new state. Absent if the node is to be removed. */
+  readonly change: IChange | undefined;
+  /** Path of the node to remove. */
+  readonly removed: string;
+}
+/** Codec of SnapshotDifference. */
+export const SnapshotDifference: Codec<ISnapshotDifference> = codec(
+  "SnapshotDifference",
+  writeSnapshotDifference,
+  readSnapshotDifference,
+);
+
+export function writeSnapshotDifference(m: Encodable<ISnapshotDifference>, w: Writer): void {
+  if (m.origin !== undefined && m.origin !== "") {
+    w.uint32(10).string(m.origin);
+  }
+  if (m.isMerged !== undefined && m.isMerged !== false) {
+    w.uint32(16).bool(m.isMerged);
+  }
+  if (m.change !== undefined) {
+    w.uint32(26).fork();
+    writeChange(m.change, w);
+    w.ldelim();
+  }
+  if (m.removed !== undefined && m.removed !== "") {
+    w.uint32(34).string(m.removed);
+  }
+}
+
+export function readSnapshotDifference(r: Reader): ISnapshotDifference {
+  let originValue = "";
+  let isMergedValue = false;
+  let changeValue: IChange | undefined;
+  let removedValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        originValue = readString(r);
+        break;
+      case 16:
+        isMergedValue = r.uint32() !== 0;
+        break;
+      case 26:
+        changeValue = readNested(r, readChange);
+        break;
+      case 34:
+        removedValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    origin: originValue,
+    isMerged: isMergedValue,
+    change: changeValue,
+    removed: removedValue,
   };
 }
 

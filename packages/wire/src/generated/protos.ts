@@ -716,6 +716,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 creditBytes: { type: "uint64", id: 2, protoName: "credit_bytes" },
                 sentAtMs: { type: "uint64", id: 3, protoName: "sent_at_ms" },
                 reads: { rule: "repeated", type: "PartReads", id: 4 },
+                releasesCopy: { type: "bool", id: 5, protoName: "releases_copy" },
               },
             },
             PartReads: {
@@ -733,6 +734,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 edge: { type: "EdgeParts", id: 8 },
                 skipsHidden: { type: "bool", id: 9, protoName: "skips_hidden" },
                 takesInventory: { type: "bool", id: 10, protoName: "takes_inventory" },
+                resumesCopies: { type: "bool", id: 11, protoName: "resumes_copies" },
+                copy: { type: "string", id: 12 },
+                copiedParts: { type: "uint64", id: 13, protoName: "copied_parts" },
               },
             },
             EdgeParts: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -1193,6 +1197,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 last: { type: "bool", id: 7 },
                 zonesSeen: { type: "uint32", id: 80, protoName: "zones_seen" },
                 replaces: { type: "bool", id: 8 },
+                copy: { type: "string", id: 9 },
+                part: { type: "uint64", id: 10 },
+                heldBytesMax: { type: "uint64", id: 11, protoName: "held_bytes_max" },
               },
             },
             SnapshotRecord: {
@@ -1208,6 +1215,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "quota",
                     "loss",
                     "provisional",
+                    "copy",
+                    "difference",
                   ],
                 },
               },
@@ -1221,6 +1230,26 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 quota: { type: "SnapshotQuota", id: 7 },
                 loss: { type: "Loss", id: 8 },
                 provisional: { type: "ProvisionalWrite", id: 40 },
+                copy: { type: "SnapshotCopy", id: 50 },
+                difference: { type: "SnapshotDifference", id: 51 },
+              },
+            },
+            SnapshotCopy: {
+              fields: {
+                position: { type: "Position", id: 1 },
+                id: { type: "string", id: 2 },
+                parts: { type: "uint64", id: 3 },
+                nodes: { type: "uint64", id: 4 },
+                replaces: { type: "bool", id: 5 },
+                torn: { rule: "repeated", type: "string", id: 6 },
+              },
+            },
+            SnapshotDifference: {
+              fields: {
+                origin: { type: "string", id: 1 },
+                isMerged: { type: "bool", id: 2, protoName: "is_merged" },
+                change: { type: "Change", id: 3 },
+                removed: { type: "string", id: 4 },
               },
             },
             SnapshotHeader: {

@@ -1,7 +1,7 @@
 import { type KeyRange, revisionsOf } from "@meridian/tree";
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
-import { type Entry, readNow } from "../store/present-keys.ts";
+import { type Entry, readNow, tornBy } from "../store/present-keys.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
 import type { TxnResponse } from "../protocol/messages.ts";
@@ -100,7 +100,9 @@ export class TurnQueue {
     const key = this.keyFor(lease);
     const session = sessionOf(bigintOf(lease));
     const { revisions } = this.#store;
-    const isFirst = (): boolean => revisions.shown(createdOf(this.first())) >= created;
+    const isFirst = (): boolean =>
+      tornBy(this.#store, this.#range) === undefined &&
+      revisions.shown(createdOf(this.first())) >= created;
     const isOver = (): boolean => this.#store.tree.session(session) === undefined;
     try {
       await this.#store.conditions.until(() => isFirst() || isOver(), signal);

@@ -14,7 +14,7 @@ import {
 import { refusal } from "../protocol/status.ts";
 import type { Steps } from "../server/turns.ts";
 import { keyChangesOf } from "./key-changes.ts";
-import { type Entry, type KeyPlace, readNow } from "./present-keys.ts";
+import { type Entry, type KeyPlace, readNow, refuseTorn } from "./present-keys.ts";
 
 /** A key that has changed since the revision being read. */
 interface Former {
@@ -56,6 +56,7 @@ export class PastKeys {
   #rest: { readonly from: Key; readonly count: number } | undefined;
 
   constructor(place: KeyPlace, revision: number, range: KeyRange) {
+    refuseTorn(place, range, revision);
     this.revision = revision;
     this.range = range;
     this.#place = place;

@@ -34,7 +34,11 @@ export function eventsOf(
 ): readonly KeyEvent[] | undefined {
   const changes = keyChangesOf(store.root, transaction, within);
   if (changes === undefined) return undefined;
-  if (transaction.origin !== store.node.place.cluster && changes.some(isGap)) return undefined;
+  if (transaction.origin !== store.node.place.cluster) {
+    const isTorn = ({ change }: KeyChange): boolean =>
+      store.tree.copies.tornAt(change.path, false, revision - 1) !== undefined;
+    if (changes.some(isGap) || (transaction.index === 0 && changes.some(isTorn))) return undefined;
+  }
   const events: KeyEvent[] = [];
   // As in etcd, `prev_kv` is from the previous revision, even if a transaction changes its key
   // twice.

@@ -1,0 +1,35 @@
+import { validatePath } from "@meridian/tree";
+import type { IRequest } from "@meridian/wire";
+import type { Refusal } from "../refusal.ts";
+import type { ServingNode } from "../serving-node.ts";
+
+/**
+ * Refuses to show paths that mix two states, because a large copy of another cluster is being
+ * applied part by part. With `isDeep`, the paths below them count too.
+ */
+export function refuseTorn(
+  { tree, place }: Pick<ServingNode, "tree" | "place">,
+  paths: readonly string[],
+  isDeep: boolean,
+): Refusal | undefined {
+  for (const path of paths) {
+    const origin = tree.copies.tornAt(path, isDeep);
+    if (origin === undefined) continue;
+    const message =
+      `${place.node} has only part of a new copy of ${origin}: ` +
+      `read ${path} in another region, or retry when the copy has ended`;
+    return { code: "STALE", message, hint: origin };
+  }
+  return undefined;
+}
+
+/** Applies `refuseTorn` to everything that a read of `path` returns. */
+export function refuseTornRead(
+  member: ServingNode,
+  { multiRead, descendants }: IRequest,
+  path: string,
+): Refusal | undefined {
+  const parts = (multiRead?.parts ?? []).map((part) => part.path);
+  const paths = [path, ...parts.filter((each) => validatePath(each) === undefined)];
+  return refuseTorn(member, paths, descendants !== undefined);
+}

@@ -1,0 +1,85 @@
+import type { Transaction } from "../change.ts";
+import type { Operation } from "../command.ts";
+import type { State } from "../state.ts";
+import { zonesPath } from "../zones/zone-table.ts";
+import { type Difference, type Share, shares } from "./copies.ts";
+import { differencesOf, shareOf, takeSeed } from "./mirror.ts";
+
+type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
+
+/**
+ * Takes a numbered part of another cluster's snapshot, and returns what becomes visible.
+ *
+ * The part's differences from the tree are held back, and the last part applies them all as one
+ * transaction. A share that outgrows `heldBytesMax` would take too much memory, and too long to
+ * apply at once. It is applied part by part instead, and marked as torn so that no reader sees it.
+ */
+export function takePart(state: State, timeMs: number, seed: SeedRemote): readonly Transaction[] {
+  const { copies } = state;
+  const { origin, incarnation, index, last, part = 0, heldBytesMax = 0 } = seed;
+  if (part === 1) copies.abandon(origin);
+  // The table cannot wait: it decides which nodes belong to the copy, and it may forbid some here.
+  const table = part === 1 ? seed.nodes.filter(({ path }) => path === zonesPath) : [];
+  const first = apply(state, timeMs, seed, table);
+  for (const [share, difference] of differencesOf(state, seed)) {
+    copies.hold(origin, share, difference);
+  }
+  const before = copies.all.get(origin);
+  const torn = shares.filter((share) => {
+    return (
+      before?.torn.includes(share) || (!last && copies.heldBytes(origin, share) > heldBytesMax)
+    );
+  });
+  copies.note({
+    position: { cluster: origin, incarnation, index },
+    id: seed.copy ?? "",
+    parts: part,
+    nodes: (before?.nodes ?? 0) + seed.nodes.length,
+    replaces: seed.replaces === true,
+    torn,
+  });
+  const due = (last ? shares : torn).flatMap((share) => copies.release(origin, share));
+  const applied = apply(state, timeMs, seed, due);
+  return [
+    ...first,
+    ...(torn.length === 0 ? applied : applied.map((it) => gapped(state, it, torn))),
+  ];
+}
+
+/** Describes why a numbered part does not continue the copy that has arrived, if it does not. */
+export function faultOfPart({ copies }: State, seed: SeedRemote): string | undefined {
+  const { origin, incarnation, index, part = 0, copy: id = "", replaces = false } = seed;
+  if (part <= 1) return undefined;
+  const copy = copies.all.get(origin);
+  const isSame = copy?.position.incarnation === incarnation && copy.position.index === index;
+  if (isSame && copy.id === id && copy.replaces === replaces && copy.parts === part - 1) {
+    return undefined;
+  }
+  return `part ${part} does not continue the copy of ${origin}`;
+}
+
+function apply(
+  state: State,
+  timeMs: number,
+  seed: SeedRemote,
+  differences: readonly Difference[],
+): readonly Transaction[] {
+  if (differences.length === 0) return [];
+  const { origin, incarnation } = seed;
+  const nodes = differences.filter((each) => typeof each !== "string");
+  const paths = differences.filter((each) => typeof each === "string");
+  const missing = paths.flatMap((path) => state.nodes.get(path) ?? []);
+  const draft = state.draft(state.appliedIndex, timeMs);
+  takeSeed(state, draft, { ...seed, nodes }, missing);
+  const source = { origin, incarnation, timeMs, index: 0 };
+  return state.finish(draft, source, state.appliedIndex).transactions;
+}
+
+/** Flags the changes of torn shares, so that persistent watches end instead of reporting a part. */
+function gapped(state: State, transaction: Transaction, torn: readonly Share[]): Transaction {
+  const changes = transaction.changes.map((change) => {
+    const isTorn = torn.includes(shareOf(state, change.path));
+    return isTorn ? { ...change, skipsWrites: true as const } : change;
+  });
+  return { ...transaction, changes };
+}

@@ -1,0 +1,152 @@
+import { expect, test } from "vitest";
+import { lackingFor, type Operation } from "../../src/index.ts";
+import { Cluster, codeOf, set, zones } from "../support/cluster.ts";
+
+type Part = Extract<Operation, { kind: "seed-remote" }>;
+
+const own = ["/regions/eu/a", "/regions/eu/z"];
+const shared = ["/shared/a", "/shared/z"];
+
+/** Two regions. `us` has the state "old" of `eu`, and has missed the multis that wrote "new". */
+function behind(): { eu: Cluster; us: Cluster } {
+  const [eu, us] = [new Cluster("eu"), new Cluster("us")];
+  for (const path of [...own, ...shared]) eu.create(path, "old");
+  eu.create("/regions/eu/m/gone", "", { parents: true });
+  us.seed(eu);
+  for (const pair of [own, shared]) eu.multi(pair.map((path) => set(path, "new")));
+  eu.delete("/regions/eu/m/gone");
+  eu.delete("/regions/eu/m");
+  return { eu, us };
+}
+
+/** A cluster's snapshot as numbered parts of one node each. */
+function partsOf({ name: origin, index, tree }: Cluster, heldBytesMax = 1 << 20): Part[] {
+  const common = { kind: "seed-remote", origin, incarnation: 1, index, heldBytesMax } as const;
+  const ranges = [...tree.seed({ ownOnly: true, prefixes: [] }, 1)];
+  return ranges.map((range, at) => ({ ...common, ...range, part: at + 1 }));
+}
+
+function textsAt({ tree }: Cluster, paths: readonly string[]): string {
+  return paths.map((path) => Buffer.from(tree.get(path)?.data ?? []).toString()).join();
+}
+
+test("a copy shows nothing until its last part, even across restarts", () => {
+  const [{ eu, us }, { us: twin }] = [behind(), behind()];
+  for (const part of partsOf(eu)) {
+    expect(textsAt(us, [...own, ...shared])).toBe("old,old,old,old");
+    const { transactions } = us.apply(part);
+    twin.apply(part);
+    expect(transactions.map(({ changes }) => changes.length > 0)).toEqual(
+      part.last ? [true, false] : [],
+    );
+    us.restart();
+    expect(us.tree.digest()).toBe(twin.tree.digest());
+  }
+  expect(textsAt(us, [...own, ...shared])).toBe("new,new,new,new");
+  expect(us.tree.zoneDigest("/regions/eu").digest).toBe(eu.tree.zoneDigest("/regions/eu").digest);
+  expect(us.tree.copies.all.size).toBe(0);
+});
+
+test("a write to an eventual zone during a copy is merged with it", () => {
+  const { eu, us } = behind();
+  const parts = partsOf(eu);
+  for (const part of parts.slice(0, -1)) us.apply(part);
+  us.set("/shared/a", "local", -1, { timeMs: 9_000 });
+  for (const part of parts.slice(-1)) us.apply(part);
+  expect(textsAt(us, shared)).toBe("local,new");
+});
+
+test("parts count only in order, and no change is taken until the copy ends", () => {
+  const { eu, us } = behind();
+  const parts = partsOf(eu);
+  const codes = [0, 1, 1, 3, 2].map((at) => codeOf(us.apply(parts[at]!)));
+  expect(codes).toEqual(["", "", "BAD_ARGUMENTS", "BAD_ARGUMENTS", ""]);
+  expect(codeOf(us.pull(eu))).toBe("BAD_ARGUMENTS");
+  for (const part of parts.slice(3)) us.apply(part);
+  eu.set("/regions/eu/a", "later");
+  us.pull(eu);
+  expect(textsAt(us, own)).toBe("later,new");
+});
+
+test("only what differs counts against the bound, and only a share above it is torn", () => {
+  const { eu, us } = behind();
+  for (let at = 0; at < 20; at += 1) eu.create(`/shared/same${at}`);
+  us.seed(eu);
+  eu.multi(own.map((path) => set(path, "x".repeat(2_000))));
+  eu.multi(shared.map((path) => set(path, "newer")));
+  const parts = partsOf(eu, 2_000);
+  for (const part of parts.slice(0, -1)) us.apply(part);
+  const tornIndex = us.index;
+  us.restart();
+  const torn = (): unknown[] => {
+    const paths = ["/regions/eu/z", "/shared/a", "/regions/us", "/regions"];
+    const { copies } = us.tree;
+    return [...paths.map((path) => copies.tornAt(path, false)), copies.tornAt("/regions", true)];
+  };
+  expect(torn()).toEqual(["eu", undefined, undefined, undefined, "eu"]);
+  expect(textsAt(us, shared)).toBe("new,new");
+  // A copy that starts again finds no more differences in the torn share, which stays torn.
+  for (const part of parts.slice(0, -1)) us.apply(part);
+  expect(torn()[0]).toBe("eu");
+  for (const part of parts.slice(-1)) us.apply(part);
+  expect(torn().filter(Boolean)).toEqual([]);
+  expect(us.tree.copies.tornAt("/regions/eu/z", false, tornIndex)).toBe("eu");
+  expect(textsAt(us, shared)).toBe("newer,newer");
+});
+
+test("a new zone table restarts a copy, and a torn zone stays torn at its next home", () => {
+  const zone = { prefix: "/app", consistency: "regional", home: "eu" } as const;
+  const start = (name: string): Cluster => new Cluster(name, { zones: [...zones, zone] });
+  const [global, eu, ap, us] = [start("global"), start("eu"), start("ap"), start("us")];
+  us.seed(global);
+  for (const path of ["/app/a", "/app/z"]) eu.create(path);
+  const parts = partsOf(eu, 1);
+  for (const part of parts.slice(0, 3)) us.apply(part);
+  global.setZones([...zones, { ...zone, home: "ap" }]);
+  us.pull(global);
+  expect(codeOf(us.apply(parts[3]!))).toBe("BAD_ARGUMENTS");
+  expect(us.tree.copies.tornAt("/app/a", false)).toBe("ap");
+  ap.seed(global);
+  for (const part of partsOf(ap)) us.apply(part);
+  expect(us.tree.copies.tornAt("/app/a", false)).toBeUndefined();
+});
+
+test("the zone table of a copy takes effect at once, and the rest with the last part", () => {
+  const [global, us] = [new Cluster("global"), new Cluster("us")];
+  global.create("/global/a", "old");
+  us.seed(global);
+  global.setZones([...zones, { prefix: "/app", consistency: "strict" }]);
+  global.create("/app/a", "new");
+  global.set("/global/a", "new");
+  for (const part of partsOf(global)) {
+    expect(textsAt(us, ["/app/a", "/global/a"])).toBe(",old");
+    us.apply(part);
+    expect(us.tree.ownership("/app/a").zone.prefix).toBe("/app");
+  }
+  expect(textsAt(us, ["/app/a", "/global/a"])).toBe("new,new");
+});
+
+test("numbered parts wait for a finalized upgrade", () => {
+  const [part] = partsOf(new Cluster("eu"));
+  const lacking = new Set(["whole-copies"] as const);
+  expect([1, 0].map((number) => lackingFor({ ...part!, part: number }, lacking))).toEqual([
+    "whole-copies",
+    undefined,
+  ]);
+});
+
+test("an extended history keeps 64 MiB more, and no longer than asked", () => {
+  const eu = new Cluster("eu", { limits: { historyTransactionsMax: 2, historyBytesMax: 1_000 } });
+  const { index } = eu.create("/regions/eu/a");
+  const write = (count: number): void => {
+    const large = { ...set("/regions/eu/a", ""), data: new Uint8Array(1_000_000) };
+    for (let at = 0; at < count; at += 1) eu.apply(large);
+  };
+  eu.tree.extendHistory(true);
+  write(66);
+  expect(eu.tree.reaches(index)).toBe(true);
+  write(2);
+  expect([index, index + 2].map((at) => eu.tree.reaches(at))).toEqual([false, true]);
+  eu.tree.extendHistory(false);
+  expect(eu.tree.reaches(eu.index - 1)).toBe(false);
+});
