@@ -66,7 +66,8 @@ export class Takeover {
   /** Repeats the takeover until it succeeds. A third region may be silent during the first one. */
   async #takeOver(operator: Meridian, writer: Meridian): Promise<void> {
     const { counter, chance, tell } = this.#options;
-    const third = this.#draw(this.#others);
+    // A client does not call the global tier while its own region is cut off from it.
+    const [third = ""] = this.#others.filter((region) => region !== operator.region);
     for (let attempt = 0; ; attempt += 1) {
       must(attempt < 3, () => `${prefix} was not taken over in ${attempt} attempts`);
       const isSilent = attempt === 0 && chance() < 0.3;
