@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
+  connectionAccount,
   createPeerTransport,
   createSocketServer,
   openChannel,
@@ -98,6 +99,23 @@ test.each(pairs)("a node %s reaches one %s", async (from, to) => {
   // A plaintext-only node reports the attempted TLS connection.
   const isTried = from !== "without certificates" && to === "without certificates";
   expect(reasons.length > 0).toBe(isTried);
+});
+
+test.each(pairs)("a node %s takes no client's room at one %s", async (from, to) => {
+  const coordination = {
+    session: () => ({ onFrame: () => undefined, onClose: () => undefined }),
+    execute: () => ({ response: { create: { path: "/a" } } }),
+    watch: () => ({ onClose: () => undefined }),
+  };
+  const server = await serve({ listen: "127.0.0.1:0", coordination, tls: await steps[to]("n1") });
+  closing.push(() => server.close());
+  const tls = await steps[from]("n2");
+  for (const isNode of [true, false]) {
+    const channel = openChannel(server.address, { tls, isNode });
+    closing.push(() => channel.close());
+    await channel.execute({ get: { path: "/a" } });
+  }
+  await expect.poll(() => connectionAccount.look().clients, { timeout: 30_000 }).toBe(1);
 });
 
 test("a door takes both kinds of clients as well", async () => {

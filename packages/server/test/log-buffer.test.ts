@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
@@ -51,21 +51,39 @@ test.each([
   expect(reader.pausedMs).toBeLessThanOrEqual(1_000);
 });
 
-/** Starts a process that logs 4 MB, says so on stdout, and then runs `ending`. */
-function logging(ending: string) {
+/** The arguments of a process that logs 4 MB, says so on descriptor `to`, and runs `ending`. */
+function loggingArguments(ending: string, to = 1): readonly string[] {
   const source = new URL("../src/observability/log.ts", import.meta.url).href;
   const program = `
     import { spawnSync } from "node:child_process";
+    import { writeSync } from "node:fs";
     import { droppedLogLines, openLog } from "${source}";
     const log = openLog("info", { node: "a" });
     // A child that shares the pipe switches it back to blocking.
     spawnSync("true", { stdio: ["ignore", "ignore", "inherit"] });
     for (let at = 0; at < 4000; at += 1) log.info({ at }, "x".repeat(1000));
-    process.stdout.write(String(droppedLogLines()));
+    writeSync(${to}, String(droppedLogLines()));
     ${ending}`;
   const options = ["--import", "tsx", "--conditions=@meridian/source", "--input-type=module"];
-  return spawn(process.execPath, [...options, "--eval", program]);
+  return [...options, "--eval", program];
 }
+
+function logging(ending: string) {
+  return spawn(process.execPath, loggingArguments(ending));
+}
+
+test("a process whose terminal takes nothing works on", async (context) => {
+  const hasScript = spawnSync("script", ["--version"]).status === 0;
+  context.skip(!hasScript, "needs script, of util-linux");
+  const words = [process.execPath, ...loggingArguments("", 3)].map((word) => `'${word}'`);
+  // The program `script` copies from the terminal to a pipe, which is read only afterwards.
+  const child = spawn("script", ["-qec", words.join(" "), "/dev/null"], {
+    stdio: ["pipe", "pipe", "ignore", "pipe"],
+  });
+  const [dropped] = await once(child.stdio[3]!, "data");
+  expect(Number(String(dropped))).toBeGreaterThan(0);
+  expect(await text(child.stdout!)).toContain("INFO a: xxx");
+});
 
 test("a process whose log is never read works on, and exits", async () => {
   const child = logging("");

@@ -26,7 +26,8 @@ export function guardPort(server: Server, rules: PortRules): void {
   const listeners = server.listeners("connection") as ((socket: Socket) => void)[];
   server.removeAllListeners("connection");
   server.on("connection", (socket: SeatedSocket) => {
-    const seat = connectionAccount.admit(port, () => socket.destroy());
+    // A TLS port passes its plaintext connections on to a second server.
+    const seat = socket[seatKey] ?? connectionAccount.admit(port, () => socket.destroy());
     if (seat === undefined) return;
     socket[seatKey] = seat;
     keepAlive(socket).once("close", () => seat.leave());
