@@ -45,10 +45,22 @@ export class ClusterTime {
   /**
    * On the leader: records a member's clock, which was read after the local monotonic time
    * `sinceMs` (-Infinity if unknown). If a majority agrees on a different time, the leader adopts
-   * it.
+   * it. Returns whether the reading differs from the leader's time, so that its age matters.
    */
-  hear(member: NodeId, ownMs: number, sinceMs: number): void {
-    this.#leads.set(member, this.#leadOf(ownMs, sinceMs));
+  hear(member: NodeId, ownMs: number, sinceMs: number): boolean {
+    const lead = this.#leadOf(ownMs, sinceMs);
+    this.#leads.set(member, lead);
+    if (Math.abs(lead.leastMs) <= sameMs) return false;
+    this.#joinMajority();
+    return true;
+  }
+
+  /** On a follower: adopts the leader's time, which it requested at monotonic time `sinceMs`. */
+  follow(leaderMs: number, sinceMs: number): void {
+    this.#shift(provedMs(this.#leadOf(leaderMs, sinceMs)));
+  }
+
+  #joinMajority(): void {
     const aheadMs = this.#clock.ownMs() - this.#clock.wallMs();
     const all = [{ leastMs: aheadMs, mostMs: aheadMs }, ...this.#leads.values()];
     const apart = all.filter((lead) => Math.abs(provedMs(lead)) > sameMs);
@@ -61,13 +73,9 @@ export class ClusterTime {
     if (agreedMs !== undefined) this.#shift(agreedMs);
   }
 
-  /** On a follower: adopts the leader's time, which it requested at monotonic time `sinceMs`. */
-  follow(leaderMs: number, sinceMs: number): void {
-    this.#shift(provedMs(this.#leadOf(leaderMs, sinceMs)));
-  }
-
   #leadOf(toldMs: number, sinceMs: number): Lead {
-    const [wallMs, nowMs] = [this.#clock.wallMs(), this.#clock.nowMs()];
+    const wallMs = this.#clock.wallMs();
+    const nowMs = this.#clock.nowMs();
     if (wallMs - nowMs - this.#offsetMs > sameMs) this.#steppedAtMs = nowMs;
     this.#offsetMs = wallMs - nowMs;
     const leastMs = toldMs - wallMs;
@@ -79,6 +87,7 @@ export class ClusterTime {
 
   #shift(byMs: number): void {
     this.#leads.clear();
+    if (Math.abs(byMs) <= sameMs) return;
     this.#clock.correct(this.#clock.wallMs() + byMs);
     this.#offsetMs = this.#clock.wallMs() - this.#clock.nowMs();
   }

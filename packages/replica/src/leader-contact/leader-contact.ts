@@ -191,9 +191,8 @@ export class LeaderContact {
   ): LivenessAnswer {
     this.liveness.heard(member, report.sessions, this.#clock.nowMs(), exists);
     this.onAbilities(member, report.abilities ?? []);
-    const { sentAtMs, wallMs: theirMs = 0, echoMs = 0 } = report;
-    if (theirMs > 0) this.#time?.hear(member, theirMs, this.#echoed(echoMs));
-    const answeredAtMs = Math.floor(this.#clock.nowMs()) + this.#lifeMs;
+    const { sentAtMs } = report;
+    const answeredAtMs = this.#compareClock(member, report);
     const wallMs = this.#time?.nowMs ?? 0;
     const { partitionState } = this;
     const ages = [...this.#ownAge(), ...this.ages()];
@@ -201,8 +200,16 @@ export class LeaderContact {
       return { session, ms: Math.ceil(this.liveness.silenceMs(session, this.#clock.nowMs())) };
     });
     const growthRefusal = this.health?.onAlarms(member, report.alarms ?? []) ?? "";
-    const times = { sentAtMs, answeredAtMs, wallMs };
-    const answer = { ...times, ages, partitionState, safeIndex, silences, growthRefusal };
+    const answer = {
+      sentAtMs,
+      answeredAtMs,
+      wallMs,
+      ages,
+      partitionState,
+      safeIndex,
+      silences,
+      growthRefusal,
+    };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
   }
 
@@ -235,13 +242,24 @@ export class LeaderContact {
     this.freshness.note(this.#cluster, index, askedAtMs);
   }
 
+  /** Records a member's clock. Returns a timestamp for it to echo if the clock seems off, or 0. */
+  #compareClock(member: string, { wallMs = 0, echoMs = 0 }: LivenessReport): number {
+    if (wallMs === 0) return 0;
+    const seemsOff = this.#time?.hear(
+      member,
+      wallMs,
+      echoMs > 0 ? this.#echoed(echoMs) : -Infinity,
+    );
+    return seemsOff === true ? Math.floor(this.#clock.nowMs()) + this.#lifeMs : 0;
+  }
+
   /**
    * The local time before which a report with this echo cannot have been made, or -Infinity if the
    * echo is not of this process. A faster clock on the follower may put it slightly in the future.
    */
   #echoed(echoMs: number): number {
     const [atMs, nowMs] = [echoMs - this.#lifeMs, this.#clock.nowMs()];
-    const isOwn = echoMs > 0 && atMs >= this.#startedAtMs && atMs <= nowMs + sameMs;
+    const isOwn = atMs >= this.#startedAtMs && atMs <= nowMs + sameMs;
     return isOwn ? Math.min(atMs, nowMs) : -Infinity;
   }
 

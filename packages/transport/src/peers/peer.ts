@@ -87,7 +87,7 @@ export interface LivenessAnswer {
   readonly safeIndex: number;
   /** The wall time that the leader uses; 0 or absent if not reported. */
   readonly wallMs?: number;
-  /** The leader's monotonic time, which the follower echoes; 0 or absent if not reported. */
+  /** The leader's monotonic time, to be echoed; 0 or absent unless the clocks seem apart. */
   readonly answeredAtMs?: number;
   /** How far other regions have persisted this cluster's log; absent if no zone requires it. */
   readonly taken?: readonly TakenPosition[];

@@ -920,7 +920,7 @@ export interface ILivenessAnswer {
   readonly silences: readonly ISessionSilence[];
   /** Why the cluster refuses writes that add data. Empty if it accepts them. */
   readonly growthRefusal: string;
-  /** The leader's monotonic clock in milliseconds, or 0 if it does not report one. */
+  /** The leader's monotonic clock in milliseconds if the member's clock seems off, otherwise 0. */
   readonly answeredAtMs: number;
 }
 /** Codec of LivenessAnswer. */
