@@ -21,6 +21,7 @@ afterEach(async () => {
   for (const close of closing.splice(0).toReversed()) await close();
 });
 
+const waiting = { timeout: 30_000 };
 const validity = { from: new Date(), days: 1 };
 const authority = await createAuthority("shop", validity);
 
@@ -107,15 +108,22 @@ test.each(pairs)("a node %s takes no client's room at one %s", async (from, to) 
     execute: () => ({ response: { create: { path: "/a" } } }),
     watch: () => ({ onClose: () => undefined }),
   };
-  const server = await serve({ listen: "127.0.0.1:0", coordination, tls: await steps[to]("n1") });
+  const settings = { coordination, limits: { connectionsMax: 1 }, tls: await steps[to]("n1") };
+  const server = await serve({ listen: "127.0.0.1:0", ...settings });
   closing.push(() => server.close());
   const tls = await steps[from]("n2");
-  for (const isNode of [true, false]) {
+  const call = (isNode: boolean): Promise<unknown> => {
     const channel = openChannel(server.address, { tls, isNode });
     closing.push(() => channel.close());
-    await channel.execute({ get: { path: "/a" } });
-  }
-  await expect.poll(() => connectionAccount.look().clients, { timeout: 30_000 }).toBe(1);
+    return channel.execute({ get: { path: "/a" } });
+  };
+  // The account is the process's, and may still hold connections of other tests.
+  const { clients } = connectionAccount.look();
+  await call(true);
+  await expect.poll(() => connectionAccount.look().clients, waiting).toBeLessThanOrEqual(clients);
+  await call(false);
+  await expect(call(false)).rejects.toThrow(/OVERLOADED|REGION_UNAVAILABLE/);
+  await call(true);
 });
 
 test("a door takes both kinds of clients as well", async () => {

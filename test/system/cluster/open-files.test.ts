@@ -1,4 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
+import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect } from "@meridian/client";
 import { expect, onTestFinished, test } from "vitest";
@@ -8,7 +9,7 @@ import { until } from "../support/condition.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
 const openFiles = 256;
-/** Number of connections to each of four ports. Together they are more than `openFiles` allows. */
+/** Number of connections to each further port. Together they exceed `openFiles`. */
 const crowd = 150;
 /** More data than fits in a memtable, so that the storage has to open files during the test. */
 const [writes, writeBytes] = [150, 50_000];
@@ -25,9 +26,17 @@ test("a server with crowded ports raises an alarm, and goes on storing", async (
   const client = await cluster.client();
   await client.create("/regions/local/a", "");
   execFileSync("prlimit", ["--pid", String(server.pid), `--nofile=${openFiles}:${openFiles}`]);
-  const ports = [base, base + 1, base + 2, Number(server.address.split(":")[1])];
-  const crowded = ports.flatMap((port) => Array.from({ length: crowd }, () => leaked(port)));
-  const release = (): void => crowded.forEach((socket) => socket.destroy());
+  // The etcd door keeps HTTP/2 connections for good. They take all room, and more keep coming.
+  const crowded: (Socket | ClientHttp2Session)[] = [];
+  const leak = (): void => {
+    crowded.push(connectHttp2(`http://127.0.0.1:${base}`).on("error", () => undefined));
+  };
+  for (let count = 0; count < openFiles; count += 1) leak();
+  const leaking = setInterval(leak, 250);
+  const release = (): void => {
+    clearInterval(leaking);
+    for (const each of crowded) each.destroy();
+  };
   onTestFinished(release);
 
   const alarms = async () => (await server.status()).alarms.map(({ kind }) => kind).join();
@@ -36,6 +45,12 @@ test("a server with crowded ports raises an alarm, and goes on storing", async (
     30_000,
     async () => (await alarms()) === "connections-full" || undefined,
   );
+  const others = [base + 1, base + 2, Number(server.address.split(":")[1])];
+  const silent = others.flatMap((port) => Array.from({ length: crowd }, () => leaked(port)));
+  crowded.push(...silent);
+  await until("silent callers are turned away", 30_000, () => {
+    return silent.filter(({ closed }) => closed).length > silent.length - 50 || undefined;
+  });
   const text = "local-1 has no room for connections";
   expect(server.output).toContain(text);
   const page = await (await fetch(`http://127.0.0.1:${base + 2}/metrics`)).text();
@@ -44,8 +59,6 @@ test("a server with crowded ports raises an alarm, and goes on storing", async (
   for (let write = 0; write < writes; write += 1) {
     await client.set("/regions/local/a", String(write).padEnd(writeBytes));
   }
-  // The doors close silent connections after a while, so the leak goes on.
-  crowded.push(...Array.from({ length: crowd }, () => leaked(base)));
   const { stdout, stderr } = await cluster.run(["status"]);
   expect(stdout + stderr).toContain(text);
   expect((await cluster.run(["events"])).stdout).toContain(text);
@@ -58,5 +71,7 @@ test("a server with crowded ports raises an alarm, and goes on storing", async (
 });
 
 function leaked(port: number): Socket {
-  return connectTcp(port, "127.0.0.1").on("error", () => undefined);
+  return connectTcp(port, "127.0.0.1")
+    .on("error", () => undefined)
+    .resume();
 }

@@ -54,7 +54,12 @@ test("clocks that jump end nothing early, double no lock and lose no item", asyn
     const over = new AbortController();
     const looking = nodes.run(over.signal);
     await using killer = new LeaderKiller(cluster, killEveryMs);
-    const led = await ledWhile(endpoints[0] ?? "", runMs);
+    let led = await ledWhile(endpoints[0] ?? "", runMs);
+    // Elections are a matter of chance, and a busy machine has time for only a few of them.
+    await until("the bad clock has led, and three leaders were killed", runMs, async () => {
+      if (led < ledMin) led += await ledWhile(endpoints[0] ?? "", 1_000);
+      return (led >= ledMin && killer.kills > 2) || undefined;
+    });
     await killer.stop();
     over.abort();
     await looking;
@@ -77,8 +82,6 @@ test("clocks that jump end nothing early, double no lock and lose no item", asyn
     expect(book.repeated).toEqual([]);
     expect(Math.max(...book.earlyMs)).toBeLessThan(earlyMsMax);
     expect(Math.max(...book.lateMs)).toBeLessThan(withinMs(lateMsMax));
-    expect(led).toBeGreaterThanOrEqual(ledMin);
-    expect(killer.kills).toBeGreaterThan(2);
   } finally {
     for (const worker of workers) worker.kill("SIGKILL");
   }
