@@ -1,4 +1,10 @@
-import type { FleetHealth, FleetStatus, NodeHealth, NodeView } from "@meridian/admin";
+import {
+  type FleetHealth,
+  type FleetStatus,
+  type NodeHealth,
+  type NodeView,
+  worst,
+} from "@meridian/admin";
 
 /** The result of one check for a region. "none" means that the check does not apply. */
 export type Health = "good" | "warning" | "bad" | "unknown" | "none";
@@ -121,17 +127,14 @@ function checkConnection(region: string, nodes: readonly JudgedNode[], model: Fl
   return leader === undefined ? notKnown(cluster.reason) : ["good", "ok", "connected"];
 }
 
-function checkCopies(region: string, { mirrors, findings, clusters }: FleetHealth): Result {
-  const stale = findings.filter((it) => it.kind === "mirror-stale" && it.subject === region);
-  if (stale.length > 0) return ["bad", "stale", stale.map(({ text }) => text).join("\n")];
+function checkCopies(region: string, { mirrors, clusters }: FleetHealth): Result {
   // Copies of a lost cluster go stale in every region, which is no fault of theirs.
   const own = mirrors.filter(({ region: holder, origin }) => {
     return holder === region && !clusters.some(({ name, isLost }) => name === origin && isLost);
   });
   if (own.length === 0) return ["none", "–", "no copies of a running cluster"];
-  const unwell = own.find(({ verdict }) => verdict !== "good");
-  if (unwell?.verdict === "unknown") return notKnown(unwell.reason);
-  if (unwell !== undefined) return ["warning", "stale", unwell.reason];
+  const { verdict, reason } = worst(own);
+  if (verdict !== "good") return verdict === "bad" ? ["bad", "stale", reason] : notKnown(reason);
   return ["good", "ok", `oldest copy: ${inWords(Math.max(...own.map(({ ageMs = 0 }) => ageMs)))}`];
 }
 
@@ -144,8 +147,8 @@ function checkLoad(nodes: readonly JudgedNode[]): Result {
 
 function checkAlarms(nodes: readonly JudgedNode[]): Result {
   const alarms = nodes.flatMap((node) => alarmsOf(node, node.status));
-  const worst = alarms.find(({ level }) => level === "bad") ?? alarms[0];
-  if (worst !== undefined) return [worst.level, worst.kind, worst.text];
+  const first = alarms.find(({ level }) => level === "bad") ?? alarms[0];
+  if (first !== undefined) return [first.level, first.kind, first.text];
   return unlessSilent(nodes, ["good", "ok", "no alarms"]);
 }
 
