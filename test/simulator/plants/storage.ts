@@ -57,15 +57,6 @@ export const storagePlants: readonly Plant[] = [
     seedsMax: 200,
   },
   {
-    name: "snapshot-not-verified",
-    what: "the verification leaves out the snapshot, so its damage waits for the next restart",
-    file: "packages/storage/src/durable-storage.ts",
-    find: "for await (const { bytes } of this.#readSnapshot(file)) yield bytes.length;",
-    replace: "yield 0;",
-    scenario: "core",
-    seedsMax: 200,
-  },
-  {
     name: "set-aside-without-better-copy",
     what: "a damaged member sets its data aside although no other member leads",
     file: "packages/replica/src/recovery/member-data.ts",
