@@ -7,6 +7,7 @@ import { print, printJson } from "../output/print.ts";
 import { briefText, dataText, encodeData, isoTime } from "./format.ts";
 import type { DataOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";
+import { Unanswered } from "./unanswered.ts";
 
 const columns: readonly Column<LostValue>[] = [
   { head: "ID", cell: ({ id }) => id },
@@ -23,8 +24,11 @@ export async function list(
   options: DataOptions & { readonly limit?: number },
 ): Promise<ExitCode> {
   const { limit } = options;
-  const entries = await withMeridian(options, (meridian) => meridian.journal.list({ path, limit }));
-  if (options.output === "json") await printJson({ entries: entries.map(jsonOf) });
+  const { regions: unanswered, onUnanswered } = new Unanswered();
+  const entries = await withMeridian(options, (meridian) =>
+    meridian.journal.list({ path, limit, onUnanswered }),
+  );
+  if (options.output === "json") await printJson({ entries: entries.map(jsonOf), unanswered });
   else await print(fittingTable(columns, entries, terminalWidth()));
   return exitCodes.ok;
 }

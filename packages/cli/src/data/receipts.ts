@@ -5,19 +5,21 @@ import { table } from "../output/table.ts";
 import { isoTime } from "./format.ts";
 import type { DataOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";
+import { Unanswered } from "./unanswered.ts";
 
 const head = ["ID", "PATH", "WRITE", "TAKEN", "STATE", "WHY"];
 
 /** `meridian receipts`: lists provisional writes, newest first. */
 export async function receipts(id: string | undefined, options: DataOptions): Promise<ExitCode> {
-  const found = await withMeridian(options, (meridian) => meridian.receipts({ id }));
+  const { regions: unanswered, onUnanswered } = new Unanswered();
+  const found = await withMeridian(options, (meridian) => meridian.receipts({ id, onUnanswered }));
   if (id !== undefined && found.length === 0) {
     const message = `provisional write ${id} not found in any reachable region`;
     throw new CommandError(exitCodes.noNode, "NO_NODE", message);
   }
   if (options.output === "json") {
     const rows = found.map(({ timeMs, ...receipt }) => ({ ...receipt, time: isoTime(timeMs) }));
-    await printJson({ receipts: rows });
+    await printJson({ receipts: rows, unanswered });
   } else {
     const rows = found.map(({ id: own, path, kind, timeMs, state, detail }) => {
       return [own, path, kind, isoTime(timeMs), state, detail];

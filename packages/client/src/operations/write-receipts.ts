@@ -1,7 +1,7 @@
 import { type IListReceipts, type IReceiptList, MeridianError } from "@meridian/wire";
 import type { ClientContext } from "../client-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import { askRegions } from "../routing/ask-regions.ts";
+import { askRegions, type GatherOptions } from "../routing/ask-regions.ts";
 import { sharedDeadline } from "../routing/shared-deadline.ts";
 import { pause } from "../runtime.ts";
 import { receiptsDraft } from "./draft.ts";
@@ -22,7 +22,7 @@ export interface WriteReceipt {
 }
 
 /** Options that select the provisional writes to list. */
-export interface ReceiptsOptions extends OperationOptions {
+export interface ReceiptsOptions extends GatherOptions {
   /** Lists only the write with this id, as given in `Receipt.id`. */
   readonly id?: string | undefined;
   /** Maximum number of writes to list. The newest are kept. By default, there is no limit. */

@@ -4,12 +4,18 @@ import type { OperationOptions, Router } from "./router.ts";
 /** Timeout for regions other than the caller's, which may be cut off. */
 const elsewhereMs = 2_000;
 
+/** Options of a list that is gathered from all regions. */
+export interface GatherOptions extends OperationOptions {
+  /** Called for each other region that did not respond, and whose entries may thus be missing. */
+  readonly onUnanswered?: ((region: string, error: Error) => void) | undefined;
+}
+
 /**
  * Queries the named region, or all regions. Unreachable regions other than the caller's are
- * skipped.
+ * skipped, and reported to `onUnanswered`.
  * @throws {MeridianError} BAD_ARGUMENTS for an invalid limit or id.
  */
-export async function askRegions<T, Options extends OperationOptions>(
+export async function askRegions<T, Options extends GatherOptions>(
   router: Pick<Router, "region" | "regions">,
   options: Options & {
     readonly region?: string | undefined;
@@ -29,7 +35,10 @@ export async function askRegions<T, Options extends OperationOptions>(
   const asked = others.map((region) => {
     return ask(region, { ...options, deadlineMs }).then(
       (found) => [found],
-      () => [],
+      (error: unknown) => {
+        options.onUnanswered?.(region, error as Error);
+        return [];
+      },
     );
   });
   return [await ask(router.region, options), ...(await Promise.all(asked)).flat()];

@@ -30,8 +30,8 @@ test.each(operations)("all requests of one operation share its deadline: %s", as
   for (const server of fleet.servers.values()) {
     server.childrenMax = 1;
     server.script = (request) => {
-      if (request.listLosses !== undefined) return { losses };
-      return request.listReceipts === undefined ? undefined : { receipts };
+      if (request.losses !== undefined) return { losses };
+      return request.receipts === undefined ? undefined : { receipts };
     };
   }
   fleet.latencyMs = 200;

@@ -1,7 +1,6 @@
 import { type IListLosses, type ILostValue, MeridianError } from "@meridian/wire";
 import { lossesDraft } from "../../operations/draft.ts";
-import { askRegions } from "../../routing/ask-regions.ts";
-import type { OperationOptions } from "../../routing/router.ts";
+import { askRegions, type GatherOptions } from "../../routing/ask-regions.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { hasCode } from "../waiting/retry.ts";
@@ -30,7 +29,7 @@ export interface LostValue {
 }
 
 /** Options that select the values to list. */
-export interface JournalOptions extends OperationOptions {
+export interface JournalOptions extends GatherOptions {
   /** Lists only values at or below this path. */
   readonly path?: string | undefined;
   /** Maximum number of entries to list. The newest are kept. By default, there is no limit. */

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { FakeFleet } from "../fakes/fake-fleet.ts";
+
+test("a list that leaves a region out names it", async () => {
+  const fleet = new FakeFleet();
+  const client = await fleet.client();
+  for (const server of fleet.servers.values()) {
+    server.script = ({ losses, receipts }) => {
+      if (losses !== undefined) return { losses: { losses: [] } };
+      return receipts === undefined ? undefined : { receipts: { receipts: [] } };
+    };
+    if (server.place.region === "apac") server.kill();
+  }
+  const unanswered: string[] = [];
+  const onUnanswered = (region: string): void => void unanswered.push(region);
+  await fleet.runtime.until(client.journal.list({ onUnanswered }));
+  await fleet.runtime.until(client.receipts({ onUnanswered }));
+  expect(unanswered).toEqual(["apac", "apac"]);
+});
