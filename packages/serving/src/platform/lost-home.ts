@@ -140,12 +140,18 @@ async function bestCopy(
     return copy === undefined ? [] : [{ region, copy, kept: reachedBy(copy, home) }];
   });
   const found = (await Promise.all(answers)).flat().filter(({ kept }) => kept.index > 0);
-  const [best] = found.toSorted(byHistory);
+  const [best] = found.toSorted((a, b) => byHistory(a, b) || +a.copy.isTorn - +b.copy.isTorn);
   if (best === undefined) {
     const message = `no reachable region has a copy of ${prefix}: ${others.join(", ")}`;
     throw new MeridianError("REGION_UNAVAILABLE", message);
   }
   refuseSilentHolders(zone, found, regions);
+  if (to === "" && best.copy.isTorn) {
+    throw refused(
+      `${best.region} has the best copy of ${prefix}, but was copying ${home} anew and may have ` +
+        `half of a multi: wait for ${home}, or accept that with \`--to ${best.region}\``,
+    );
+  }
   const wanted = to === "" ? best : found.find(({ region }) => region === to);
   if (wanted === undefined) {
     throw new MeridianError("REGION_UNAVAILABLE", `${to} is unreachable or has no copy`);

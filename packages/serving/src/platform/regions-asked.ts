@@ -23,7 +23,15 @@ export interface ZoneCopy extends Omit<IZoneDigest, "zonesVersion"> {
 /** Time allowed for a region to respond before it is considered unreachable. */
 export const silentMs = 3_000;
 const retryMs = 100;
-const noZone = { digest: "", nodes: 0, bytes: 0, ephemerals: 0, strangers: 0, backend: "" };
+const noZone = {
+  digest: "",
+  nodes: 0,
+  bytes: 0,
+  ephemerals: 0,
+  strangers: 0,
+  backend: "",
+  isTorn: false,
+};
 
 /**
  * Queries regions on behalf of one operation. Each region responds once it has the current zone

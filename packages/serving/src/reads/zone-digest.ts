@@ -21,6 +21,7 @@ export function readZoneDigest(
       ...tree.zoneDigest(path),
       zonesVersion: tree.zones().version,
       backend: member.backendIn?.(path),
+      isTorn: tree.copies.tornAt(path, false) !== undefined,
     },
   };
 }

@@ -3268,6 +3268,8 @@ export interface IZoneDigest {
   readonly strangers: number;
   /** The cluster's backend that orders the writes in the zone, or empty if there is none. */
   readonly backend: string;
+  /** Whether the copy mixes two states of the zone, because a large snapshot has arrived in part. */
+  readonly isTorn: boolean;
 }
 /** Codec of ZoneDigest. */
 export const ZoneDigest: Codec<IZoneDigest> = codec("ZoneDigest", writeZoneDigest, readZoneDigest);
@@ -3294,6 +3296,9 @@ export function writeZoneDigest(m: Encodable<IZoneDigest>, w: Writer): void {
   if (m.backend !== undefined && m.backend !== "") {
     w.uint32(58).string(m.backend);
   }
+  if (m.isTorn !== undefined && m.isTorn !== false) {
+    w.uint32(64).bool(m.isTorn);
+  }
 }
 
 export function readZoneDigest(r: Reader): IZoneDigest {
@@ -3304,6 +3309,7 @@ export function readZoneDigest(r: Reader): IZoneDigest {
   let zonesVersionValue = 0;
   let strangersValue = 0;
   let backendValue = "";
+  let isTornValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3328,6 +3334,9 @@ export function readZoneDigest(r: Reader): IZoneDigest {
       case 58:
         backendValue = readString(r);
         break;
+      case 64:
+        isTornValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3340,6 +3349,7 @@ export function readZoneDigest(r: Reader): IZoneDigest {
     zonesVersion: zonesVersionValue,
     strangers: strangersValue,
     backend: backendValue,
+    isTorn: isTornValue,
   };
 }
 

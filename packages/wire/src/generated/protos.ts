@@ -1720,6 +1720,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 zonesVersion: { type: "uint32", id: 5, protoName: "zones_version" },
                 strangers: { type: "uint64", id: 6 },
                 backend: { type: "string", id: 7 },
+                isTorn: { type: "bool", id: 8, protoName: "is_torn" },
               },
             },
             ZoneFit: { fields: { misfits: { rule: "repeated", type: "ZoneMisfit", id: 1 } } },
