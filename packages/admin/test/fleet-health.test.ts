@@ -40,7 +40,7 @@ const cases: Readonly<Record<string, Case>> = {
     says: [],
   },
   "a region that has just started": {
-    said: { b1: { uptimeMs: 900, mirrors: [], unmirrored: ["global", "a", "c"] } },
+    said: { b1: { ...isolated, uptimeMs: 900, mirrors: [], unmirrored: ["global", "a", "c"] } },
     unknown: copiesInB,
     says: [],
   },
@@ -154,6 +154,16 @@ const cases: Readonly<Record<string, Case>> = {
     bad: "a3",
     says: ["a3 is 20000 entries behind a"],
   },
+  "a follower that needs a snapshot": {
+    said: { a1: { members: [{ node: "a3", state: "snapshot", active: true }] } },
+    bad: "a3",
+    says: ["a3 is behind a, and is receiving a snapshot"],
+  },
+  "a node without room for connections": {
+    said: { a2: alarm("connections-full") },
+    bad: "a2",
+    says: ["a2 has connections-full"],
+  },
   "a stale edge": {
     said: { e1: { ageMs: 25_000 } },
     bad: "e1",
@@ -227,6 +237,7 @@ const cases: Readonly<Record<string, Case>> = {
   },
   "a backend that is away": {
     said: { b1: { backends: [{ ...etcd, state: "away", reason: "no answer" }] } },
+    bad: "/b",
     says: ["b cannot use etcd://e, the authority for /b/etcd: no answer"],
   },
   "a node of another platform": {

@@ -60,7 +60,9 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...movedAuthorities(fleet),
     ...upgrades(fleet),
   ];
-  return all.toSorted((a, b) => Number(a.isNotice) - Number(b.isNotice));
+  // A zone repeats the sentence of a backend that is away.
+  const once = all.filter(({ text }, at) => all.findLastIndex((it) => it.text === text) === at);
+  return once.toSorted((a, b) => Number(a.isNotice) - Number(b.isNotice));
 }
 
 /** The regions that have several nodes, none of which responds. */

@@ -1,4 +1,4 @@
-import type { IStatusResponse } from "@meridian/wire";
+import type { IBackendStatus, IStatusResponse } from "@meridian/wire";
 
 import {
   ageOf,
@@ -144,7 +144,10 @@ function clockFindings({ node, clockAheadMs }: IStatusResponse): readonly Findin
   return [fault("clock", node, text)];
 }
 
-function partitionFindings({ region, partitionState }: IStatusResponse): readonly Finding[] {
+function partitionFindings(status: IStatusResponse): readonly Finding[] {
+  const { region, partitionState, uptimeMs } = status;
+  // A region that starts before the global tier has a leader passes through all of these states.
+  if (uptimeMs <= healthLimits.staleMs) return [];
   const cutOff = "is cut off from the global tier: strict writes are unavailable in that region";
   switch (partitionState) {
     case "ISOLATED":
@@ -158,15 +161,23 @@ function partitionFindings({ region, partitionState }: IStatusResponse): readonl
   }
 }
 
+/** Describes a backend that a region cannot use. */
+export function awayText(
+  region: string,
+  { name, root, reason, authority }: IBackendStatus,
+): string {
+  const part = authority === name || authority === "" ? "the authority" : "a standby";
+  return `${region} cannot use ${name}, ${part} for ${root}: ${reason}`;
+}
+
 function backendFindings({ region, backends }: IStatusResponse): readonly Finding[] {
-  return backends.flatMap(({ name, root, state, reason, kept, authority }) => {
-    const part = authority === name || authority === "" ? "the authority" : "a standby";
-    const away = `${region} cannot use ${name}, ${part} for ${root}: ${reason}`;
+  return backends.flatMap((backend) => {
+    const { name, state, kept } = backend;
     const [first] = kept;
     const others = kept.length > 1 ? `, and ${kept.length - 1} more` : "";
     const differing = `${first?.path} differs in ${name}: ${first?.reason}${others}`;
     return [
-      ...(state === "away" ? [fault("backend-away", region, away)] : []),
+      ...(state === "away" ? [fault("backend-away", region, awayText(region, backend))] : []),
       ...(first === undefined ? [] : [notice("backend-differs", region, differing)]),
     ];
   });

@@ -3,7 +3,8 @@ import type { IZone } from "@meridian/wire";
 import type { FleetStatus } from "../fleet-status.ts";
 import { type ClusterHealth, isMajority, isQuorum, votersOf } from "./cluster-health.ts";
 import { good, type Judgement, worst } from "./finding.ts";
-import type { MirrorHealth } from "./mirror-health.ts";
+import { type MirrorHealth, speakerOf } from "./mirror-health.ts";
+import { awayText } from "./own-health.ts";
 
 /** Whether a zone accepts writes. A zone with `{region}` appears once for each region. */
 export interface ZoneHealth extends Judgement {
@@ -61,7 +62,24 @@ function zoneHealth(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds):
   }
   const reason = `the zone ${prefix} is moving to ${zone.moving?.to}: its writes wait`;
   const moving: Judgement = zone.moving === undefined ? good : { verdict: "bad", reason };
-  return { ...known, ...worst([cluster, moving, acksHealth(zone, owner, grounds)]) };
+  const backends = awayAuthorities(zone, zones, cluster, grounds);
+  return { ...known, ...worst([cluster, moving, ...backends, acksHealth(zone, owner, grounds)]) };
+}
+
+/** The backends that decide the writes of a part of a zone, and that its home cannot use. */
+function awayAuthorities(
+  zone: IZone,
+  zones: readonly IZone[],
+  home: ClusterHealth,
+  { fleet }: ZoneGrounds,
+): readonly Judgement[] {
+  const deepestFirst = zones.toSorted((a, b) => b.prefix.length - a.prefix.length);
+  const zoneOf = (path: string) => {
+    return deepestFirst.find(({ prefix }) => prefix === "/" || `${path}/`.startsWith(`${prefix}/`));
+  };
+  return (speakerOf(home, fleet)?.backends ?? [])
+    .filter((it) => it.state === "away" && it.authority === it.name && zoneOf(it.root) === zone)
+    .map((backend) => ({ verdict: "bad", reason: awayText(home.name, backend) }));
 }
 
 function ownerOf({ consistency, home }: IZone): string {
