@@ -50,7 +50,6 @@ export {
   FleetEvents,
   type FleetEventsOptions,
 } from "./events/fleet-events.ts";
-export { fleetProblems, isDegraded, writeRefusals } from "./fleet-problems.ts";
 export { type ClusterHealth, isQuorum, votersOf } from "./health/cluster-health.ts";
 export {
   faultKinds,
