@@ -35,6 +35,7 @@ test("a healthy platform has no problem, and all its nodes are ready", async () 
   expect(health.zones?.map(({ prefix, verdict }) => `${prefix} ${verdict}`)).toEqual(
     expect.arrayContaining(["/ good", "/regions/a good", "/regions/b good"]),
   );
+  expect((await run("status")).stdout).not.toContain("none");
   for (const name of nodeNames) await untilReadiness(name, 200, /^ok\n$/);
 });
 
@@ -101,6 +102,10 @@ function run(...args: readonly string[]) {
 /** Waits until `status`, `plan lose` and the dashboard each list these problems and no others. */
 async function toolsSay(code: number, patterns: readonly RegExp[], clusters: object) {
   const problems = patterns.map((pattern) => expect.stringMatching(pattern) as unknown);
+  const expectExactly = (said: readonly string[]): void => {
+    expect(said).toEqual(expect.arrayContaining(problems));
+    expect(said).toHaveLength(problems.length);
+  };
   const told = await until(`status says ${patterns.join(", ")}`, 40_000, async () => {
     const ended = await run("status", "-o", "json");
     const said = JSON.parse(ended.stdout) as { problems: string[]; health: FleetHealth };
@@ -113,17 +118,17 @@ async function toolsSay(code: number, patterns: readonly RegExp[], clusters: obj
       /is at (http[^\s;]+)/.exec(dashboard.stderr)?.[1] ?? "",
     );
     const headers = { authorization: `Bearer ${searchParams.get("secret")}` };
-    const view = (await (await fetch(`${origin}/api/view`, { headers })).json()) as View;
-    expect([view.problems, verdictsOf(view.clusters)]).toEqual([problems, clusters]);
+    const response = await fetch(`${origin}/api/view`, { headers });
+    const { view } = (await response.json()) as { view: View };
+    expectExactly(view.problems);
+    expect(verdictsOf(view.clusters)).toEqual(clusters);
     expect(view.level === "good").toBe(code === 0);
     return view;
   });
   await until("the plan agrees", 20_000, async () => {
     const { stdout } = await run("plan", "lose", "b", "-o", "json");
     const plan = JSON.parse(stdout) as { problems: string[]; unknown: string[] };
-    const said = [...plan.problems, ...plan.unknown];
-    expect(said).toEqual(expect.arrayContaining(problems));
-    expect(said).toHaveLength(problems.length);
+    expectExactly([...plan.problems, ...plan.unknown]);
     return plan;
   });
   return told;

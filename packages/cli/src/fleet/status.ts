@@ -27,19 +27,19 @@ const listedMax = 8;
 /** Maximum number of problems described. The rest are only counted. */
 const problemsMax = 8;
 
-type ClusterRow = ClusterStatus & { readonly health: ClusterHealth | undefined };
+type ClusterRow = ClusterStatus & { readonly health: ClusterHealth };
 
 const verdictWords = { good: "yes", bad: "no", unknown: "not known" } as const;
 
 const clusterColumns: readonly Column<ClusterRow>[] = [
   { head: "CLUSTER", cell: ({ name }) => name },
   { head: "LEADER", cell: leaderOf },
-  { head: "IN REGION", cell: (row) => (row.health?.leader ? row.leaderRegion : ""), expendable: 1 },
+  { head: "IN REGION", cell: (row) => (row.health.leader ? row.leaderRegion : ""), expendable: 1 },
   { head: "TERM", cell: reported("term"), expendable: 4 },
   { head: "COMMITTED", cell: reported("commitIndex"), expendable: 3 },
   { head: "UP", cell: upOf },
   { head: "SESSIONS", cell: reported("sessions"), expendable: 2 },
-  { head: "WRITABLE", cell: ({ health }) => (health ? verdictWords[health.verdict] : "") },
+  { head: "WRITABLE", cell: ({ health }) => verdictWords[health.verdict] },
 ];
 
 const nodeColumns: readonly Column<NodeView>[] = [
@@ -79,8 +79,9 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
   if (problems.length > problemsMax)
     note(`and ${counted(problems.length - problemsMax, "problem")} more; -o json lists all`);
   const width = terminalWidth();
-  const rows = Object.values(clusters).map((cluster) => {
-    return { ...cluster, health: health.clusters.find(({ name }) => name === cluster.name) };
+  const rows = health.clusters.flatMap((judged) => {
+    const cluster = clusters[judged.name];
+    return cluster === undefined ? [] : [{ ...cluster, health: judged }];
   });
   await print(fittingTable(clusterColumns, rows, width));
   if (backends.length > 0) await print(`\n${backendTable(backends, width)}`);
@@ -139,7 +140,7 @@ function jsonOf({ status: state, error, ...node }: NodeView): object {
 }
 
 function leaderOf({ health }: ClusterRow): string {
-  return health?.leader || (health?.verdict === "unknown" ? verdictWords.unknown : "none");
+  return health.leader || (health.verdict === "unknown" ? verdictWords.unknown : "none");
 }
 
 /** Returns a cell for a figure that exists only if a member responded. */
