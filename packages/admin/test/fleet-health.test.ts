@@ -224,6 +224,11 @@ const cases: Readonly<Record<string, Case>> = {
     bad: "a2",
     says: ["the clock of a2 is 60 min behind its cluster; check its time source"],
   },
+  "damaged files": {
+    said: { a2: alarm("files-damaged") },
+    bad: "a2",
+    says: ["a2 has files-damaged"],
+  },
   "a damaged log": {
     said: { a2: { recovering: true } },
     bad: "a2",
