@@ -31,7 +31,7 @@ const stranded = /^the zone \/regions\/b is stranded in b; .* `meridian zone mov
 const allWritable = { global: "good", a: "good", b: "good" };
 
 test("a healthy platform has no problem, and all its nodes are ready", async () => {
-  const { health } = await toolsSay(0, [], allWritable);
+  const { health } = await expectTools(0, [], allWritable);
   expect(health.zones?.map(({ prefix, verdict }) => `${prefix} ${verdict}`)).toEqual(
     expect.arrayContaining(["/ good", "/regions/a good", "/regions/b good"]),
   );
@@ -48,7 +48,7 @@ test("a one-way cut, a stale edge and a wrong clock are named, and cost no readi
     /^the clock of a3 is 60 min ahead of its cluster/,
     /^the edge e1 is stale/,
   ];
-  await toolsSay(8, problems, allWritable);
+  await expectTools(8, problems, allWritable);
   await untilReadiness("b1", 200, /b is cut off/);
   await untilReadiness("e1", 200, /e1 is stale/);
   const metrics = await (await platform.page("b1", "/metrics")).text();
@@ -56,17 +56,17 @@ test("a one-way cut, a stale edge and a wrong clock are named, and cost no readi
   expect(metrics).toContain('meridian_problem{kind="cut-off"} 1');
   platform.links.dark = false;
   platform.setClock(0);
-  await toolsSay(0, [], allWritable);
+  await expectTools(0, [], allWritable);
 });
 
 test("killed nodes and a lost quorum are named; voters return ready", async () => {
   for (const name of ["a3", "e1"] as const) await platform.node(name).stop("SIGKILL");
   const killed = [/^a3 is not responding: connection refused$/, /^e1 is not responding/];
-  await toolsSay(8, killed, allWritable);
+  await expectTools(8, killed, allWritable);
   await platform.node("a2").stop("SIGKILL");
   await untilReadiness("a1", 503, /a1 knows no leader of a/);
   const problems = [/^a has no leader/, /^the zone \/regions\/a is stranded/, /^a2 /, ...killed];
-  await toolsSay(8, problems, { ...allWritable, a: "bad" });
+  await expectTools(8, problems, { ...allWritable, a: "bad" });
   for (const name of ["a2", "a3", "e1"] as const) platform.node(name).start();
   for (const name of ["a1", "a2", "a3"] as const) await untilReadiness(name, 200, /^ok/);
 });
@@ -75,24 +75,24 @@ test("a full memory and a backend that is away are named", async () => {
   const backend = { address: `etcd://${platform.closedAddress}/app/`, root: "/regions/b/etcd" };
   await platform.restart("b1", { backend, limits: { reserveBytes: 0, treeBytes: 1 } });
   const problems = [/^b is rejecting writes/, /^b1 has no memory/, /^b cannot use etcd:/];
-  await toolsSay(3, problems, { ...allWritable, b: "bad" });
+  await expectTools(3, problems, { ...allWritable, b: "bad" });
   await platform.restart("b1");
-  await toolsSay(0, [], allWritable);
+  await expectTools(0, [], allWritable);
 });
 
 test("a paused region is not known, a killed one is down, and the repair works", async () => {
   platform.node("b1").signal("SIGSTOP");
   const silent = [/^it is not known whether b can accept writes/, stranded, /^b1 is not resp/];
-  await toolsSay(8, silent, { ...allWritable, b: "unknown" });
+  await expectTools(8, silent, { ...allWritable, b: "unknown" });
   expect((await run("status")).stdout).toMatch(/^b +not known +- +- +0 of 1 +- +not known$/m);
 
   await platform.node("b1").stop("SIGKILL");
   const down = [/^b cannot accept writes/, stranded, /^b1 is not responding: connection refused/];
-  const { health } = await toolsSay(8, down, { ...allWritable, b: "bad" });
+  const { health } = await expectTools(8, down, { ...allWritable, b: "bad" });
   const remedy = health.zones?.find(({ isStranded }) => isStranded)?.remedy ?? "";
   expect((await run("plan", "lose", "b")).stdout).toContain(remedy);
   expect(await run(...remedy.split(" ").slice(1))).toMatchObject({ code: 0 });
-  await toolsSay(8, [/^b cannot accept writes/, /^b1 /], { ...allWritable, b: "bad" });
+  await expectTools(8, [/^b cannot accept writes/, /^b1 /], { ...allWritable, b: "bad" });
 });
 
 function run(...args: readonly string[]) {
@@ -100,7 +100,7 @@ function run(...args: readonly string[]) {
 }
 
 /** Waits until `status`, `plan lose` and the dashboard each list these problems and no others. */
-async function toolsSay(code: number, patterns: readonly RegExp[], clusters: object) {
+async function expectTools(code: number, patterns: readonly RegExp[], clusters: object) {
   const problems = patterns.map((pattern) => expect.stringMatching(pattern) as unknown);
   const expectExactly = (said: readonly string[]): void => {
     expect(said).toEqual(expect.arrayContaining(problems));
@@ -128,7 +128,9 @@ async function toolsSay(code: number, patterns: readonly RegExp[], clusters: obj
   await until("the plan agrees", 20_000, async () => {
     const { stdout } = await run("plan", "lose", "b", "-o", "json");
     const plan = JSON.parse(stdout) as { problems: string[]; unknown: string[] };
-    expectExactly([...plan.problems, ...plan.unknown]);
+    // A plan shows zones in its table, not among its problems.
+    const zones = told.health.findings.flatMap(({ kind, text }) => (kind === "zone" ? [text] : []));
+    expectExactly([...plan.problems, ...plan.unknown, ...zones]);
     return plan;
   });
   return told;
