@@ -70,6 +70,7 @@ const cases: Readonly<Record<string, Case>> = {
       `g1 is not responding: ${late}`,
     ],
   },
+  "a leadership hold": { said: { g1: { heldBy: "primary" } }, bad: "failover", says: [] },
   "a lost witness": {
     killed: ["g3"],
     unheard: ["g3"],

@@ -101,6 +101,7 @@ export function memberStatus(
       })),
     away: tree.absences.flatMap(({ region, state }) => (state === "back" ? [] : [region])),
     failoverReady: role === "leader" && failoverReady(member),
+    heldBy: raft.configuration.heldBy ?? "",
     digest: facts.role === "witness" || !tree.isSettled ? "" : tree.digest(),
   };
 }
@@ -130,10 +131,11 @@ function toBeAdded(configuration: Configuration): string {
 
 /**
  * Whether every other voter group has a live majority that is nearly up to date. The witnesses
- * count: without them, the secondary group is no quorum.
+ * count: without them, the secondary group is no quorum. Under a hold, no other group may lead.
  */
 function failoverReady(member: ReportingMember): boolean {
   const { configuration, progress, commitIndex } = member.replica.status();
+  if (configuration.heldBy !== undefined) return false;
   return configuration.groups.every(({ voters }) => {
     if (voters.includes(member.place.node)) return true;
     const fit = voters.filter((voter) => {

@@ -44,10 +44,15 @@ export function fleetHealth(fleet: FleetStatus): FleetHealth {
 function failoverHealth(
   { leader, verdict, reason, state }: ClusterHealth,
   nodes: readonly NodeHealth[],
-  { clusters, failoverReady }: FleetStatus,
+  { clusters, failoverReady, nodes: views }: FleetStatus,
 ): Judgement {
   const cluster = clusters["global"];
   if (leader === "" || cluster === undefined || state === "unknown") return { verdict, reason };
+  const { heldBy = "" } = views.find(({ node }) => node === leader)?.status ?? {};
+  if (heldBy !== "") {
+    const remedy = "until `meridian global release`";
+    return { verdict: "bad", reason: `voter group ${heldBy} holds leadership ${remedy}` };
+  }
   const { leaderRegion, progress } = cluster;
   const voters = votersOf(cluster);
   const remainsWith = (test: (health: NodeHealth) => boolean): boolean => {

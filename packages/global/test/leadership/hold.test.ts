@@ -217,14 +217,15 @@ test("members that may not vote do not campaign, and say why", async () => {
   const { scene, group } = stage;
   const leader = channelTo(scene, (await group.led()).place.node);
   await scene.clock.settled(leader.changeMembers({ demote: ["secondary-3"] }));
-  crash(group, "primary");
-  // Corrupt the disk until the member detects that it may have lost acknowledged entries.
+  // Corrupt the disk until the member detects that it may have lost acknowledged entries. It sets
+  // its data aside only while another member leads.
   const random = randomOf(9);
   while (!group.life("secondary-1").storage.member.recovering) {
     group.crash("secondary-1");
     group.disk("secondary-1")?.flipBit(random);
     await group.boot("secondary-1");
   }
+  crash(group, "primary");
   await scene.run(5_000);
   const voteless = { code: "CHANGE_REFUSED", hint: "not-voter" };
   expect(await stand(stage, "secondary-3")).toMatchObject(voteless);
@@ -238,4 +239,14 @@ test("members that may not vote do not campaign, and say why", async () => {
   await alone.run(5_000);
   const fresh = { ...stage, scene: alone, group: founders };
   expect(await stand(fresh, "secondary-1")).toMatchObject({ ...early, hint: "not-admitted" });
+});
+
+test("a hold is not reported as ready for a failover", async () => {
+  const { scene, group } = await held(11);
+  const leader = channelTo(scene, (await group.led()).place.node);
+  const status = () => scene.clock.settled(leader.status());
+  expect(await status()).toMatchObject({ failoverReady: false, heldBy: "primary" });
+  await scene.clock.settled(leader.holdLeadership({ group: "" }));
+  await group.level();
+  expect(await status()).toMatchObject({ failoverReady: true, heldBy: "" });
 });

@@ -152,6 +152,8 @@ export interface IStatusResponse {
   readonly platform: string;
   /** Number of times that the member has found damage in its files since startup. */
   readonly damagesFound: number;
+  /** The voter group that holds leadership, or empty. No other group takes over by itself. */
+  readonly heldBy: string;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -316,6 +318,9 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.damagesFound !== undefined && m.damagesFound !== 0) {
     writeUint64(w.uint32(960), m.damagesFound);
   }
+  if (m.heldBy !== undefined && m.heldBy !== "") {
+    w.uint32(970).string(m.heldBy);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -365,6 +370,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let treeMemoryPercentValue = 0;
   let platformValue = "";
   let damagesFoundValue = 0;
+  let heldByValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -506,6 +512,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 960:
         damagesFoundValue = readUint64(r);
         break;
+      case 970:
+        heldByValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -557,6 +566,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     treeMemoryPercent: treeMemoryPercentValue,
     platform: platformValue,
     damagesFound: damagesFoundValue,
+    heldBy: heldByValue,
   };
 }
 

@@ -120,6 +120,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 treeMemoryPercent: { type: "uint32", id: 83, protoName: "tree_memory_percent" },
                 platform: { type: "string", id: 84 },
                 damagesFound: { type: "uint64", id: 120, protoName: "damages_found" },
+                heldBy: { type: "string", id: 121, protoName: "held_by" },
               },
             },
             Alarm: { fields: { kind: { type: "string", id: 1 }, text: { type: "string", id: 2 } } },
