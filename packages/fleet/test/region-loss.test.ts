@@ -149,6 +149,15 @@ test("a zone stops when too few regions are left to acknowledge its writes", () 
   }
 });
 
+test("a takeover that leaves too few regions for a zone's acks is not the whole repair", () => {
+  const adviceFor = (acks: number) => {
+    const asking = [zone("/orders", "regional", { home: "a", acks })];
+    return loseRegion({ ...platform, zones: asking }, "a").zones[0]?.advice;
+  };
+  expect(adviceFor(1)).toBe("");
+  for (const acks of [2, Infinity]) expect(adviceFor(acks)).toMatch(/after the move, .* --acks/);
+});
+
 test("a region's zone that has moved is judged by its new home", () => {
   const moved = [...zones.slice(0, 2), zone("/regions/a", "regional", { home: "b" })];
   expect(repairs({ ...without("a"), zones: moved }, "a")).toEqual({});

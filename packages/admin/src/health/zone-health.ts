@@ -57,7 +57,8 @@ function zoneHealth(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds):
   if (cluster.isLost) {
     const remedy = owner === "global" ? promotion(grounds) : takeover(zone, zones, grounds);
     const repair = remedy === "" ? "" : `; if ${owner} will not return, run \`${remedy}\``;
-    const reason = `the zone ${prefix} is stranded in ${owner}${repair}`;
+    const then = remedy !== "" && lacksAcks(zone, grounds) ? ", and lower its --acks" : "";
+    const reason = `the zone ${prefix} is stranded in ${owner}${repair}${then}`;
     return { ...known, verdict: "bad", reason, isStranded: true, remedy };
   }
   const reason = `the zone ${prefix} is moving to ${zone.moving?.to}: its writes wait`;
@@ -119,6 +120,12 @@ function acksHealth(zone: IZone, writer: string, grounds: ZoneGrounds): Judgemen
   return links.filter((verdict) => verdict !== "bad").length >= wanted
     ? { verdict: "unknown", reason: `it is not known whether ${subject} are acknowledged` }
     : { verdict: "bad", reason: `too few regions can acknowledge ${subject} (acks: ${zone.acks})` };
+}
+
+/** Whether too few regions are left to acknowledge the writes of a zone's next home. */
+function lacksAcks(zone: IZone, grounds: ZoneGrounds): boolean {
+  const left = holdersOf(zone, grounds).filter(({ isLost }) => !isLost);
+  return zone.acks === "all" || Number(zone.acks) > left.length - 1;
 }
 
 /** A takeover needs a region with a copy, and the cluster that keeps the zone table. */

@@ -104,9 +104,11 @@ export function textOf(
   const ordered = rows.toSorted((a, b) => Number(a.home !== "") - Number(b.home !== ""));
   const repairs = ordered.flatMap(({ region, prefix, remedy, advice }) => {
     const without = losses.length > 1 ? `without ${region}, ` : "";
-    if (advice !== "") return [wrapped(`- ${without}${prefix}: ${advice}`, width, "  ")];
+    const told = advice === "" ? [] : [wrapped(`- ${without}${prefix}: ${advice}`, width, "  ")];
     // A command stays on one line, so that it can be copied.
-    return remedy === "" || hasRepairs ? [] : [wrapped(`- ${without}${remedy}`, undefined)];
+    return remedy === "" || hasRepairs
+      ? told
+      : [wrapped(`- ${without}${remedy}`, undefined), ...told];
   });
   const hasGlobal = platform.nodes.some(({ role }) => role === "global-voter");
   return [

@@ -171,7 +171,9 @@ function regionalLoss(
     const owner = isRegional ? keeper.home : "the global tier";
     return [stopped("", `no zone can move without the zone table: ${restore(owner)}`), loss];
   }
-  return [stopped(`meridian zone move ${prefix} --lost --yes`), loss];
+  const { advice } = then.acksPause(zone);
+  const after = advice === "" ? "" : `after the move, ${advice}`;
+  return [stopped(`meridian zone move ${prefix} --lost --yes`, after), loss];
 }
 
 /** Each region that holds an eventual zone accepts its writes, and can take the last ones along. */
