@@ -129,3 +129,17 @@ test("a region that was given up is one event, until its changes count again", (
   expect(events[0]?.text).toContain("apac was marked absent");
   expect(events[0]?.toMs).toBeGreaterThan(0);
 });
+
+test("a node that wakes up with broken streams does not blame the other clusters", () => {
+  const journal = open(false);
+  const watch = new StateWatch(journal, () => "us");
+  const look = (connected: boolean): void => {
+    const mirrors = [{ origin: "eu", connected }];
+    const status = { region: "us", state: "leader", partitionState: "CONNECTED", mirrors };
+    watch.look({ status, members: new Map(), zones: { version: 1, zones: [] } });
+  };
+  for (const connected of [true, false, false, true, false, false, true]) look(connected);
+  expect(texts(journal)).toEqual([]);
+  for (const connected of [false, false, false, false]) look(connected);
+  expect(texts(journal)).toEqual(["eu is unreachable from other regions"]);
+});

@@ -20,6 +20,12 @@ const partitions: ReadonlyMap<string, string> = new Map([
   ["HEALING", "has reconnected and is catching up"],
 ]);
 
+/**
+ * Looks in a row at which a cluster must be unheard before it is blamed. A node that has hung finds
+ * all of its streams broken when it wakes up.
+ */
+const unheardLooksMin = 4;
+
 /** Records events for partitions, unreachable members, and membership and zone table changes. */
 export class StateWatch {
   readonly #journal: EventJournal;
@@ -27,6 +33,8 @@ export class StateWatch {
   #before: Observation | undefined;
   /** Clusters reached at least once. Others may still be starting, which is not a partition. */
   readonly #heard = new Set<string>();
+  /** The number of looks in a row at which each cluster was unheard. */
+  #unheard: ReadonlyMap<string, number> = new Map();
 
   constructor(journal: EventJournal, regionOf: (node: string) => string) {
     this.#journal = journal;
@@ -93,7 +101,11 @@ export class StateWatch {
         });
     const keys = new Set(lost.map(({ origin }) => `unheard/${origin ?? ""}/`));
     this.#endExcept("unheard/", keys);
-    for (const { origin = "" } of lost) {
+    this.#unheard = new Map(
+      lost.map(({ origin = "" }) => [origin, 1 + (this.#unheard.get(origin) ?? 0)]),
+    );
+    for (const [origin, looks] of this.#unheard) {
+      if (looks < unheardLooksMin) continue;
       const text = `${origin} is unreachable from other regions`;
       const cause = `${region} is not receiving changes from ${origin}`;
       const key = `unheard/${origin}/`;
