@@ -125,3 +125,11 @@ test("the record of a zone change names the zone, and what changed", async () =>
   expect(await reasonOf()).toBe("zone /keys removed");
   expect(await reasonOf()).toBe("no zone changed");
 });
+
+test("the writes of continuous checks are not recorded", async () => {
+  const { execute, taken } = await recording(41, {});
+  await execute(root, { create: { path: "/meridian/checks" } });
+  expect(taken()).toContain("super:root create /meridian/checks");
+  await execute(root, { create: { path: "/meridian/checks/a" } });
+  expect(taken()).toEqual([]);
+});

@@ -31,6 +31,8 @@ export interface AuditedCaller {
 /** Maximum length of a recorded path, since a refused request may contain a path of any length. */
 const pathLengthMax = 4_096;
 const systemPrefix = `${systemPath}/`;
+/** The dashboard's checks write here every second, which would push other records out. */
+const checksPrefix = `${systemPath}/checks/`;
 
 /**
  * Records refusals, changes to the platform's own tables, and writes that the rules mark for audit.
@@ -46,7 +48,8 @@ export class CallAudit {
 
   /** Whether writes to a path are recorded. Writes to access rules, quotas and zones always are. */
   records(path: string): boolean {
-    return path.startsWith(systemPrefix) || this.#member.tree.rules?.records(path) === true;
+    const isTable = path.startsWith(systemPrefix) && !path.startsWith(checksPrefix);
+    return isTable || this.#member.tree.rules?.records(path) === true;
   }
 
   /**
