@@ -52,7 +52,7 @@ spec:
     start: 1
   podManagementPolicy: Parallel
   # The controller's own rollout ignores a voter with a lower number that is down, so
-  # `meridian fleet upgrade` deletes the pods. The null clears the default of an existing set.
+  # `meridian fleet upgrade` deletes the pods. The null lets a patch clear the earlier default.
   updateStrategy:
     type: OnDelete
     rollingUpdate: null

@@ -68,7 +68,7 @@ function setManifests(fleet: Fleet, set: PodSet, image: string): readonly object
         ordinals: { start: 1 },
         podManagementPolicy: "Parallel",
         // The controller's own rollout ignores a voter with a lower number that is down, so
-        // `fleet upgrade` deletes the pods. The null clears the default of an existing set.
+        // `fleet upgrade` deletes the pods. The null lets a patch clear the earlier default.
         updateStrategy: { type: "OnDelete", rollingUpdate: null },
         selector: { matchLabels: labels },
         template: { metadata: { labels, annotations }, spec: podSpec(set, image) },
