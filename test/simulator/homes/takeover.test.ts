@@ -96,12 +96,18 @@ test("a takeover is refused while silent regions alone may have acknowledged wri
   expect(await stage.done(zones.moveLost("/carts", next, patient))).toMatchObject({ to: next });
 });
 
-test("with acks 2, a takeover needs only one of the two other regions", async () => {
-  const stage = await stageWith(5, { acks: 2 });
+test("raising acks does not let a takeover pass by the one region that has a write", async () => {
+  const stage = await stageWith(5);
+  const { zones } = stage.client(next).client;
+  cut(stage, home, [next]);
   await stage.done(stage.client(home).client.create("/carts/a"));
   for (const region of [home, third]) cut(stage, region, ["global", next]);
-  await stage.done(stage.client(next).client.zones.moveLost("/carts", next, patient));
-  expect(has(stage, next, "/carts/a")).toBe(true);
+  await stage.done(zones.put("/carts", { acks: 2 }));
+  const refusal = await stage.done(fateOf(zones.moveLost("/carts", next, patient)));
+  expect([refusal, has(stage, next, "/carts/a")]).toEqual([
+    expect.stringMatching(/REGION_UNAVAILABLE.*only in apac/),
+    false,
+  ]);
 });
 
 test("a retry of a lost write is not answered as a success from the cache", async () => {

@@ -164,8 +164,9 @@ async function bestCopy(
 }
 
 /**
- * Refuses a takeover if the regions without a known copy are enough to have acknowledged a write
- * among themselves. They may even go on doing so, if they are cut off together with the home.
+ * Refuses a takeover while a region without a known copy may have acknowledged a write. One such
+ * region is enough whatever the zone asks for now, since its `acks` may have been raised from 1. It
+ * may even go on acknowledging, if it is cut off together with the home.
  */
 function refuseSilentHolders(
   zone: HomedZone,
@@ -176,7 +177,7 @@ function refuseSilentHolders(
   if (acks === undefined) return;
   const holders = otherHolders({ replicate, residency }, home, regions);
   const silent = holders.filter((holder) => !found.some(({ region }) => region === holder));
-  if (silent.length === 0 || silent.length < (acks === "all" ? holders.length : acks)) return;
+  if (silent.length === 0) return;
   const message =
     `acknowledged writes of ${prefix} may be only in ${silent.join(", ")}, where no complete ` +
     "copy responds: try again when one does, or accept their loss with " +
