@@ -83,12 +83,15 @@ export interface TreeOptions {
  * owns, its mirrors of other clusters, and the eventual zones. The zone table distinguishes them.
  */
 export class Tree {
+  /** The snapshots of other clusters that have arrived in part. */
+  readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt">>;
   readonly #state: State;
   /** The most recently computed zone digest. */
   #digested: { index: number; path: string; digest: ZoneDigest } | undefined;
 
   constructor({ incarnation = 1, limits = {}, archive }: TreeOptions = {}) {
     this.#state = new State(limits, incarnation, archive);
+    this.copies = this.#state.copies;
   }
 
   /**
@@ -458,11 +461,6 @@ export class Tree {
    */
   cursors(): ReadonlyMap<string, Position> {
     return this.#state.cursors;
-  }
-
-  /** The snapshots of other clusters that have arrived in part. */
-  get copies(): Pick<Copies, "all" | "hasTorn" | "tornAt"> {
-    return this.#state.copies;
   }
 
   /** While set, up to 64 MiB more history stay in memory, for consumers that read a snapshot. */

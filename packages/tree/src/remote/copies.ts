@@ -56,6 +56,8 @@ const differenceBytes = 512;
  * readers see the old state until the last part replaces it in one step.
  */
 export class Copies {
+  /** Whether any share has been torn since the tree was created or restored. */
+  hasTorn = false;
   readonly #tree: Zoned;
   readonly #progress = new Map<string, CopyProgress>();
   readonly #held = new Map<string, Partial<Record<Share, Held>>>();
@@ -134,11 +136,6 @@ export class Copies {
     this.#held.delete(origin);
   }
 
-  /** Whether any share has been torn since the tree was created or restored. */
-  get hasTorn(): boolean {
-    return this.#tornUntil.size > 0;
-  }
-
   /**
    * Returns the origin whose copy has left a path torn at any time after a local index, by default
    * now. With `isDeep`, the paths below count too. No reader may see a torn path.
@@ -191,6 +188,7 @@ export class Copies {
 
   #markTorn(origin: string, torn: readonly Share[], until: number): void {
     for (const share of torn) {
+      this.hasTorn = true;
       this.#tornUntil.set(origin, { ...this.#tornUntil.get(origin), [share]: until });
     }
   }
