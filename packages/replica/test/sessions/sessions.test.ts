@@ -95,14 +95,16 @@ test("a node redirects all clients until it is admitted", async () => {
 
 test("a node that lost its data redirects all clients until there is a leader", async () => {
   const { scene, group } = await started(32);
-  const [victim = "", other = "", third = ""] = group.names;
-  for (const name of group.names) group.crash(name);
-  for (;;) {
+  const { node: other } = (await group.led()).place;
+  const [victim = "", third = ""] = group.names.filter((name) => name !== other);
+  // A member sets its data aside only while another one leads.
+  while (!group.life(victim).storage.member.recovering) {
+    group.crash(victim);
     group.disk(victim)?.flipBit(scene.random);
     await group.boot(victim);
-    if (group.life(victim).storage.member.recovering) break;
-    group.crash(victim);
   }
+  for (const name of group.names) group.crash(name);
+  await group.boot(victim);
   const away = ["NOT_LEADER", false, "NOT_LEADER", "NOT_LEADER"];
   expect(await looksAt(scene, victim)).toEqual(away);
   await group.boot(other);
