@@ -17,6 +17,7 @@ interface Case extends Faults {
 
 const never = 2 ** 40;
 const leaderless: Said = { state: "candidate", leader: "", ageMs: 40_000 };
+const held: Said = { ...leaderless, heldBy: "primary" };
 const elected: Said = { state: "leader", leader: "g2", term: 2 };
 const isolated: Said = { partitionState: "ISOLATED" };
 const etcd = { name: "etcd://e", root: "/b/etcd", state: "connected", authority: "etcd://e" };
@@ -196,9 +197,21 @@ const cases: Readonly<Record<string, Case>> = {
       "global has no leader: it cannot accept writes",
       "the zone / is stranded in global; if global will not return, run " +
         "`meridian global force-promote --accept-loss --region b`",
-      ...["a", "b", "c"].map((region) => `${region} ${cutOff}`),
       `g1 is not responding: ${refused}`,
       `g3 is not responding: ${refused}`,
+    ],
+  },
+  "a killed group that holds leadership": {
+    killed: ["g1"],
+    stale: ["*<global"],
+    said: { g2: held, g3: held, a: isolated, b: isolated, c: isolated },
+    bad: "g1 global a<global b<global c<global / failover",
+    unknown: "g2 g3",
+    unready: "g2 g3",
+    says: [
+      "global has no leader: it cannot accept writes",
+      "the zone / is stranded in global; if global will not return, run `meridian global release`",
+      `g1 is not responding: ${refused}`,
     ],
   },
   "a deposed leader that does not know it": {

@@ -113,7 +113,7 @@ function summary(
   events: readonly FleetEvent[],
   more: Partial<Parameters<typeof aftermath>[0]> = {},
 ) {
-  const view = viewOf(fleetOf(), 100_000);
+  const view = viewOf(fleetOf({ leader: "eu-central" }), 100_000);
   const nodes = view.nodes.map((it) => (it.region === "apac" ? { ...it, role: "witness" } : it));
   const seen = { view: { ...view, nodes }, score: undefined, checked: undefined };
   return aftermath({ ...seen, events: events.toReversed(), ...more });
@@ -169,4 +169,8 @@ test.each([
   });
   const clusters = { ...fleet.clusters, global: { ...global, members } };
   expect(viewOf({ ...fleet, clusters }, 0).losses[0]).toMatchObject({ entries });
+});
+
+test("no failover is told once another region leads without an election", () => {
+  expect(summary([election("us-west-1", 1, 3)])).toBeUndefined();
 });

@@ -156,6 +156,8 @@ test("a takeover that leaves too few regions for a zone's acks is not the whole 
   };
   expect(adviceFor(1)).toBe("");
   for (const acks of [2, Infinity]) expect(adviceFor(acks)).toMatch(/after the move, .* --acks/);
+  const orders = loseRegion(without("c"), "a").zones.find(({ prefix }) => prefix === "/orders");
+  expect(orders?.advice).toContain("the move is refused without c");
 });
 
 test("a region's zone that has moved is judged by its new home", () => {

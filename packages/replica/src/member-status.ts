@@ -131,11 +131,13 @@ function toBeAdded(configuration: Configuration): string {
 
 /**
  * Whether every other voter group has a live majority that is nearly up to date. The witnesses
- * count: without them, the secondary group is no quorum. Under a hold, no other group may lead.
+ * count: without them, the secondary group is no quorum. Under a hold, no other group may lead,
+ * and a forced promotion leaves none.
  */
 function failoverReady(member: ReportingMember): boolean {
   const { configuration, progress, commitIndex } = member.replica.status();
-  if (configuration.heldBy !== undefined) return false;
+  const isAlone = member.place.tier === "global" && configuration.groups.length === 1;
+  if (isAlone || configuration.heldBy !== undefined) return false;
   return configuration.groups.every(({ voters }) => {
     if (voters.includes(member.place.node)) return true;
     const fit = voters.filter((voter) => {

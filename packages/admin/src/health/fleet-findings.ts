@@ -43,6 +43,10 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
       (owner !== "" || clusters.some((it) => it.verdict === "good"))
     );
   });
+  // Without a global leader, every region believes that it is cut off.
+  const global = clusters.find(({ name }) => name === "global");
+  const isGlobalOut = global?.state === "leaderless" || global?.state === "down";
+  const kinds = regionKinds.filter((kind) => kind !== "cut-off" || !isGlobalOut);
   const all = [
     ...regions,
     ...clusters.flatMap((it) => (isTold(it.name) ? [] : findingsOf("writes", it.name, it))),
@@ -52,7 +56,7 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...clusters.flatMap((cluster) => {
       const status = speakerOf(cluster, fleet);
       const findings = status === undefined ? [] : ownHealth(status).findings;
-      return findings.filter(({ kind }) => regionKinds.includes(kind));
+      return findings.filter(({ kind }) => kinds.includes(kind));
     }),
     ...staleMirrors(parts),
     ...absentRegions(fleet),

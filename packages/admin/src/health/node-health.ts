@@ -45,7 +45,8 @@ export function nodeHealth(
   const known = { node, presence: "up", isReady } as const;
   const machine = ofKinds(machineKinds);
   if (role === "removed" || role === "waiting") {
-    return { ...known, findings: machine, ...judgementOf(machine) };
+    const outside = role === "waiting" ? [notice("joining", node, standing.reason)] : [];
+    return { ...known, findings: [...machine, ...outside], ...judgementOf(machine) };
   }
   // Without a leader, every member is behind. The cluster's finding says so once.
   const isExcused = role !== "edge" && leader === undefined;

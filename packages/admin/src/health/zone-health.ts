@@ -57,7 +57,7 @@ function zoneHealth(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds):
   if (cluster.isLost) {
     const remedy = owner === "global" ? promotion(grounds) : takeover(zone, zones, grounds);
     const repair = remedy === "" ? "" : `; if ${owner} will not return, run \`${remedy}\``;
-    const then = remedy !== "" && lacksAcks(zone, grounds) ? ", and lower its --acks" : "";
+    const then = remedy === "" ? "" : acksRepair(zone, grounds);
     const reason = `the zone ${prefix} is stranded in ${owner}${repair}${then}`;
     return { ...known, verdict: "bad", reason, isStranded: true, remedy };
   }
@@ -96,7 +96,10 @@ function holdersOf({ residency }: IZone, { clusters }: ZoneGrounds): readonly Cl
 
 /** An eventual zone accepts writes while any of its regions does. */
 function eventualHealth(zone: IZone, grounds: ZoneGrounds): Judgement {
-  const each = holdersOf(zone, grounds).map((cluster) => {
+  const holders = holdersOf(zone, grounds);
+  // What stops the regions that still work says more about the zone than a lost region does.
+  const working = holders.filter(({ verdict }) => verdict !== "bad");
+  const each = (working.length > 0 ? working : holders).map((cluster) => {
     return worst([cluster, acksHealth(zone, cluster.name, grounds)]);
   });
   const first = (wanted: string) => each.find(({ verdict }) => verdict === wanted);
@@ -122,10 +125,13 @@ function acksHealth(zone: IZone, writer: string, grounds: ZoneGrounds): Judgemen
     : { verdict: "bad", reason: `too few regions can acknowledge ${subject} (acks: ${zone.acks})` };
 }
 
-/** Whether too few regions are left to acknowledge the writes of a zone's next home. */
-function lacksAcks(zone: IZone, grounds: ZoneGrounds): boolean {
-  const left = holdersOf(zone, grounds).filter(({ isLost }) => !isLost);
-  return zone.acks === "all" || Number(zone.acks) > left.length - 1;
+/** What a zone with `acks` needs besides its takeover, as a clause; "" if nothing. */
+function acksRepair(zone: IZone, grounds: ZoneGrounds): string {
+  if (zone.acks !== "all" && !(Number(zone.acks) > 0)) return "";
+  const others = holdersOf(zone, grounds).filter(({ name }) => name !== zone.home);
+  const silent = others.filter(({ leader }) => leader === "").map(({ name }) => name);
+  if (silent.length > 0) return ` once ${silent.join(", ")} responds or the zone has --acks async`;
+  return zone.acks === "all" || Number(zone.acks) >= others.length ? ", and lower its --acks" : "";
 }
 
 /** A takeover needs a region with a copy, and the cluster that keeps the zone table. */
@@ -141,11 +147,17 @@ function takeover(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds): s
     : "";
 }
 
-/** A forced promotion needs a voter group with data, and is wrong while a quorum still runs. */
+/**
+ * A forced promotion needs a voter group with data, and is wrong while a quorum still runs. Such a
+ * quorum may only need its hold released.
+ */
 function promotion({ fleet }: ZoneGrounds): string {
   const cluster = fleet.clusters["global"];
   const voters = cluster === undefined ? [] : votersOf(cluster);
-  if (isQuorum(voters, ({ isReachable }) => isReachable)) return "";
+  if (isQuorum(voters, ({ isReachable }) => isReachable)) {
+    const isHeld = fleet.nodes.some(({ status }) => (status?.heldBy ?? "") !== "");
+    return isHeld ? "meridian global release" : "";
+  }
   const heir = voters.find(({ group, role, isReachable }) => {
     const peers = voters.filter((voter) => voter.group === group);
     return isReachable && role !== "witness" && isMajority(peers, (peer) => peer.isReachable);

@@ -21,9 +21,14 @@ export function aftermath({
   checked,
   view,
 }: Pick<Seen, "events" | "score" | "checked" | "view">): string | undefined {
-  if (view.clusters.find(({ name }) => name === "global")?.leader === "") return undefined;
+  const leader = view.clusters.find(({ name }) => name === "global")?.leader;
+  if (leader === "") return undefined;
   const witnesses = view.nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
-  const pause = pausesOf(events, witnesses).findLast(({ elections, toMs }) => {
+  const pauses = pausesOf(events, witnesses);
+  // A forced promotion is no election, and makes every earlier summary misleading.
+  const region = view.nodes.find(({ name }) => name === leader)?.region;
+  if (region !== undefined && region !== pauses.at(-1)?.elections.at(-1)?.region) return undefined;
+  const pause = pauses.findLast(({ elections, toMs }) => {
     return toMs > view.atMs - newsMs && elections.some(({ kind }) => kind === "failover");
   });
   if (pause === undefined || pause.toMs === pause.fromMs) return undefined;

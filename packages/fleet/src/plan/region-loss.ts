@@ -171,9 +171,17 @@ function regionalLoss(
     const owner = isRegional ? keeper.home : "the global tier";
     return [stopped("", `no zone can move without the zone table: ${restore(owner)}`), loss];
   }
+  return [stopped(`meridian zone move ${prefix} --lost --yes`, acksAdvice(zone, then)), loss];
+}
+
+/** What a zone with `acks` needs besides its takeover; "" if nothing. */
+function acksAdvice(zone: PlacedZone, then: Survivors): string {
+  const silent = then.holdersOf(zone).lost.filter((region) => region !== zone.home);
+  if (zone.acks > 0 && silent.length > 0) {
+    return `the move is refused without ${silent.join(", ")}, unless the zone has --acks async`;
+  }
   const { advice } = then.acksPause(zone);
-  const after = advice === "" ? "" : `after the move, ${advice}`;
-  return [stopped(`meridian zone move ${prefix} --lost --yes`, after), loss];
+  return advice === "" ? "" : `after the move, ${advice}`;
 }
 
 /** Each region that holds an eventual zone accepts its writes, and can take the last ones along. */
