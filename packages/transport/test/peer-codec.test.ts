@@ -126,7 +126,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       answeredAtMs: fc.nat(),
       growthRefusal: fc.constantFrom("", "full"),
       silences: fc.array(fc.record({ session: index, ms: index })),
-      taken: fc.array(fc.record({ cluster: id, incarnation: index, index })),
+      taken: fc.array(fc.record({ cluster: id, incarnation: index, index, zonesSeen: fc.nat() })),
     }),
     { nil: undefined },
   ),
