@@ -160,6 +160,12 @@ test("a takeover that leaves too few regions for a zone's acks is not the whole 
   expect(orders?.advice).toContain("the move is refused without c");
 });
 
+test("a region that is cut off from a zone's home does not count for its acks", () => {
+  const cut = { ...platform, isCut: (...ends: string[]) => !ends.includes("c") };
+  expect(repairs(cut, "c")["/orders"]).toMatch(/lower its --acks/);
+  expect(repairs(cut, "b")).not.toHaveProperty(["/orders"]);
+});
+
 test("a region's zone that has moved is judged by its new home", () => {
   const moved = [...zones.slice(0, 2), zone("/regions/a", "regional", { home: "b" })];
   expect(repairs({ ...without("a"), zones: moved }, "a")).toEqual({});

@@ -91,6 +91,10 @@ export function platformOfFleet(fleet: FleetStatus, heldBy: string | undefined):
       copyAgeMs: (cluster, region) => {
         return health.mirrors.find((it) => it.origin === cluster && it.region === region)?.ageMs;
       },
+      isCut: (...ends) =>
+        health.mirrors.some(({ origin, region, verdict }) => {
+          return verdict === "bad" && ends.includes(origin) && ends.includes(region);
+        }),
       verdictOn: (prefix) => health.zones?.find((it) => it.prefix === prefix)?.verdict ?? "unknown",
     },
     assumptions: [

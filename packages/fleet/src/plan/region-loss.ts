@@ -36,6 +36,8 @@ export interface PlacedPlatform {
   copyAgeMs(cluster: string, region: string): number | undefined;
   /** Whether a zone accepts writes at present. Only a running platform has this. */
   verdictOn?(prefix: string): Verdict;
+  /** Whether the link between two regions is broken in either direction, likewise. */
+  isCut?(one: string, other: string): boolean;
 }
 
 /** The effect of a region's loss on a zone. */
@@ -275,8 +277,11 @@ class Survivors {
   /** Stops a zone whose surviving writer has too few other regions to acknowledge its writes. */
   acksPause(zone: PlacedZone): Pause {
     const { left, lost } = this.holdersOf(zone);
-    const isShort =
-      zone.acks === Infinity ? lost.length > 0 : zone.acks > Math.max(0, left.length - 1);
+    const writers = left.includes(zone.home) ? [zone.home] : left;
+    const acksFor = (writer: string): number =>
+      left.filter((it) => it !== writer && this.#platform.isCut?.(writer, it) !== true).length;
+    const wanted = zone.acks === Infinity ? left.length + lost.length - 1 : zone.acks;
+    const isShort = wanted > Math.max(0, ...writers.map(acksFor));
     const advice = "too few regions are left to acknowledge its writes: lower its --acks";
     return isShort ? stopped("", advice) : noPause;
   }
