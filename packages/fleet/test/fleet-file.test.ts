@@ -82,6 +82,13 @@ test("losses that a fleet would not survive are listed", () => {
   expect(weaknesses(parseFleet("fleet.yaml", text))).toEqual([]);
 });
 
+test("voters of one region that list different backends are named", () => {
+  const own = 'nodes:\n  eu-west-2: { backend: { address: "etcd://e:1/a/" } }\n#';
+  expect(weaknesses(parseFleet("fleet.yaml", text.replace("# nodes:", own)))).toEqual([
+    expect.stringContaining("eu-west-1 and eu-west-2 list different backends"),
+  ]);
+});
+
 test("nodes that share a machine need ports of their own", () => {
   const shared = (node: string): string =>
     text.replace("# nodes:", `nodes:\n  eu-west-1: { address: "a:1" }\n  us-east-1: ${node}\n#`);

@@ -17,7 +17,7 @@ export function weaknesses(fleet: Fleet): readonly string[] {
       );
     }
   }
-  found.push(...collisions(fleet));
+  found.push(...collisions(fleet), ...unevenBackends(fleet));
   found.push(...(document.zones ?? []).flatMap(({ prefix }) => wildcardAdvice(prefix) ?? []));
   const { global } = document;
   if (global === undefined) return found;
@@ -34,6 +34,19 @@ export function weaknesses(fleet: Fleet): readonly string[] {
     }
   }
   return found;
+}
+
+/** Finds regions whose voters list different backends. Whichever of them leads imposes its own. */
+function unevenBackends(fleet: Fleet): readonly string[] {
+  const listOf = (name: string): string =>
+    JSON.stringify(nodeConfig(fleet, name).backend?.map(({ address, root }) => [address, root]));
+  return Object.keys(fleet.document.regions).flatMap((region) => {
+    const voters = fleet.nodes.filter((it) => it.region === region && it.role === "regional-voter");
+    const [first = "", ...others] = voters.map(({ name }) => name);
+    const odd = others.find((name) => listOf(name) !== listOf(first));
+    const text = `${first} and ${odd} list different backends`;
+    return odd === undefined ? [] : [`${text}: a change of leader would change the authority`];
+  });
 }
 
 /** Finds nodes that are configured with the same host and port. */
