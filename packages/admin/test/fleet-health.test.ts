@@ -342,3 +342,10 @@ function partsThatAre(wanted: string, health: FleetHealth): readonly string[] {
 function words(text = ""): readonly string[] {
   return text === "" ? [] : text.split(" ").toSorted();
 }
+
+test("finalizing is not advised while members of unknown versions are silent", () => {
+  const fleet = polledFleet({ silent: ["a1", "a3"], said: { a2: { lacking: ["values"] } } });
+  expect(fleetHealth(fleet).findings.at(-1)?.text).toBe(
+    "the upgrade of a is not finalized, and not all members are responding",
+  );
+});

@@ -85,6 +85,11 @@ test("a paused region is not known, a killed one is down, and the repair works",
   const silent = [/^it is not known whether b can accept writes/, stranded, /^b1 is not resp/];
   await expectTools(8, silent, { ...allWritable, b: "unknown" });
   expect((await run("status")).stdout).toMatch(/^b +not known +- +- +0 of 1 +- +not known$/m);
+  const backends = await run("backends", "check", "-o", "json");
+  expect([backends.code, JSON.parse(backends.stdout)]).toEqual([
+    8,
+    { backends: [], unknown: ["b"] },
+  ]);
 
   await platform.node("b1").stop("SIGKILL");
   const down = [/^b cannot accept writes/, stranded, /^b1 is not responding: connection refused/];

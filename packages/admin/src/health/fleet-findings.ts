@@ -155,6 +155,10 @@ function upgrades({ nodes, clusters }: FleetStatus): readonly Finding[] {
     const members = nodes.flatMap(({ status }) => (status?.cluster === name ? [status] : []));
     if (members.every(({ lacking }) => lacking.length === 0)) return [];
     const late = members.flatMap(({ laggingMembers }) => laggingMembers).join(", ");
+    if (late === "" && members.length < (clusters[name]?.members.length ?? 0)) {
+      const text = `the upgrade of ${name} is not finalized, and not all members are responding`;
+      return [notice("upgrade", name, text)];
+    }
     const until = late === "" ? "all members are" : `${late} is`;
     const text =
       late === "" && new Set(members.map(({ version }) => version)).size === 1

@@ -1,3 +1,4 @@
+import { fleetHealth } from "@meridian/admin";
 import { capabilitiesOf, systemAt } from "@meridian/connectors";
 import type { SourceOptions } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
@@ -7,9 +8,10 @@ import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { lookAtFleet } from "../fleet/fleet.ts";
 import { fittingTable, terminalWidth, type Column } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { backendsIn, type RegionBackend } from "./switch.ts";
+import { backendsOf, type RegionBackend } from "./switch.ts";
 
 const columns: readonly Column<RegionBackend>[] = [
   { head: "REGION", cell: ({ region }) => region },
@@ -25,19 +27,25 @@ const pings = 5;
 
 /**
  * `meridian backends check`: shows the state of each backend. Exits with code 8 (partial) if any
- * backend is unreachable or has diverged.
+ * backend is unreachable or has diverged, or if a region cannot be asked.
  */
 export async function checkBackends(choice: PlatformChoice, output: Output): Promise<ExitCode> {
-  const rows = await backendsIn(choice);
+  const fleet = await lookAtFleet(choice);
+  const rows = backendsOf(fleet);
+  // Only a leader reports its region's backends.
+  const unknown = fleetHealth(fleet).clusters.flatMap(({ name, leader }) => {
+    return name !== "global" && leader === "" ? name : [];
+  });
   const isSound = rows.every(({ state, kept }) => state !== "away" && kept.length === 0);
-  const exitCode = isSound ? exitCodes.ok : exitCodes.partial;
+  const exitCode = isSound && unknown.length === 0 ? exitCodes.ok : exitCodes.partial;
   if (output === "json") {
-    await printJson({ backends: rows.map((row) => ({ ...row, address: undefined })) });
+    await printJson({ backends: rows.map((row) => ({ ...row, address: undefined })), unknown });
     return exitCode;
   }
-  if (rows.length === 0)
+  if (rows.length > 0) await print(fittingTable(columns, rows, terminalWidth()));
+  else if (unknown.length === 0)
     await print("no region has a backend; see `backend` in the configuration\n");
-  else await print(fittingTable(columns, rows, terminalWidth()));
+  for (const region of unknown) note(`not known: the backends of ${region}: no leader responds`);
   for (const text of new Set(rows.flatMap(notesOf))) note(text);
   return exitCode;
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
+import type { FleetStatus } from "@meridian/admin";
 import { diagnose, hasCode } from "@meridian/input";
 import type { Encodable, IBackendStatus, IChangeAuthorityRequest } from "@meridian/wire";
 
@@ -32,7 +33,11 @@ const passing = /^$|is being compared$|lacks \d+ nodes$|has not answered/;
 
 /** Returns the backends of all regions, or only those of the region that `choice` names. */
 export async function backendsIn(choice: PlatformChoice): Promise<readonly RegionBackend[]> {
-  const { nodes } = await lookAtFleet(choice);
+  return backendsOf(await lookAtFleet(choice));
+}
+
+/** Returns the backends that the leaders report in a poll. */
+export function backendsOf({ nodes }: FleetStatus): readonly RegionBackend[] {
   return nodes.flatMap(({ region, address, status }) => {
     return status?.backends.map((backend) => ({ region, address, ...backend })) ?? [];
   });

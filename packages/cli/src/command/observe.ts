@@ -77,7 +77,8 @@ function addCheck(program: Command): void {
 Writes increasing numbers to a node under /meridian/checks, then reads and
 watches them in up to seven regions. It also compares nodes with their mirrors,
 and replicas with each other. The load is about eight operations per second. A
-violation is recorded as an event with evidence, and the exit code is 1.
+violation is recorded as an event with evidence, and the exit code is 1. It is 8
+if a region, or everything, could not be checked.
 
 Examples:
   $ meridian check

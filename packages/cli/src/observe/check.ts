@@ -43,7 +43,7 @@ export async function check(choice: CheckChoice, output: Output): Promise<ExitCo
   else await print(textOf(score));
   for (const region of output === "json" ? [] : missing) note(`${region} could not be checked`);
   if (violations.length > 0) return exitCodes.failure;
-  return missing.length === 0 ? exitCodes.ok : exitCodes.partial;
+  return missing.length === 0 && score.score !== undefined ? exitCodes.ok : exitCodes.partial;
 }
 
 function textOf({ score, promises }: ConsistencyScore): string {
