@@ -171,6 +171,6 @@ test.each([
   expect(viewOf({ ...fleet, clusters }, 0).losses[0]).toMatchObject({ entries });
 });
 
-test("no failover is told once another region leads without an election", () => {
+test("the summary of a failover ends when another region leads without an election", () => {
   expect(summary([election("us-west-1", 1, 3)])).toBeUndefined();
 });

@@ -197,3 +197,36 @@ test("a holder whose session is also known at the new home loses its lock", asyn
   await stage.scene.until("the holder knows", () => unheard.lost.aborted, 3_000);
   expect(unheard.isHeld).toBe(false);
 });
+
+test("no recipe reports a change as done that no other region keeps", async () => {
+  const stage = await stageWith(11, { acks: 1, acksShort: "fail" });
+  const { client } = await stage.connect(home, "recipes");
+  const options = { deadlineMs: 8_000 };
+  await stage.done(client.queue("/carts/jobs").offer("job"));
+  const item = await stage.done(client.queue("/carts/jobs").take());
+  await stage.done(client.barrier("/carts/up").raise());
+  const idempotent = {
+    raise: () => client.barrier("/carts/down").raise(options),
+    lift: () => client.barrier("/carts/up").lift(options),
+    add: () => client.replicatedSet("/carts/set").add("a", options),
+    put: () => client.replicatedMap("/carts/map").set("k", 1, options),
+  };
+  const changes = {
+    ...idempotent,
+    ack: () => item.ack(),
+    offer: () => client.queue("/carts/queue").offer("a", options),
+    count: () => client.counter("/carts/count").add(1, options),
+  };
+  const doneOf = async (all: Record<string, () => Promise<unknown>>) => {
+    const fates = await stage.done(Promise.all(Object.values(all).map((run) => fateOf(run()))));
+    return Object.keys(all).filter((_, at) => fates[at] === "done");
+  };
+  cut(stage, home, ["global", next, third]);
+  await stage.scene.run(5_000);
+  expect(await doneOf(changes)).toEqual([]);
+  // The home has applied them, so that a second call finds nothing left to change.
+  expect(await doneOf(idempotent)).toEqual([]);
+  cut(stage, home, ["global", next, third], false);
+  await stage.scene.run(5_000);
+  expect(await doneOf(idempotent)).toEqual(Object.keys(idempotent));
+});

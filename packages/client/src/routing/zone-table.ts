@@ -23,6 +23,8 @@ export interface ZonePolicy extends PolicyResidency {
   readonly isMoving?: boolean;
   /** If the zone was taken over from a lost home, a bound above that home's fencing tokens. */
   readonly lostBelow?: number | undefined;
+  /** Whether writes wait until other regions keep them. */
+  readonly needsAcks?: boolean;
   /** Whether edges store none of the zone's data. */
   readonly isKeptFromEdges?: boolean;
 }
@@ -42,6 +44,7 @@ interface ZonePattern extends PolicyResidency {
   /** Whether the zone is moving to another home. */
   readonly isMoving?: boolean;
   readonly lostBelow?: number | undefined;
+  readonly needsAcks?: boolean;
   readonly isKeptFromEdges?: boolean;
 }
 
@@ -149,6 +152,7 @@ function parsePattern(zone: Encodable<IZone>): ZonePattern {
     isProvisional: zone.degraded === "provisional",
     movedFrom: zone.moved?.from,
     lostBelow: zone.moved?.isLost === true ? zone.moved.fence : undefined,
+    ...((zone.acks === "all" || Number(zone.acks) > 0) && { needsAcks: true }),
     isMoving: zone.moving !== undefined,
     isKeptFromEdges: zone.edge === "none",
   };

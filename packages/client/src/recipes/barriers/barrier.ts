@@ -1,8 +1,9 @@
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
+import { ensureAbsent, ensurePresent } from "../waiting/acknowledged.ts";
 import { untilChanged } from "../waiting/node-change.ts";
-import { hasCode, untilDone } from "../waiting/retry.ts";
+import { untilDone } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
 /**
@@ -29,13 +30,7 @@ export class Barrier extends Recipe {
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    await untilDone(this.context, signal, async () => {
-      try {
-        await this.client.create(this.path, "", { parents: true, signal });
-      } catch (error) {
-        if (!hasCode(error, "NODE_EXISTS")) throw error;
-      }
-    });
+    await untilDone(this.context, signal, () => ensurePresent(this.context, this.path, signal));
   }
 
   /**
@@ -46,13 +41,7 @@ export class Barrier extends Recipe {
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    await untilDone(this.context, signal, async () => {
-      try {
-        await this.client.delete(this.path, { signal });
-      } catch (error) {
-        if (!hasCode(error, "NO_NODE")) throw error;
-      }
-    });
+    await untilDone(this.context, signal, () => ensureAbsent(this.context, this.path, signal));
   }
 
   /** Whether the barrier is currently raised. */

@@ -1,6 +1,7 @@
 import { MeridianError } from "@meridian/wire";
 import { PendingWrite, unknownFate } from "../exactly-once/pending-write.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
+import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { readOwnNode } from "../waiting/own-node.ts";
 import { hasCode } from "../waiting/retry.ts";
@@ -153,6 +154,7 @@ export class CounterWriter {
       } catch (error) {
         base = undefined;
         if (!hasCode(error, "UNKNOWN")) attempts.length = length;
+        else if (needsAcks(this.#renewing.context, this.#path)) throw error;
         const isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
         if (isConflict) await conflicts.wait(error);
         else if (this.#renewing.isPassing(error)) await failures.wait(error);

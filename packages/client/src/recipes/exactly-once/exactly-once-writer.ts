@@ -2,6 +2,7 @@ import { MeridianError } from "@meridian/wire";
 import { MultiError } from "../../operations/result.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
+import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { hasCode } from "../waiting/retry.ts";
 import { PendingWrite, unknownFate } from "./pending-write.ts";
@@ -156,6 +157,7 @@ export class ExactlyOnceWriter {
   }
 
   #mayRepeat(error: unknown, isUnknown: boolean, jobs: readonly Job[]): boolean {
+    if (isUnknown && needsAcks(this.#renewing.context, this.#folder)) return false;
     if (this.#renewing.isPassing(error)) return true;
     if (isOfRecord(error, "NODE_EXISTS", "BAD_VERSION")) return isUnknown;
     if (isOfRecord(error, "NO_NODE")) {

@@ -3,6 +3,7 @@ import { deleteSubtree } from "../../operations/recursive-delete.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
+import { needsAcks } from "../waiting/acknowledged.ts";
 import { hasCode } from "../waiting/retry.ts";
 import { type HomeEntry, type Lookup, parseEntry, type Place, whereabouts } from "./home-entry.ts";
 import { transfer } from "./home-transfer.ts";
@@ -156,6 +157,7 @@ export class Homes implements HomeDirectory {
       } catch (error) {
         // Another client is also moving the entity, or this write's response was lost.
         if (!hasCode(error, "BAD_VERSION", "UNKNOWN")) throw error;
+        if (hasCode(error, "UNKNOWN") && needsAcks(this.#context, path)) throw error;
         continue;
       }
       // The old data must be deleted even if the caller cancels.

@@ -2,6 +2,7 @@ import { MeridianError } from "@meridian/wire";
 import { textOf } from "../../operations/text.ts";
 import type { HeldNode } from "../locks/held-node.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
+import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
 import { hasCode } from "../waiting/retry.ts";
@@ -71,7 +72,8 @@ export class QueueItem implements AsyncDisposable {
       } catch (error) {
         // While the session is alive only this client deletes its claim, so an earlier attempt
         // succeeded.
-        if (hasCode(error, "NO_NODE") && isTried && this.#claim.mayLive) break;
+        const isProven = isTried && this.#claim.mayLive && !needsAcks(context, this.path);
+        if (hasCode(error, "NO_NODE") && isProven) break;
         if (hasCode(error, "NO_NODE")) throw this.#gone(isTried);
         if (hasCode(error, "UNKNOWN")) isTried = true;
         if (!this.#renewing.isPassing(error)) throw error;

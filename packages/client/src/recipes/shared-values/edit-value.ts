@@ -1,5 +1,6 @@
 import { MeridianError } from "@meridian/wire";
 import type { RecipeContext } from "../recipe-context.ts";
+import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { readOwnNode } from "../waiting/own-node.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
@@ -25,7 +26,7 @@ export async function editValue(
   edit: Edit,
   options: WaitOptions = {},
 ): Promise<void> {
-  const { client, runtime, deadlineMs: usualMs } = context;
+  const { runtime, deadlineMs: usualMs } = context;
   const { signal: given, deadlineMs = deadlineFactor * usualMs } = options;
   using limit = new WaitLimit(runtime, path, { signal: given, deadlineMs });
   const { signal } = limit;
@@ -36,11 +37,7 @@ export async function editValue(
   for (;;) {
     try {
       signal.throwIfAborted();
-      const { text, version } = await ownNode(context, path);
-      const next = edit(text);
-      if (next === undefined) return;
-      if (version === undefined) await client.create(path, next, { parents: true, signal });
-      else await client.set(path, next, { version, signal });
+      await editOnce(context, path, edit, signal);
       return;
     } catch (error) {
       if (hasCode(error, "UNKNOWN")) doubt = error;
@@ -63,6 +60,22 @@ export function requirePolicy(context: RecipeContext, path: string, wanted: stri
     `${path} is in ${prefix}, whose policy is ${conflict}: ` +
     `a ${wanted} requires a zone with the policy ${wanted} or lww`;
   throw new MeridianError("UNSUPPORTED", message);
+}
+
+/** Reads, edits and writes a node. With `acks`, an unchanged text is written too. */
+async function editOnce(
+  context: RecipeContext,
+  path: string,
+  edit: Edit,
+  signal: AbortSignal,
+): Promise<void> {
+  const { client } = context;
+  const { text, version } = await ownNode(context, path);
+  const isRewritten = version !== undefined && needsAcks(context, path);
+  const next = edit(text) ?? (isRewritten ? text : undefined);
+  if (next === undefined) return;
+  if (version === undefined) await client.create(path, next, { parents: true, signal });
+  else await client.set(path, next, { version, signal });
 }
 
 async function ownNode(

@@ -2,6 +2,7 @@ import { canonicalJson } from "@meridian/merge";
 import { MeridianError } from "@meridian/wire";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
+import { ensureAbsent } from "../waiting/acknowledged.ts";
 import { hasCode, untilDone } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
@@ -92,10 +93,10 @@ export class Parts {
     let doubt: unknown;
     const remove = async (): Promise<void> => {
       try {
-        await this.#context.client.delete(path, { signal });
+        await ensureAbsent(this.#context, path, signal);
       } catch (error) {
         if (hasCode(error, "UNKNOWN")) doubt = error;
-        if (!hasCode(error, "NO_NODE")) throw error;
+        throw error;
       }
     };
     await untilDone(this.#context, signal, remove).catch((error: unknown) => {

@@ -1,0 +1,66 @@
+import type { RecipeContext } from "../recipe-context.ts";
+import { hasCode } from "./retry.ts";
+
+/**
+ * Whether a path's zone waits for other regions to keep each write. There, only a write that
+ * succeeds proves that a change is kept: a read also shows what a takeover would lose.
+ */
+export function needsAcks({ router }: Pick<RecipeContext, "router">, path: string): boolean {
+  return router.policyOf(path).needsAcks === true;
+}
+
+/** Deletes a node if it exists. In a zone with `acks`, its absence is confirmed by a write. */
+export async function ensureAbsent(
+  context: RecipeContext,
+  path: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { client } = context;
+  for (;;) {
+    try {
+      await client.delete(path, { signal });
+      return;
+    } catch (error) {
+      if (!hasCode(error, "NO_NODE")) throw error;
+    }
+    if (!needsAcks(context, path)) return;
+    try {
+      await client.multi(
+        [
+          { kind: "create", path },
+          { kind: "delete", path },
+        ],
+        { signal },
+      );
+      return;
+    } catch (error) {
+      // Without its parent, the node was not deleted by a write of this client.
+      if (hasCode(error, "NO_NODE")) return;
+      if (!hasCode(error, "NODE_EXISTS")) throw error;
+    }
+  }
+}
+
+/** Creates an empty node unless it exists. In a zone with `acks`, a write confirms that it does. */
+export async function ensurePresent(
+  context: RecipeContext,
+  path: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { client } = context;
+  for (;;) {
+    try {
+      await client.create(path, "", { parents: true, signal });
+      return;
+    } catch (error) {
+      if (!hasCode(error, "NODE_EXISTS")) throw error;
+    }
+    if (!needsAcks(context, path)) return;
+    try {
+      await client.set(path, "", { signal });
+      return;
+    } catch (error) {
+      if (!hasCode(error, "NO_NODE")) throw error;
+    }
+  }
+}
