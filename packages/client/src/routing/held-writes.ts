@@ -50,8 +50,6 @@ export interface LineOptions<Write extends HeldWrite> {
  * write, because sending all at once would overload the new home.
  */
 const releasedMin = 128;
-/** Limits the wait for earlier writes, whose cluster may be gone and never respond. */
-const returnMaxMs = 1_000;
 const returnPollMs = 5;
 const pauseMinMs = 50;
 const pauseMaxMs = 1_000;
@@ -157,12 +155,11 @@ export class WriteLine<Write extends HeldWrite> {
 
   /**
    * Waits until writes rejected by another cluster are requeued, so that the queued writes do not
-   * overtake them.
+   * overtake them. If that cluster is gone, their deadlines end the wait.
    */
   async #untilFirst(): Promise<void> {
     const { runtime, isBehind } = this.#options;
-    const untilMs = runtime.nowMs() + returnMaxMs;
-    while (isBehind() && runtime.nowMs() < untilMs) await pause(runtime, returnPollMs);
+    while (isBehind()) await pause(runtime, returnPollMs);
   }
 
   /**

@@ -425,7 +425,7 @@ export class Router {
       }
     };
     const { request } = write;
-    if (write.onUnowned === undefined) this.#lines.sent(write);
+    this.#lines.sent(write);
     const isExact = options.deadlineMs !== undefined || this.#context.isDeadlineChosen;
     submitUntil(options.signal, this.#context.pipelines.session(owner), {
       request,

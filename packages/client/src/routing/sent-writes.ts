@@ -1,4 +1,4 @@
-/** Paths of unanswered writes that were sent directly to the owner of their zone. */
+/** Paths of unanswered writes that were sent to the owner of their zone. */
 export class SentWrites {
   readonly #paths = new Map<number, string>();
 

@@ -59,7 +59,7 @@ export class ZoneLines<Write extends ZonedWrite> {
     return true;
   }
 
-  /** Records a write that is sent directly to the owner of its zone. */
+  /** Records a write that is sent, directly or from a queue. */
   sent({ order, path }: Write): void {
     this.#sent.add(order, path);
   }
@@ -115,12 +115,17 @@ export class ZoneLines<Write extends ZonedWrite> {
     return undefined;
   }
 
-  /** Creates a queue for a zone with a new owner while writes to the previous one are in flight. */
+  /**
+   * Creates a queue for a zone with a new owner. Writes to the previous one may be in flight, and
+   * the new one may learn of the move between two writes, refusing only the earlier one.
+   */
   #lineAfterMove(path: string, prefix: string, owner: string): WriteLine<Write> | undefined {
-    if (this.#owners.get(prefix) === owner) return undefined;
+    const before = this.#owners.get(prefix);
+    if (before === owner) return undefined;
     this.#owners.set(prefix, owner);
     const { prefixOf } = this.#options;
-    if (!this.#sent.some((sent) => prefixOf(sent) === prefix)) return undefined;
+    const isBehind = this.#sent.some((sent) => prefixOf(sent) === prefix);
+    if (before === undefined && !isBehind) return undefined;
     const cause = new MeridianError("MOVED", `${prefix} has moved to ${owner}`, { hint: owner });
     return this.#newLine(path, cause, owner);
   }

@@ -1,5 +1,6 @@
-import type { IRequest } from "@meridian/wire";
+import { type IRequest, MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { type ZonedWrite, ZoneLines } from "../../src/routing/zone-lines.ts";
 import { refused } from "../fakes/fake-cluster.ts";
 import { FakeFleet } from "../fakes/fake-fleet.ts";
 import { codeOf } from "../fakes/scene.ts";
@@ -73,4 +74,45 @@ test("a waiting write is refused when its zone closes to the client's region", a
   }
   expect(await fleet.runtime.until(held)).toBe("RESIDENCY_DENIED");
   expect(await fleet.runtime.until(Promise.all(others))).not.toContain("RESIDENCY_DENIED");
+});
+
+/** Lines of the zone `/z`, whose attempts are recorded and stay unanswered. */
+function recordingLines() {
+  const { runtime } = new FakeFleet();
+  const attempted: number[] = [];
+  const lines = new ZoneLines<ZonedWrite>({
+    runtime,
+    limits: { outstandingMax: 100, outstandingBytesMax: 100 },
+    prefixOf: () => "/z",
+    refreshTopology: () => {},
+    attempt: ({ order }) => void attempted.push(order),
+  });
+  const ends = {
+    deadlineAtMs: runtime.nowMs() + 60_000,
+    signal: undefined,
+    giveUp() {},
+    reject() {},
+  };
+  const write = (order: number): ZonedWrite => ({ order, path: "/z/a", bytes: 1, ...ends });
+  return { runtime, attempted, lines, write };
+}
+
+test("a write waits for earlier ones, however late the old home answers", async () => {
+  const { runtime, attempted, lines, write } = recordingLines();
+  expect(lines.take(write(1), "/z", "a")).toBe(false);
+  lines.sent(write(1));
+  expect(lines.take(write(2), "/z", "b")).toBe(true);
+  await runtime.run(5_000);
+  lines.answered(write(1));
+  lines.hold(write(1), new MeridianError("MOVED", "moved"), "b");
+  await runtime.run(100);
+  expect(attempted).toEqual([1]);
+});
+
+test("the first write to a new home goes alone, since that home may yet refuse it", async () => {
+  const { runtime, attempted, lines, write } = recordingLines();
+  expect(lines.take(write(1), "/z", "a")).toBe(false);
+  expect([2, 3].map((order) => lines.take(write(order), "/z", "b"))).toEqual([true, true]);
+  await runtime.run(100);
+  expect(attempted).toEqual([2]);
 });
