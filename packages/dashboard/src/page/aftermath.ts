@@ -21,13 +21,9 @@ export function aftermath({
   checked,
   view,
 }: Pick<Seen, "events" | "score" | "checked" | "view">): string | undefined {
-  const leader = view.clusters.find(({ name }) => name === "global")?.leader;
-  if (leader === "") return undefined;
   const witnesses = view.nodes.filter(({ role }) => role === "witness").map(({ name }) => name);
   const pauses = pausesOf(events, witnesses);
-  // A forced promotion is no election, and makes every earlier summary misleading.
-  const region = view.nodes.find(({ name }) => name === leader)?.region;
-  if (region !== undefined && region !== pauses.at(-1)?.elections.at(-1)?.region) return undefined;
+  if (!hasElectedLeader(view, pauses)) return undefined;
   const pause = pauses.findLast(({ elections, toMs }) => {
     return toMs > view.atMs - newsMs && elections.some(({ kind }) => kind === "failover");
   });
@@ -45,6 +41,16 @@ export function aftermath({
   if (!isCovered || promises.some(({ violated }) => violated > 0)) return cost;
   const count = promises.reduce((sum, each) => sum + each.checked, 0);
   return `${cost} ${count.toLocaleString("en")} checks found no lost writes.`;
+}
+
+/**
+ * Whether the global tier has a confirmed leader in the region that won the last election. A forced
+ * promotion is no election, and makes every earlier summary misleading.
+ */
+function hasElectedLeader({ clusters, nodes }: Seen["view"], pauses: readonly Pause[]): boolean {
+  const leader = clusters.find(({ name }) => name === "global")?.leader;
+  const region = nodes.find(({ name }) => name === leader)?.region;
+  return region !== undefined && region === pauses.at(-1)?.elections.at(-1)?.region;
 }
 
 /** A time in which the global tier had no leader that served. */
