@@ -44,13 +44,15 @@ test("a refused operation is counted by its code, and its place is taken by anot
 
 test("an open loop counts from when an operation was due, however late it went out", async () => {
   const sent: { n: number; dueAtMs: number }[] = [];
+  // The thread that sets the pace may start late, so the test ends by count.
+  const enough = new AbortController();
   const send = (n: number, dueAtMs: number, done: Done): void => {
-    sent.push({ n, dueAtMs });
+    if (sent.push({ n, dueAtMs }) >= 100) enough.abort();
     done(undefined);
   };
-  const load = { outstanding: 100, ratePerSecond: 500, warmUpSeconds: 0, seconds: 0.2 };
-  const result = await drive([send], load, { onMeasuring: () => {} });
-  expect(sent.length).toBeGreaterThan(0);
+  const load = { outstanding: 100, ratePerSecond: 500, warmUpSeconds: 0, seconds: 600 };
+  const result = await drive([send], load, { signal: enough.signal, onMeasuring: () => {} });
+  expect(sent.length).toBeGreaterThanOrEqual(100);
   const [first] = sent;
   for (const { n, dueAtMs } of sent) expect(dueAtMs - (first?.dueAtMs ?? 0)).toBeCloseTo(2 * n, 5);
   expect(result.failures).toBe(0);
