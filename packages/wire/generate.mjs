@@ -27,6 +27,7 @@ const PLAIN = {
   sint32: { type: "number", wire: 0, empty: "0", read: "r.sint32()" },
   int32: { type: "number", wire: 0, empty: "0", read: "r.int32()" },
   uint64: { type: "number", wire: 0, empty: "0", read: "readUint64(r)" },
+  sint64: { type: "number", wire: 0, empty: "0", read: "readSint64(r)" },
   enum: { type: "number", wire: 0, empty: "0", read: "r.uint32()" },
 };
 
@@ -38,15 +39,6 @@ const rareFrom = 40;
  * which read as undefined.
  */
 const frequent = new Set([".meridian.v1.Command.set"]);
-
-/** Scalars that the protobufjs writer writes directly. All others are checked first. */
-const WRITE = {
-  string: (value) => `.string(${value});`,
-  bytes: (value) => `.bytes(${value});`,
-  bool: (value) => `.bool(${value});`,
-  double: (value) => `.double(${value});`,
-  int32: (value) => `.int32(${value});`,
-};
 
 const files = generate();
 if (process.argv.includes("--check")) check(files);
@@ -102,20 +94,14 @@ function imports(source, part, body) {
   const pick = (names) => names.filter(uses).join(", ");
   const lines = [];
   if (part.types.length > 0) {
-    lines.push('import type { Reader, Writer } from "protobufjs/minimal.js";');
+    lines.push('import type { Reader } from "protobufjs/minimal.js";');
+    lines.push('import type { Writer } from "../writer.ts";');
   }
   const own = pick(["EMPTY", "codec", "readMapEntry", "readNested", "readString"]);
   const types = pick(["Codec", "Encodable", "Method"]);
   if (own !== "") lines.push(`import { ${own} } from "../codec.ts";`);
   if (types !== "") lines.push(`import type { ${types} } from "../codec.ts";`);
-  const integers = pick([
-    "readPackedUint64",
-    "readUint64",
-    "writePackedUint64",
-    "writeSint32",
-    "writeUint32",
-    "writeUint64",
-  ]);
+  const integers = pick(["readPackedUint64", "readSint64", "readUint64"]);
   if (integers !== "") lines.push(`import { ${integers} } from "../integers.ts";`);
   lines.push(...foreign(source, part));
   return lines.map((line) => `${line}\n`).join("");
@@ -212,16 +198,17 @@ function writer(type) {
 
 function writeField(field) {
   const value = `m.${field.name}`;
-  const tag = (wire) => `w.uint32(${field.id * 8 + wire})`;
+  const tag = (wire) => field.id * 8 + wire;
   const given = `if (${value} !== undefined`;
   if (field.map) {
     return `${given}) for (const [key, value] of Object.entries(${value})) {
-      ${tag(2)}.fork().uint32(10).string(key).uint32(18).string(value ?? "").ldelim(); }`;
+      const start = w.begin(${tag(2)}); w.string(10, key); w.string(18, value ?? "");
+      w.end(start); }`;
   }
   const kind = plain(field);
   if (field.repeated) {
     if (field.type === "uint64") {
-      return `${given} && ${value}.length > 0) { ${tag(2)}; writePackedUint64(w, ${value}); }`;
+      return `${given} && ${value}.length > 0) { w.packed(${tag(2)}, ${value}); }`;
     }
     if (kind !== undefined && kind.wire !== 2) {
       throw new Error(`${field.fullName}: this list is not generated`);
@@ -238,12 +225,10 @@ function writeField(field) {
 function put(field, value, tag) {
   const kind = plain(field);
   if (kind === undefined) {
-    return `${tag(2)}.fork(); write${field.resolvedType.name}(${value}, w); w.ldelim();`;
+    const { name } = field.resolvedType;
+    return `const start = w.begin(${tag(2)}); write${name}(${value}, w); w.end(start);`;
   }
-  const plainWrite = WRITE[field.type];
-  if (plainWrite !== undefined) return tag(kind.wire) + plainWrite(value);
-  const name = field.resolvedType === null ? field.type : "uint32";
-  return `write${name[0].toUpperCase()}${name.slice(1)}(${tag(kind.wire)}, ${value});`;
+  return `w.${field.resolvedType === null ? field.type : "uint32"}(${tag(kind.wire)}, ${value});`;
 }
 
 function reader(type) {

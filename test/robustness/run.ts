@@ -23,6 +23,7 @@ import { type Check, checks, type Finding, Findings } from "./findings.ts";
 import { Log } from "./log.ts";
 import { home, root, Stage, twoRegions } from "./stage.ts";
 import { Values } from "./values.ts";
+import { Crowd } from "./workloads/crowd.ts";
 import { keyWatchTasks } from "./workloads/key-watches.ts";
 import { deleteRange, keyTasks, range } from "./workloads/keys.ts";
 import { lockTasks } from "./workloads/locks.ts";
@@ -124,7 +125,9 @@ async function work(options: RunOptions, parts: Parts): Promise<void> {
   const scene: Scene = { findings, values: new Values(), nodeClients, etcd };
   await until("etcd's door answers", 30_000, () => range(scene, `${fixed}/registers`));
   await etcd.compact(etcd.revision);
+  using crowd = new Crowd(await stage.wayTo("etcd"), findings);
   const writing = [
+    crowd,
     ...registerTasks(scene, registers),
     ...[nodeTasks, keyTasks, wideTasks, sessionTasks].flatMap((tasksOf) => tasksOf(scene)),
     ...(await lockTasks(clients, locks)),

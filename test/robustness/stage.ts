@@ -9,6 +9,7 @@ import { settlesWithin, until, withinMs } from "../system/support/condition.ts";
 import { leaderOf } from "../system/support/leader-killer.ts";
 import { Proxies } from "../system/support/proxy.ts";
 import { claimPorts, type Scratch } from "../system/support/scratch.ts";
+import { JumpingClock } from "../system/surroundings/jumping-clock.ts";
 import { configOf, type Place } from "../system/surroundings/slow-platform.ts";
 
 /** The region with the doors. */
@@ -29,6 +30,9 @@ export const twoRegions: readonly Place[] = [
   { node: `${abroad}-1`, region: abroad, role: "regional-voter" },
   { node: "global-1", region: abroad, role: "global-voter", group: "primary" },
 ];
+
+/** How far the wall clocks of the first servers are ahead: longer than any session timeout. */
+const clocksAheadMs = [150_000, 0, -150_000];
 
 /** A protocol for connecting to the home region. */
 export type Door = "etcd" | "native" | "zookeeper";
@@ -62,7 +66,13 @@ export class Stage implements AsyncDisposable {
       const doors = own.region === home ? { zookeeper: door("zookeeper"), etcd: door("etcd") } : {};
       const config = { ...configOf(own, members), data: join(scratch.path, own.node), doors };
       const member = { name: own.node, address: own.address };
-      return new Server(scratch, member, JSON.stringify(config), plant && planted(plant));
+      const clock = new JumpingClock(scratch.path, own.node, 0);
+      clock.set(clocksAheadMs[at] ?? 0);
+      const { environment } = clock;
+      const surroundings = plant
+        ? planted(plant, environment)
+        : { environmentOf: () => environment };
+      return new Server(scratch, member, JSON.stringify(config), surroundings);
     });
     for (const server of servers) server.start();
     return new Stage(servers, base);
@@ -112,10 +122,14 @@ function address(base: number, door: Door, place: number): string {
   return `127.0.0.1:${base + { native: 0, zookeeper: 5, etcd: 10 }[door] + place}`;
 }
 
-function planted(plant: SourceChange): ConstructorParameters<typeof Server>[3] {
-  const options = nodeArguments.map((word) => JSON.stringify(word)).join(" ");
+function planted(
+  plant: SourceChange,
+  clock: JumpingClock["environment"],
+): ConstructorParameters<typeof Server>[3] {
+  const words = nodeArguments.map((word) => JSON.stringify(word));
+  const options = [...words, clock["NODE_OPTIONS"]].join(" ");
   return {
     programOf: () => join(import.meta.dirname, "source-program.ts"),
-    environmentOf: () => ({ ...environmentOf(plant), NODE_OPTIONS: options }),
+    environmentOf: () => ({ ...clock, ...environmentOf(plant), NODE_OPTIONS: options }),
   };
 }

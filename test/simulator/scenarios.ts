@@ -10,6 +10,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["residency", async () => (await import("./residency/residency.ts")).residency],
   ["homes", async () => (await import("./homes/homes.ts")).homes],
   ["copies", async () => (await import("./copies/copies.ts")).copies],
+  ["backends", async () => (await import("./backends/backends.ts")).backends],
   ["scripts", async () => (await import("./scripts.ts")).scripts],
 ]);
 

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { requestOf, UsageError } from "./arguments.ts";
 import { simulate } from "./command.ts";
+import { backends } from "./backends/backends.ts";
 import { core } from "./core/core.ts";
 import { hierarchy } from "./hierarchy/hierarchy.ts";
 import { occurrences } from "./plant.ts";
@@ -17,6 +18,7 @@ const seedsOf: readonly (readonly [Scenario, number])[] = [
   [hierarchy, 1],
   [recipes, 1],
   [residency, 1],
+  [backends, 4],
 ];
 
 for (const [scenario, count] of seedsOf) {

@@ -1,5 +1,6 @@
 /** Tests the reference pages: compiles and runs every program, and runs every shell line. */
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -13,6 +14,7 @@ import { Scratch } from "./support/scratch.ts";
 import { Shell } from "./support/shell.ts";
 
 const folder = join(root, "docs");
+const grpcurlFolder = join(homedir(), ".cache/meridian-programs/grpcurl/bin");
 const pages = referencePages(folder);
 const platform = platformOfFile({ profile: "compact" });
 const ends = new Map<string, ProgramEnd>();
@@ -93,7 +95,7 @@ test.concurrent.for(pages.filter(({ lines }) => lines.length > 0))(
     using shell = new Shell(scratch.path, {
       MERIDIAN_CONTEXTS: join(scratch.path, "contexts.json"),
       MERIDIAN_TOPOLOGY: join(platform().data, "topology.yaml"),
-      PATH: `${join(scratch.path, "bin")}:${process.env["PATH"] ?? ""}`,
+      PATH: `${join(scratch.path, "bin")}:${grpcurlFolder}:${process.env["PATH"] ?? ""}`,
     });
     for (const { line, prints } of lines) {
       const command = line.replaceAll(pageEndpoint, endpoint);

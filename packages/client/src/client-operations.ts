@@ -54,7 +54,7 @@ import type { RecipeClient } from "./recipes/recipe-context.ts";
 import { closedClient } from "./recipes/renewing-client.ts";
 import type { CachedSubtree } from "./recipes/subtree/cached-subtree.ts";
 import { GLOBAL } from "./routing/route.ts";
-import type { OperationOptions } from "./routing/router.ts";
+import type { OperationOptions, Pinned } from "./routing/router.ts";
 import { sharedDeadline } from "./routing/shared-deadline.ts";
 import { Streams } from "./watch/open-streams.ts";
 import { traced } from "./tracing.ts";
@@ -283,6 +283,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     this.#caches.close();
     this.#streams.close();
     await this.#context.pipelines.close();
+    this.#context.router.close();
   }
 
   /** Closes the client at the end of an `await using` scope. */
@@ -325,14 +326,23 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
 
   async #read(
     path: string,
-    options: ReadOptions,
+    options: ReadOptions & Pinned,
     draft: () => ReturnType<typeof setRequest>,
   ): Promise<Answer> {
     this.assertOpen();
-    const { maxStalenessMs, hedgeMs, deadlineMs, signal, after } = options;
+    const { maxStalenessMs, hedgeMs, deadlineMs, signal, after, pinned } = options;
     const consistency = options.consistency ?? this.#context.consistency;
     if (after !== undefined) this.observe(after);
-    const reading = { path, consistency, maxStalenessMs, hedgeMs, deadlineMs, signal, draft };
+    const reading = {
+      path,
+      consistency,
+      maxStalenessMs,
+      hedgeMs,
+      deadlineMs,
+      signal,
+      pinned,
+      draft,
+    };
     const { router, runtime, tracer } = this.#context;
     const beganMs = runtime.nowMs();
     if (tracer === undefined) {

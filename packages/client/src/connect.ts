@@ -10,6 +10,7 @@ import { parseEndpoints } from "./connection/endpoints.ts";
 import type { PipelineContext } from "./connection/pipeline-context.ts";
 import { Pipelines } from "./connection/pipelines.ts";
 import { RegionContact } from "./connection/region-contact.ts";
+import { RegionHealth } from "./connection/region-health.ts";
 import { SharedChannels } from "./connection/shared-channels.ts";
 import { invalidArgument } from "./invalid-argument.ts";
 import {
@@ -62,9 +63,13 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
     pool.close();
     throw error;
   }
-  const sharedChannels = new SharedChannels({ pool, topology });
+  const health = new RegionHealth(runtime, pool, (cluster) => {
+    return topology.directory.candidates({ kind: "cluster", cluster }, "write");
+  });
+  const sharedChannels = new SharedChannels({ pool, topology, health });
   const suspensions = new Suspensions(runtime);
-  return assemble(options, { runtime, suspensions, pool, topology, sharedChannels }, positions);
+  const parts = { runtime, suspensions, pool, topology, health, sharedChannels };
+  return assemble(options, parts, positions);
 }
 
 interface Parts {
@@ -72,6 +77,7 @@ interface Parts {
   readonly suspensions: Suspensions;
   readonly pool: ChannelPool;
   readonly topology: TopologySource;
+  readonly health: RegionHealth;
   readonly sharedChannels: SharedChannels;
 }
 
@@ -144,7 +150,7 @@ function contextOf(
   parts: Parts & { readonly token: PositionMap },
   listeners: Set<(event: SessionEvent) => void>,
 ): ClientContext {
-  const { runtime, suspensions, pool, topology, token } = parts;
+  const { runtime, suspensions, pool, topology, health, token } = parts;
   const { sessionTimeoutMs = DEFAULT_LIMITS.sessionTimeoutMs, deadlineMs = defaultMs } = options;
   const { strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } = options;
   if (!(sessionTimeoutMs >= 1 && sessionTimeoutMs <= sessionTimeoutMsMax)) {
@@ -189,20 +195,12 @@ function contextOf(
     },
   };
   const directory = (): Directory => topology.directory;
-  const pipelines = new Pipelines(pipelineContext, directory, (listener) =>
-    topology.listen(listener),
-  );
+  const listen = (listener: () => void): (() => void) => topology.listen(listener);
+  const pipelines = new Pipelines(pipelineContext, directory, listen);
   const isDeadlineChosen = (options.deadlineMs ?? options.strictDeadlineMs) !== undefined;
   const times = { deadlineMs, strictDeadlineMs, isDeadlineChosen, hedgeMs: options.hedgeMs };
-  const router = new Router({
-    runtime,
-    pipelines,
-    token,
-    limits,
-    ...times,
-    directory,
-    refreshTopology,
-  });
+  const known = { health, token, directory, refreshTopology, listen };
+  const router = new Router({ runtime, pipelines, limits, ...times, ...known });
   const { consistency, tracer } = options;
   return { ...parts, pipelines, router, listeners, deadlineMs, consistency, tracer };
 }

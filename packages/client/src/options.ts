@@ -2,7 +2,7 @@ import type { OpenChannel } from "./connection/channel.ts";
 import type { ConnectionLimits, SessionState } from "./connection/pipeline-context.ts";
 import type { TopologySnapshot } from "./routing/directory.ts";
 import type { ReadConsistency } from "./routing/route.ts";
-import type { OperationOptions } from "./routing/router.ts";
+import type { OperationOptions } from "./routing/router-context.ts";
 import type { Runtime } from "./runtime.ts";
 import type { Tracer } from "./tracing.ts";
 
@@ -42,8 +42,8 @@ export interface ConnectOptions {
   /** The topology, if it is already known. The client still refreshes it. */
   readonly topology?: TopologySnapshot | undefined;
   /**
-   * The caller's region, which serves its reads and eventual writes. Those writes do not fail over
-   * to another region. Defaults to the region of the first node that responds.
+   * The caller's region, which serves its reads and eventual writes. While it is lost, another
+   * region does. Defaults to the region of the first node that responds.
    */
   readonly region?: string | undefined;
   /**

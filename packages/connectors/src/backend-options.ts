@@ -11,6 +11,8 @@ export interface BackendOptions {
   readonly root: string;
   /** Key prefix or path to sync in the backend, or "" for everything. */
   readonly part: string;
+  /** See `Backend`. */
+  readonly servers: number;
   /** Returns the servers and credentials. Called once per connection. */
   readonly place: () => Promise<SourcePlace>;
 }

@@ -8,12 +8,13 @@ const usualTimeoutMs = 20_000;
  * conformance suite verifies each description against the real servers.
  */
 export function capabilitiesOf(system: Backend): Readonly<Record<string, string>> {
-  const { name, isTree, nodesMax, dataBytesMax } = system;
+  const { name, isTree, nodesMax, bytesMax, dataBytesMax } = system;
   const kind = name.slice(0, name.indexOf(":"));
   const owner = kind === "etcd" ? "lease" : "session";
   return {
     "one value": `up to ${dataBytesMax} bytes`,
-    "one transaction": isTree ? "up to 1 MB" : `up to ${nodesMax} keys`,
+    // A key takes up to two operations or conditions.
+    "one transaction": `up to ${nodesMax / 2} ${isTree ? "nodes" : "keys"}, ${bytesMax} bytes`,
     "ephemeral nodes": `bound to a ${owner} of ${system.leaseMs(usualTimeoutMs) / 1_000} s`,
     "sequential nodes": isTree ? "numbered by the backend" : "numbered by Meridian",
     "empty nodes": isTree ? "stored" : "stored once they are set",

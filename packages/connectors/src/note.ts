@@ -3,7 +3,9 @@ import { type BackendNote, SupersededError } from "@meridian/region";
 const format = 1;
 
 /** Encodes a note as JSON, so that the backend's operators can read it. */
-export function encodeNote(note: BackendNote & { readonly session?: string }): Buffer {
+export function encodeNote(
+  note: BackendNote & { readonly session?: string; readonly history?: object },
+): Buffer {
   return Buffer.from(JSON.stringify({ format, ...note }));
 }
 

@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
 /** A server of another system. */
 export interface Server {
   readonly host: string;
@@ -30,30 +32,47 @@ export interface SourceTls {
   readonly allowPartialTrustChain?: boolean;
 }
 
-/** Timeout for a server to confirm that it has a quorum, before the next server is tried. */
+/** Timeout for a server to confirm that it has a quorum. */
 export const proofMsMax = 5_000;
+/** Time that a server has to itself before the next one is also tried. */
+const headStartMs = 250;
 
-/**
- * Connects to the first server for which `open` succeeds. `open` must verify that the server has a
- * quorum, because a partitioned server still accepts connections.
- * @throws {Error} with each server's failure, if none succeeds.
- */
-export async function connectToAny<Connection>(
-  { servers, auth, tls }: SourcePlace,
-  open: (place: ServerPlace) => Promise<Connection>,
-): Promise<Connection> {
-  const failures: { readonly server: Server; readonly error: Error }[] = [];
-  for (const server of servers) {
-    try {
-      return await open({ ...server, auth, tls });
-    } catch (error) {
-      failures.push({ server, error: error as Error });
+/** Selects the server of each connection to one system. */
+export class ServerChoice {
+  /** Where the next search begins: after the last server used, which may be why that use ended. */
+  #first = 0;
+
+  /**
+   * Connects to the first server for which `open` succeeds. `open` must verify that the server has
+   * a quorum, because a partitioned server still accepts connections.
+   * @throws {Error} with each server's failure, if none succeeds.
+   */
+  async connect<Connection extends Disposable>(
+    { servers, auth, tls }: SourcePlace,
+    open: (place: ServerPlace) => Promise<Connection>,
+  ): Promise<Connection> {
+    const all = [...servers.entries()];
+    const attempts: Promise<Connection>[] = [];
+    const errors: Error[] = [];
+    let chosen: Connection | undefined;
+    for (const [place, server] of [...all.slice(this.#first), ...all.slice(0, this.#first)]) {
+      if (chosen !== undefined) break;
+      const attempt = open({ ...server, auth, tls }).then((connection) => {
+        if (chosen === undefined) [chosen, this.#first] = [connection, place + 1];
+        else connection[Symbol.dispose]();
+        return chosen;
+      });
+      attempts.push(attempt);
+      const settled = attempt.catch((error: unknown) => (errors[place] = error as Error));
+      await Promise.race([settled, sleep(headStartMs, undefined, { ref: false })]);
     }
+    return await Promise.any(attempts).catch(() => {
+      const [first = new Error("no server is listed")] = errors;
+      if (errors.every(({ message }) => message === first.message)) throw first;
+      const reasons = servers.map((server, at) => `${addressOf(server)}: ${errors[at]?.message}`);
+      throw new Error(reasons.join("; "), { cause: first });
+    });
   }
-  const first = failures[0]?.error ?? new Error("no server is listed");
-  if (failures.every(({ error }) => error.message === first.message)) throw first;
-  const reasons = failures.map(({ server, error }) => `${addressOf(server)}: ${error.message}`);
-  throw new Error(reasons.join("; "), { cause: first });
 }
 
 /** Formats a server as `HOST:PORT`. */

@@ -29,7 +29,7 @@ export function followSystem(
   const { kind, part } = source;
   const place = () => Promise.resolve(placeOf(source, options));
   return sourceEventsOf(
-    connectors[kind]({ name: kind, root: to, part, place }),
+    connectors[kind]({ name: kind, root: to, part, servers: source.servers.length, place }),
     options.onRead,
     signal,
   );
@@ -53,6 +53,6 @@ export function systemAt(
 ): Backend {
   const source = parseSource(address);
   const place = async () => placeOf(source, await options());
-  const known = { name: address, root, part: source.part, place };
+  const known = { name: address, root, part: source.part, servers: source.servers.length, place };
   return connectors[source.kind](known);
 }

@@ -14,7 +14,7 @@ import {
 import { expect, test } from "vitest";
 
 import { followSystem, type SourceEvent } from "../src/index.ts";
-import { ZookeeperConnection } from "../src/zookeeper/connection.ts";
+import { xidAfter, ZookeeperConnection } from "../src/zookeeper/connection.ts";
 
 /** A proxy for a door that lacks recursive watches, like a ZooKeeper server before 3.6. */
 async function openOldServer(door: string) {
@@ -85,3 +85,7 @@ test.each(["present", "old"])(
     await live.close();
   },
 );
+
+test("request numbers wrap before they reach the reserved ones", () => {
+  expect([0, 2 ** 31 - 2, 2 ** 31 - 1].map(xidAfter)).toEqual([1, 2 ** 31 - 1, 1]);
+});

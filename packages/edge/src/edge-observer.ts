@@ -232,7 +232,7 @@ export class EdgeObserver implements ServingNode {
       changes: { follow: (stream, caller) => this.#feed.accept(stream, caller) },
       admin: {
         status: () => prepareDigest(this.tree, clock).then(() => this.status()),
-        topology: () => topologyResponse(this.#topology, this.tree),
+        topology: () => topologyResponse(this.topology, this.tree),
         transferLeadership: () => {
           throw new MeridianError("UNSUPPORTED", "an edge has no leadership to transfer");
         },
@@ -327,12 +327,13 @@ export class EdgeObserver implements ServingNode {
 
   #producersOf(wanted: string): readonly OpenFollow[] {
     const { region, follow } = this.#options;
-    return this.#topology
+    return this.topology
       .filter(({ role, cluster }) => cluster === wanted && role !== "edge")
       .map((upstream) => follow(addressFor(upstream, region)));
   }
 
-  get #topology(): readonly TopologyNode[] {
+  /** The current nodes of the platform. */
+  get topology(): readonly TopologyNode[] {
     return topologyWith(this.#options.topology, this.tree.regionList);
   }
 

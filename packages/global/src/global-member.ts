@@ -76,7 +76,7 @@ export class GlobalMember {
     });
     replica.listen({
       onSuperseded: (peer) => this.#newer.ask(peer),
-      onTurnEnd: () => this.#writeFork(replica),
+      onStanding: () => this.#writeFork(replica),
     });
   }
 

@@ -15,6 +15,7 @@ export {
   unfitWrite,
   writeValue,
 } from "./conflict-policy.ts";
+export { type CounterText, parseCounter } from "./counter-text.ts";
 export { deleteValue, type Dot } from "./edit.ts";
 export { driftMaxMs, hybridStart, observe, tick } from "./hybrid-clock.ts";
 export { dataOf, nullData } from "./null-data.ts";

@@ -1,7 +1,7 @@
 import type { AccessEntry, Meridian, MultiOperation } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
-import { dataBytesMax } from "@meridian/tree";
+import { batchesOf, dataBytesMax, differences } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { setAccessLists } from "./access-lists.ts";
@@ -44,6 +44,7 @@ const changedByOthers =
 
 /** The data of a source node. */
 interface Value {
+  readonly path: string;
   readonly data: Uint8Array;
   readonly digest: string;
 }
@@ -125,32 +126,14 @@ export class Mirror implements AsyncDisposable {
     for (const node of event.nodes) {
       this.#noteRest(node);
       if (node.ephemeral === true) ofSessions.push(node.path);
-      else nodes.set(node.path, { data: node.data, digest: digestOf(node.data) });
+      else nodes.set(node.path, { path: node.path, data: node.data, digest: digestOf(node.data) });
     }
     const gone = [...this.#goneIn(event, nodes), ...ofSessions];
-    const steps: Step[] = [];
-    const going = new Map<string, number>();
-    const holding: string[] = [];
-    // Delete children before their parents.
-    for (const path of gone.toSorted().toReversed()) {
-      this.wanted.delete(path);
-      this.access.delete(path);
-      this.#numbers.delete(path);
-      const node = this.#goingNode(path);
-      if (node === undefined) continue;
-      if (this.#target.childrenOf(path) > (going.get(path) ?? 0)) {
-        holding.push(path);
-        continue;
-      }
-      going.set(parentOf(path), (going.get(parentOf(path)) ?? 0) + 1);
-      steps.push(deletionOf(path, node));
+    for (const path of gone) {
+      for (const known of [this.wanted, this.access, this.#numbers]) known.delete(path);
     }
-    const made = new Set<string>();
-    for (const path of [...nodes.keys()].toSorted()) {
-      const value = nodes.get(path) as Value;
-      this.wanted.set(path, value.digest);
-      steps.push(...this.#writes(path, value, made));
-    }
+    for (const { path, digest } of nodes.values()) this.wanted.set(path, digest);
+    const { steps, holding } = this.#plan({ gone, nodes: [...nodes.values()] });
     for (const { path, refusal, ephemeral } of event.nodes) {
       if (refusal !== undefined && ephemeral !== true) this.#keep(path, refusal);
     }
@@ -194,6 +177,25 @@ export class Mirror implements AsyncDisposable {
   get #target(): TargetCopy {
     if (this.#copy === undefined) throw new Error("the target has not been read");
     return this.#copy;
+  }
+
+  /** Returns the writes for a change, and the deleted nodes that still have children. */
+  #plan(change: { readonly gone: readonly string[]; readonly nodes: readonly Value[] }) {
+    const steps: Step[] = [];
+    const going = new Map<string, number>();
+    const holding: string[] = [];
+    const made = new Set<string>();
+    for (const { path, node: value } of differences(change, ({ node }) => this.#isCopied(node))) {
+      if (value !== undefined) steps.push(...this.#writes(value, made));
+      const node = value === undefined ? this.#goingNode(path) : undefined;
+      if (node === undefined) continue;
+      if (this.#target.childrenOf(path) > (going.get(path) ?? 0)) holding.push(path);
+      else {
+        going.set(parentOf(path), (going.get(parentOf(path)) ?? 0) + 1);
+        steps.push(deletionOf(path, node));
+      }
+    }
+    return { steps, holding };
   }
 
   #goneIn(
@@ -318,14 +320,17 @@ export class Mirror implements AsyncDisposable {
     await this.#write(steps);
   }
 
-  #writes(path: string, value: Value, made: Set<string>): readonly Step[] {
+  /** Whether the target already has a source node. If so, the node is no longer in conflict. */
+  #isCopied(value: Value | undefined): boolean {
+    if (value === undefined || !this.#target.nodes.has(value.path)) return false;
+    if (!this.#has(value.path, value)) return false;
+    this.kept.delete(value.path);
+    this.#forget(value.path);
+    return true;
+  }
+
+  #writes({ path, data, digest }: Value, made: Set<string>): readonly Step[] {
     const node = this.#target.nodes.get(path);
-    const { data, digest } = value;
-    if (node !== undefined && this.#has(path, value)) {
-      this.kept.delete(path);
-      this.#forget(path);
-      return [];
-    }
     if (data.byteLength > dataBytesMax) {
       this.#keep(path, `is ${data.byteLength} bytes; the limit is ${dataBytesMax}`);
       return [];
@@ -377,18 +382,13 @@ export class Mirror implements AsyncDisposable {
   }
 
   async #write(steps: readonly Step[]): Promise<void> {
-    let [part, parts, bytes]: [Step[], number, number] = [[], 0, 0];
-    for (const step of steps) {
-      const isFull = parts + step.operations.length > partsMax || bytes + step.bytes > bytesMax;
-      if (isFull && part.length > 0) {
-        await this.#submit(part);
-        [part, parts, bytes] = [[], 0, 0];
-      }
-      part.push(step);
-      parts += step.operations.length;
-      bytes += step.bytes;
-    }
-    if (part.length > 0) await this.#submit(part);
+    const batches = batchesOf(steps, {
+      countMax: partsMax,
+      bytesMax,
+      countOf: ({ operations }) => operations.length,
+      bytesOf: ({ bytes }) => bytes,
+    });
+    for (const batch of batches) await this.#submit(batch);
   }
 
   async #submit(steps: readonly Step[], change: Partial<MoveRecord> = {}): Promise<void> {

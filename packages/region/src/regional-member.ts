@@ -6,8 +6,7 @@ import {
   type OpenFollow,
   type TopologyNode,
   type Pipeline,
-  callsTo,
-  type ClusterCalls,
+  RemoteTree,
 } from "@meridian/serving";
 import type { Services } from "@meridian/transport";
 import {
@@ -35,8 +34,7 @@ import {
   type Retention,
 } from "./absence/attendance.ts";
 import { seenByAll, seenOfRemoved } from "./absence/seen-positions.ts";
-import { GuestKeeper } from "./guest-keeper.ts";
-import { SessionMover } from "./session-mover.ts";
+import { SessionKeeper } from "./session-keeper.ts";
 import { TableHandover } from "./table-handover.ts";
 import { MemberBackends, type MemberBackendsOptions } from "./backend/member-backends.ts";
 import { Puller } from "./puller.ts";
@@ -89,8 +87,7 @@ export class RegionalMember {
   #forgotten = "";
   /** Settles provisional writes. Set only while this node is the leader. */
   #settler: Settler | undefined;
-  #sessions: SessionMover | undefined;
-  #guests: GuestKeeper | undefined;
+  #sessions: SessionKeeper | undefined;
   #handover: TableHandover | undefined;
   #isAdopting = false;
   /** The cluster that owned the system tables when this node started pulling. */
@@ -115,8 +112,8 @@ export class RegionalMember {
     replica.contact.ages = () => this.#ages();
     replica.listen({
       onSoftState: () => this.#stopPulling(),
+      onStanding: () => this.#pullWhileLeading(),
       onTurnEnd: () => {
-        this.#pullWhileLeading();
         for (const puller of this.#pullers.values()) puller.onTurnEnd();
         this.#settler?.onTurnEnd();
         this.#acks.onTurnEnd();
@@ -185,14 +182,10 @@ export class RegionalMember {
     this.#regionList = tree.regionList;
     this.#attendance = tree.isClosed ? undefined : this.#startAttendance();
     this.#adjustPullers();
-    const owner = this.#callsTo(globalCluster);
+    const owner = this.#treeOf(globalCluster);
     this.#settler = owner && this.#startSettler(owner);
     const { clock, log } = this.#options;
-    const calls = (region: string): ClusterCalls | undefined => this.#callsTo(region);
-    const moves = { tree: () => this.member.tree, callsTo: calls, clock, log };
-    this.#sessions = new SessionMover({ ...moves, touch: (id) => this.member.touch(id) });
-    const silenceMs = (session: number): number => this.member.silenceMs(session);
-    this.#guests = new GuestKeeper({ ...moves, silenceMs });
+    this.#sessions = new SessionKeeper({ member: this.member, clock, log });
     const isKeeper = this.#keeper === this.#options.place.region;
     this.#handover =
       isKeeper && this.#hasGlobalTier ? owner && this.#startHandover(owner) : undefined;
@@ -205,7 +198,6 @@ export class RegionalMember {
     this.#attendance = undefined;
     this.#isPulling = false;
     this.#sessions = undefined;
-    this.#guests = undefined;
     this.#handover = undefined;
     this.#isAdopting = false;
     this.#pullers = new Map();
@@ -285,14 +277,14 @@ export class RegionalMember {
     this.#acks.hear(taken);
   }
 
-  #startSettler(owner: ClusterCalls): Settler {
+  #startSettler(owner: RemoteTree): Settler {
     const { place, clock, log } = this.#options;
     const { replica } = this.member;
     const isReachable = (): boolean => !this.member.isCutOff;
     return new Settler({ region: place.region, replica, owner, clock, log, isReachable });
   }
 
-  #startHandover(owner: ClusterCalls): TableHandover {
+  #startHandover(owner: RemoteTree): TableHandover {
     const { place, clock, log } = this.#options;
     const { replica } = this.member;
     return new TableHandover({
@@ -309,18 +301,14 @@ export class RegionalMember {
     return this.#options.topology.some(({ cluster }) => cluster === globalCluster);
   }
 
-  /**
-   * Returns a client for a cluster, preferring that cluster's nodes in this region. Returns
-   * undefined if no client is available.
-   */
-  #callsTo(cluster: string | undefined): ClusterCalls | undefined {
-    const { place, operate } = this.#options;
-    return operate && callsTo(cluster, this.member.topology, place.region, operate);
+  /** The tree of a cluster; undefined if this member calls no other cluster. */
+  #treeOf(cluster: string = ""): RemoteTree | undefined {
+    return this.#options.operate && new RemoteTree(this.member.others, cluster);
   }
 
   #startAttendance(): Attendance | undefined {
     const { place, log, retention = defaultRetention } = this.#options;
-    const owner = this.#callsTo(this.member.tree.ownership(absencesPath).cluster);
+    const owner = this.#treeOf(this.member.tree.ownership(absencesPath).cluster);
     if (owner === undefined) return undefined;
     return new Attendance({
       region: place.region,
@@ -389,11 +377,6 @@ export class RegionalMember {
     this.#adjustPullers();
   }
 
-  #lookAfterMoves(): void {
-    this.#sessions?.look();
-    this.#guests?.look();
-  }
-
   /**
    * How long the global tier has been silent. While large changes cross slow links, a region may
    * lag without being partitioned.
@@ -419,7 +402,7 @@ export class RegionalMember {
     if (replica.isLeader) this.#spreadTaken();
     this.#restartIfOutdated();
     this.#attend();
-    this.#lookAfterMoves();
+    this.#sessions?.look();
     const nowMs = clock.nowMs();
     if (replica.isLeader) this.#forgetDeletions(nowMs);
     // Without a global tier, the region cannot be partitioned from it.

@@ -1,4 +1,4 @@
-import type { Clock, Log, ClusterCalls } from "@meridian/serving";
+import type { Clock, Log, RemoteTree } from "@meridian/serving";
 import {
   globalCluster,
   parseZones,
@@ -15,7 +15,7 @@ export interface TableHandoverOptions {
   readonly region: string;
   readonly tree: () => Tree;
   /** The client for the global tier. */
-  readonly owner: ClusterCalls;
+  readonly owner: RemoteTree;
   /** Proposes a command to the region's log. */
   readonly propose: (command: Uint8Array) => void;
   readonly clock: Clock;

@@ -1,20 +1,18 @@
 import type { ClusterView, ServingNode } from "@meridian/serving";
-import { departedFrom } from "./membership/member-note.ts";
 import type { Replica } from "./replica.ts";
 
 /** The parts of a group member that a view exposes. */
 type ViewedMember = ServingNode &
-  Pick<ClusterView, "ready" | "topology" | "lacking" | "platform"> & { readonly replica: Replica };
+  Pick<ClusterView, "ready" | "others" | "topology" | "lacking" | "platform"> & {
+    readonly replica: Replica;
+  };
 
 /** Returns a read-only view of a group member for a client port. It gives no access to the log. */
 export function viewOf(member: ViewedMember): ClusterView {
   const { place, replica } = member;
-  let known = {
-    configuration: replica.configuration,
-    departed: departedFrom(replica.configuration),
-  };
   return {
     place,
+    others: member.others,
     get tree() {
       return replica.tree;
     },
@@ -55,11 +53,7 @@ export function viewOf(member: ViewedMember): ClusterView {
       return replica.configuration.learners;
     },
     get departed() {
-      const { configuration } = replica;
-      if (configuration !== known.configuration) {
-        known = { configuration, departed: departedFrom(configuration) };
-      }
-      return known.departed;
+      return replica.departed;
     },
     barrier: (...read) => member.barrier(...read),
     reach: (cursor) => member.reach(cursor),

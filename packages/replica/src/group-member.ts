@@ -1,6 +1,12 @@
 import { type Configuration, membersOf, type Random, votersOf } from "@meridian/consensus";
 import type { Storage } from "@meridian/storage";
-import type { PeerHandler, PeerMember, PeerTransport, Services } from "@meridian/transport";
+import type {
+  Channel,
+  PeerHandler,
+  PeerMember,
+  PeerTransport,
+  Services,
+} from "@meridian/transport";
 import {
   type Lacking,
   type ZoneViolation,
@@ -31,7 +37,7 @@ import {
   notAdmitted,
   type ServingNode,
   type OfferedWrite,
-  type OperationChannel,
+  OtherClusters,
   type ForkPoint,
   type Place,
   PlatformWork,
@@ -54,7 +60,7 @@ import { MemberHealth } from "./health/member-health.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import { RecentLeader } from "./leadership/recent-leader.ts";
 import { LeadershipTransfer } from "./leadership/leadership-transfer.ts";
-import { departedFrom, noteOf } from "./membership/member-note.ts";
+import { noteOf } from "./membership/member-note.ts";
 import { ClusterAbilities } from "./membership/cluster-abilities.ts";
 import { Membership } from "./membership/membership.ts";
 import { Relays } from "./peers/relays.ts";
@@ -111,8 +117,8 @@ export interface GroupMemberOptions {
   readonly traces?: Traces | undefined;
   /** Records client actions and refusals. */
   readonly record?: RecordAct | undefined;
-  /** Connects to an address for single operations. If unset, other clusters are never queried. */
-  readonly operate?: (address: string) => OperationChannel;
+  /** Returns the shared connection to an address. If unset, no other cluster is ever called. */
+  readonly operate?: (address: string) => Channel;
   readonly limits: MemberLimits;
   /**
    * The command with which the first leader bootstraps the cluster. If this is a function, the
@@ -167,6 +173,7 @@ export class GroupMember implements ServingNode {
   readonly incarnation: number;
   readonly replica: Replica;
   readonly sessions: SessionService;
+  readonly others: OtherClusters;
   readonly feed: ChangeFeed;
   readonly health: MemberHealth;
   readonly work: PlatformWork | undefined;
@@ -255,12 +262,13 @@ export class GroupMember implements ServingNode {
     this.feed = new ChangeFeed(this, clock, this.sessions.pipeline);
     this.leaderHeard = new RecentLeader(this.replica, options);
     const { operate } = options;
-    const others = { member: this, topology: () => this.topology };
-    const zones = new ZoneCheck({ ...others, operate });
-    const { pipeline } = this.sessions;
-    this.work = operate && new PlatformWork({ ...options, ...others, pipeline, operate });
+    const topology = (): readonly TopologyNode[] => this.topology;
+    this.others = new OtherClusters({ ...place, clock, topology, channelTo: operate });
+    const parts = { ...options, member: this, topology, others: this.others };
+    const zones = new ZoneCheck(parts);
+    this.work = operate && new PlatformWork({ ...parts, pipeline: this.sessions.pipeline });
     const streams = () => this.sessions.streams();
-    this.#balance = operate && new ReaderBalance({ ...options, ...others, streams, operate });
+    this.#balance = operate && new ReaderBalance({ ...parts, streams, operate });
     this.faultOfZones = (table) => zones.faultOf(table);
     this.#abilities = new ClusterAbilities(this.replica, options.configuration);
     this.#membership = new Membership(this.replica, {
@@ -293,7 +301,11 @@ export class GroupMember implements ServingNode {
 
   #listen(): void {
     this.replica.listen({
-      onApplied: (_index, applied) => this.sessions.onApplied(applied),
+      onApplied: (_index, applied) => {
+        // A turn that applies an entry ends with `onTurnEnd`, which sends the responses.
+        this.sessions.scheduler.expectFlush();
+        this.sessions.onApplied(applied);
+      },
       onSweep: () => this.#files.sweep(),
       onStale: (leader) => this.#admission.onStale(leader),
       onRestored: () => {
@@ -305,6 +317,8 @@ export class GroupMember implements ServingNode {
         this.sessions.onTurnEnd();
         this.feed.onTurnEnd();
         this.#found();
+      },
+      onStanding: () => {
         this.#rest();
         this.#acquaint();
       },
@@ -432,7 +446,8 @@ export class GroupMember implements ServingNode {
   }
 
   get vouches(): boolean {
-    return this.replica.contact.vouches;
+    const { contact } = this.replica;
+    return contact.vouches && this.tree.appliedIndex >= contact.catchUpIndex;
   }
 
   tracedSince(from: number, ownOnly: boolean): readonly TracedChange[] {
@@ -441,6 +456,10 @@ export class GroupMember implements ServingNode {
 
   touch(session: number): void {
     this.replica.contact.liveness.touch(session, this.#options.clock.nowMs());
+  }
+
+  askSilence(...question: Parameters<Replica["askSilence"]>): void {
+    this.replica.askSilence(...question);
   }
 
   silenceMs(session: number): number {
@@ -456,6 +475,7 @@ export class GroupMember implements ServingNode {
       handler: replica,
       birth: this.#options.storage.member.birth,
       onOtherBirth: (hello) => this.#admission.onOtherBirth(hello, this.platform),
+      isNew: () => !this.#admission.admitted,
       onForeignPeer: () => (this.#strangers += 1),
       meet: (from, birth) => this.#meet(from, birth),
       hasLeft: (node) => replica.hasLeft(node),
@@ -521,6 +541,7 @@ export class GroupMember implements ServingNode {
     this.#admission.stop();
     this.#files.stop();
     this.work?.stop();
+    this.others.close();
     this.#balance?.stop();
     this.#transfer.stop();
     this.#membership.stop();
@@ -561,7 +582,7 @@ export class GroupMember implements ServingNode {
     if (this.replica.hasLeft(from)) return { outcome: MeetOutcome.OTHER_BIRTH };
     this.replica.onPeerBack(from);
     const answer = await this.#admission.answer(from, birth);
-    return { ...answer, removed: departedFrom(this.replica.configuration) };
+    return { ...answer, removed: this.replica.departed };
   }
 
   async #introduce(to: string, birth: string): Promise<IMeetResponse> {

@@ -35,6 +35,7 @@ export class ReadBarriers {
   readonly #confirmed: { index: number; barriers: Barrier[] }[] = [];
   #arrived: Barrier[] = [];
   #probing = false;
+  #isRestarted = false;
   #context: number;
   #count = 0;
 
@@ -46,6 +47,11 @@ export class ReadBarriers {
   constructor(context: number, onProof: (index: number, askedAtMs: number) => void) {
     this.#context = context;
     this.#onProof = onProof;
+  }
+
+  /** Whether a read, a probe or a new leader is waiting for `flush`. */
+  get hasUnasked(): boolean {
+    return this.#arrived.length > 0 || this.#probing || this.#isRestarted;
   }
 
   /**
@@ -66,10 +72,12 @@ export class ReadBarriers {
   /** Called when the leader changes. Pending rounds are requested again in the next turn. */
   restart(): void {
     for (const round of this.#rounds) round.askedAtMs = -Infinity;
+    this.#isRestarted = true;
   }
 
   /** Starts a round for the reads that arrived since the last one, and repeats overdue requests. */
   flush(nowMs: number, ask: (context: number) => void): void {
+    this.#isRestarted = false;
     for (const round of this.#rounds) {
       if (nowMs - round.askedAtMs < retryMs) continue;
       if (round.barriers.length === 0) this.#end(round);

@@ -82,8 +82,14 @@ export interface ReplicaListener {
   /** Called when a peer reports a later incarnation of the cluster. */
   onSuperseded?(peer: NodeId): void;
   /**
+   * Called before `onTurnEnd` if the member's standing may have changed: its role, admission or
+   * configuration, whether it is settled, or whether its cluster is bootstrapped. Also called after
+   * each `wake` and sweep, but not for turns that only served reads and writes.
+   */
+  onStanding?(): void;
+  /**
    * Called at the end of a loop turn, so that listeners can flush buffered output. Not called for
-   * turns that only stored or acknowledged entries.
+   * turns that only proposed, stored or acknowledged entries.
    */
   onTurnEnd?(): void;
 }

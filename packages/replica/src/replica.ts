@@ -18,7 +18,7 @@ import type {
   PeerTransport,
   TakenPosition,
 } from "@meridian/transport";
-import type { Applied, Command, Lacking, Tree } from "@meridian/tree";
+import type { Command, Lacking, Tree } from "@meridian/tree";
 import {
   crash,
   decodeCommand,
@@ -34,7 +34,7 @@ import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
 import type { Capacity } from "./health/capacity.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
-import { hasLeft } from "./membership/member-note.ts";
+import { departedFrom } from "./membership/member-note.ts";
 import { LeaderWrites } from "./forwarding/leader-writes.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import { isRoutine } from "./peers/routine-frame.ts";
@@ -42,6 +42,7 @@ import { PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
 import { configurationCodec, raftOptions } from "./raft-options.ts";
 import { ReadBarriers } from "./read-barriers.ts";
+import { ReplicaListeners } from "./replica-listeners.ts";
 import type { Arbiter, ReplicaListener, ReplicaOptions } from "./replica-options.ts";
 import { type SnapshotAnswer, SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
 import { restoreTree } from "./snapshots/restore-tree.ts";
@@ -87,9 +88,7 @@ export class Replica implements PeerHandler {
   readonly #recorder: SoftStateRecorder;
   /** Entries that belong to recorded traces; undefined if tracing is off. */
   readonly traced: TracedEntries | undefined;
-  readonly #listeners: ReplicaListener[] = [];
-  /** The listeners that are notified of each applied entry. */
-  readonly #applyListeners: ReplicaListener[] = [];
+  readonly #listeners = new ReplicaListeners();
   readonly #timers: (() => void)[] = [];
   /** The state that the leader and the other members exchange outside the log. */
   readonly contact: LeaderContact;
@@ -103,6 +102,13 @@ export class Replica implements PeerHandler {
   arbiter: Arbiter | undefined;
   /** Size of the entries applied since startup. */
   appliedBytes = 0;
+  /**
+   * The configuration at the applied index, or that of a snapshot being installed. It is committed,
+   * so it cannot be reverted.
+   */
+  configuration: Configuration;
+  /** The members that were removed from the group, according to `configuration`. */
+  departed: readonly NodeId[];
   #tree: Tree;
   #soft: SoftState;
   #sweptAtMs: number;
@@ -113,8 +119,6 @@ export class Replica implements PeerHandler {
   #scheduled = false;
   /** Whether the scheduled turn must run even if the core has nothing to do. */
   #isDue = false;
-  /** Whether the turn produced something that listeners may have to act on. */
-  #hasNews = false;
   #working = false;
   #dormant: boolean;
   #stopped = false;
@@ -127,8 +131,11 @@ export class Replica implements PeerHandler {
     const fail = (error: unknown): void => this.#fail(error);
     this.#tree = options.tree;
     this.#raft = new Raft(raftOptions(options));
-    checkReadable(this.#raft.status().configuration);
-    this.#soft = softStateOf(this.#raft.status(), storage.member.forced !== undefined);
+    const status = this.#raft.status();
+    checkReadable(status.configuration);
+    this.configuration = this.#raft.configurationAt(status.appliedIndex) ?? status.configuration;
+    this.departed = departedFrom(this.configuration);
+    this.#soft = softStateOf(status, storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
     this.contact = new LeaderContact(options, clock, options.random);
     this.#expiry = new ExpiryProposer({
@@ -156,7 +163,7 @@ export class Replica implements PeerHandler {
     this.traced =
       options.traces &&
       new TracedEntries(options.traces, (entries) => {
-        this.#toOthers((member) => this.#outbox.traces(member, entries));
+        for (const member of this.#others) this.#outbox.traces(member, entries);
       });
     this.#recorder = new SoftStateRecorder(options, fail);
     this.#snapshots = new SnapshotTaker(options, () => this.#tree, fail);
@@ -231,20 +238,12 @@ export class Replica implements PeerHandler {
   /** Sends a report to the leader immediately. */
   report(): void {
     this.#keepContact(0);
-    this.#wake(false);
+    this.wake(false);
   }
 
   /** The state of the Raft core, for status pages. */
   status(): Status {
     return this.#raft.status();
-  }
-
-  /**
-   * The configuration at the applied index, or that of a snapshot being installed. It is committed,
-   * so it cannot be reverted.
-   */
-  get configuration(): Configuration {
-    return this.#raft.configurationAt(this.#tree.appliedIndex) ?? this.#raft.status().configuration;
   }
 
   /** Whether this member has learned that it was removed from the group. */
@@ -254,16 +253,15 @@ export class Replica implements PeerHandler {
 
   /** Whether a node was removed from the group. */
   hasLeft(node: NodeId): boolean {
-    return hasLeft(this.configuration, node);
+    return this.departed.includes(node);
   }
 
   /**
    * Appends a configuration to the log. It takes effect immediately and becomes final once applied.
    */
   proposeConfiguration(configuration: Configuration): Proposal {
-    const outcome = this.#raft.proposeConfiguration(configuration);
     this.wake();
-    return outcome;
+    return this.#raft.proposeConfiguration(configuration);
   }
 
   /** Allows a dormant member to participate in the group. */
@@ -274,13 +272,12 @@ export class Replica implements PeerHandler {
 
   /** Adds a listener. Listeners are called in the order in which they were added. */
   listen(listener: ReplicaListener): void {
-    this.#listeners.push(listener);
-    if (listener.onApplied !== undefined) this.#applyListeners.push(listener);
+    this.#listeners.add(listener);
   }
 
   /** Submits a write. Returns false if too many are pending. */
   submit(write: OfferedWrite): boolean {
-    this.wake();
+    this.wake(false);
     return this.#queue.add(new PendingWrite(write));
   }
 
@@ -308,14 +305,12 @@ export class Replica implements PeerHandler {
   /** On the leader: notifies all members of how far other regions have persisted this log. */
   spreadTaken(taken: readonly TakenPosition[]): void {
     this.contact.taken = taken;
-    this.#toOthers((member) => this.#outbox.taken(member, taken));
+    for (const member of this.#others) this.#outbox.taken(member, taken);
     this.wake();
   }
 
-  #toOthers(tell: (member: NodeId) => void): void {
-    for (const member of membersOf(this.configuration)) {
-      if (member !== this.#options.node) tell(member);
-    }
+  get #others(): readonly NodeId[] {
+    return membersOf(this.configuration).filter((member) => member !== this.#options.node);
   }
 
   /**
@@ -323,7 +318,7 @@ export class Replica implements PeerHandler {
    */
   barrier(deadlineAtMs: number, done: (passed: boolean) => void): void {
     this.#barriers.add(deadlineAtMs, done);
-    this.wake();
+    this.wake(false);
   }
 
   /** See `ClusterView.askSilence`. */
@@ -356,9 +351,8 @@ export class Replica implements PeerHandler {
       const answer = this.#inbox.offer(from, forward, this.#raft.status().term, this.#intake);
       this.#outbox.forwardAnswer(from, answer);
     }
-    const nowMs = this.#options.clock.nowMs();
     for (const answer of frame.forwardAnswers) {
-      this.#forwards.answer(answer, nowMs);
+      this.#forwards.answer(answer, this.#options.clock.nowMs());
       this.traced?.answered(answer.number, answer.accepted ? undefined : "NOT_LEADER");
     }
     if (frame.traces !== undefined) this.traced?.hear(frame.traces, this.#tree.appliedIndex);
@@ -366,7 +360,7 @@ export class Replica implements PeerHandler {
     if (frame.livenessAnswer !== undefined && from === this.#soft.leader) {
       this.contact.onAnswer(frame.livenessAnswer);
     }
-    this.#wake(!isRoutine(frame));
+    this.wake(!isRoutine(frame));
   }
 
   /** Handles a peer's report that this member was removed while it was offline. */
@@ -380,7 +374,7 @@ export class Replica implements PeerHandler {
   }
 
   onSuperseded(peer: NodeId): void {
-    for (const listener of this.#listeners) listener.onSuperseded?.(peer);
+    for (const listener of this.#listeners.all) listener.onSuperseded?.(peer);
   }
 
   onPeerDown(peer: NodeId, isGone: boolean): void {
@@ -407,13 +401,8 @@ export class Replica implements PeerHandler {
     return this.#exchange.receive(from, snapshot);
   }
 
-  /** Schedules a turn. */
-  wake(): void {
-    this.#wake(true);
-  }
-
   /** Schedules a turn. Unless `isDue` is set, it is skipped if there is no work to do. */
-  #wake(isDue: boolean): void {
+  wake(isDue: boolean = true): void {
     this.#isDue ||= isDue;
     if (this.#scheduled || this.#idle) return;
     this.#scheduled = true;
@@ -447,7 +436,7 @@ export class Replica implements PeerHandler {
     const { term, recovering } = this.#raft.status();
     if (recovering || message.term < term) return this.#raft.step(message);
     this.#dormant = true;
-    for (const listener of this.#listeners) listener.onStale?.(message.from);
+    for (const listener of this.#listeners.all) listener.onStale?.(message.from);
   }
 
   #tick(): void {
@@ -466,9 +455,7 @@ export class Replica implements PeerHandler {
     invariant(!this.#working, "a turn ends before the next one begins");
     this.#working = true;
     try {
-      // Most ticks and acknowledgements only update counters; sweeps handle what is overdue.
-      const isNeeded = this.#isDue || !this.#outbox.isEmpty || this.#queue.hasUnsent;
-      if (isNeeded || this.#raft.hasReady()) this.#work();
+      this.#work();
     } catch (error) {
       // The core or the tree is partly updated, so crash rather than let a caller catch the error.
       if (!(error instanceof StorageError)) crash(error);
@@ -479,19 +466,23 @@ export class Replica implements PeerHandler {
   }
 
   #work(): void {
-    this.#hasNews = this.#isDue;
+    const hasInput = this.#isDue || this.#queue.hasUnsent || this.#barriers.hasUnasked;
+    this.#listeners.isUnusual ||= this.#isDue;
     this.#isDue = false;
-    const nowMs = this.#options.clock.nowMs();
-    this.#routeWrites(nowMs);
-    const leaseMs = this.contact.lease.nowMs();
-    this.#barriers.flush(nowMs, (context) => this.#raft.readIndex(context, leaseMs));
-    const turnEnd = this.#tree.appliedIndex + appliedMax;
-    while (this.#tree.appliedIndex < turnEnd) {
-      const ready = this.#raft.ready();
-      if (ready === undefined) break;
-      this.#handle(ready);
+    if (hasInput) {
+      const nowMs = this.#options.clock.nowMs();
+      this.#routeWrites(nowMs);
+      this.#barriers.flush(nowMs, (id) => this.#raft.readIndex(id, this.contact.lease.nowMs()));
     }
-    if (this.#tree.appliedIndex >= turnEnd) this.wake();
+    let ready = this.#raft.ready();
+    // Most ticks and acknowledgements only update counters; sweeps handle what is overdue.
+    if (ready === undefined && !hasInput && this.#outbox.isEmpty) return;
+    const turnEnd = this.#tree.appliedIndex + appliedMax;
+    for (; ready !== undefined; ready = this.#raft.ready()) {
+      this.#handle(ready);
+      if (this.#tree.appliedIndex >= turnEnd) break;
+    }
+    if (ready !== undefined) this.wake();
     // Before a cluster is bootstrapped, a read would miss its initial nodes.
     const isReadable = !this.#restoring && this.#tree.cluster !== "";
     if (isReadable) this.#barriers.applied(this.#tree.appliedIndex);
@@ -499,7 +490,7 @@ export class Replica implements PeerHandler {
     this.#answerReports();
     // Send the responses that writes are waiting for ahead of commit updates.
     if (this.#outbox.isPressing) this.#outbox.flush(this.peers);
-    if (this.#hasNews) for (const listener of this.#listeners) listener.onTurnEnd?.();
+    this.#listeners.endTurn();
     this.#outbox.flush(this.peers);
   }
 
@@ -509,7 +500,7 @@ export class Replica implements PeerHandler {
     const index = this.propose(command);
     const { operation } = command;
     if (index === undefined || operation.kind !== "expire-sessions") return index;
-    for (const listener of this.#listeners) listener.onExpired?.(operation.sessions.length);
+    for (const listener of this.#listeners.all) listener.onExpired?.(operation.sessions.length);
     return index;
   }
 
@@ -545,16 +536,17 @@ export class Replica implements PeerHandler {
   }
 
   #handle(ready: Ready): void {
-    const { soft, committed, reads } = ready;
-    this.#hasNews ||= soft !== undefined || committed.length + reads.length > 0;
-    if (ready.soft !== undefined) this.#onSoftState(ready.soft);
+    const { soft, committed, reads, persist } = ready;
+    this.#listeners.hasNews ||= committed.length + reads.length > 0;
+    if (soft !== undefined) this.#onSoftState(soft);
     for (const message of ready.send) this.#send(message);
-    if (ready.persist?.reset !== undefined) this.#exchange.taken(ready.persist.reset.index);
-    if (ready.persist !== undefined) this.#persister.push(ready.persist);
-    for (const read of ready.reads) this.#barriers.answer(read);
-    this.traced?.committed(ready.committed.at(-1)?.index ?? 0);
-    if (this.#restoring) this.#committed.push(...ready.committed);
-    else this.#apply(ready.committed);
+    if (persist?.reset !== undefined) this.#exchange.taken(persist.reset.index);
+    if (persist?.reset !== undefined) this.#configure(persist.reset.index);
+    if (persist !== undefined) this.#persister.push(persist);
+    for (const read of reads) this.#barriers.answer(read);
+    this.traced?.committed(committed.at(-1)?.index ?? 0);
+    if (this.#restoring) this.#committed.push(...committed);
+    else if (committed.length > 0) this.#apply(committed);
   }
 
   #send(message: Message): void {
@@ -568,7 +560,7 @@ export class Replica implements PeerHandler {
     for (const message of batch.send) this.#send(message);
     if (batch.reset) void this.#restore();
     // If no other input is waiting, continuing immediately saves a turn of the event loop.
-    if (this.#scheduled || this.#working) this.#wake(false);
+    if (this.#scheduled || this.#working) this.wake(false);
     else this.#turn(false);
   }
 
@@ -591,8 +583,8 @@ export class Replica implements PeerHandler {
     const committed = this.#committed.filter((entry) => entry.index > mark.index);
     this.#committed = [];
     this.#exchange.restored();
-    for (const listener of this.#listeners) listener.onRestored?.();
-    this.#apply(committed);
+    for (const listener of this.#listeners.all) listener.onRestored?.();
+    if (committed.length > 0) this.#apply(committed);
     // Some pending writes may be included in the snapshot without this member seeing them applied,
     // so fail them and let the clients retry. Resending them all could fill the log and make this
     // member fall behind repeatedly.
@@ -602,7 +594,9 @@ export class Replica implements PeerHandler {
   }
 
   #apply(entries: readonly Entry[]): void {
-    let [index, bytes] = [0, 0];
+    let index = 0;
+    let bytes = 0;
+    this.#listeners.isUnusual ||= this.#tree.cluster === "";
     for (const entry of entries) {
       index = entry.index;
       invariant(
@@ -613,19 +607,18 @@ export class Replica implements PeerHandler {
       this.#appliedTerm = entry.term;
       if (entry.kind === "configuration") checkReadable(configurationCodec.decode(entry.data));
       if (entry.kind !== "command" || this.#options.witness) {
-        this.#tree.skip(entry.index);
+        this.#tree.skip(index);
+        if (entry.kind !== "command") this.#configure(index);
         continue;
       }
       const command = decodeCommand(entry.data);
       const applied =
-        this.traced === undefined
-          ? this.#tree.apply(entry.index, entry.term, command)
-          : this.#applyTraced(this.traced, entry, command);
+        this.traced?.apply(entry, this.isLeader, this.#tree, command) ??
+        this.#tree.apply(index, entry.term, command);
       for (const session of applied.endedSessions) this.contact.liveness.forget(session);
-      for (const listener of this.#applyListeners) listener.onApplied?.(entry.index, applied);
+      this.#listeners.applied(index, applied);
       this.#queue.applied(command, applied);
     }
-    if (index === 0) return;
     invariant(index <= this.#raft.commitIndex, "only committed entries are applied");
     this.#raft.applied(index);
     this.appliedBytes += bytes;
@@ -633,14 +626,19 @@ export class Replica implements PeerHandler {
     this.#snapshots.consider(this.#applied, this.contact.safeIndex, bytes);
   }
 
-  #applyTraced(traced: TracedEntries, { index, term }: Entry, command: Command): Applied {
-    return traced.apply(index, this.isLeader, () => this.#tree.apply(index, term, command));
+  /** Adopts the configuration at an index, unless a newer snapshot has taken its place. */
+  #configure(index: number): void {
+    this.#listeners.isUnusual = true;
+    const configuration = this.#raft.configurationAt(index) ?? this.configuration;
+    if (configuration !== this.configuration) this.departed = departedFrom(configuration);
+    this.configuration = configuration;
   }
 
   #onSoftState(soft: SoftState): void {
     const before = this.#soft;
     invariant(soft.term >= before.term, "the term of a member never decreases");
     this.#soft = soft;
+    this.#listeners.isUnusual = true;
     if (soft.term !== before.term || soft.role !== before.role) this.#outbox.restart(soft);
     if (soft.term !== before.term) this.traced?.restart();
     // A term has one leader and one log. Within a term, accepted writes stay in the log and
@@ -650,7 +648,7 @@ export class Replica implements PeerHandler {
     this.contact.lead(soft.role === "leader");
     if (soft.leader !== before.leader) this.#keepContact(0);
     this.#recorder.changed(before, soft);
-    for (const listener of this.#listeners) listener.onSoftState?.(soft);
+    for (const listener of this.#listeners.all) listener.onSoftState?.(soft);
   }
 
   /** Confirms leadership on the leader; on a follower, confirms that the leader is reachable. */
@@ -679,11 +677,11 @@ export class Replica implements PeerHandler {
     this.#sweptAtMs = nowMs;
     this.#queue.expire(nowMs);
     this.#barriers.expire(nowMs);
-    this.contact.sweepQuestions(nowMs);
+    this.contact.onSweep(nowMs);
     this.#expiry.run();
     this.#persister.check();
     this.#raft.reportStalled(this.#persister.isFailing);
-    for (const listener of this.#listeners) listener.onSweep?.();
+    for (const listener of this.#listeners.all) listener.onSweep?.();
     const { stalled } = this.#persister;
     if (!this.#restoring) this.#snapshots.sweep(this.#applied, this.contact.safeIndex, stalled);
     this.#keepContact(contactMsMax);

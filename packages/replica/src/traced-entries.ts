@@ -1,5 +1,7 @@
+import type { Entry } from "@meridian/consensus";
 import type { TracedChange, Traces, TraceSpan } from "@meridian/serving";
 import type { TracedEntry } from "@meridian/transport";
+import type { Applied, Command, Tree } from "@meridian/tree";
 
 /**
  * Maximum number of applied entries whose trace context is retained, for change streams that send
@@ -117,15 +119,15 @@ export class TracedEntries {
     }
   }
 
-  /** Runs `apply` for the entry at an index. */
-  apply<T>(index: number, isLeader: boolean, apply: () => T): T {
-    if (this.#open.length === 0) return apply();
+  /** Applies an entry's command to the tree. */
+  apply({ index, term }: Entry, isLeader: boolean, tree: Tree, command: Command): Applied {
+    if (this.#open.length === 0) return tree.apply(index, term, command);
     const found = this.#open.filter(({ entry }) => entry.index === index);
-    if (found.length === 0) return apply();
+    if (found.length === 0) return tree.apply(index, term, command);
     const spans = found
       .filter(({ entry }) => isLeader && !entry.arrived)
       .map(({ entry }) => this.#traces.step("apply", entry.traceparent, index));
-    const result = apply();
+    const result = tree.apply(index, term, command);
     for (const span of spans) span.end();
     for (const { entry, append, arrival } of found) {
       // The other members may have committed the entry before it reached this member's disk.

@@ -1,7 +1,9 @@
+import { randomBytes } from "node:crypto";
 import { type ClientHttp2Session, connect, type SecureClientSessionOptions } from "node:http2";
 import { setTimeout as pause } from "node:timers/promises";
 import { Scene } from "@meridian/replica/harness";
-import { withOperatorRules } from "@meridian/serving";
+import { withRecipes } from "@meridian/server";
+import { sessionNonceBytes, sessionString, withOperatorRules } from "@meridian/serving";
 import { type Identity, serve, type Server, type Tls } from "@meridian/transport";
 import * as wire from "@meridian/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -64,6 +66,8 @@ const version = 77;
 const hello = { sessionId: 0, region: "eu" };
 const session = { secret: Buffer.alloc(16, 1), timeoutMs: 60_000, create: true, region: "eu" };
 const operations = [{ check: { path, version: -1 } }, { set: { path, data, version: -1 } }];
+const plainSession = sessionString(Buffer.alloc(sessionNonceBytes, 1), path);
+const contending = { request: { path, session: plainSession }, may: readers };
 
 /** Every method of the platform. A variant of a call has a suffix after the method name. */
 const rows: Readonly<Record<string, Row>> = {
@@ -101,6 +105,17 @@ const rows: Readonly<Record<string, Row>> = {
     may: readers,
   },
   ...rowsOf("Peer", [], ["Connect", "Pulse", "InstallSnapshot", "Meet", "Refound", "Relay"]),
+  ...rowsOf("Peer", [], ["Forward", "ForwardWatch"]),
+  "Recipes/OpenSession": { request: { path }, may: members },
+  "Recipes/KeepAlive": { request: { session: plainSession }, may: members },
+  "Recipes/CloseSession": { request: { session: plainSession }, may: members },
+  "Recipes/Lock": contending,
+  "Recipes/Unlock": contending,
+  "Recipes/Campaign": contending,
+  "Recipes/Resign": contending,
+  "Recipes/Leader": { request: { path }, may: readers },
+  "Recipes/Add": { request: { path: `${path}/count`, amount: 1 }, may: ["owner", "admin"] },
+  "Recipes/GetCounter": { request: { path }, may: readers },
   ...rowsOf("Admin", members, ["Status", "Topology", "Quotas", "Zones", "Members", "Usage"]),
   ...rowsOf("Admin", admins, [
     "TransferLeadership",
@@ -201,7 +216,9 @@ beforeAll(async () => {
   };
   const { services, end } = await openNode();
   const relay = () => ({ onFrame: () => {}, onClose: () => {} });
-  server = await serve({ ...services, relay, listen: "127.0.0.1:0", tls });
+  const forwarded = { execute: () => ({ response: {} }), watch: relay };
+  const coordination = services.coordination && { ...services.coordination, forwarded };
+  server = await serve({ ...services, coordination, relay, listen: "127.0.0.1:0", tls });
   for (const [caller, identity] of Object.entries(callers)) {
     const pair = identity === undefined ? undefined : await issue(identity);
     const options = { ca: authority.certificate, cert: pair?.certificate, key: pair?.key };
@@ -220,7 +237,8 @@ async function openNode() {
   const plan = { cluster: "global", voters: 1 };
   const scene = new Scene(1, [plan]);
   const member = await (await scene.group(plan)).led();
-  const services = member.services();
+  const means = { node: member, clock: scene.clock, randomBytes, log: { warn: () => {} } };
+  const services = withRecipes(member.services(), means);
   const { coordination, admin } = services;
   if (coordination === undefined) throw new Error("the member serves no clients");
   let isOpen = true;
@@ -232,6 +250,7 @@ async function openNode() {
   const table = Buffer.from(JSON.stringify(rules));
   for (const create of [
     { path, data },
+    { path: `${path}/count`, data: Buffer.from("0") },
     { path: "/meridian/access", data: table },
   ]) {
     const request = wire.Request.decode(wire.Request.encode({ create }));

@@ -4,3 +4,4 @@ export { StartError } from "./node/start-failure.ts";
 export { type RunningNode, startNode } from "./node/start-node.ts";
 export { recoverByForce, type Recovery } from "./data/forced-recovery.ts";
 export { limitsOf, timingOf } from "./node/tier-options.ts";
+export { withRecipes } from "./recipes/recipes.ts";

@@ -2,6 +2,7 @@ import { ConfigError } from "@meridian/input";
 import { expect, test } from "vitest";
 
 import { parseNodeConfig, readNodeConfig } from "../src/config/node-config.ts";
+import { limitsOf } from "../src/node/tier-options.ts";
 
 const valid = `
 node: us-west-1
@@ -216,4 +217,12 @@ test("only an edge has a limit for its copy of the tree", () => {
   expect(problems(`${valid}limits: { mirrorBytes: 5000000 }\n`)).toEqual([
     "node.yaml:14:24: limits.mirrorBytes: applies only to edges, not to a regional-voter",
   ]);
+});
+
+test.each([
+  ["backend: { address: 'etcd://a:2379' }", 120_000],
+  ["backend: { address: 'zookeeper://a:2181' }", 40_000],
+  ["backend: { address: 'zookeeper://a:2181' }\ntimeouts: { sessionMaxMs: 60000 }", 60_000],
+])("with %j, sessions last at most %i ms", (settings, timeoutMaxMs) => {
+  expect(limitsOf(parseNodeConfig("node.yaml", valid + settings))).toMatchObject({ timeoutMaxMs });
 });

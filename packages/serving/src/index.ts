@@ -1,7 +1,7 @@
 export type { AuditedAct, CallAudit, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
 export { mayInspect, withOperatorRules } from "./access/operator-rules.ts";
-export { aclPermits } from "./access/visibility.ts";
+export { aclPermits, rulesShow } from "./access/visibility.ts";
 export { ChangeFeed } from "./changes/change-feed.ts";
 export {
   ChangeFollower,
@@ -10,6 +10,7 @@ export {
   type LinkTraffic,
   type OpenFollow,
 } from "./changes/change-follower.ts";
+export { silentMs } from "./platform/member-health.ts";
 export { type ClockNotice, SteadyClock } from "./steady-clock.ts";
 export { type Clock, every, inStep, inTurn, sleep, systemClock } from "./clock.ts";
 export { encodeResult, outcomeOf } from "./codec/answer-codec.ts";
@@ -63,7 +64,14 @@ export type { ClusterView } from "./pipeline/cluster-view.ts";
 export type { Pipeline } from "./pipeline/pipeline.ts";
 export type { OfferedWrite, WriteOutcome } from "./writes/offered-write.ts";
 export { ZoneCheck } from "./writes/zone-check.ts";
-export { callsTo, ClusterCalls, isFinal, type OperationChannel } from "./platform/cluster-calls.ts";
+export { isFinal, RemoteTree } from "./platform/remote-tree.ts";
+export {
+  type Attempt,
+  type ClusterCallOptions,
+  type ClusterMember,
+  keptAbroad,
+  OtherClusters,
+} from "./platform/other-clusters.ts";
 export { PlatformWork } from "./platform/platform-work.ts";
 export type {
   CallerAccount,
@@ -72,7 +80,18 @@ export type {
   RequestCost,
 } from "./callers/caller-account.ts";
 export type { CallerAccounts, CallerLimitsTable } from "./callers/caller-accounts.ts";
-export { refuseOutside } from "./residency.ts";
+export { isHeldAt, refuseOutside } from "./residency.ts";
+export { planRead } from "./reads/read-plan.ts";
+export type { Route, Routed, UnaryOperation } from "./calls/unary-calls.ts";
+export type { LoneWatch } from "./watches/standalone-watch.ts";
 export { type Alarm, type AlarmKind, alarmKinds, alarmOf } from "./alarm.ts";
 export { notAdmitted } from "./redirect.ts";
 export { admissionLimits } from "./admission/admission-limits.ts";
+export {
+  type SessionName,
+  sessionNamed,
+  sessionNonceBytes,
+  sessionString,
+} from "./calls/call-digests.ts";
+export { notASession, refuseEventual } from "./calls/plain-sessions.ts";
+export { isRecursive } from "./watches/watch-events.ts";

@@ -42,11 +42,18 @@ export function refuseOutside(
     const ownership = tree.ownership(path);
     const { zone, residency = [] } = ownership;
     if (zone.outside !== "refused" || mayHold(ownership, region)) continue;
-    const from = region === "" ? "a caller without a region" : region;
-    const message = `${zone.prefix} is served only in ${residency.join(", ")}, not to ${from}`;
+    const served = `${zone.prefix} is served only in ${residency.join(", ")}`;
+    const message = `${served}, not to ${callerIn(region)}`;
     return { code: "RESIDENCY_DENIED", message };
   }
   return undefined;
+}
+
+/** A certificate that is issued without a region has the region "any". */
+function callerIn(region: string): string {
+  if (region === "") return "a caller without a region";
+  if (region !== "any") return `callers in ${region}`;
+  return "a caller whose certificate names no region: issue one with --region";
 }
 
 /** The caller's region: the one in its certificate, or else the one that it declares. */

@@ -1,5 +1,6 @@
 import type { Lacking, ZoneViolation, Position, Tree } from "@meridian/tree";
 import type { Encodable, IRequest, IResponse } from "@meridian/wire";
+import type { OtherClusters } from "./platform/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
 import type { OfferedWrite } from "./writes/offered-write.ts";
 
@@ -138,6 +139,10 @@ export interface ServingNode {
   backendIn?(path: string): string | undefined;
   /** Records a keep-alive from a session's client. */
   touch(session: number): void;
+  /** See `ClusterView.askSilence`. Absent on an edge. */
+  askSilence?(session: number, deadlineAtMs: number, done: (ms: number | undefined) => void): void;
+  /** The way to other clusters. Absent if the node calls none. */
+  readonly others?: Pick<OtherClusters, "call">;
 }
 
 /** The position that a node has reached in the history of its own cluster. */

@@ -93,3 +93,7 @@ test("changes and lost values leave without what may not be elsewhere", () => {
   const all = { path: "", id: "", limit: 0, after: "" };
   expect(listLosses(tree, all, { identities: [], region: "ap" }).losses?.losses).toEqual([]);
 });
+
+test("a refusal explains the region of a certificate that was issued without one", () => {
+  expect(refuseOutside(eu, "any", () => ["/many/a"])?.message).toContain("names no region");
+});

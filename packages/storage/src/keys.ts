@@ -1,5 +1,6 @@
+import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
-import { uint53Bytes, writeUint53 } from "./uint53.ts";
+import { uint53Bytes, writeUint32, writeUint53 } from "./uint53.ts";
 
 /** Table key for the identity of the member that owns the table. */
 export const identityKey: Buffer = Buffer.from("identity");
@@ -19,8 +20,8 @@ const logPrefix = Buffer.from("log/");
  */
 export function recordKey(generation: number, index: number): Buffer {
   const key = Buffer.allocUnsafe(logPrefix.length + 4 + uint53Bytes);
-  logPrefix.copy(key);
-  key.writeUInt32BE(generation, logPrefix.length);
+  key.set(logPrefix);
+  writeUint32(key, generation, logPrefix.length);
   writeUint53(key, index, logPrefix.length + 4);
   return key;
 }

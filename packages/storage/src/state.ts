@@ -1,8 +1,9 @@
+import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { NodeId } from "@meridian/consensus";
 import { generationChain } from "./keys.ts";
 import { laterFormat, StorageError } from "./storage.ts";
-import { readUint53, uint53Bytes, writeUint53 } from "./uint53.ts";
+import { readUint53, uint53Bytes, writeUint32, writeUint53 } from "./uint53.ts";
 
 /** Start and end of the log. */
 export interface LogExtent {
@@ -82,11 +83,11 @@ const longFields = 8;
  *     snapshotChecksum: u32 each · flags u8 · vote
  */
 export function encodeState(state: DurableState): Buffer {
-  const vote = Buffer.from(state.vote ?? "");
-  const { log } = state;
+  const { log, vote = "" } = state;
+  const voteAt = fixedBytes(longFields);
   // Every byte is overwritten below. Zeroed memory would need a separate, more expensive
   // allocation.
-  const value = Buffer.allocUnsafe(fixedBytes(longFields) + vote.length);
+  const value = Buffer.allocUnsafe(voteAt + Buffer.byteLength(vote));
   value[4] = format;
   let offset = writeUint53(value, state.sequence, 5);
   offset = writeUint53(value, log.firstIndex, offset);
@@ -96,14 +97,14 @@ export function encodeState(state: DurableState): Buffer {
   offset = writeUint53(value, state.commitIndex, offset);
   offset = writeUint53(value, state.term, offset);
   offset = writeUint53(value, state.memberRevision, offset);
-  offset = value.writeUInt32BE(log.generation, offset);
-  offset = value.writeUInt32BE(log.chainBefore, offset);
-  offset = value.writeUInt32BE(log.lastChain, offset);
-  offset = value.writeUInt32BE(state.snapshotChecksum ?? 0, offset);
+  offset = writeUint32(value, log.generation, offset);
+  offset = writeUint32(value, log.chainBefore, offset);
+  offset = writeUint32(value, log.lastChain, offset);
+  offset = writeUint32(value, state.snapshotChecksum ?? 0, offset);
   value[offset] =
     (state.snapshotChecksum === undefined ? 0 : 1) + (state.vote === undefined ? 0 : 2);
-  vote.copy(value, fixedBytes(longFields));
-  value.writeUInt32BE(crc32(value.subarray(4)), 0);
+  value.write(vote, voteAt);
+  writeUint32(value, crc32(value.subarray(4)), 0);
   return value;
 }
 

@@ -25,6 +25,8 @@ import type {
   IExecuteResponse,
   IFinalizeUpgradeResponse,
   IFollowFrame,
+  IForwardedCall,
+  IWatchResponse,
   IForcePromoteRequest,
   IForcePromoteResponse,
   IHealRequest,
@@ -69,6 +71,9 @@ export interface Channel {
   follow(handler: FrameHandler<IChangeFrame>): FrameStream<Encodable<IFollowFrame>>;
   relay(handler: FrameHandler<IRelayFrame>): FrameStream<Encodable<IRelayFrame>>;
   execute(request: Encodable<IRequest>, options?: CallOptions): Promise<IExecuteResponse>;
+  /** Passes a client's call on. A refusal of the operation is an error in the response. */
+  forward(call: Encodable<IForwardedCall>, options?: CallOptions): Promise<IExecuteResponse>;
+  forwardWatch(handler: FrameHandler<IWatchResponse>): FrameStream<Encodable<IForwardedCall>>;
   status(options?: CallOptions): Promise<IStatusResponse>;
   topology(options?: CallOptions): Promise<ITopologyResponse>;
   quotas(options?: CallOptions): Promise<IQuotasResponse>;

@@ -41,6 +41,12 @@ export class ConnectedChannel implements Channel {
   execute: Channel["execute"] = (request, options) =>
     this.#call(CoordinationService.execute, { request }, options, isWrite(request));
 
+  forward: Channel["forward"] = (call, options) =>
+    this.#call(PeerService.forward, call, options, true);
+
+  forwardWatch: Channel["forwardWatch"] = (handler) =>
+    this.#open(PeerService.forwardWatch, handler);
+
   status: Channel["status"] = (options) => this.#call(AdminService.status, {}, options);
 
   topology: Channel["topology"] = (options) => this.#call(AdminService.topology, {}, options);

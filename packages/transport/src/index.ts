@@ -76,6 +76,8 @@ export type {
   ZoneHandlers,
   ChangesHandlers,
   CoordinationHandlers,
+  ForwardedHandlers,
+  WatchStream,
   EventHandlers,
   Eventually,
   Executed,
@@ -110,3 +112,5 @@ export { framedParts } from "./grpc/message-stream.ts";
 export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";
 export { BegunMessage } from "./grpc/input/begun-message.ts";
 export { methodRefusal } from "./identity/method-guard.ts";
+export { answerCall } from "./calls/coordination-calls.ts";
+export type { RecipeHandlers } from "./service.ts";

@@ -52,7 +52,9 @@ import type {
   IStandForElectionRequest,
   IStandForElectionResponse,
   IWatch,
-  IWatchEvents,
+  IWatchResponse,
+  ICallOptions,
+  IForwardedCall,
   IWelcome,
   IPlanZoneRequest,
   IPutZoneRequest,
@@ -65,6 +67,8 @@ import type {
   IZonePlan,
   IZonesRequest,
   IZonesResponse,
+  Method,
+  RecipesService,
 } from "@meridian/wire";
 import type { AdmissionControl } from "./flow.ts";
 import type { PeerHandler } from "./peers/peer.ts";
@@ -84,6 +88,8 @@ export interface Executed {
   /** The response. If it has an `error`, the caller receives that as a gRPC error with details. */
   readonly response: Encodable<IResponse>;
   readonly servedBy: Encodable<IWelcome>;
+  /** The causal token of the response. Only a node's router adds it. */
+  readonly token?: string;
 }
 
 /** A watch opened by its own call, without a session. `onClose` fires once, when it ends. */
@@ -103,10 +109,31 @@ export interface CoordinationHandlers {
   /**
    * Executes one operation without a session. `caller.signal` aborts when the caller disconnects.
    */
-  execute(request: IRequest, caller: Caller): Eventually<Executed>;
+  execute(request: IRequest, caller: Caller, options?: ICallOptions): Eventually<Executed>;
   /** Opens a watch without a session. `stream.close` ends it. */
-  watch(watch: IWatch, stream: FrameStream<Encodable<IWatchEvents>>, caller: Caller): WatchHandler;
+  watch(watch: IWatch, stream: WatchStream, caller: Caller, options?: ICallOptions): WatchHandler;
+  /** Serves the calls that other nodes forward. It is part of the Peer service. */
+  readonly forwarded?: ForwardedHandlers;
 }
+
+/** The sending half of a watch without a session. */
+export type WatchStream = FrameStream<Encodable<IWatchResponse>>;
+
+/** The handlers for clients' calls that another node received. `sender` is that node. */
+export interface ForwardedHandlers {
+  execute(call: IForwardedCall, sender: Caller): Eventually<Executed>;
+  readonly watch: Acceptor<IForwardedCall, Encodable<IWatchResponse>>;
+}
+
+type Handler<M> =
+  M extends Method<infer In, infer Out>
+    ? (request: In, caller: Caller) => Promise<Encodable<Out>>
+    : never;
+
+/** The handlers of the Recipes service. */
+export type RecipeHandlers = {
+  readonly [Name in keyof typeof RecipesService]: Handler<(typeof RecipesService)[Name]>;
+};
 
 /** The handlers of the Changes service. */
 export interface ChangesHandlers {
@@ -139,6 +166,8 @@ export interface PeerMember {
    * data was lost or replaced.
    */
   onOtherBirth?(hello: IPeerHello): void;
+  /** Whether the member's data is new, and its peers have not admitted it yet. */
+  isNew?(): boolean;
   /** Called when the stream of a foreign peer is refused. The owner counts these refusals. */
   onForeignPeer?(reason: string): void;
   /** Called when a peer connects. `address` is its advertised address, or empty if it has none. */
@@ -265,6 +294,7 @@ export interface PlatformHandlers {
 /** All services of one node. A service without handlers is not served. */
 export interface Services {
   readonly coordination?: CoordinationHandlers;
+  readonly recipes?: RecipeHandlers | undefined;
   readonly changes?: ChangesHandlers;
   /**
    * Members by cluster. The map is read for every new stream, so members can be added and removed.

@@ -48,11 +48,12 @@ function snapshot(): OutgoingSnapshot {
  * Sets up a member whose birth is "second" and a peer that expects `birth`, and records the frames
  * received.
  */
-async function acquainted(network: TestNetwork, birth: string | undefined) {
+async function acquainted(network: TestNetwork, birth: string | undefined, isNew = false) {
   const heard: string[] = [];
   const member: PeerMember = {
     identity: a,
     birth: "second",
+    isNew: () => isNew,
     handler: {
       onFrame: () => void heard.push("frame"),
       onPeerDown: () => undefined,
@@ -87,6 +88,17 @@ describe.each(networks)("over $name", (network) => {
       })
       .toEqual(new Set(["frame"]));
   });
+
+  test.each([
+    [false, ""],
+    [true, "replaced"],
+  ])(
+    "a peer that knows another birth is foreign unless the member is new (%s)",
+    async (isNew, hint) => {
+      const { peers } = await acquainted(network, "first", isNew);
+      expect(await rejection(peers.meet("a", "own"))).toMatchObject({ hint });
+    },
+  );
 
   test("a peer that knows another member under this name is refused", async () => {
     const { heard, peers } = await acquainted(network, "first");

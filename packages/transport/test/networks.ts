@@ -113,7 +113,7 @@ export const echo: CoordinationHandlers = {
     throw new MeridianError("NO_NODE", `there is no ${get.path}`, { hint: "n2" });
   },
   watch: (_watch, stream) => {
-    stream.send({ watch: 1 });
+    stream.send({ events: { watch: 1 } });
     return { onClose: () => undefined };
   },
 };

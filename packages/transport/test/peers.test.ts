@@ -99,12 +99,14 @@ describe.each(networks)("peers over $name", (network) => {
 
 describe.each(networks)("successors over $name", (network) => {
   test.each([
-    ["a", "a.2", false],
-    ["a.2", "a.10", false],
-    ["a.3", "a.2", true],
-    ["z", "a.2", true],
-  ])("refuse frames for %s at %s; reported as foreign: %s", async (to, node, isReported) => {
-    const member = new Member({ ...cluster, node });
+    ["a", "a.2", false, false],
+    ["a.2", "a.10", false, false],
+    ["a.3", "a.2", false, true],
+    ["z", "a.2", false, true],
+    ["a.2", "a", true, false],
+    ["z", "a", true, true],
+  ])("refuse frames for %s at %s (new: %s); foreign: %s", async (to, node, isNew, isReported) => {
+    const member = Object.assign(new Member({ ...cluster, node }), { isNew: () => isNew });
     const { address } = track(await network.serve({ peers: member.map }));
     const failure = await new Promise<Error>((resolve) => {
       const onFailure = (_peer: string, error: Error): void => resolve(error);

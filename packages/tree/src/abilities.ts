@@ -29,6 +29,7 @@ export const abilities = [
   "growth-refusals",
   "lease-checkpoints",
   "null-data",
+  "plain-calls",
   "policies",
   "provisional",
   "quotas",
@@ -36,7 +37,9 @@ export const abilities = [
   "revocations",
   "sequence-start",
   "sizes",
+  "transactions",
   "values",
+  "versions",
   "whole-copies",
   "whole-deletes",
 ] as const;
@@ -92,6 +95,9 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   if (command.decided !== undefined && lacking.has("authorities")) {
     return withoutUnread({ ...command, decided: undefined }, lacking);
   }
+  if (command.decided?.versions !== undefined && lacking.has("versions")) {
+    return withoutUnread({ ...command, decided: { ...command.decided, versions: [] } }, lacking);
+  }
   return withoutUnread(command, lacking);
 }
 
@@ -128,12 +134,7 @@ const tables: ReadonlyMap<string, Ability> = new Map([
 function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
   if (operation.kind === "multi") return operation.operations.flatMap(neededBy);
   if (operation.kind === "check") return [];
-  if (
-    operation.kind === "values" &&
-    operation.operations.some(({ kind }) => kind === "clear-keys")
-  ) {
-    return ["values", "whole-deletes"];
-  }
+  if (operation.kind === "values") return neededByValues(operation);
   const meaning = "path" in operation ? tables.get(operation.path) : undefined;
   if (meaning !== undefined)
     return "sequenceStart" in operation ? [meaning, "sequence-start"] : [meaning];
@@ -145,6 +146,16 @@ function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
   }
   if (operation.kind === "set") return neededBySet(operation);
   return neededByKind(operation);
+}
+
+function neededByValues({
+  operations,
+  isForCaller,
+}: Extract<Operation, { kind: "values" }>): readonly Ability[] {
+  const has = (wanted: string): boolean => operations.some(({ kind }) => kind === wanted);
+  const needed: Ability[] = has("clear-keys") ? ["values", "whole-deletes"] : ["values"];
+  // Comparisons and aborts occur only with a branch.
+  return isForCaller === true || has("branch") ? [...needed, "transactions"] : needed;
 }
 
 function neededByKind(operation: Operation): readonly Ability[] {

@@ -2,6 +2,7 @@ import { applyOperation } from "./apply-operation.ts";
 import type { Command } from "./command.ts";
 import { failed } from "./failure.ts";
 import { invariant } from "./invariant.ts";
+import { answerRequest, rememberRequest } from "./requests/request-commands.ts";
 import type { Applied } from "./result.ts";
 import { endedBefore, forgotten, movedOn } from "./sessions/session-commands.ts";
 import { type State, unchanged } from "./state.ts";
@@ -18,7 +19,10 @@ export function applyCommand(state: State, index: number, term: number, command:
   if (command.decided === undefined) return applyAttached(state, index, term, command);
   // The backend has already committed these changes, so the tree must accept them too.
   state.nodes.quotas.isWaived = true;
+  const { versions = [] } = command.decided;
+  state.nodes.givenVersions = new Map(versions.map(({ path, version }) => [path, version]));
   const applied = applyAttached(state, index, term, command);
+  state.nodes.givenVersions = undefined;
   state.nodes.quotas.isWaived = false;
   state.authorities.advance(command.decided, index, state.nodes);
   return applied;
@@ -52,17 +56,33 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   if (standIn !== undefined) state.residueIndex = index;
   if (known === "forgotten") return forgotten(sequence, index);
   if (known !== undefined) return unchanged(known.index, known.result);
-  let applied = applyOperation(state, index, term, command);
-  if (applied.result.kind === "failed") {
-    const { message } = applied.result;
-    if (standIn !== undefined) applied = applyOperation(state, index, term, standIn);
-    // The backend has already committed the write, so a refusal would be incorrect.
-    else if (command.decided) applied = unchanged(index, failed({ code: "UNKNOWN", message }));
-  }
+  const { request, owner } = command;
+  const answered = request && answerRequest(state, index, command, request);
+  if (answered !== undefined) return answered;
+  const isOrphan = owner !== undefined && state.sessions.get(owner) === undefined;
+  let applied = isOrphan ? endedBefore(owner, index) : applyOperation(state, index, term, command);
+  if (applied.result.kind === "failed")
+    applied = refusalFor(state, term, command, applied, standIn);
+  if (request !== undefined) rememberRequest(state, command, request, applied);
   if (isNumbered) {
     const { result } = applied;
     state.sessions.remember(session, command.acknowledged, { sequence, index, result });
   }
   state.nodes.settle();
   return applied;
+}
+
+/** The refusal that the client of a failed command may be told. */
+function refusalFor(
+  state: State,
+  term: number,
+  { decided }: Command,
+  applied: Applied,
+  standIn: Command | undefined,
+): Applied {
+  const { index, result } = applied;
+  if (standIn !== undefined) return applyOperation(state, index, term, standIn);
+  if (decided === undefined || result.kind !== "failed") return applied;
+  // The backend has already committed the write, so a refusal would be incorrect.
+  return unchanged(index, failed({ code: "UNKNOWN", message: result.message }));
 }

@@ -53,7 +53,26 @@ export interface Command {
   readonly hasEarlierMerges?: boolean;
   /** Set if a backend has already committed the command's changes. */
   readonly decided?: Decided | undefined;
+  /**
+   * For a write that has no `session` to number it: the session that owns the ephemeral nodes that
+   * it creates. The write fails if that session has ended.
+   */
+  readonly owner?: number | undefined;
+  /** Set if the write may be repeated by its request id. */
+  readonly request?: RequestId | undefined;
   readonly operation: Operation;
+}
+
+/** Identifies a write across its attempts, at whichever members they arrive. */
+export interface RequestId {
+  /** A digest of the caller's identities and of the id that the caller chose. */
+  readonly key: string;
+  /** A digest of the operation. */
+  readonly fingerprint: string;
+  /** The version of the zone table under which the member found no former home to know the id. */
+  readonly zonesVersion: number;
+  /** Whether the command only asks for the remembered result, and is never applied. */
+  readonly isRecall: boolean;
 }
 
 /** A write to one node, alone or in a multi. A `version` of -1 matches any version. */
@@ -72,6 +91,8 @@ export type NodeOperation =
       readonly acl?: AccessList;
       /** Sequence number of the node's first sequential child. Defaults to 0. */
       readonly sequenceStart?: number;
+      /** Whether `data` is a number that is added to the node, if it exists. Not in a multi. */
+      readonly isAddition?: boolean;
       readonly writtenMs?: number;
     }
   | {
@@ -120,7 +141,15 @@ export type Operation =
       readonly isWhole?: boolean;
     }
   /** An atomic key-value write. */
-  | { readonly kind: "values"; readonly operations: readonly ValueOperation[] }
+  | {
+      readonly kind: "values";
+      readonly operations: readonly ValueOperation[];
+      /**
+       * Whether access rules and lists judge each step for the command's identities. Otherwise the
+       * write is a node's own, and under access rules only a superuser may make it.
+       */
+      readonly isForCaller?: boolean;
+    }
   | {
       readonly kind: "open-session";
       readonly session: number;

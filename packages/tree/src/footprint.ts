@@ -26,13 +26,18 @@ const heapBytesPerSession = 1_000;
 const snapshotBytesPerNode = 64;
 
 /** Estimates a tree's memory and disk usage, in constant time. */
-export function footprintOf({ nodes, sessions }: Pick<State, "nodes" | "sessions">): Footprint {
+export function footprintOf({
+  nodes,
+  sessions,
+  requests,
+}: Pick<State, "nodes" | "sessions" | "requests">): Footprint {
   const { size, pathLength, dataBytes, accessBytes } = nodes;
   const nodeBytes = size * heapBytesPerNode + 2 * pathLength + accessBytes;
   return {
-    heapBytes: nodeBytes + sessions.size * heapBytesPerSession,
+    heapBytes: nodeBytes + sessions.size * heapBytesPerSession + requests.bytes,
     dataBytes,
-    snapshotBytes: size * snapshotBytesPerNode + pathLength + dataBytes + accessBytes / 4,
+    snapshotBytes:
+      size * snapshotBytesPerNode + pathLength + dataBytes + (accessBytes + requests.bytes) / 4,
   };
 }
 
@@ -44,6 +49,9 @@ export function isGrowth(nodes: NodeStore, operation: Operation): boolean {
   }
   const { kind } = operation;
   const parts = kind === "multi" || kind === "values" ? operation.operations : [operation];
+  // What one branch frees does not pay for what another branch adds.
+  const hasBranches = kind === "values" && parts.some((part) => part.kind === "branch");
+  if (hasBranches) return parts.some((part) => growthOf(nodes, [part]) > 0);
   return growthOf(nodes, parts) > 0;
 }
 

@@ -19,6 +19,8 @@ export {
 } from "./access/revocations.ts";
 export type { RootAuthority } from "./authority/authorities.ts";
 export type { Decided } from "./authority/decided.ts";
+export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
+export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
 export type { Rehearse, Rehearsed } from "./authority/rehearsal.ts";
 export { abilities, type Ability, type Lacking, lackingFor, readableBy } from "./abilities.ts";
@@ -40,6 +42,7 @@ export type {
   NodeOperation,
   Operation,
   ProvisionalOperation,
+  RequestId,
 } from "./command.ts";
 export type { Refused } from "./failure.ts";
 export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
@@ -66,6 +69,14 @@ export type {
   Result,
   TreeErrorCode,
 } from "./result.ts";
+export type { FormerHome } from "./requests/former-homes.ts";
+export {
+  pathsOf,
+  type RememberedRequest,
+  requestKeptMs,
+  requestWaitMs,
+  requestWindowMs,
+} from "./requests/request-table.ts";
 export type { SeedFilter, SeedRange } from "./remote/seed.ts";
 export type { RememberedAnswer, Session, SessionRecord } from "./sessions/session-table.ts";
 export {
@@ -73,7 +84,9 @@ export {
   guestMarks,
   isGuest,
   isLease,
+  isPlainSession,
   isSameSecret,
+  plainMark,
   secretAbroad,
 } from "./sessions/guests.ts";
 export type { SnapshotRecord, SnapshotSink, TreeSnapshot } from "./snapshot/snapshot.ts";
@@ -94,11 +107,19 @@ export {
   type KeyRange,
   prefixOf,
 } from "./keys/key-range.ts";
-export { leasedIn } from "./values/lease-records.ts";
+export { leasedIn, leaseIdOf } from "./values/lease-records.ts";
 export { revisionsOf } from "./values/revisions.ts";
-export { storeMark } from "./values/versioned-roots.ts";
+export { compactionIn, compactionMark, storeMark } from "./values/versioned-roots.ts";
 export { Siblings } from "./nodes/siblings.ts";
-export { type Census, type Span, type ValueOperation } from "./values/operation.ts";
+export {
+  type Census,
+  order,
+  type Span,
+  testTargets,
+  type ValueOperation,
+  type ValueTest,
+} from "./values/operation.ts";
+export { isOfRevision, passes } from "./values/value-test.ts";
 export { hasValueIn, type Value } from "./values/value.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./zones/edge-policy.ts";
 export { tablesPath, zonesAdopted, zonesHandedOver } from "./zones/growth.ts";

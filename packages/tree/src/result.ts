@@ -18,6 +18,7 @@ export type TreeErrorCode =
   | "RESIDENCY_DENIED"
   | "MOVED"
   | "UNSUPPORTED"
+  | "OVERLOADED"
   | "UNKNOWN";
 
 /**
@@ -41,10 +42,17 @@ export type Result =
       readonly kind: "node";
       readonly path: string;
       readonly stat: Stat;
+      /** For an addition, the counter's new value. */
+      readonly value?: number;
       /** For a provisional write, the ID with which the client queries its outcome. */
       readonly provisional?: string;
     }
-  | { readonly kind: "done"; readonly provisional?: string }
+  | {
+      readonly kind: "done";
+      readonly provisional?: string;
+      /** For a key-value write: whether the comparisons of each branch that it reached passed. */
+      readonly passed?: readonly boolean[];
+    }
   | {
       readonly kind: "multi";
       readonly parts: readonly PartResult[];
@@ -86,6 +94,8 @@ export interface Applied {
   readonly endedSessions: readonly number[];
   /** Set if this entry opened the session, as opposed to finding it already open. */
   readonly isOpened?: true;
+  /** Set if the result is that of an earlier write with the same request id. */
+  readonly isRepeat?: true;
   /** The stream to which this entry attached a session, if any. */
   readonly attached?: Attached;
 }

@@ -9,11 +9,14 @@ import { Draft } from "./nodes/draft.ts";
 import { EventualZones } from "./zones/eventual-zones.ts";
 import { failed } from "./failure.ts";
 import { Journal, type JournalLimits } from "./zones/journal.ts";
+import { Handovers } from "./history/handovers.ts";
 import { History, type HistoryLimits, type SealedHistory } from "./history/history.ts";
 import { NodeStore } from "./nodes/node-store.ts";
 import type { PageArchive } from "./history/page-archive.ts";
 import { ProvisionalWrites } from "./provisional/provisional-writes.ts";
 import { ReapIndex } from "./nodes/reap-index.ts";
+import { FormerHomes } from "./requests/former-homes.ts";
+import { type RequestLimits, RequestTable } from "./requests/request-table.ts";
 import type { Applied, Result } from "./result.ts";
 import { SessionTable } from "./sessions/session-table.ts";
 import { withLeases } from "./values/lease-records.ts";
@@ -27,7 +30,7 @@ import { mayBeHere } from "./zones/eviction.ts";
 import { globalCluster, ZoneTable } from "./zones/zone-table.ts";
 
 /** Limits for a tree. */
-export type TreeLimits = HistoryLimits & JournalLimits;
+export type TreeLimits = HistoryLimits & JournalLimits & RequestLimits;
 
 /** The default limits. */
 const treeLimits: TreeLimits = {
@@ -35,6 +38,7 @@ const treeLimits: TreeLimits = {
   historyBytesMax: 12 * 1024 * 1024,
   journalEntriesMax: 50_000,
   journalBytesMax: 32 * 1024 * 1024,
+  requestBytesMax: 64 * 1024 * 1024,
 };
 /**
  * Memory limit for a history that has an archive. The archive holds the rest, and reading from it
@@ -63,6 +67,7 @@ export class State {
   readonly eventual: EventualZones = new EventualZones(this.nodes);
   readonly reaps: ReapIndex = new ReapIndex();
   readonly history: History;
+  readonly handovers: Handovers = new Handovers(this);
   /** Writes accepted provisionally on behalf of unreachable clusters. */
   readonly provisional: ProvisionalWrites = new ProvisionalWrites();
   /** Regions that were away for too long. */
@@ -73,6 +78,8 @@ export class State {
   regionList: readonly RegionEntry[] = [];
   /** Values that lost to concurrent writes. */
   readonly journal: Journal;
+  readonly requests: RequestTable;
+  readonly formerHomes: FormerHomes = new FormerHomes();
   /**
    * Position up to which each other cluster has been replicated. Index 0 means that a new snapshot
    * is needed.
@@ -119,6 +126,7 @@ export class State {
     this.limits = { ...treeLimits, ...(historyBytesMax && { historyBytesMax }), ...limits };
     this.history = new History(this.limits, archive);
     this.journal = new Journal(this.limits);
+    this.requests = new RequestTable(this.limits);
     this.incarnation = incarnation;
     this.nodes.versioned.heeds = (root) => this.edgeRegion === undefined && this.owns(root);
   }
@@ -225,17 +233,24 @@ export class State {
 
   /** Restarts the history at the current index. Reads of old versions can also access `earlier`. */
   resetHistory(earlier?: SealedHistory): void {
-    const { cluster, incarnation, appliedIndex: index } = this;
-    const positions = [{ cluster, incarnation, index }, ...this.cursors.values()];
-    this.history.reset(index, positions, earlier);
+    const positions = this.#positions();
+    this.history.reset(this.appliedIndex, positions, earlier);
+    this.handovers.reset(positions);
     for (const origin of this.copies.all.keys()) this.history.interrupt(origin);
+  }
+
+  #positions(): readonly Position[] {
+    const { cluster, incarnation, appliedIndex: index } = this;
+    return [{ cluster, incarnation, index }, ...this.cursors.values()];
   }
 
   /** Activates a new region list or zone table. Returns whether the history ends. */
   #switchTables(draft: Draft): boolean {
     const { zones } = this;
+    const positions = this.#positions();
     if (draft.regionsChanged) switchRegions(this, draft);
     const endsHistory = draft.zonesChanged && switchZones(this, draft);
+    this.handovers.note(zones, positions);
     this.#reviewCopies(zones);
     return endsHistory;
   }

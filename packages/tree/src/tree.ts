@@ -58,10 +58,7 @@ export interface TreeRestorer {
   add(record: SnapshotRecord): void;
   /** Adds a plain node. The restorer keeps no reference to its buffers. */
   addPlain(node: PlainNode): void;
-  /**
-   * Returns the tree, which is usable immediately; see `catchUp`. `sealed` comes from
-   * `sealHistory`.
-   */
+  /** Returns the tree, usable at once; see `catchUp`. `sealed` comes from `sealHistory`. */
   finish(sealed?: string): Tree;
 }
 
@@ -85,6 +82,9 @@ export interface TreeOptions {
 export class Tree {
   /** The snapshots of other clusters that have arrived in part. */
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt">>;
+  readonly requests: Pick<State["requests"], "get" | "isDue">;
+  readonly formerHomes: Pick<State["formerHomes"], "at">;
+  readonly handovers: Pick<State["handovers"], "of" | "arrivalOf">;
   readonly #state: State;
   /** The most recently computed zone digest. */
   #digested: { index: number; path: string; digest: ZoneDigest } | undefined;
@@ -92,6 +92,9 @@ export class Tree {
   constructor({ incarnation = 1, limits = {}, archive }: TreeOptions = {}) {
     this.#state = new State(limits, incarnation, archive);
     this.copies = this.#state.copies;
+    this.requests = this.#state.requests;
+    this.formerHomes = this.#state.formerHomes;
+    this.handovers = this.#state.handovers;
   }
 
   /**
@@ -436,7 +439,7 @@ export class Tree {
   }
 
   /** The roots whose authority is, or once was, a backend. */
-  get authorities(): Pick<Authorities, "all" | "get"> {
+  get authorities(): Pick<Authorities, "all" | "get" | "gaps"> {
     return this.#state.authorities;
   }
 
@@ -575,8 +578,8 @@ export class Tree {
   }
 
   /** The other clusters in which a session owns ephemeral nodes, or soon will. */
-  branchesOf(session: number): Branches {
-    return branchesOf(this.#state, session);
+  branchesOf(session: number, isUnrecorded: boolean = false): Branches {
+    return branchesOf(this.#state, session, isUnrecorded);
   }
 
   /**

@@ -1,7 +1,7 @@
 import { Buffer, isUtf8 } from "node:buffer";
-import protobuf, { type Reader, type Writer } from "protobufjs/minimal.js";
-import { PartsWriter } from "./parts-writer.ts";
+import protobuf, { type Reader } from "protobufjs/minimal.js";
 import { WireError } from "./wire-error.ts";
+import { Writer } from "./writer.ts";
 
 /**
  * The input of `encode` for a message of type T. Missing fields take their default, at every depth.
@@ -24,10 +24,10 @@ export interface Codec<T> {
   encode(message: Encodable<T>): Buffer;
   /**
    * Encodes a message into several parts, in order, with the same bytes as `encode`. Large values
-   * are referenced rather than copied, and must not change until all parts are sent. Without large
-   * values this is slower than `encode`.
+   * are referenced rather than copied, and must not change until all parts are sent. The first part
+   * starts with `roomBytes` for the caller to fill.
    */
-  encodeParts(message: Encodable<T>): readonly Buffer[];
+  encodeParts(message: Encodable<T>, roomBytes?: number): readonly Buffer[];
   /**
    * Decodes a message. Absent scalars and lists have their default values, and absent messages are
    * undefined. Unknown fields are dropped. Fields of type `bytes` are views into the input. Keeping
@@ -58,8 +58,9 @@ export function codec<T>(
 ): Codec<T> {
   return Object.freeze({
     name,
-    encode: (message: Encodable<T>) => encode(message, write),
-    encodeParts: (message: Encodable<T>) => encodeParts(message, write),
+    encode: (message: Encodable<T>) => written(message, write).take(),
+    encodeParts: (message: Encodable<T>, roomBytes = 0) =>
+      written(message, write).takeParts(roomBytes),
     decode: (bytes: Uint8Array) => decode(name, bytes, read),
   });
 }
@@ -71,28 +72,16 @@ export function codec<T>(
 const SCRATCH_BYTES_MAX = 1 << 20;
 let scratch: Writer | undefined;
 
-function encode<T>(
+function written<T>(
   message: Encodable<T>,
   write: (message: Encodable<T>, writer: Writer) => void,
-): Buffer {
-  const writer = scratch ?? protobuf.Writer.create();
+): Writer {
+  const writer = scratch ?? new Writer();
   // After an error the writer is in the middle of a message, and must not be reused.
   scratch = undefined;
   write(message, writer);
-  const length = writer.pos;
-  const bytes = Buffer.allocUnsafe(length);
-  bytes.set(writer.buf.subarray(0, length));
-  if (writer.buf.byteLength <= SCRATCH_BYTES_MAX) scratch = writer.reset();
-  return bytes;
-}
-
-function encodeParts<T>(
-  message: Encodable<T>,
-  write: (message: Encodable<T>, writer: Writer) => void,
-): readonly Buffer[] {
-  const writer = new PartsWriter();
-  write(message, writer);
-  return writer.parts();
+  if (writer.capacity <= SCRATCH_BYTES_MAX) scratch = writer;
+  return writer;
 }
 
 function decode<T>(name: string, bytes: Uint8Array, read: (reader: Reader) => T): T {
@@ -100,7 +89,7 @@ function decode<T>(name: string, bytes: Uint8Array, read: (reader: Reader) => T)
     ? bytes
     : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   try {
-    return read(protobuf.Reader.create(buffer));
+    return read(new protobuf.BufferReader(buffer));
   } catch (error) {
     if (error instanceof WireError) throw error;
     throw new WireError("MALFORMED", `not a ${name}`, { cause: error });

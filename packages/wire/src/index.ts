@@ -11,7 +11,6 @@ export {
   type MeridianErrorOptions,
 } from "./errors.ts";
 export * from "./generated/index.ts";
-export { PartsWriter } from "./parts-writer.ts";
 export { PlainNodeReader } from "./plain-node.ts";
 export { plainNodeBytesMax, type PlainNodeFields, PlainNodeWriter } from "./plain-node-writer.ts";
 export { type DecodedTally, type DecodedValue, type DecodedVersion } from "./replicated-value.ts";

@@ -1,4 +1,4 @@
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
 import { WireError } from "./wire-error.ts";
 
 /**
@@ -35,7 +35,7 @@ export function readUint64(reader: Reader): number {
     if (byte < 128) {
       reader.pos = pos;
       // A sum at or above 2^53 may be rounded, but never to a value below 2^53.
-      if (value > Number.MAX_SAFE_INTEGER) throw unsafe(value);
+      if (value > Number.MAX_SAFE_INTEGER) throw badInteger(value);
       return value;
     }
   }
@@ -43,50 +43,14 @@ export function readUint64(reader: Reader): number {
 }
 
 /**
- * Writes a varint.
- * @throws {WireError} BAD_INTEGER unless `value` is an integer in [0, 2^53).
+ * Reads a zigzag varint of up to 64 bits.
+ * @throws {WireError} BAD_INTEGER if its magnitude is above 2^53 - 1.
  */
-export function writeUint64(writer: Writer, value: number): void {
-  if (value >>> 0 === value) writer.uint32(value);
-  else if (value > 0 && Number.isSafeInteger(value)) writeLong(writer, value);
-  else throw unsafe(value);
-}
-
-/**
- * Writes a varint of more than 32 bits, such as a timestamp. The writer's own method would allocate
- * an object per value.
- */
-function writeLong(writer: Writer, value: number): void {
-  let pos = writer.pos;
-  // Reserves ten bytes, which the code below overwrites.
-  writer.uint32(0xffff_ffff).uint32(0xffff_ffff);
-  const { buf } = writer;
-  let low = value >>> 0;
-  for (let high = Math.floor(value / TWO_POW_32); high > 0; high >>>= 7) {
-    buf[pos++] = (low & 127) | 128;
-    low = ((low >>> 7) | (high << 25)) >>> 0;
-  }
-  for (; low > 127; low >>>= 7) buf[pos++] = (low & 127) | 128;
-  buf[pos++] = low;
-  writer.pos = pos;
-}
-
-/**
- * Writes a varint.
- * @throws {WireError} BAD_INTEGER unless `value` is an integer in [0, 2^32).
- */
-export function writeUint32(writer: Writer, value: number): void {
-  if (value >>> 0 !== value) throw unsafe(value);
-  writer.uint32(value);
-}
-
-/**
- * Writes a zigzag varint.
- * @throws {WireError} BAD_INTEGER unless `value` is a 32-bit integer.
- */
-export function writeSint32(writer: Writer, value: number): void {
-  if ((value | 0) !== value) throw unsafe(value);
-  writer.sint32(value);
+export function readSint64(reader: Reader): number {
+  const { low, high } = reader.sint64();
+  const value = high * TWO_POW_32 + (low >>> 0);
+  if (!Number.isSafeInteger(value)) throw badInteger(Math.abs(value));
+  return value;
 }
 
 /** Reads a packed list of varints and appends it to `to`. */
@@ -98,14 +62,8 @@ export function readPackedUint64(reader: Reader, to: number[]): void {
     throw new WireError("MALFORMED", "a number extends past the end of its list");
 }
 
-/** Writes a packed list of varints. */
-export function writePackedUint64(writer: Writer, values: readonly number[]): void {
-  writer.fork();
-  for (const value of values) writeUint64(writer, value);
-  writer.ldelim();
-}
-
-function unsafe(value: number): WireError {
+/** The error for a number that does not fit its field. */
+export function badInteger(value: number): WireError {
   const limit = value >= TWO_POW_32 ? "2^53 - 1" : "its field";
   return new WireError("BAD_INTEGER", `${value} is not an integer within the range of ${limit}`);
 }

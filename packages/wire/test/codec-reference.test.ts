@@ -8,7 +8,7 @@ import type { Codec } from "../src/index.ts";
 /** The proto files parsed by protobufjs, which serves as the reference for the generated codecs. */
 const root = new protobuf.Root();
 root.resolvePath = (_origin, path) => resolve(import.meta.dirname, "../../../protos", path);
-const files = ["admin", "changes", "coordination", "local_platform", "log", "peer"];
+const files = ["admin", "changes", "coordination", "local_platform", "log", "peer", "recipes"];
 root.loadSync(files.map((name) => `meridian/v1/${name}.proto`));
 root.resolveAll();
 const codecs = Object.values(wire)
@@ -125,6 +125,8 @@ function valueOf({ type, resolvedType }: protobuf.Field, around: Around): fc.Arb
       return fc.nat(0xffff_ffff);
     case "sint32":
       return fc.integer();
+    case "sint64":
+      return fc.oneof(fc.integer(), fc.maxSafeInteger());
     case "uint64":
       return fc.oneof(fc.nat(300), fc.nat(0xffff_ffff), fc.maxSafeNat());
     default:

@@ -18,11 +18,14 @@ const packages = new URL("../../../packages/", import.meta.url).href;
 /** Counts how often each function and block of product code is executed. */
 export class CallMeter {
   readonly #session = new Session();
+  readonly #isCounted: (url: string) => boolean;
 
-  constructor() {
+  /** `hasSteps` makes `take` count steps too. */
+  constructor(isCounted: (url: string) => boolean = isProduct, hasSteps = true) {
+    this.#isCounted = isCounted;
     this.#session.connect();
     this.#post("Profiler.enable");
-    this.#session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
+    this.#session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: hasSteps });
   }
 
   /** Resets the counts to zero. */
@@ -32,16 +35,10 @@ export class CallMeter {
 
   /** Returns the counts since the previous call. */
   take(): Executed {
-    let scripts: readonly Profiler.ScriptCoverage[] = [];
-    this.#session.post("Profiler.takePreciseCoverage", (error, { result }) => {
-      if (error !== null) throw error;
-      scripts = result;
-    });
     const byFunction = new Map<string, number>();
     let calls = 0;
     let steps = 0;
-    for (const { url, functions } of scripts) {
-      if (!isCounted(url)) continue;
+    for (const { url, functions } of this.#takeScripts()) {
       const file = placeOf(url);
       for (const { functionName, ranges } of functions) {
         const count = ranges[0]?.count ?? 0;
@@ -56,6 +53,25 @@ export class CallMeter {
     return { calls, steps, byFunction };
   }
 
+  /** Returns the calls since the previous call, as file, name and count for each function. */
+  takeEach(): readonly (readonly [string, string, number])[] {
+    return this.#takeScripts().flatMap(({ url, functions }) => {
+      const file = placeOf(url);
+      return functions
+        .filter(({ functionName }) => functionName !== "__name")
+        .map(({ functionName, ranges }) => [file, functionName, ranges[0]?.count ?? 0] as const);
+    });
+  }
+
+  #takeScripts(): readonly Profiler.ScriptCoverage[] {
+    let scripts: readonly Profiler.ScriptCoverage[] = [];
+    this.#session.post("Profiler.takePreciseCoverage", (error, { result }) => {
+      if (error !== null) throw error;
+      scripts = result;
+    });
+    return scripts.filter(({ url }) => this.#isCounted(url));
+  }
+
   #post(method: "Profiler.enable" | "Profiler.takePreciseCoverage"): void {
     this.#session.post(method, (error) => {
       if (error !== null) throw error;
@@ -65,13 +81,13 @@ export class CallMeter {
 
 /** Shortens a URL to "package/file". */
 function placeOf(url: string): string {
-  if (!url.startsWith(packages)) return `grpc-js/${url.slice(url.lastIndexOf("/") + 1)}`;
-  return url.slice(packages.length).replace("/src/", "/");
+  if (url.startsWith(packages)) return url.slice(packages.length).replace("/src/", "/");
+  return url.replace(/^.*\/node_modules\/(?:@[^/]+\/)?([^/]+).*(\/[^/]+)$/, "$1$2");
 }
 
-/** Counts gRPC and product code, except for the in-process network and disk fakes. */
-function isCounted(url: string): boolean {
-  if (url.includes("/node_modules/@grpc/grpc-js/")) return true;
+/** Counts gRPC, protobuf and product code, except for the in-process network and disk fakes. */
+function isProduct(url: string): boolean {
+  if (/\/node_modules\/(?:@grpc\/grpc-js|protobufjs)\//.test(url)) return true;
   if (!url.startsWith(packages)) return false;
   const path = url.slice(packages.length);
   return path.includes("/src/") && !/^(transport\/src\/memory\/|storage\/src\/memory-)/.test(path);

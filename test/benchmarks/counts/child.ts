@@ -6,7 +6,7 @@ import type { Measured } from "./worker.ts";
  * V8 flags that make execution deterministic: no optimization, no background compilation, and no
  * garbage collection while memory is being measured.
  */
-const flags: readonly string[] = [
+export const flags: readonly string[] = [
   "--single-threaded",
   "--no-opt",
   "--no-sparkplug",
@@ -21,7 +21,7 @@ const flags: readonly string[] = [
 const simulator: string = `${import.meta.dirname}/../../simulator`;
 
 /** Loaders that run the TypeScript sources and apply the planted change, if any. */
-const loaders: readonly string[] = [
+export const loaders: readonly string[] = [
   "--import",
   `${simulator}/plant-loader.mjs`,
   "--import",

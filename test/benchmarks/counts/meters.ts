@@ -84,13 +84,13 @@ export class Meters {
 const nothing = Object.fromEntries(counters.map((counter) => [counter, 0])) as Counts;
 
 /** Size of the young generation, where all objects are allocated and stay until the next GC. */
-function youngBytes(): number {
+export function youngBytes(): number {
   const young = getHeapSpaceStatistics().filter(({ space_name: name }) => name.startsWith("new_"));
   return young.reduce((bytes, { space_used_size: used }) => bytes + used, 0);
 }
 
 /** Collects garbage. The heap then only grows until it runs out of room. */
-function collectGarbage(): void {
+export function collectGarbage(): void {
   const { gc } = globalThis;
   if (gc === undefined) throw new Error("needs --expose-gc");
   gc();

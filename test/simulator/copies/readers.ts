@@ -6,12 +6,12 @@ import {
   type IRequest,
   type IResponse,
   type IPosition,
-  type IWatchEvents,
+  type IWatchResponse,
   Request,
   Response,
   Watch,
-  WatchEvents,
   WatchKind,
+  WatchResponse,
 } from "@meridian/wire";
 import type { Counter } from "../platform/counter.ts";
 import { must } from "../platform/failure.ts";
@@ -110,8 +110,9 @@ export class Readers {
     const watch = { path: zone, kind: WatchKind.PERSISTENT_RECURSIVE, withData: true };
     const stream = {
       bufferedBytes: 0,
-      send: (frame: Encodable<IWatchEvents>): void => {
-        this.#check(name, WatchEvents.decode(WatchEvents.encode(frame)).events, "watched");
+      send: (frame: Encodable<IWatchResponse>): void => {
+        const { events } = WatchResponse.decode(WatchResponse.encode(frame));
+        this.#check(name, events?.events ?? [], "watched");
       },
       close: (): void => void open.delete(zone),
     };

@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/client";
+import { codeOf, SessionClient } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
 import { Stage } from "../writers/stage.ts";
 
@@ -114,11 +115,19 @@ test("a retry of a lost write is not answered as a success from the cache", asyn
   const stage = await stageWith(6);
   const writer = await stage.connect(home, "writer");
   await stage.done(writer.client.set("/carts", ""));
+  // The SDK gives up once it hears of the takeover. This client waits for the home's answer.
+  const [bare, [node = ""]] = [
+    new SessionClient(stage.scene, "bare", 77, 60_000),
+    stage.group(home).names,
+  ];
+  await bare.open(node);
   cut(stage, home, ["global", next, third]);
   const write = fateOf(writer.client.create("/carts/a", "", patient));
+  const retried = bare.create("/carts/b");
   await stage.done(stage.client(next).client.zones.moveLost("/carts", next));
   // The home restarts, and learns of the takeover before the client is back.
   stage.scene.link([writer.name], stage.group(home).names, { cut: true });
+  bare.hangUp();
   await stage.toggle(home, 0);
   cut(stage, home, ["global"], false);
   await stage.toggle(home, 0);
@@ -127,6 +136,10 @@ test("a retry of a lost write is not answered as a success from the cache", asyn
   });
   stage.scene.heal();
   expect(await stage.done(write)).toMatch(/UNKNOWN.*eu-west has taken over/);
+  await bare.open(node);
+  await stage.scene.answered(retried);
+  expect(codeOf(retried)).toBe("UNKNOWN");
+  expect(retried.response?.error?.message).toMatch(/eu-west has taken over/);
   expect(has(stage, next, "/carts/a")).toBe(false);
 });
 

@@ -1,4 +1,5 @@
 import type { Plant } from "../plant.ts";
+import { backendPlants } from "./backends.ts";
 import { consensusPlants } from "./consensus.ts";
 import { copyPlants } from "./copies.ts";
 import { homePlants } from "./homes.ts";
@@ -24,6 +25,7 @@ export const plants: readonly Plant[] = [
   ...writerPlants,
   ...residencyPlants,
   ...homePlants,
+  ...backendPlants,
 ];
 
 /** Returns the bug with the given name. @throws {Error} if there is none. */

@@ -42,7 +42,7 @@ export const replicaPlants: readonly Plant[] = [
     name: "watch-from-now",
     what: "a watch that resumes begins with what comes next",
     file: "packages/serving/src/watches/watch-resume.ts",
-    find: "seen.get(cluster) ?? { ...position, index: 0 }",
+    find: "starts.get(cluster) ?? { ...position, index: 0 }",
     replace: "position",
     scenario: "core",
     seedsMax: 200,

@@ -10,12 +10,9 @@ export const watchPlants: readonly Plant[] = [
     name: "watch-bookmark-early",
     what: "a resuming watch hears how far its node is before it hears what it missed",
     file: resume,
-    find: `    if (this.#reached !== undefined) {
-      const outcome = this.#read(tree, this.#reached, roomBytes);`,
-    replace: `    const all = [own, ...tree.cursors().values()];
-    watch.sink.deliver(watch, WatchReport.ofProgress(all));
-    if (this.#reached !== undefined) {
-      const outcome = this.#read(tree, this.#reached, roomBytes);`,
+    find: "    if (this.#reached !== undefined) {",
+    replace: `    watch.sink.deliver(watch, progressOf(tree, own)(watch));
+    if (this.#reached !== undefined) {`,
     scenario: "core",
     seedsMax: 40,
   },

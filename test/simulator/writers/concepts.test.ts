@@ -29,7 +29,7 @@ function lose(stage: Stage, cluster: string): void {
   for (const name of stage.group(cluster).names) stage.group(cluster).crash(name);
 }
 
-test("a unary read is served at the level that its answer names, or redirected", async () => {
+test("one cluster serves a read at the level that its answer names, or refuses it", async () => {
   const { stage } = await started();
   const [node = ""] = stage.group("eu-west").names;
   const channel = stage.scene.network.openChannel("client-eu-west", node);
@@ -38,13 +38,13 @@ test("a unary read is served at the level that its answer names, or redirected",
     const level = answer.then(({ response }) => response?.consistency);
     return stage.done(level.catch((error: { code: string }) => error.code));
   };
-  const { UNSPECIFIED, QUORUM, STRICT, REGIONAL, EVENTUAL } = Consistency;
+  const { UNSPECIFIED, QUORUM, STRICT, EVENTUAL } = Consistency;
   expect(await levelOf(home, UNSPECIFIED)).toBe(STRICT);
   expect(await levelOf("/regions/apac", UNSPECIFIED)).toBe("MOVED");
   expect(await levelOf("/shared", UNSPECIFIED)).toBe(EVENTUAL);
   expect(await levelOf(home, QUORUM)).toBe(STRICT);
   expect(await levelOf("/regions/apac", QUORUM)).toBe("MOVED");
-  expect(await levelOf("/shared", QUORUM)).toBe(REGIONAL);
+  expect(await levelOf("/shared", QUORUM)).toBe("UNSUPPORTED");
 });
 
 test("a strict read sees a write that was called before it, and not awaited", async () => {

@@ -74,6 +74,14 @@ test.for(allSystems)(
   },
 );
 
+test.for(allSystems)("$name: a write of the same value is no conflict", async (kind, context) => {
+  const { system } = await open(kind, context);
+  using link = await claimed(system);
+  for (const isBlind of [true, false, false]) {
+    expect(await link.commit({ writes: [put("/app/a", "0", { isBlind })] }, note)).toBeDefined();
+  }
+});
+
 test.for(allSystems)(
   "$name: changes of others come before the commit that follows them, and own ones never",
   async (kind, context) => {

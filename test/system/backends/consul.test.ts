@@ -7,6 +7,7 @@ import { systemAt } from "@meridian/connectors";
 import { expect, test } from "vitest";
 
 import { Cluster } from "../support/cluster.ts";
+import { until } from "../support/condition.ts";
 import { Proxies } from "../support/proxy.ts";
 import { Scratch } from "../support/scratch.ts";
 import {
@@ -15,6 +16,7 @@ import {
   hasConsul,
   masterToken,
   startConsul,
+  startConsulAgent,
 } from "./real-consul.ts";
 import { claimed, Follower, note, put, snapshotAt } from "./sources.ts";
 
@@ -107,4 +109,81 @@ test("a restore into a running Consul fails the next renewal", async (context) =
   await connection.renew();
   expect((await fetch(snapshot, { method: "PUT", body })).ok).toBe(true);
   await expect(connection.renew()).rejects.toThrow("as happens after a restore");
+});
+
+const connectTo = (server: string, prefix: string, auth?: string) => {
+  return claimed(systemAt(`consul://${server}/${prefix}`, "/", () => Promise.resolve({ auth })));
+};
+const leased = { owner: { timeoutMs: 300_000 } };
+
+test("the leader's keys outlive the agent that it has used", async (context) => {
+  context.skip(!hasConsul, `needs Consul: ${consulInstallation}`);
+  await using scratch = new Scratch("consul-agent");
+  const address = await startConsul(scratch);
+  const agent = await startConsulAgent(scratch, address);
+  using first = await connectTo(agent.address, "app/");
+  await first.commit({ writes: [put("/app/lock", "1", leased)] }, note);
+  agent.process.kill("SIGTERM");
+  await until("the agent has left", 60_000, async () => {
+    return !(await callConsul(address, "GET", "catalog/nodes")).includes('"agent"') || undefined;
+  });
+  using second = await connectTo(`${agent.address},${address}`, "app/");
+  expect(second.nodes).toMatchObject([{ path: "/app/lock", owner: "meridian" }]);
+  await second.commit({ writes: [put("/app/other", "1", leased)] }, note);
+  expect(JSON.parse(await callConsul(address, "GET", "session/list"))).toHaveLength(1);
+});
+
+test("a recursive delete above the prefix is seen, and is no restore", async (context) => {
+  context.skip(!hasConsul, `needs Consul: ${consulInstallation}`);
+  await using scratch = new Scratch("consul-recursive");
+  const address = await startConsul(scratch);
+  const indexNow = async (): Promise<number> => {
+    const { headers } = await fetch(`http://${address}/v1/kv/app/db/?keys`);
+    return Number(headers.get("x-consul-index"));
+  };
+  // The index returns to the prefix's last tombstone, so first it stays and then it falls.
+  for (const isFalling of [false, true]) {
+    for (const key of ["a", "lock"]) await callConsul(address, "PUT", `kv/app/db/${key}`, "1");
+    await callConsul(address, "DELETE", "kv/app/db/lock");
+    if (isFalling) await callConsul(address, "PUT", "kv/app/db/a", "2");
+    using strict = await connectTo(address, "app/db/");
+    using watching = await claimed(
+      systemAt(`consul://${address}/app/db/`, "/", () => Promise.resolve({})),
+      false,
+    );
+    const before = await indexNow();
+    await callConsul(address, "DELETE", "kv/app/?recurse");
+    expect(Math.sign((await indexNow()) - before)).toBe(isFalling ? -1 : 0);
+    expect(await strict.sync(note)).toMatchObject([{ gone: ["/app/db/a"] }]);
+    await until("the listener hears of it", 30_000, () => watching.heard.count > 0 || undefined);
+    expect(await watching.take()).toMatchObject([{ gone: ["/app/db/a"] }]);
+    expect(await strict.commit({ writes: [put("/app/db/a", "3")] }, note)).toBeDefined();
+    expect(await watching.sync()).toMatchObject([{ nodes: [{ path: "/app/db/a" }] }]);
+  }
+});
+
+test("with ACLs, keys that no URL can name are deleted like others", async (context) => {
+  context.skip(!hasConsul, `needs Consul: ${consulInstallation}`);
+  await using scratch = new Scratch("consul-names");
+  const address = await startConsul(scratch, masterToken);
+  const tokenFor = async (Name: string, Rules: string): Promise<string> => {
+    await callConsul(address, "PUT", "acl/policy", JSON.stringify({ Name, Rules }));
+    const body = JSON.stringify({ Policies: [{ Name }] });
+    return JSON.parse(await callConsul(address, "PUT", "acl/token", body)).SecretID as string;
+  };
+  const keys = ["app/http://db:5432", "app/a/../b", "app/./c", "app/\u0001"];
+  const sets = keys.map((Key) => ({ KV: { Verb: "set", Key } }));
+  await callConsul(address, "PUT", "txn", JSON.stringify(sets));
+  const writing = 'key_prefix "" { policy = "write" } session_prefix "" { policy = "write" }';
+  using connection = await connectTo(address, "app/", await tokenFor("backend", writing));
+  const auth = await tokenFor("reader", 'key_prefix "app/" { policy = "read" }');
+  await using follower = new Follower(`consul://${address}/app/`, { auth });
+  await follower.next("whole");
+  await callConsul(address, "DELETE", "kv/app/?recurse");
+  expect(await connection.sync(note)).toMatchObject([{ gone: { length: keys.length } }]);
+  expect(await follower.next("changes")).toMatchObject({ gone: { length: keys.length } });
+  // This token may not write the catalog.
+  expect(await connection.commit({ writes: [put("/app/a", "1", leased)] }, note)).toBeDefined();
+  const redirected = snapshotAt(`consul://${address}/app//a/`, { auth });
+  await expect(redirected).rejects.toThrow("the Consul agent returned 301");
 });

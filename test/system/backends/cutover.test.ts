@@ -99,7 +99,7 @@ test("a cutover waits for a session, and kazoo goes on above its zxid", async (c
   await using scratch = new Scratch("cutover-zookeeper");
   await using server = await ZookeeperServer.start(scratch, { isDurable: false });
   await using region = await startRegion(scratch, "zookeeper");
-  const script = join(import.meta.dirname, "zookeeper-mover.py");
+  const script = join(import.meta.dirname, "scripts/zookeeper-mover.py");
   const mover = spawn(python, [script, server.address, region.door]);
   context.onTestFinished(() => void mover.kill());
   const lines = createInterface({ input: mover.stdout })[Symbol.asyncIterator]();

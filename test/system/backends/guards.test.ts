@@ -21,13 +21,14 @@ test("ACLs of ZooKeeper hold at a door in front of it", async (context) => {
   const doors = { zookeeper: { listen, root } };
   await using cluster = await Cluster.start(scratch, 1, { backend, doors });
   await level(cluster);
-  const args = [join(import.meta.dirname, "zookeeper-acls.py"), system.server, listen];
+  const args = [join(import.meta.dirname, "scripts/zookeeper-acls.py"), system.server, listen];
   expect(JSON.parse(execFileSync(python ?? "", args, { timeout: 100_000 }).toString())).toEqual({
     "write after a native change of the ACL": "NoAuthError",
     "read after a native change of the ACL": "NoAuthError",
     "read of a node that is hidden from the backend": "NoAuthError",
     "ACL without the backend's user": "UnimplementedError",
     "ACL with the backend's user": "done",
+    "native read of a node that was replaced with an ACL": "NoAuthError",
     "lock with a hidden holder": "NoAuthError",
   });
 });

@@ -15,7 +15,7 @@ test("a tree comes whole, though its lists forbid others to write below it", asy
   context.skip(!hasZookeeper, "needs ZooKeeper: apt-get install zookeeper");
   await using scratch = new Scratch("import");
   await using server = await ZookeeperServer.start(scratch, { isDurable: false });
-  execFileSync(python, [join(import.meta.dirname, "guarded-tree.py"), server.address]);
+  execFileSync(python, [join(import.meta.dirname, "scripts/guarded-tree.py"), server.address]);
   await using cluster = await Cluster.start(scratch, 1);
   const source = `zookeeper://${server.address}/app`;
   const copy = ["import", source, "/regions/local/app", "--auth", "digest:ann:secret"];

@@ -12,7 +12,7 @@ import { Scratch } from "../support/scratch.ts";
 import { Front } from "./front.ts";
 
 const python = pythonWith("kazoo") ?? "";
-const script = join(import.meta.dirname, "kazoo-application.py");
+const script = join(import.meta.dirname, "scripts/kazoo-application.py");
 const sessionSeconds = 15;
 
 test("kazoo moves from ZooKeeper without a second leader or a failed write", async (context) => {

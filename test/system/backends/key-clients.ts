@@ -90,7 +90,7 @@ export function consulClient(address: string): KeyClient {
 
 /** Starts a kazoo client, which can also create sequential nodes. `Scratch` kills it. */
 export function kazooClient(address: string, scratch: Scratch) {
-  const script = join(import.meta.dirname, "native-client.py");
+  const script = join(import.meta.dirname, "scripts/native-client.py");
   const child = spawn(python ?? "", [script, address, scratch.path], {
     stdio: ["pipe", "pipe", "inherit"],
   });
@@ -108,7 +108,12 @@ export function kazooClient(address: string, scratch: Scratch) {
     own: async (key, text) => (await ask("own", key, text)) === true,
     remove: async (key, version) => (await ask("remove", key, version)) === true,
   };
-  return { ...client, enqueue: async (key: string) => (await ask("enqueue", key)) as string };
+  return {
+    ...client,
+    enqueue: async (key: string) => (await ask("enqueue", key)) as string,
+    /** Ends another session, given its id and password in hexadecimal. */
+    end: (session: string) => ask("end", session),
+  };
 }
 
 export function sdkClient(client: Meridian, root: string): KeyClient {

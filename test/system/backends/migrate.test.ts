@@ -86,7 +86,8 @@ test("etcd is followed under load, also after the command was killed", async (co
   // The cutover took the migration over from the command that was following the source.
   expect(await second.ended).toBe(5);
 
-  await run("set", path, "newer");
+  // The load deletes keys too, so this one may be gone.
+  expect((await run("set", path, "newer", "--create")).code).toBe(0);
   const late = await run("import", source);
   expect(late).toMatchObject({ code: 5, stderr: expect.stringContaining("was cut over from") });
   expect((await run("get", path)).stdout).toBe("newer");
@@ -100,7 +101,10 @@ test("ZooKeeper goes over with its data, lists and numbers", async (context) => 
   await using server = await ZookeeperServer.start(scratch, { isDurable: false });
   const { doors, run, start } = await startPlatform(scratch);
   const source = `zookeeper://${server.address}/app`;
-  const writer = spawn(python, [join(import.meta.dirname, "zookeeper-writer.py"), server.address]);
+  const writer = spawn(python, [
+    join(import.meta.dirname, "scripts/zookeeper-writer.py"),
+    server.address,
+  ]);
   let told = "";
   writer.stdout.on("data", (chunk: Buffer) => (told += chunk.toString()));
   await until("writes", 30_000, () => told.includes("100\n") || undefined);
@@ -119,7 +123,7 @@ test("ZooKeeper goes over with its data, lists and numbers", async (context) => 
   const over = await run("migrate", "cutover", source, target, ...auth, "--yes");
   expect(over.stdout).toContain(`point ZooKeeper clients to ${doors?.zookeeper}/app`);
   expect(await follower.ended).toBe(5);
-  const reader = join(import.meta.dirname, "zookeeper-reader.py");
+  const reader = join(import.meta.dirname, "scripts/zookeeper-reader.py");
   const found = execFileSync(python, [reader, doors?.zookeeper ?? ""]).toString();
   const number = Number(written.last.slice(-10)) + 1;
   expect(JSON.parse(found)).toEqual({

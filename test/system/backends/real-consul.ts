@@ -44,6 +44,21 @@ export async function startConsul(scratch: Scratch, token?: string): Promise<str
   return address;
 }
 
+/** Starts a client agent of the server at an address, and returns its address and process. */
+export async function startConsulAgent(scratch: Scratch, server: string) {
+  const port = await claimPorts("servers");
+  const ports = `http = ${port}, serf_lan = ${port + 2}, dns = -1, grpc = -1, serf_wan = -1`;
+  const settings = [`-hcl=ports { ${ports} }`, "-hcl=disable_update_check = true"];
+  const joining = `-retry-join=127.0.0.1:${Number(server.split(":")[1]) + 2}`;
+  const place = ["-bind=127.0.0.1", "-node=agent", "-data-dir", join(scratch.path, "agent")];
+  const agent = spawn(program, ["agent", joining, ...place, ...settings], { stdio: "ignore" });
+  const address = `127.0.0.1:${port}`;
+  await until("the agent has joined", 60_000, async () => {
+    return (await callConsul(address, "GET", "catalog/nodes")).includes('"agent"') || undefined;
+  });
+  return { address, process: agent };
+}
+
 export const masterToken = "0b7f3c1e-5a64-4d2b-9c11-7e0f4a9d2c55";
 
 /** Calls the HTTP API with `masterToken`. */

@@ -14,7 +14,7 @@ import { Scratch } from "../support/scratch.ts";
 import { claimed, Follower, note, put, snapshotAt } from "./sources.ts";
 
 const python = pythonWith("kazoo") ?? "";
-const script = join(import.meta.dirname, "awkward-tree.py");
+const script = join(import.meta.dirname, "scripts/awkward-tree.py");
 
 beforeEach((context) => {
   context.skip(!hasZookeeper || python === "", "needs: apt-get install zookeeper python3-kazoo");

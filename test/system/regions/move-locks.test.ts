@@ -65,7 +65,11 @@ test(`${moves} moves keep ${locks} locks and their waiters`, async (context) => 
       platform.environment,
     );
     if (random() < 0.6) {
-      await until("the move has begun", 30_000, () => command.stderr !== "" || undefined);
+      await until(
+        "the move has begun",
+        30_000,
+        () => /are paused/u.exec(command.stderr) ?? undefined,
+      );
       await sleep(random() * 20);
       command.signal("SIGKILL");
     }

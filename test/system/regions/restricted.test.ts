@@ -77,7 +77,7 @@ test("a restriction clears the disk, and the etcd door refuses the keys", async 
   for (const command of ["get /p/k", "get --prefix /", "del /p/k", "put /p/k 2"]) {
     expect(await etcdctl(...command.split(" "))).toContain("zone /doors/p is restricted to b");
   }
-  expect(await etcdctl("watch", "/p/k")).toContain("permission denied");
+  expect(await etcdctl("watch", "/p/k")).toMatch(/PermissionDenied .* is restricted to b/u);
   expect(await etcdctl("get", "--prefix", "/p.")).toBe("/p.open\n1\n");
   await a.zones.put("/doors/p", { outside: "refused" });
   expect(await etcdctl("get", "--prefix", "/")).toBe("/p.open\n1\n");

@@ -12,6 +12,7 @@ const topics: Readonly<Record<string, () => Promise<unknown>>> = {
   "doors of moved homes": () => import("./shared/home-move-doors.ts"),
   "strict doors": () => import("./shared/strict-doors.ts"),
   residency: () => import("./shared/residency.ts"),
+  "any node": () => import("./shared/any-node.ts"),
   "edge policy": () => import("./shared/edge-policy.ts"),
 };
 

@@ -201,7 +201,7 @@ export class Server {
 type Settings = object | ((name: string) => object);
 
 /** Options for the server processes, other than their configuration. */
-interface Surroundings {
+export interface Surroundings {
   /** Certificates for the cluster's own client. Default: plaintext. */
   readonly tls?: ConnectOptions["tls"];
   /** Returns extra environment variables for the named server. */

@@ -6,9 +6,11 @@ type Field = string | number | boolean | Buffer;
 /** Request opcodes. */
 export const zookeeperRequest = {
   create: 1,
+  delete: 2,
   exists: 3,
   getData: 4,
   setData: 5,
+  getChildren: 8,
   auth: 100,
 } as const;
 

@@ -58,8 +58,7 @@ function notesOf(row: RegionBackend): readonly string[] {
     authority === "meridian" && `meridian is the authority for ${root}`,
     successor && `${root} is switching to ${successor}${waits}`,
     held && `failover of ${root} is suspended until \`meridian backends release\``,
-    lost > 0 &&
-      `${counted(lost, "write")} lost on the standby ${name}; see \`meridian journal ls\``,
+    lost > 0 && `${counted(lost, "value")} overwritten in ${name}; see \`meridian journal ls\``,
     ...kept.map(({ path, reason: why }) => `${path} ${why}`),
   ].filter((text) => typeof text === "string" && text !== "") as string[];
 }

@@ -29,7 +29,7 @@ const pollMs = 200;
 /** Timeout for a region to elect a leader, or to finish another change. */
 const askMsMax = 20_000;
 /** Obstacles to a switch that clear without operator action. */
-const passing = /^$|is being compared$|lacks \d+ nodes$|has not answered/;
+const passing = /^$|being compared with the tree$|is missing \d+ nodes$|has not responded/;
 
 /** Returns the backends of all regions, or only those of the region that `choice` names. */
 export async function backendsIn(choice: PlatformChoice): Promise<readonly RegionBackend[]> {

@@ -39,7 +39,13 @@ export async function plan(
       const counts = await survey(meridian, move, backend !== undefined);
       const surveyed = { to: move.to, ...counts, backendOf: backend?.region };
       if (backend === undefined) return surveyed;
-      return { ...surveyed, misfits: backend.kept, pauseMs: handOverMs };
+      const { root, state, reason, kept } = backend;
+      const unknown = { path: root, reason: `has not been compared: ${reason || state}` };
+      return {
+        ...surveyed,
+        misfits: state === "connected" ? kept : [unknown],
+        pauseMs: handOverMs,
+      };
     }),
     quotasOf(options),
   ]);

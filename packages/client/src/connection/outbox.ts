@@ -34,6 +34,8 @@ export class Outbox {
   #movedAtMs = -Infinity;
   readonly #nowMs: () => number;
   #order = 0;
+  /** A write that was refused with MOVED, and the last request that was open at the time. */
+  #moved: { readonly sequence: number; readonly order: number } | undefined;
   #count = 0;
   #bytes = 0;
 
@@ -162,6 +164,27 @@ export class Outbox {
     this.#movedAtMs = this.#nowMs();
     this.#isSlow = this.#movedAtMs - sentAtMs > arrivalMsMax;
     this.#leaving = undefined;
+  }
+
+  /** Records that a write was refused with MOVED; see `acknowledged`. */
+  moved({ sequence }: PendingRequest): void {
+    if (sequence > 0) this.#moved ??= { sequence, order: this.#order };
+  }
+
+  /**
+   * The sequence number to acknowledge, if all writes up to `answered` are answered. After MOVED,
+   * the node refuses the zone's writes until the refusal is acknowledged. That must wait for the
+   * writes that were already open, or they would overtake the refused one.
+   */
+  acknowledged(answered: number): number {
+    if (this.#moved === undefined) return answered;
+    const { sequence, order } = this.#moved;
+    const isHeld = this.#inSending().some(
+      (each) => isOpen(each) && each.isWrite && each.order <= order,
+    );
+    if (isHeld) return Math.min(answered, sequence - 1);
+    this.#moved = undefined;
+    return answered;
   }
 
   /** Sets aside a temporarily refused request until `retryRefused` is called. */

@@ -36,6 +36,13 @@ export interface Submission {
   readonly isFinal: boolean;
   /** Clusters for which the serving replica must have reached the token's position. */
   readonly origins: readonly string[];
+  /** For a request that is meant for the owner of a path, that path; see `Pipeline.recall`. */
+  readonly ownedPath?: string | undefined;
+  /**
+   * Whether a write is never resent once its caller has received UNKNOWN, because the caller's
+   * later writes may go to another cluster.
+   */
+  readonly isWithdrawable?: boolean | undefined;
   readonly settle: Settle;
 }
 
@@ -47,6 +54,8 @@ export class PendingRequest implements Submission {
   declare extensionMs?: number | undefined;
   readonly isFinal: boolean;
   readonly origins: readonly string[];
+  readonly ownedPath: string | undefined;
+  readonly isWithdrawable: boolean | undefined;
   readonly settle: Settle;
   /** The original draft. The copy in flight belongs to the stream. */
   request: DraftRequest;
@@ -82,6 +91,8 @@ export class PendingRequest implements Submission {
     this.deadlineAtMs = submission.deadlineAtMs;
     this.isFinal = submission.isFinal;
     this.origins = submission.origins;
+    this.ownedPath = submission.ownedPath;
+    this.isWithdrawable = submission.isWithdrawable;
     this.settle = submission.settle;
     this.bytes = requestBytes(submission.request);
   }

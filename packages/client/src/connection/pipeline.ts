@@ -1,4 +1,5 @@
 import { type IResponse, MeridianError } from "@meridian/wire";
+import type { PositionMap } from "../causality/position.ts";
 import { type DraftRequest, emptyWrite } from "../operations/request.ts";
 import type { Place } from "../routing/directory.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
@@ -113,6 +114,7 @@ export class Pipeline {
   #onGoodbye: () => void = () => undefined;
   /** When a request last succeeded. */
   #workedAtMs = -Infinity;
+  #busySinceMs = -Infinity;
   /** Until this time, the caller's region counts as cut off from the global tier. */
   #cutOffUntilMs = -Infinity;
   #cancelDoubt: (() => void) | undefined;
@@ -145,7 +147,7 @@ export class Pipeline {
       events: {
         hello: () => this.#session?.hello() ?? sessionlessHello(context.region),
         pingIntervalMs: () => this.#session?.pingIntervalMs ?? pingMs,
-        acknowledged: () => this.#session?.current.acknowledged ?? 0,
+        acknowledged: () => this.#outbox.acknowledged(this.#session?.current.acknowledged ?? 0),
         isWanted: () => this.#isWanted(),
         isIdle: () => this.#outbox.isIdle,
         hasWritten: () => {
@@ -193,6 +195,22 @@ export class Pipeline {
       : undefined;
   }
 
+  /** Whether no node can be reached. */
+  get isUnreachable(): boolean {
+    return this.#connector.isUnreachable;
+  }
+
+  /** The positions that the connected node has shown; undefined without a stream. */
+  get shown(): PositionMap | undefined {
+    return this.#connector.stream?.shown;
+  }
+
+  /** How long the open requests have waited without any success; -1 if none is open. */
+  get waitedMs(): number {
+    if (this.#outbox.count === 0) return -1;
+    return this.#context.runtime.nowMs() - Math.max(this.#workedAtMs, this.#busySinceMs);
+  }
+
   /** Connects without a request, to keep a session alive. */
   attach(): void {
     this.#connector.attach();
@@ -220,6 +238,7 @@ export class Pipeline {
       return pending;
     }
     this.#writeLead += pending.isWrite ? 9 : -1;
+    if (this.#outbox.count === 0) this.#busySinceMs = nowMs;
     this.#outbox.add(pending);
     this.#deadlines.setNoLaterThan(pending.deadlineAtMs);
     this.#doubtLater();
@@ -239,6 +258,25 @@ export class Pipeline {
     if (pending.isSettled) return;
     this.#giveUp(pending, reason);
     if (this.#outbox.hasWaiting) this.#pump();
+  }
+
+  /**
+   * Ends the requests for which there is a reason with MOVED, so that their callers look for the
+   * owner again. A write that may have been applied fails with UNKNOWN. Returns whether any ended.
+   */
+  recall(reasonFor: (pending: PendingRequest) => string | undefined): boolean {
+    const open = this.#outbox.all().filter((pending) => !pending.isSettled);
+    const reasons = open.map(reasonFor);
+    for (const [at, pending] of open.entries()) {
+      const reason = pending.isSettled ? undefined : reasons[at];
+      if (reason !== undefined) this.#giveUp(pending, new MeridianError("MOVED", reason));
+    }
+    return reasons.some((reason) => reason !== undefined);
+  }
+
+  /** Abandons the stream, because its node is not responding. */
+  reconnect(): void {
+    this.#connector.leave(this.#unavailable("no node is responding"));
   }
 
   /** Starts a watch. The watch resumes on each new stream until it is unsubscribed or refused. */
@@ -416,6 +454,7 @@ export class Pipeline {
       this.#window.answered();
     }
     if (pending.sequence > 0) this.#session?.current.answered(pending);
+    if (error?.code === "MOVED") this.#outbox.moved(pending);
     const made = pending.sequence > 0 && !error ? this.#session?.current.done(pending) : undefined;
     if (made !== undefined) this.#onEphemerals?.(made);
     this.#moveToken(stream, response);
@@ -634,7 +673,7 @@ export class Pipeline {
     if (pending.sequence === 0) return this.#end(pending, error);
     const told = lostError(pending, error);
     // The session still needs a write with this sequence number, but a no-op is enough.
-    if (!pending.maybeApplied) pending.request = emptyWrite();
+    if (!pending.maybeApplied || pending.isWithdrawable === true) pending.request = emptyWrite();
     pending.isSettled = true;
     pending.settle(told, undefined, undefined);
   }

@@ -130,11 +130,21 @@ export class Pipelines {
     return [...this.#sessions.values()];
   }
 
+  /** All pipelines that carry requests. */
+  all(): readonly Pipeline[] {
+    return [...this.#sessions.values(), ...this.#readers.values()];
+  }
+
+  /** The pipelines to a cluster that exist already. */
+  at(cluster: string): readonly Pipeline[] {
+    return this.all().filter(({ name }) => name === cluster);
+  }
+
   /** Ends all sessions and open requests. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#unlisten();
-    const all = [...this.#sessions.values(), ...this.#moved.all(), ...this.#readers.values()];
+    const all = [...this.all(), ...this.#moved.all()];
     await Promise.all(all.map((pipeline) => pipeline.close()));
   }
 }

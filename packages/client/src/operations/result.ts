@@ -158,10 +158,13 @@ export class MultiError extends MeridianError {
   }
 }
 
+/** The node that gave a response, as its stream knows it. */
+export type Source = Pick<NodeStream, "welcome" | "servedBy">;
+
 /** A response, and the stream that delivered it. */
 export interface Answer {
   readonly response: IResponse;
-  readonly stream: NodeStream;
+  readonly stream: Source;
   /** The cluster that owns the path. */
   readonly owner: string;
 }

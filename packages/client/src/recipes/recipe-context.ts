@@ -16,7 +16,7 @@ import type {
   VersionOptions,
 } from "../options.ts";
 import type { ReadConsistency } from "../routing/route.ts";
-import type { OperationOptions, Router } from "../routing/router.ts";
+import type { OperationOptions, Pinned, Router } from "../routing/router.ts";
 import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Suspensions } from "../suspensions.ts";
@@ -26,13 +26,17 @@ import type { Watch, WatchOptions } from "../watch/watch.ts";
 export interface RecipeClient {
   /** The caller's region. */
   readonly region: string;
-  create(path: string, data?: string | Uint8Array, options?: CreateOptions): Promise<Written>;
-  set(path: string, data: string | Uint8Array, options?: VersionOptions): Promise<Written>;
+  create(
+    path: string,
+    data?: string | Uint8Array,
+    options?: CreateOptions & Pinned,
+  ): Promise<Written>;
+  set(path: string, data: string | Uint8Array, options?: VersionOptions & Pinned): Promise<Written>;
   delete(path: string, options?: VersionOptions): Promise<Done>;
   multi(operations: readonly MultiOperation[], options?: OperationOptions): Promise<MultiDone>;
-  get(path: string, options?: ReadOptions): Promise<NodeValue>;
+  get(path: string, options?: ReadOptions & Pinned): Promise<NodeValue>;
   exists(path: string, options?: ReadOptions): Promise<Existence>;
-  children(path: string, options?: ChildrenOptions): Promise<ChildList>;
+  children(path: string, options?: ChildrenOptions & Pinned): Promise<ChildList>;
   watch(path: string, options?: WatchOptions): Watch;
   /** Ensures that reads reflect at least the state that the token covers. */
   observe(token: string): void;

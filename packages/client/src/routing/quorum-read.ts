@@ -1,8 +1,7 @@
 import { compareStamps, compareVectors, type Stamp, type VersionVector } from "@meridian/merge";
 import { Consistency, type IResponse, type IStat, MeridianError } from "@meridian/wire";
 import type { Position } from "../causality/position.ts";
-import type { NodeStream } from "../connection/node-stream.ts";
-import type { Answer } from "../operations/result.ts";
+import type { Answer, Source } from "../operations/result.ts";
 import { mergedVote } from "./merged-vote.ts";
 import type { Vote } from "./vote.ts";
 import type { ZonePolicy } from "./zone-table.ts";
@@ -11,7 +10,7 @@ import type { ZonePolicy } from "./zone-table.ts";
 export interface Outcome {
   readonly error: MeridianError | undefined;
   readonly response: IResponse | undefined;
-  readonly stream: NodeStream | undefined;
+  readonly stream: Source | undefined;
 }
 
 /** The responses that a quorum read requires. */
@@ -100,7 +99,7 @@ function furthest(votes: readonly Vote[], policy: ZonePolicy): Vote {
   return votes.reduce((best, vote) => {
     const a = placeIn(best, ownerName(policy, best.stream));
     const b = placeIn(vote, ownerName(policy, vote.stream));
-    return b.incarnation - a.incarnation || b.index - a.index > 0 ? vote : best;
+    return (b.incarnation - a.incarnation || b.index - a.index) > 0 ? vote : best;
   });
 }
 
@@ -150,7 +149,7 @@ function statOf(response: IResponse): IStat | undefined {
   return response.node?.stat ?? response.exists?.stat ?? response.children?.stat;
 }
 
-function ownerName(policy: ZonePolicy, stream: NodeStream): string {
+function ownerName(policy: ZonePolicy, stream: Source): string {
   if (policy.consistency === "strict") return "global";
   if (policy.consistency === "regional") return policy.home;
   return stream.welcome?.cluster ?? "";

@@ -1,5 +1,6 @@
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
-import type { Step } from "./route.ts";
+import type { Directory } from "./directory.ts";
+import { GLOBAL, ownerOf, type Step } from "./route.ts";
 
 /** Errors after which the next routing step may succeed. */
 export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCode>([
@@ -52,4 +53,16 @@ export function unanswered(): MeridianError {
 /** The error for a read that has no destination. */
 export function unheld(path: string): MeridianError {
   return new MeridianError("REGION_UNAVAILABLE", `no known region holds ${path}`);
+}
+
+/** The error that the caller receives instead of MOVED. */
+export function unowned(directory: Directory, path: string, cause: MeridianError): MeridianError {
+  const owner = ownerOf(directory.zones.policyOf(path), directory);
+  const code = owner === GLOBAL ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
+  const isMoving = cause.retryAfterMs > 0;
+  const disagreed = `timed out waiting for the clusters to agree on the owner of ${path}`;
+  const message = isMoving
+    ? `${cause.description}; the write timed out waiting for the move to finish`
+    : disagreed;
+  return new MeridianError(code, message, { cause });
 }

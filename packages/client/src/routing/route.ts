@@ -51,6 +51,16 @@ export function ownerOf(policy: ZonePolicy, vantage: Vantage): string {
 }
 
 /**
+ * The clusters that may take a write, in the order to try them: the owner and, in an eventual zone,
+ * the other regions that may hold it. A write that one of them may have applied is not sent to the
+ * next.
+ */
+export function writeClusters(policy: ZonePolicy, vantage: Vantage): readonly string[] {
+  const owner = ownerOf(policy, vantage);
+  return [owner, ...originsOf(policy, vantage).filter((cluster) => cluster !== owner)];
+}
+
+/**
  * The clusters whose histories determine the result of reading this path. The other positions in a
  * token are irrelevant to the read.
  */
@@ -124,19 +134,54 @@ export function defaultConsistency(policy: ZonePolicy): Exclude<ReadConsistency,
 
 /**
  * The destinations of a watch, in order of preference. The watch falls back to the next when one is
- * unreachable.
+ * unreachable. `below` are the zones below the path of a recursive watch.
+ * @throws {MeridianError} UNSUPPORTED if no cluster has all its events; see also `readSteps`.
  */
 export function watchSteps(
   policy: ZonePolicy,
   consistency: Exclude<ReadConsistency, "quorum">,
   vantage: Vantage,
+  below: readonly ZonePolicy[] = [],
 ): readonly Step[] {
+  if (needsRegion(policy, vantage, below)) return regionSteps(policy, consistency, vantage, below);
   const steps = readSteps(policy, consistency, vantage);
   if (consistency !== "regional") return steps;
   // A watch resumes from positions, so an edge can serve it without a gap, though with more delay.
   if (!edgesHold(policy, vantage.region)) return steps;
   const near = steps.slice(0, 1);
   return [...near, { destination: { kind: "edges" }, consistency: "eventual" }, ...steps.slice(1)];
+}
+
+/** Whether the global tier owns a watched path, but lacks zones below it: it mirrors nothing. */
+export function needsRegion(
+  policy: ZonePolicy,
+  { regions }: Vantage,
+  below: readonly ZonePolicy[],
+): boolean {
+  if (policy.consistency !== "strict" || regions.length === 0) return false;
+  return below.some(({ consistency }) => consistency !== "strict");
+}
+
+/** The regions that stand in for the global tier. For a strict watch, they may lack no zone. */
+function regionSteps(
+  policy: ZonePolicy,
+  consistency: Exclude<ReadConsistency, "quorum">,
+  vantage: Vantage,
+  below: readonly ZonePolicy[],
+): readonly Step[] {
+  const isStrict = consistency === "strict";
+  // A zone that refuses outside callers is hidden from them wherever they watch.
+  const visible = below.filter((zone) => !zone.isClosed || mayBeIn(zone, vantage.region));
+  const isWhole = (region: string): boolean =>
+    holds(policy, region) && visible.every((zone) => mayBeIn(zone, region));
+  const steps = isStrict
+    ? [vantage.region, ...vantage.regions.filter((region) => region !== vantage.region)]
+        .filter(isWhole)
+        .map((region) => inCluster(region, "regional"))
+    : watchSteps(policy, consistency, vantage).filter((step) => !isCluster(step, GLOBAL));
+  if (steps.length > 0) return steps;
+  const message = `no cluster holds both ${policy.prefix} and the zones below it: watch each zone`;
+  throw new MeridianError("UNSUPPORTED", message);
 }
 
 /**

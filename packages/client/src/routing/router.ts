@@ -1,23 +1,17 @@
 import { MeridianError } from "@meridian/wire";
-import type { PositionMap } from "../causality/position.ts";
 import type { Settle } from "../connection/pending-request.ts";
-import type { ConnectionLimits } from "../connection/pipeline-context.ts";
-import type { Pipelines } from "../connection/pipelines.ts";
 import { invalidArgument } from "../invalid-argument.ts";
 import { consistencyNumber, stalenessBound } from "../operations/receipt.ts";
-import { type DraftRequest, requestBytes } from "../operations/request.ts";
-import { type Answer, multiError } from "../operations/result.ts";
-import type { Runtime } from "../runtime.ts";
+import type { DraftRequest } from "../operations/request.ts";
+import type { Answer } from "../operations/result.ts";
 import type { Sites } from "../zones/zone-residency.ts";
-import type { Directory } from "./directory.ts";
+import { Failover } from "./failover.ts";
 import { type Attempt, Hedging } from "./hedging.ts";
-import type { Attempted } from "./held-writes.ts";
 import { readQuorum } from "./quorum-query.ts";
 import type { Outcome } from "./quorum-read.ts";
-import { checkCaller, mayBeIn } from "./residency.ts";
+import { checkCaller } from "./residency.ts";
 import {
   defaultConsistency,
-  GLOBAL,
   originsOf,
   ownerOf,
   quorumOf,
@@ -32,26 +26,18 @@ import {
   reasonOf,
   unanswered,
   unheld,
+  unowned,
   worse,
 } from "./route-errors.ts";
+import type { OperationOptions, Pinned, RouterContext } from "./router-context.ts";
 import { pause, submitUntil } from "./submission.ts";
-import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
+import { redirectsMax, WriteRouter } from "./write-router.ts";
 import type { ZonePolicy } from "./zone-table.ts";
 
-/** Options common to all operations. */
-export interface OperationOptions {
-  /**
-   * Deadline for the operation. The default is 10 s per request, or 15 s in strict zones, extended
-   * by up to a minute for writes while large writes are being transferred over a slow link. Zone
-   * changes, moves and fenced nodes apply an explicit deadline per request as well.
-   */
-  readonly deadlineMs?: number | undefined;
-  /** Cancels the operation when aborted. A write that was already sent then fails with UNKNOWN. */
-  readonly signal?: AbortSignal | undefined;
-}
+export type { OperationOptions, Pinned } from "./router-context.ts";
 
 /** A read request and its freshness requirements. */
-export interface Reading extends OperationOptions {
+export interface Reading extends OperationOptions, Pinned {
   readonly path: string;
   readonly consistency: ReadConsistency | undefined;
   readonly maxStalenessMs: number | undefined;
@@ -59,31 +45,12 @@ export interface Reading extends OperationOptions {
   readonly hedgeMs?: number | "auto" | undefined;
   /** Clusters whose history matters to the result. Defaults to those of the path's zone. */
   readonly origins?: readonly string[] | undefined;
+  /** Whether only the cluster that takes the path's writes may respond. */
+  readonly isOfOwner?: boolean;
   /** Creates a fresh request, because each step sends its own. */
   draft(): DraftRequest;
 }
 
-/** The parts of the client that the router depends on. */
-export interface RouterContext {
-  readonly runtime: Runtime;
-  readonly pipelines: Pipelines;
-  /** Positions that the client has seen. */
-  readonly token: PositionMap;
-  readonly limits: ConnectionLimits;
-  readonly deadlineMs: number;
-  readonly strictDeadlineMs: number;
-  /** Whether the caller set the default deadlines, in which case they are never extended. */
-  readonly isDeadlineChosen: boolean;
-  /** Default hedging delay for eventual reads. */
-  readonly hedgeMs: number | "auto" | undefined;
-  directory(): Directory;
-  refreshTopology(): Promise<void>;
-}
-
-/** Maximum extension of a write's default deadline while large requests are being transferred. */
-const extensionMsMax = 60_000;
-/** Maximum number of redirects to another owner that a write follows. */
-const redirectsMax = 3;
 /**
  * Backoff while clusters disagree about the owner of a path, because a zone change takes time to
  * propagate.
@@ -96,14 +63,6 @@ const disagreementMaxMs = 1_000;
  */
 const stepMsMax = 2_000;
 
-/** How often the caller's region is asked whether it is cut off from the owner of a path. */
-const cutOffPollMs = 1_000;
-/**
- * Deadline for querying the caller's region. It can be short, because that region is nearby and
- * responds quickly unless it is down too.
- */
-const provisionalMsMax = 2_000;
-
 /**
  * Sends each write to the cluster that owns its path, and each read to successive destinations
  * until one responds.
@@ -111,24 +70,19 @@ const provisionalMsMax = 2_000;
 export class Router {
   readonly #context: RouterContext;
   readonly #hedging: Hedging;
-  readonly #lines: ZoneLines<Write>;
-  /** Number of writes so far. */
-  #writes = 0;
+  readonly #failover: Failover;
+  readonly #writes: WriteRouter;
 
   constructor(context: RouterContext) {
     this.#context = context;
     this.#hedging = new Hedging(context.runtime);
-    const { runtime, limits } = context;
-    this.#lines = new ZoneLines<Write>({
-      runtime,
-      limits,
-      // Avoid `this.policyOf`, which throws if the zone was closed to this caller after the write.
-      prefixOf: (path) => context.directory().zones.policyOf(path).prefix,
-      refreshTopology: () => void context.refreshTopology(),
-      attempt: (write, owner, isAlone, settle) => {
-        this.#attempt(write, owner, isAlone ? redirectsMax : 0, settle);
-      },
-    });
+    this.#failover = new Failover(context);
+    this.#writes = new WriteRouter(context, this, this.#failover);
+  }
+
+  /** Whether this client avoids a lost region. */
+  get hasLostRegion(): boolean {
+    return this.#context.health.hasLost;
   }
 
   /** Region of the nearest cluster: the caller's own, if it has one. */
@@ -161,12 +115,18 @@ export class Router {
   }
 
   /**
-   * The cluster that accepts the writes of a path.
+   * The cluster that accepts the writes of a path, unless it is lost.
    * @throws {MeridianError} REGION_UNAVAILABLE for an unknown region, because a path can name any
    * region.
    */
   ownerOf(path: string): string {
     return this.#ownerUnder(this.policyOf(path), path);
+  }
+
+  /** The region that now takes the writes of an eventual path. Undefined in other zones. */
+  pinOf(path: string): string | undefined {
+    const policy = this.policyOf(path);
+    return policy.consistency === "eventual" ? this.#failover.clusterOf(policy) : undefined;
   }
 
   /**
@@ -191,12 +151,13 @@ export class Router {
 
   /**
    * Sends a write to the cluster that owns the path. If the zone allows it, the caller's region
-   * accepts the write while it is cut off from the owner.
+   * accepts the write while it is cut off from the owner. In an eventual zone, the next region
+   * takes the write while the owner is lost.
    */
   write(
     path: string,
     request: DraftRequest,
-    options: OperationOptions,
+    options: OperationOptions & Pinned,
     isRefreshed: boolean = false,
   ): Promise<Answer> {
     return new Promise((resolve, reject) => {
@@ -208,16 +169,8 @@ export class Router {
         );
       }
       const owner = this.#ownerUnder(policy, path);
-      const isTakenHere = policy.isProvisional && mayBeIn(policy, this.region);
-      if (isTakenHere && owner === GLOBAL) {
-        resolve(this.#writeEither(path, request, options));
-        return;
-      }
       const deadlineAtMs = this.deadlineAtMs(policy, options);
-      const write = this.#newWrite({ path, request, options, deadlineAtMs, resolve, reject });
-      if (!this.#lines.take(write, policy.prefix, owner)) {
-        this.#writeAt(owner, write, redirectsMax);
-      }
+      this.#writes.send(policy, owner, { path, request, options, deadlineAtMs, resolve, reject });
     });
   }
 
@@ -226,92 +179,12 @@ export class Router {
    * table.
    */
   retryHeld(): void {
-    this.#lines.retry();
+    this.#writes.retry();
   }
 
-  #newWrite(asked: Omit<Write, "order" | "bytes" | "signal" | "giveUp" | "onUnowned">): Write {
-    const { path, options, reject } = asked;
-    const bytes = requestBytes(asked.request);
-    const { signal } = options;
-    this.#writes += 1;
-    const giveUp = (cause: MeridianError): void => {
-      const error = cause.code === "OVERLOADED" ? cause : this.#unowned(path, cause);
-      reject(reasonOf(error, signal));
-    };
-    return { ...asked, order: this.#writes, bytes, signal, giveUp, onUnowned: undefined };
-  }
-
-  /**
-   * Writes at the owner, or provisionally in the caller's region if that region is cut off from the
-   * owner.
-   */
-  async #writeEither(
-    path: string,
-    request: DraftRequest,
-    options: OperationOptions,
-  ): Promise<Answer> {
-    const { runtime } = this.#context;
-    const policy = this.policyOf(path);
-    const deadlineAtMs = this.deadlineAtMs(policy, options);
-    const taken = await this.#writeProvisionally(request, options, deadlineAtMs);
-    if (taken !== undefined) return taken;
-    const stop = new AbortController();
-    const { signal = stop.signal } = options;
-    const ending = { ...options, signal: AbortSignal.any([signal, stop.signal]) };
-    let failure: unknown;
-    let isOpen = true;
-    const owned = new Promise<Answer>((resolve, reject) => {
-      const own = { path, request: { ...request }, options: ending, deadlineAtMs };
-      this.#writeAt(GLOBAL, this.#newWrite({ ...own, resolve, reject }), redirectsMax);
-    });
-    const ended = owned.catch((error: unknown) => {
-      failure = error;
-      return undefined;
-    });
-    void ended.finally(() => (isOpen = false));
-    while (runtime.nowMs() < deadlineAtMs && !signal.aborted) {
-      const answer = await Promise.race([ended, pause(runtime, cutOffPollMs, ending.signal)]);
-      if (answer !== undefined) return answer;
-      if (!isOpen && !isUnavailable(failure)) throw failure;
-      // A counter update that was sent may have been applied, and must not be applied twice.
-      if (isOpen && policy.conflict === "counter") continue;
-      const late = await this.#writeProvisionally(request, options, deadlineAtMs);
-      if (late === undefined) continue;
-      stop.abort(new MeridianError("UNKNOWN", "the caller's region accepted the write"));
-      return late;
-    }
-    return await owned;
-  }
-
-  /**
-   * Writes provisionally in the caller's region. Returns undefined if the region is not cut off
-   * from the owner, or is unreachable too.
-   */
-  #writeProvisionally(
-    request: DraftRequest,
-    options: OperationOptions,
-    deadlineAtMs: number,
-  ): Promise<Answer | undefined> {
-    const { runtime, pipelines } = this.#context;
-    const { region } = this.#context.directory();
-    const untilMs = Math.min(deadlineAtMs, runtime.nowMs() + provisionalMsMax);
-    return new Promise((resolve, reject) => {
-      const settle: Settle = (error, response, stream) => {
-        if (error === undefined && response !== undefined && stream !== undefined) {
-          resolve({ response, stream, owner: region });
-        } else if (error === undefined || error.code === "MOVED" || isUnavailable(error)) {
-          resolve(undefined);
-        } else reject(reasonOf(multiError(error, response), options.signal));
-      };
-      submitUntil(options.signal, pipelines.session(region), {
-        request: { ...request, provisional: true },
-        isWrite: true,
-        deadlineAtMs: untilMs,
-        isFinal: true,
-        origins: [],
-        settle,
-      });
-    });
+  /** Stops the router's timers. */
+  close(): void {
+    this.#failover.close();
   }
 
   /** Reads from the first destination that can serve the read. */
@@ -322,6 +195,7 @@ export class Router {
       if (!isRefreshed && this.#isUnknown(policy)) {
         return resolve(this.#context.refreshTopology().then(() => this.read(reading, true)));
       }
+      if (reading.pinned !== undefined) return resolve(this.readOwner(reading));
       const { consistency } = reading;
       const deadlineAtMs = this.deadlineAtMs(policy, reading);
       if (consistency === "quorum") {
@@ -332,7 +206,12 @@ export class Router {
       const plan = (now: ZonePolicy): readonly Step[] => {
         this.#ownerUnder(now, reading.path);
         const asked = consistency ?? defaultConsistency(now);
-        return readSteps(now, asked, this.#context.directory(), isBounded);
+        const directory = this.#context.directory();
+        const usual = readSteps(now, asked, directory, isBounded);
+        if (now.consistency !== "eventual") return usual;
+        const cluster = this.#failover.clusterOf(now);
+        if (cluster === ownerOf(now, directory)) return usual;
+        return [{ destination: { kind: "cluster", cluster }, consistency: asked }, ...usual];
       };
       const steps = plan(policy);
       const [first] = steps;
@@ -344,7 +223,7 @@ export class Router {
       const limits = this.#limitsOf(steps.length, deadlineAtMs);
       const settle: Settle = (error, response, stream) => {
         if (error === undefined && response !== undefined && stream !== undefined) {
-          resolve({ response, stream, owner: ownerOf(policy, this.#context.directory()) });
+          resolve({ response, stream, owner: this.#failover.clusterOf(policy) });
         } else {
           const begun = { steps, outcome: { error, response, stream } };
           resolve(this.#readUntil(plan, reading, deadlineAtMs, begun));
@@ -380,13 +259,28 @@ export class Router {
    */
   async readOwner(reading: Reading): Promise<Answer> {
     reading.signal?.throwIfAborted();
+    const { path, pinned } = reading;
     const plan = (now: ZonePolicy): readonly Step[] => {
-      const cluster = this.ownerOf(reading.path);
-      const consistency = now.consistency === "eventual" ? "regional" : "strict";
+      this.#ownerUnder(now, path);
+      const cluster = this.#failover.clusterOf(now);
+      if (pinned !== undefined && pinned !== cluster) {
+        throw new MeridianError("REGION_UNAVAILABLE", `${pinned} no longer writes ${path}`);
+      }
+      const isEventual = now.consistency === "eventual";
+      if (isEventual) this.#failover.watch(now, cluster);
+      const consistency = isEventual ? "regional" : "strict";
       return [{ destination: { kind: "cluster", cluster }, consistency }];
     };
-    const deadlineAtMs = this.deadlineAtMs(this.policyOf(reading.path), reading);
-    return await this.#readUntil(plan, reading, deadlineAtMs);
+    const policy = this.policyOf(path);
+    const origins = pinned === undefined ? reading.origins : this.#failover.liveOrigins(policy);
+    const own = { ...reading, origins, isOfOwner: true };
+    try {
+      return await this.#readUntil(plan, own, this.deadlineAtMs(policy, reading));
+    } catch (error) {
+      // An open circuit breaker fails a read before it has waited long enough to raise a doubt.
+      if (isUnavailable(error)) this.#failover.doubt(policy, this.#failover.clusterOf(policy));
+      throw error;
+    }
   }
 
   /** Computes an operation's deadline on the runtime clock, counting from now or from `sinceMs`. */
@@ -402,70 +296,6 @@ export class Router {
     return sinceMs + allowedMs;
   }
 
-  #writeAt(owner: string, write: Write, redirects: number): void {
-    const { options, deadlineAtMs, resolve, reject } = write;
-    const settle: Settle = (error, response, stream) => {
-      this.#lines.answered(write);
-      if (error === undefined && response !== undefined && stream !== undefined) {
-        resolve({ response, stream, owner });
-        return;
-      }
-      if (error?.code === "MOVED") {
-        const hinted = this.#nextOwner(error);
-        const next = hinted === owner ? undefined : hinted;
-        if (write.onUnowned === undefined) this.#lines.hold(write, error, next);
-        else if (next === undefined || redirects === 0) write.onUnowned(error);
-        // Copy the request, because the original is owned by the stream that it was sent on.
-        else this.#writeAt(next, { ...write, request: { ...write.request } }, redirects - 1);
-      } else if (error?.code === "OVERLOADED" && this.#lines.canWait(write)) {
-        if (write.onUnowned === undefined) this.#lines.hold(write, error, undefined);
-        else write.onUnowned(error);
-      } else {
-        reject(reasonOf(multiError(error ?? unanswered(), response), options.signal));
-      }
-    };
-    const { request } = write;
-    this.#lines.sent(write);
-    const isExact = options.deadlineMs !== undefined || this.#context.isDeadlineChosen;
-    submitUntil(options.signal, this.#context.pipelines.session(owner), {
-      request,
-      isWrite: true,
-      deadlineAtMs,
-      extensionMs: isExact ? 0 : extensionMsMax,
-      isFinal: true,
-      origins: [],
-      settle,
-    });
-  }
-
-  /** Sends a held write, and reports whether it must be held again. */
-  #attempt(
-    write: Write,
-    known: string | undefined,
-    redirects: number,
-    settle: (outcome: Attempted) => void,
-  ): void {
-    const end = (owner?: string): void => settle({ kind: "sent", owner });
-    const attempted: Write = {
-      ...write,
-      resolve: (answer) => {
-        write.resolve(answer);
-        end(answer.owner);
-      },
-      reject: (error) => {
-        write.reject(error);
-        end();
-      },
-      onUnowned: (cause) => settle({ kind: "held", cause }),
-    };
-    try {
-      const owner = known ?? this.ownerOf(write.path);
-      this.#writeAt(owner, { ...attempted, request: { ...write.request } }, redirects);
-    } catch (error) {
-      attempted.reject(error as Error);
-    }
-  }
-
   /** Gives the clusters time to agree on an owner. Returns false when the deadline has passed. */
   async #disagree(
     pauseMs: number,
@@ -477,24 +307,6 @@ export class Router {
     const waitMs = Math.min(pauseMs * (0.5 + runtime.random() / 2), deadlineAtMs - runtime.nowMs());
     if (waitMs > 0 && signal?.aborted !== true) await pause(runtime, waitMs, signal);
     return runtime.nowMs() < deadlineAtMs && signal?.aborted !== true;
-  }
-
-  /** The error that the caller receives instead of MOVED. */
-  #unowned(path: string, cause: MeridianError): MeridianError {
-    const directory = this.#context.directory();
-    const owner = ownerOf(directory.zones.policyOf(path), directory);
-    const code = owner === GLOBAL ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
-    const isMoving = cause.retryAfterMs > 0;
-    const disagreed = `timed out waiting for the clusters to agree on the owner of ${path}`;
-    const message = isMoving
-      ? `${cause.description}; the write timed out waiting for the move to finish`
-      : disagreed;
-    return new MeridianError(code, message, { cause });
-  }
-
-  #nextOwner(error: MeridianError): string | undefined {
-    void this.#context.refreshTopology();
-    return this.#context.directory().has(error.hint) ? error.hint : undefined;
   }
 
   /**
@@ -520,7 +332,7 @@ export class Router {
       const isOther = outcome.code === "UNSUPPORTED" && reading.consistency === undefined;
       if (outcome.code !== "MOVED" && !isOther) throw reasonOf(outcome, reading.signal);
       if (!(await this.#disagree(pauseMs, deadlineAtMs, reading.signal))) {
-        throw reasonOf(this.#unowned(reading.path, outcome), reading.signal);
+        throw reasonOf(unowned(this.#context.directory(), reading.path, outcome), reading.signal);
       }
     }
   }
@@ -585,7 +397,7 @@ export class Router {
   ): Promise<Answer | MeridianError> {
     const { runtime } = this.#context;
     let first = begun;
-    const owner = ownerOf(policy, this.#context.directory());
+    const owner = this.#failover.clusterOf(policy);
     let open = steps;
     let failure: MeridianError | undefined;
     let redirects = redirectsMax;
@@ -614,8 +426,9 @@ export class Router {
   #redirected(error: MeridianError, step: Step): Step | undefined {
     if (error.code === "SESSION_EXPIRED") return step;
     if (error.code !== "MOVED") return undefined;
-    const cluster = this.#nextOwner(error);
-    if (cluster === undefined) return undefined;
+    void this.#context.refreshTopology();
+    const cluster = error.hint;
+    if (!this.#context.directory().has(cluster)) return undefined;
     return { destination: { kind: "cluster", cluster }, consistency: step.consistency };
   }
 
@@ -642,7 +455,10 @@ export class Router {
     // The read must also include what the client wrote at the previous home.
     const { movedFrom } = policy;
     const origins = movedFrom === undefined ? owners : [...owners, movedFrom];
-    submitUntil(reading.signal, pipeline, { request, isWrite: false, ...limits, origins, settle });
+    const isOfOwner = step.consistency === "strict" || reading.isOfOwner === true;
+    const ownedPath = isOfOwner ? reading.path : undefined;
+    const submission = { request, isWrite: false, ...limits, origins, ownedPath, settle };
+    submitUntil(reading.signal, pipeline, submission);
   }
 
   async #readQuorum(policy: ZonePolicy, reading: Reading, deadlineAtMs: number): Promise<Answer> {
@@ -664,14 +480,6 @@ export class Router {
       throw error instanceof MeridianError ? reasonOf(error, reading.signal) : error;
     }
   }
-}
-
-interface Write extends ZonedWrite {
-  readonly request: DraftRequest;
-  readonly options: OperationOptions;
-  readonly resolve: (answer: Answer) => void;
-  /** Called instead of queuing the write when no cluster accepts writes for the path. */
-  readonly onUnowned: ((cause: MeridianError) => void) | undefined;
 }
 
 /** How long a step may take, and whether it is the last. */

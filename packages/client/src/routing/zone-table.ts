@@ -107,12 +107,21 @@ export class ZoneTable {
    * subtree.
    */
   hasZonesBelow(path: string): boolean {
+    return this.zonesBelow(path, [TEMPLATE]).length > 0;
+  }
+
+  /** The zones that begin below a path. A template stands for its zone in each of the regions. */
+  zonesBelow(path: string, regions: readonly string[]): readonly ZonePolicy[] {
     const components = path.split("/").filter((component) => component !== "");
-    return this.#patterns.some((pattern) => {
-      if (pattern.components.length <= components.length) return false;
-      return components.every((component, place) => {
-        return place === pattern.regionAt || component === pattern.components[place];
+    return this.#patterns.flatMap((pattern) => {
+      const { regionAt } = pattern;
+      if (pattern.components.length <= components.length) return [];
+      const isBelow = components.every((component, place) => {
+        return place === regionAt || component === pattern.components[place];
       });
+      if (!isBelow || regionAt < 0) return isBelow ? [pattern] : [];
+      const named = components[regionAt];
+      return (named === undefined ? regions : [named]).map((it) => this.#policyIn(pattern, it));
     });
   }
 }

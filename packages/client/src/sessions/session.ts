@@ -88,6 +88,7 @@ export class ClusterSession {
       attachment: this.#attachments.count,
       visitor: undefined,
       awaitsAttachment: false,
+      takesOver: false,
     };
   }
 

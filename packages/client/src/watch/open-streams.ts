@@ -33,7 +33,14 @@ export class Streams {
       token,
       open: this.#watches,
       origins: originsOf(policy, topology.directory),
-      steps: watchSteps(policy, wanted, topology.directory),
+      get directory() {
+        return topology.directory;
+      },
+      steps: (isRecursive) => {
+        const { directory } = topology;
+        const below = isRecursive ? directory.zones.zonesBelow(path, directory.regions) : [];
+        return watchSteps(policy, wanted, directory, below);
+      },
       pipeline: ({ destination }) => pipelines.sessionless(destination),
     };
     return new Watch(context, path, decodeToken(options.from ?? ""), options);

@@ -17,8 +17,9 @@ import { existsDraft, watchDraft } from "../operations/draft.ts";
 import { consistencyNumber, type Stat } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import { textOf } from "../operations/text.ts";
+import type { Directory } from "../routing/directory.ts";
 import { errorAt } from "../routing/route-errors.ts";
-import type { ReadConsistency, Step } from "../routing/route.ts";
+import type { Destination, ReadConsistency, Step } from "../routing/route.ts";
 import { submitUntil } from "../routing/submission.ts";
 import type { Runtime } from "../runtime.ts";
 import { EventQueue } from "./event-queue.ts";
@@ -114,8 +115,13 @@ export interface WatchContext {
   readonly open: OpenWatches;
   /** Clusters whose positions matter for the watched path. */
   readonly origins: readonly string[];
-  /** Destinations for the watch, in order of preference. */
-  readonly steps: readonly Step[];
+  /** The present directory. It is replaced when the zones or regions change. */
+  readonly directory: Directory;
+  /**
+   * Destinations for the watch under the present directory, in order of preference.
+   * @throws {MeridianError} if there is none.
+   */
+  steps(isRecursive: boolean): readonly Step[];
   pipeline(step: Step): Pipeline;
 }
 
@@ -181,6 +187,9 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #unread = 0;
   #settleReady: (error?: Error) => void = () => undefined;
   #isRunning = false;
+  #steps: readonly Step[];
+  /** The directory under which the steps were last checked. */
+  #directory: Directory;
   #step = -1;
   #pipeline: Pipeline | undefined;
   #failures = 0;
@@ -195,6 +204,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (!Object.hasOwn(kinds, this.#kind)) {
       throw invalidArgument(`kind must be one of ${Object.keys(kinds).join(", ")}`, this.#kind);
     }
+    this.#directory = context.directory;
+    this.#steps = context.steps(this.isRecursive);
     this.#withData = o.withData ?? true;
     this.#hidden = o.complete === true ? HiddenNodes.REFUSE : HiddenNodes.UNSPECIFIED;
     this.#reached.addAll(from);
@@ -299,7 +310,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   #subscribe(): void {
-    const { steps } = this.#context;
+    const steps = this.#steps;
     this.#cancelReturn();
     this.#step = (this.#step + 1) % steps.length;
     const step = steps[this.#step];
@@ -314,7 +325,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #draft(stream: NodeStream): DraftRequest {
     const from = this.#reached.list();
     const request = watchDraft(this.path, kinds[this.#kind], from, this.#withData, this.#hidden);
-    const step = this.#context.steps[this.#step];
+    const step = this.#steps[this.#step];
     request.consistency = consistencyNumber(step?.consistency ?? "eventual");
     // A watch without a position starts now, so the node must have caught up with the caller.
     if (from.length === 0) {
@@ -343,8 +354,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     });
   }
 
-  #onEvents({ events: all, positions }: IWatchEvents): void {
-    if (this.#isOver) return;
+  #onEvents({ events: all, positions, error }: IWatchEvents): void {
+    if (this.#isOver || (all.length === 0 && error === undefined && this.#reroute())) return;
     const events = all.filter(({ position }) => !this.#wasSeen(position));
     const before = this.#reached.list();
     const isFull = !this.#queue.hasRoomFor(events.length);
@@ -368,6 +379,29 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (isOneShot && events.length > 0) this.#end(undefined);
   }
 
+  /**
+   * Resumes a recursive watch elsewhere if a new zone below its path rules its destination out.
+   * Returns whether it has left. Runs at each progress notification.
+   */
+  #reroute(): boolean {
+    const { directory } = this.#context;
+    if (directory === this.#directory || !this.isRecursive) return false;
+    this.#directory = directory;
+    const here = nameOf(this.#steps[this.#step]?.destination);
+    try {
+      this.#steps = this.#context.steps(true);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      this.#end(error);
+      return true;
+    }
+    this.#step = this.#steps.findIndex(({ destination }) => nameOf(destination) === here);
+    if (this.#step !== -1) return false;
+    this.#pipeline?.unsubscribe(this.#subscription);
+    this.#subscribe();
+    return true;
+  }
+
   #wasSeen(position: Position | undefined): boolean {
     if (position === undefined || this.#seen.size === 0) return false;
     // Parts of a snapshot have no position, and are always new.
@@ -378,7 +412,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#isOver) return;
     this.#pipeline = undefined;
     this.#cancelReturn();
-    if (!transient.has(errorAt(this.#context.steps[this.#step], error).code)) {
+    if (!transient.has(errorAt(this.#steps[this.#step], error).code)) {
       this.#end(error);
       return;
     }
@@ -391,7 +425,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   /** Tries the next destination. After the last one, it starts over after a pause. */
   #onUnreachable(error: MeridianError): void {
-    if (this.#isOver || this.#context.steps.length < 2) return;
+    if (this.#isOver || this.#steps.length < 2) return;
     this.#pipeline?.unsubscribe(this.#subscription);
     this.#onRefused(error);
   }
@@ -409,6 +443,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       this.#settleReady(error ?? new MeridianError("DEADLINE", "the watch was closed"));
     }
   }
+}
+
+function nameOf(destination: Destination | undefined): string | undefined {
+  return destination?.kind === "cluster" ? `cluster ${destination.cluster}` : destination?.kind;
 }
 
 function kindName(kind: number): WatchEvent["kind"] {

@@ -166,3 +166,20 @@ test("before the welcome nothing large leaves, and nothing overtakes it", () => 
   expect(outbox.takeWaiting(Infinity, false)).toEqual([]);
   expect(outbox.takeWaiting(Infinity)).toEqual(all.slice(1));
 });
+
+test("MOVED is acknowledged only after the writes that were queued behind it", () => {
+  const outbox = new Outbox(() => 0);
+  const [refused, queued, later] = [1, 2, 3].map((sequence) => {
+    return { sequence, bytes: 1, isWrite: true, isFinished: false } as PendingRequest;
+  }) as [PendingRequest, PendingRequest, PendingRequest];
+  outbox.add(refused);
+  outbox.add(queued);
+  outbox.wait(queued);
+  outbox.finish(refused);
+  outbox.moved(refused);
+  outbox.add(later);
+  outbox.wait(later);
+  expect(outbox.acknowledged(1)).toBe(0);
+  outbox.finish(queued);
+  expect(outbox.acknowledged(2)).toBe(2);
+});

@@ -7,6 +7,7 @@ import {
   readSteps,
   type Step,
   watchSteps,
+  writeClusters,
 } from "../../src/routing/route.ts";
 import type { ZonePolicy } from "../../src/routing/zone-table.ts";
 
@@ -164,4 +165,14 @@ test("a watch falls back to an edge before it goes to another region", () => {
   ]);
   expect(words(watchSteps(strict, "strict", vantage))).toEqual(["global:strict"]);
   expect(words(watchSteps(eventual, "eventual", vantage))[0]).toBe("edges:eventual");
+});
+
+test("only an eventual write has further clusters, and only where its zone may be", () => {
+  const inAsia = { ...vantage, region: "apac" };
+  expect(writeClusters(strict, inAsia)).toEqual(["global"]);
+  expect(writeClusters(regionalAway, inAsia)).toEqual(["eu-west"]);
+  expect(writeClusters(eventual, inAsia)).toEqual(["apac", "us-west", "eu-west"]);
+  const restricted = { ...eventual, residency: ["apac", "eu-west"] };
+  expect(writeClusters(restricted, inAsia)).toEqual(["apac", "eu-west"]);
+  expect(writeClusters(restricted, vantage)).toEqual(["eu-west", "apac"]);
 });

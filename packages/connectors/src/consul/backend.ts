@@ -14,14 +14,25 @@ import {
 
 import { type BackendOptions, dependence, mapSome } from "../backend-options.ts";
 import { decodeNote, encodeNote, naming, superseded } from "../note.ts";
-import { connectToAny } from "../source-place.ts";
+import { ServerChoice } from "../source-place.ts";
 import { ConsulConnection } from "./connection.ts";
-import { type ConsulPair, encodeWithFlags, indexOf, listKeys, readKey, valueOf } from "./keys.ts";
+import {
+  type ConsulPair,
+  deniedOf,
+  encodeWithFlags,
+  indexOf,
+  isDenial,
+  listKeys,
+  operationsMax,
+  readKey,
+  transact,
+  valueOf,
+} from "./keys.ts";
 import { ConsulPaths } from "./paths.ts";
 import { ConsulSessions, sessionMsFor } from "./sessions.ts";
 
-/** Consul allows 64 operations per transaction, and requests of 512 KiB with values in base64. */
-const [operationsMax, requestBytesMax] = [64, 512 * 1024];
+/** Consul allows requests of 512 KiB, with values in base64. */
+const requestBytesMax = 512 * 1024;
 /** Transaction limits. A write takes up to two operations, so a batch has half as many nodes. */
 const [nodesMax, bytesMax, dataBytesMax] = [60, 300_000, 380_000];
 const pageMax = 500;
@@ -31,7 +42,8 @@ const restored = "the Consul index went backwards, as happens after a restore";
 const anonymous = "Consul hides keys from callers without a token: pass one with --auth";
 
 /** Uses Consul's KV store as a region's backend. `app/config` maps to `ROOT/app/config`. */
-export function consulBackend({ name, root, part, place }: BackendOptions): Backend {
+export function consulBackend({ name, root, part, servers, place }: BackendOptions): Backend {
+  const choice = new ServerChoice();
   const paths = new ConsulPaths(root, part);
   const { top, notePlace } = paths;
   return {
@@ -39,6 +51,7 @@ export function consulBackend({ name, root, part, place }: BackendOptions): Back
     root,
     top,
     notePlace,
+    servers,
     nodesMax,
     bytesMax,
     dataBytesMax,
@@ -46,9 +59,9 @@ export function consulBackend({ name, root, part, place }: BackendOptions): Back
     holds: (path) => paths.holds(path),
     leaseMs: sessionMsFor,
     async connect(listener) {
-      const servers = await place();
-      const connection = await connectToAny(servers, (server) => ConsulConnection.open(server));
-      return new ConsulLink(connection, paths, listener, servers.auth === undefined);
+      const agents = await place();
+      const connection = await choice.connect(agents, (server) => ConsulConnection.open(server));
+      return new ConsulLink(connection, paths, listener, agents.auth === undefined);
     },
   };
 }
@@ -64,16 +77,12 @@ interface Operation {
   readonly Session?: string;
 }
 
-interface TransactionAnswer {
-  readonly Results: readonly { readonly KV: ConsulPair }[] | null;
-  readonly Errors: readonly { readonly OpIndex: number; readonly What: string }[] | null;
-}
-
 /**
  * A connection to Consul. Consul has no change stream, so changes are found by comparing listings.
  */
 class ConsulLink implements BackendConnection {
   position = 0;
+  changedAt = 0;
   incomplete: string | undefined;
   readonly #connection: ConsulConnection;
   readonly #paths: ConsulPaths;
@@ -82,9 +91,9 @@ class ConsulLink implements BackendConnection {
   readonly #isAnonymous: boolean;
   /** The last delivered state of each key, by path. */
   readonly #known = new Map<string, KnownKey>();
-  /** Index of the latest known change, or undefined before the first listing. */
+  /** The prefix's index as Consul last reported it, or undefined before the first listing. */
   #latest: number | undefined;
-  /** Whether the last listing had changes that have not been delivered yet. */
+  /** Whether there may be undelivered changes that the index does not show. */
   #hasRest = false;
   #noteIndex = 0;
   /** Counter that makes each note unique, because Consul ignores a write that changes nothing. */
@@ -128,6 +137,8 @@ class ConsulLink implements BackendConnection {
     if (this.#isAnonymous && (await this.#connection.hasAcls())) this.incomplete = anonymous;
     const { pairs, index } = await listKeys(this.#connection, this.#paths.prefix);
     this.#known.clear();
+    // The index of an empty prefix proves nothing; see `#look`.
+    this.changedAt = pairs.length === 0 ? Infinity : index;
     this.position = Math.max(index, this.#isClaimed ? this.#noteIndex : 0);
     if (this.#latest === undefined) void this.#follow(index);
     for (let from = 0; from === 0 || from < pairs.length; from += pageMax) {
@@ -142,15 +153,16 @@ class ConsulLink implements BackendConnection {
   }
 
   async sync(): Promise<readonly BackendChange[]> {
-    const index = await indexOf(this.#connection, this.#paths.prefix);
+    const index = await this.#look();
     return index > this.position ? await this.#list() : await this.take();
   }
 
   async commit(transaction: BackendTransaction, note: BackendNote): Promise<Committed | undefined> {
     const { writes, unchanged } = this.#named(transaction);
+    const hasRoom = 3 * writes.length + unchanged.length < operationsMax;
     const operations = [
       ...unchanged.map((path) => this.#checkOf(path)),
-      ...(await mapSome(writes, (write) => this.#operationsOf(write), 1)).flat(),
+      ...(await mapSome(writes, (write) => this.#operationsOf(write, hasRoom), 1)).flat(),
     ];
     const results = await this.#transact(operations, note);
     if (results === undefined) return undefined;
@@ -179,20 +191,11 @@ class ConsulLink implements BackendConnection {
    */
   async confirmGone(paths: readonly string[]): Promise<void> {
     if (paths.length === 0 || !(this.#hasAcls ??= await this.#connection.hasAcls())) return;
-    const confirm = async (key: string): Promise<void> => {
-      await readKey(this.#connection, key).catch((cause: unknown) => {
-        if (!/permission denied/i.test((cause as Error).message)) throw cause;
-        const remedy = `allow it to read all of "${this.#paths.prefix}"`;
-        throw new Error(`Consul hides keys from this token, such as "${key}": ${remedy}`, {
-          cause,
-        });
-      });
-    };
-    await mapSome(
-      paths.flatMap((path) => this.#paths.at(path) ?? []),
-      confirm,
-      16,
-    );
+    const keys = paths.flatMap((path) => this.#paths.at(path) ?? []);
+    const key = await deniedOf(this.#connection, keys);
+    if (key === undefined) return;
+    const remedy = `allow it to read all of "${this.#paths.prefix}"`;
+    throw new Error(`Consul hides keys from this token, such as "${key}": ${remedy}`);
   }
 
   async renew(): Promise<void> {
@@ -244,8 +247,7 @@ class ConsulLink implements BackendConnection {
       const reason = `is part of a transaction that exceeds Consul's limit of ${most}`;
       throw new RefusedNodesError(pathsOf(operations), reason, "TOO_LARGE");
     }
-    const answer = await this.#connection.ask("/v1/txn", { method: "PUT", body });
-    const { Results, Errors } = JSON.parse(answer.body.toString()) as TransactionAnswer;
+    const { Results, Errors } = await transact(this.#connection, body);
     const [fault] = Errors ?? [];
     if (fault === undefined) {
       this.#noteIndex = Results?.[0]?.KV.ModifyIndex ?? 0;
@@ -266,7 +268,7 @@ class ConsulLink implements BackendConnection {
     return { Verb: "check-index", Key, Index: known.ModifyIndex };
   }
 
-  async #operationsOf(write: BackendWrite): Promise<readonly Operation[]> {
+  async #operationsOf(write: BackendWrite, hasRoom: boolean): Promise<readonly Operation[]> {
     const { path } = write;
     const known = this.#known.get(path);
     // A write without flags would clear the flags that Consul's own clients have set.
@@ -280,11 +282,11 @@ class ConsulLink implements BackendConnection {
     if (Session !== held) {
       return [clear, Session === "" ? { Verb: "set", ...put } : { Verb: "lock", ...put, Session }];
     }
-    if (write.isBlind !== true || known === undefined) return [{ Verb: "cas", ...put, Index }];
-    return [
-      { Verb: "get", Key },
-      { Verb: "set", ...put },
-    ];
+    if (known === undefined) return [{ Verb: "cas", ...put, Index }];
+    // Consul skips a write that changes nothing, but may report a new index, so read it back.
+    const get = { Verb: "get", Key };
+    if (write.isBlind === true && hasRoom) return [get, { Verb: "set", ...put }, get];
+    return [{ Verb: "cas", ...put, Index }, get];
   }
 
   async #sessionOf(
@@ -294,7 +296,7 @@ class ConsulLink implements BackendConnection {
   ): Promise<string> {
     if (typeof owner === "string") return owner === "native" ? held : "";
     return await this.#sessions.sessionFor(owner.timeoutMs, held).catch((error: unknown) => {
-      if (!/permission denied/i.test((error as Error).message)) throw error;
+      if (!isDenial((error as Error).message)) throw error;
       const reason =
         "requires a Consul session: give the backend a token with write permission for sessions";
       throw new RefusedNodesError([path], reason, "PERMISSION_DENIED");
@@ -304,6 +306,7 @@ class ConsulLink implements BackendConnection {
   /** Delivers the differences from the known state, except for paths that match `isLater`. */
   async #list(isLater?: (path: string) => boolean): Promise<readonly BackendChange[]> {
     const { prefix, note } = this.#paths;
+    this.#hasRest = false;
     const { pairs, index } = await listKeys(this.#connection, prefix);
     // Restoring a snapshot into a running Consul must not be mistaken for client changes.
     const noted = this.#isClaimed ? await readKey(this.#connection, note) : undefined;
@@ -316,7 +319,7 @@ class ConsulLink implements BackendConnection {
       return path !== "" && (known?.ModifyIndex !== pair?.ModifyIndex || !isHeldAlike);
     });
     const due = differing.filter((path) => isLater?.(path) !== true);
-    this.#hasRest = due.length < differing.length;
+    this.#hasRest ||= due.length < differing.length;
     if (this.#hasRest) this.#listener.onChanged();
     const gone = due.filter((path) => {
       const known = this.#known.get(path);
@@ -325,7 +328,8 @@ class ConsulLink implements BackendConnection {
     await this.confirmGone(gone);
     for (const path of gone) this.#known.delete(path);
     const nodes = await this.#nodesOf(due.flatMap((path) => now.get(path) ?? []));
-    this.position = Math.max(this.position, index);
+    // A connection that has claimed the backend detects a restore by the note.
+    this.position = Math.max(this.#isClaimed ? this.position : 0, index);
     return due.length === 0 ? [] : [{ revision: this.position, gone, nodes }];
   }
 
@@ -341,14 +345,25 @@ class ConsulLink implements BackendConnection {
     return (await mapSome(pairs, nodeOf, 16)).filter((node) => node !== undefined);
   }
 
+  /**
+   * Reads the prefix's index, which does not grow with every change. A recursive delete above the
+   * prefix leaves its tombstone there, so the index stays or falls. It also falls when Consul
+   * collects a tombstone. In both cases only a listing shows what has happened.
+   */
+  async #look(after?: number): Promise<number> {
+    const latest = this.#latest ?? 0;
+    const { index, isEmpty } = await indexOf(this.#connection, this.#paths.prefix, after);
+    this.#hasRest ||= index < latest || (isEmpty && this.#known.size > 0);
+    if (this.#latest !== undefined) this.#latest = index;
+    return index;
+  }
+
   /** Long-polls the prefix, and notifies the listener of each change. */
   async #follow(from: number): Promise<void> {
     try {
       for (this.#latest = from; this.#failure === undefined;) {
-        const index = await indexOf(this.#connection, this.#paths.prefix, this.#latest);
-        if (index < this.#latest) throw new Error(restored);
-        this.#latest = index;
-        if (index > this.position) this.#listener.onChanged();
+        const index = await this.#look(this.#latest);
+        if (index > this.position || this.#hasRest) this.#listener.onChanged();
       }
     } catch (error) {
       if (this.#failure !== undefined) return;

@@ -64,8 +64,9 @@ export class ConsulConnection implements Disposable {
   async ask(path: string, asked: ConsulRequest = {}): Promise<ConsulAnswer> {
     const answer = await this.#ask(path, asked);
     // Consul returns 409 for a transaction whose checks fail.
-    if (answer.status < 400 || answer.status === 404 || answer.status === 409) return answer;
-    const words = answer.body.toString().trim();
+    if (answer.status < 300 || answer.status === 404 || answer.status === 409) return answer;
+    // The body of a redirect is HTML.
+    const words = answer.status < 400 ? "" : answer.body.toString().trim();
     const reason = words === "" ? `the Consul agent returned ${answer.status}` : words;
     const isAnonymous = answer.status === 403 && this.#place.auth === undefined;
     throw new Error(isAnonymous ? `${reason}: pass a token with --auth` : reason);

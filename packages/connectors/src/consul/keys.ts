@@ -1,7 +1,9 @@
 import { answerMsMax, type ConsulAnswer, type ConsulConnection, keyUrl } from "./connection.ts";
 
-/** Timeout of a blocking query. */
-const waitMs = 10_000;
+/** Timeout of a blocking query, and so the delay of a change that does not raise the index. */
+const waitMs = 2_000;
+/** Consul's limit of operations per transaction. */
+export const operationsMax = 64;
 
 /** A key-value pair as Consul returns it. */
 export interface ConsulPair {
@@ -22,6 +24,12 @@ export interface ConsulListing {
   readonly pairs: readonly ConsulPair[];
   /** Index of the last change to any of the keys. */
   readonly index: number;
+}
+
+/** Consul's response to a transaction. */
+export interface TransactionAnswer {
+  readonly Results: readonly { readonly KV: ConsulPair }[] | null;
+  readonly Errors: readonly { readonly OpIndex: number; readonly What: string }[] | null;
 }
 
 /**
@@ -52,17 +60,50 @@ export async function readKey(
 }
 
 /**
- * Returns the index of the last change to the keys with a prefix. With `after`, blocks for up to a
- * few seconds until a later change occurs. Does not transfer the values.
+ * Returns one of the keys that the token may not read, if there is any. The keys go into a
+ * transaction, since Consul's router redirects or rejects URLs with `//`, `..` and the like.
+ */
+export async function deniedOf(
+  connection: ConsulConnection,
+  keys: readonly string[],
+): Promise<string | undefined> {
+  for (let from = 0; from < keys.length; from += operationsMax) {
+    const some = keys.slice(from, from + operationsMax);
+    // Unlike `check-not-exists`, this check requires no write permission.
+    const body = JSON.stringify(some.map((Key) => ({ KV: { Verb: "check-index", Key } })));
+    const denial = (await transact(connection, body)).Errors?.find(({ What }) => isDenial(What));
+    if (denial !== undefined) return some[denial.OpIndex];
+  }
+  return undefined;
+}
+
+/** Sends an encoded transaction. */
+export async function transact(
+  connection: ConsulConnection,
+  body: string,
+): Promise<TransactionAnswer> {
+  const answer = await connection.ask("/v1/txn", { method: "PUT", body });
+  return JSON.parse(answer.body.toString()) as TransactionAnswer;
+}
+
+/** Whether a message of Consul says that the token lacks a permission. */
+export function isDenial(message: string): boolean {
+  return /permission denied/i.test(message);
+}
+
+/**
+ * Returns the index of the keys with a prefix, and whether there are none. With `after`, blocks for
+ * up to a few seconds until the index exceeds it. Does not transfer the values.
  */
 export async function indexOf(
   connection: ConsulConnection,
   prefix: string,
   after?: number,
-): Promise<number> {
+): Promise<{ readonly index: number; readonly isEmpty: boolean }> {
   const blocking = after === undefined ? "" : `&index=${after}&wait=${waitMs}ms`;
   const url = `${keyUrl(prefix)}?keys&separator=/&consistent${blocking}`;
-  return (await connection.ask(url, { withinMs: answerMsMax + waitMs })).index;
+  const { index, status } = await connection.ask(url, { withinMs: answerMsMax + waitMs });
+  return { index, isEmpty: status === 404 };
 }
 
 /** Decodes the value of a pair. */

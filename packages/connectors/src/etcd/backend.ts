@@ -23,16 +23,19 @@ import {
 
 import { type BackendOptions, leaseMsFor, mapSome } from "../backend-options.ts";
 import { decodeNote, encodeNote, naming, superseded } from "../note.ts";
-import { connectToAny } from "../source-place.ts";
+import { ServerChoice } from "../source-place.ts";
 import { EtcdConnection } from "./connection.ts";
-import { EtcdKeys } from "./keys.ts";
+import { EtcdHistory, type Written } from "./history.ts";
+import { EtcdKeys, type EtcdRange } from "./keys.ts";
 import { EtcdLeases } from "./leases.ts";
-import { EtcdWatch } from "./watch.ts";
+import { CompactedError, EtcdWatch } from "./watch.ts";
 
 /** etcd allows 128 operations per transaction by default, one of which writes the note. */
 const nodesMax = 120;
 /** etcd limits requests to 1.5 MiB by default. */
 const bytesMax = 1 << 20;
+/** Approximate size of a revision of a key in etcd's file, without its key and value. */
+const revisionBytes = 100;
 const range_end = Buffer.alloc(0);
 
 /** Enum values of etcd's `Compare`: results, then targets. */
@@ -40,7 +43,8 @@ const [equal, less] = [0, 2];
 const [createRevision, modRevision, leaseId] = [1, 2, 4];
 
 /** Uses an etcd cluster as a region's backend. Keys map to paths as at a door with this `root`. */
-export function etcdBackend({ name, root, part, place }: BackendOptions): Backend {
+export function etcdBackend({ name, root, part, servers, place }: BackendOptions): Backend {
+  const choice = new ServerChoice();
   const keys = new EtcdKeys(root, part);
   const { top, notePlace } = keys;
   return {
@@ -48,6 +52,7 @@ export function etcdBackend({ name, root, part, place }: BackendOptions): Backen
     root,
     top,
     notePlace,
+    servers,
     nodesMax,
     bytesMax,
     dataBytesMax: bytesMax,
@@ -55,7 +60,7 @@ export function etcdBackend({ name, root, part, place }: BackendOptions): Backen
     holds: (path) => keys.at(path) !== undefined,
     leaseMs: leaseMsFor,
     async connect(listener) {
-      const connection = await connectToAny(await place(), (server) => {
+      const connection = await choice.connect(await place(), (server) => {
         return EtcdConnection.open(server, keys.range.key);
       });
       return new EtcdLink(connection, keys, listener);
@@ -79,9 +84,11 @@ class EtcdLink implements BackendConnection {
   readonly #leases: EtcdLeases;
   readonly #listener: BackendListener;
   readonly #known = new Map<string, KnownKey>();
+  readonly #history = new EtcdHistory();
   #watch: EtcdWatch | undefined;
   #noteRevision = 0;
-  #isClaimed = false;
+  /** Revision of the claim, or 0 before it. */
+  #claimedAt = 0;
 
   constructor(connection: EtcdConnection, keys: EtcdKeys, listener: BackendListener) {
     this.#connection = connection;
@@ -98,27 +105,50 @@ class EtcdLink implements BackendConnection {
     const { note, notePlace } = this.#keys;
     const { found } = await this.#connection.get(note).catch(naming(notePlace));
     this.#noteRevision = numberOf(found?.mod_revision);
-    return found && { note: decodeNote(found.value, notePlace), revision: this.#noteRevision };
+    const read = found && decodeNote(found.value, notePlace);
+    const { history = this.#history.written } = (read ?? {}) as { readonly history?: Written };
+    this.#history.written = history;
+    return read && { note: read, revision: this.#noteRevision };
   }
 
   async claim(note: BackendNote): Promise<number> {
     await this.#transact([], [], note).catch(naming(this.#keys.notePlace));
-    this.#isClaimed = true;
-    return this.#noteRevision;
+    return (this.#claimedAt = this.#noteRevision);
+  }
+
+  /**
+   * Each page has a watch of its own. That bounds the memory, and a release whose progress
+   * responses overtake events cannot cut the history short.
+   */
+  async replay(after: number): Promise<readonly BackendChange[] | undefined> {
+    this.#leases.isPresent = false;
+    const quiet = { onChanged: () => undefined, onLost: () => undefined };
+    const watch = new EtcdWatch(this.#connection, this.#watched, after, quiet);
+    try {
+      await watch.reach(this.#claimedAt, "note or events");
+      return await this.#changesOf(watch.take(this.#claimedAt));
+    } catch (error) {
+      if (error instanceof CompactedError) return undefined;
+      throw error;
+    } finally {
+      watch.close();
+    }
   }
 
   async *readAll(): AsyncGenerator<readonly BackendNode[], undefined> {
-    const { range, note } = this.#keys;
+    const { range } = this.#keys;
     this.#watch?.close();
     this.#known.clear();
-    for await (const { kvs, revision } of this.#connection.pages(range)) {
+    this.#leases.isPresent = true;
+    // The history ends at the claim, and the watch goes on from there.
+    const at = this.position > this.#claimedAt ? 0 : this.#claimedAt;
+    for await (const { kvs, revision } of this.#connection.pages(range, at)) {
       this.position = revision;
       yield await this.#nodesOf(kvs);
     }
     // The auth token may have expired in the meantime. A read refreshes it.
     await this.#connection.get(range.key);
-    const ranges = this.#isClaimed ? [range, { key: note, range_end }] : [range];
-    this.#watch = new EtcdWatch(this.#connection, ranges, this.position, this.#listener);
+    this.#watch = new EtcdWatch(this.#connection, this.#watched, this.position, this.#listener);
     return undefined;
   }
 
@@ -131,7 +161,7 @@ class EtcdLink implements BackendConnection {
     if (note !== undefined && (this.#watch?.seen ?? 0) < revision) {
       return (await this.commit({ writes: [] }, note))?.before ?? [];
     }
-    await this.#watch?.reach(revision, false);
+    await this.#watch?.reach(revision);
     return await this.take();
   }
 
@@ -151,7 +181,7 @@ class EtcdLink implements BackendConnection {
     );
     if (!isDone) return undefined;
     const revision = this.#noteRevision;
-    await this.#watch?.reach(revision, true);
+    await this.#watch?.reach(revision, "note");
     const before = await this.#changesUpTo(revision - 1);
     for (const [place, { kind, path }] of writes.entries()) {
       const created = this.#known.get(path)?.created ?? revision;
@@ -167,9 +197,19 @@ class EtcdLink implements BackendConnection {
     await this.#leases.renew();
   }
 
+  async compact(index: number): Promise<string | undefined> {
+    const revision = this.#history.due(index);
+    return revision === 0 ? undefined : await this.#connection.compact(revision);
+  }
+
   close(): void {
     this.#watch?.close();
     this.#connection[Symbol.dispose]();
+  }
+
+  get #watched(): readonly EtcdRange[] {
+    const { range, note } = this.#keys;
+    return this.#claimedAt > 0 ? [range, { key: note, range_end }] : [range];
   }
 
   /** Writes the note together with other operations. Returns false if one of `conditions` fails. */
@@ -180,16 +220,20 @@ class EtcdLink implements BackendConnection {
   ): Promise<boolean> {
     const { note: key } = this.#keys;
     const mod_revision = this.#noteRevision;
+    const value = encodeNote({ ...note, history: this.#history.written });
+    const success = [...operations, { request_put: { key, value } }];
     const { succeeded, header, responses } = await this.#connection.txn({
       compare: [
         { key, range_end, target: modRevision, result: equal, mod_revision },
         ...conditions,
       ],
-      success: [...operations, { request_put: { key, value: encodeNote(note) } }],
+      success,
       failure: [{ request_range: { key, range_end, keys_only: true } }],
     });
-    if (succeeded) this.#noteRevision = numberOf(header.revision);
-    else if (numberOf(responses[0]?.response_range?.kvs[0]?.mod_revision) !== mod_revision) {
+    if (succeeded) {
+      this.#noteRevision = numberOf(header.revision);
+      this.#history.add(note, sizeOf(success));
+    } else if (numberOf(responses[0]?.response_range?.kvs[0]?.mod_revision) !== mod_revision) {
       throw superseded();
     }
     return succeeded;
@@ -206,7 +250,8 @@ class EtcdLink implements BackendConnection {
         owned: { ...compared, target: leaseId, lease: bitsOf(lease) },
       };
     };
-    const hasRoom = 2 * writes.length + unchanged.length <= nodesMax;
+    const hasRoom =
+      2 * writes.length + unchanged.length + existing.length + below.length <= nodesMax;
     const mod_revision = this.position + 1;
     return [
       ...writes.flatMap((write): Compare[] => {
@@ -235,11 +280,17 @@ class EtcdLink implements BackendConnection {
 
   /** Delivers the events up to a revision, as one change per revision. */
   async #changesUpTo(last: number): Promise<readonly BackendChange[]> {
+    // The events for the leader's own transaction may arrive after the transaction has returned.
+    const isNew = ({ kv }: WatchEvent): boolean => numberOf(kv.mod_revision) > this.position;
+    const changes = await this.#changesOf(this.#watch?.take(last).filter(isNew) ?? []);
+    this.position = Math.max(this.position, last);
+    return changes.filter(({ gone, nodes }) => gone.length + nodes.length > 0);
+  }
+
+  async #changesOf(all: readonly WatchEvent[]): Promise<readonly BackendChange[]> {
     const byRevision = new Map<number, WatchEvent[]>();
-    for (const event of this.#watch?.take(last) ?? []) {
+    for (const event of all) {
       const revision = numberOf(event.kv.mod_revision);
-      // The events for the leader's own transaction may arrive after the transaction has returned.
-      if (revision <= this.position) continue;
       if (!byRevision.has(revision)) byRevision.set(revision, []);
       byRevision.get(revision)?.push(event);
     }
@@ -249,10 +300,8 @@ class EtcdLink implements BackendConnection {
       const gone = deleted.flatMap(({ kv }) => this.#keys.pathOf(kv.key) ?? []);
       const put = events.filter(({ type }) => type === 0).map(({ kv }) => kv as KeyValue);
       for (const path of gone) this.#known.delete(path);
-      const nodes = await this.#nodesOf(put);
-      if (gone.length + nodes.length > 0) changes.push({ revision, gone, nodes });
+      changes.push({ revision, gone, nodes: await this.#nodesOf(put) });
     }
-    this.position = Math.max(this.position, last);
     return changes;
   }
 
@@ -263,8 +312,8 @@ class EtcdLink implements BackendConnection {
       const [revision, created] = [numberOf(kv.mod_revision), numberOf(kv.create_revision)];
       const lease = bigintOf(kv.lease);
       this.#known.set(path, { revision, created, lease });
-      const owner = await this.#leases.ownerOf(lease, this.#isClaimed);
-      return { path, data: kv.value, revision, created, owner };
+      const owner = await this.#leases.ownerOf(lease, this.#claimedAt > 0);
+      return { path, data: kv.value, revision, created, version: numberOf(kv.version) - 1, owner };
     });
     return nodes.filter((node) => node !== undefined);
   }
@@ -274,6 +323,13 @@ class EtcdLink implements BackendConnection {
     if (key === undefined) throw new Error(`${path} is not a key of the backend`);
     return key;
   }
+}
+
+function sizeOf(operations: readonly RequestOperation[]): number {
+  return operations.reduce((sum, { request_put: put, request_delete_range: deletion }) => {
+    const key = (put ?? deletion)?.key;
+    return sum + revisionBytes + (key?.byteLength ?? 0) + (put?.value?.byteLength ?? 0);
+  }, 0);
 }
 
 /** Builds the error for a transaction that etcd rejects as a whole, and that a retry cannot fix. */

@@ -57,6 +57,7 @@ export class EtcdConnection implements Disposable {
     const isNamed = isIP(host) === 0;
     this.#client = new Client(addressOf({ host, port }), credentialsFor(host, tls), {
       ...(tls !== undefined && !isNamed && { "grpc.ssl_target_name_override": "etcd" }),
+      "grpc.enable_http_proxy": 0,
       "grpc.max_receive_message_length": answerBytesMax,
       "grpc.keepalive_time_ms": keepaliveMs,
       "grpc.keepalive_timeout_ms": keepaliveMs,
@@ -89,12 +90,16 @@ export class EtcdConnection implements Disposable {
     return this.#ask("KV/Range", request);
   }
 
-  /** Reads a range at one revision, in pages. The page size shrinks if a response is too large. */
+  /**
+   * Reads a range in pages, at a revision or, with 0, at the current one. The page size shrinks if
+   * a response is too large.
+   */
   async *pages(
     range: Pick<RangeRequest, "key" | "range_end">,
+    at: number,
   ): AsyncGenerator<RangePage, undefined> {
     let { key } = range;
-    let [revision, limit] = [0, pageMax];
+    let [revision, limit] = [at, pageMax];
     for (;;) {
       const answer = await this.range({ ...range, key, limit, revision }).catch(
         (error: unknown) => {
@@ -116,6 +121,18 @@ export class EtcdConnection implements Disposable {
   async get(key: Uint8Array): Promise<{ readonly found?: KeyValue; readonly revision: number }> {
     const { kvs, header } = await this.range({ key, range_end: Buffer.alloc(0) });
     return { ...(kvs[0] && { found: kvs[0] }), revision: numberOf(header.revision) };
+  }
+
+  /** Discards the history before a revision. Returns etcd's reason if the user may not do so. */
+  async compact(revision: number): Promise<string | undefined> {
+    try {
+      await this.#ask("KV/Compact", { revision });
+    } catch (error) {
+      const { message } = error as Error;
+      if (message.includes("permission denied")) return message;
+      if (!message.includes("has been compacted")) throw error;
+    }
+    return undefined;
   }
 
   /** Grants a lease, unless it already exists. */

@@ -12,6 +12,8 @@ const timeBits = 24n;
 
 /** Tracks the etcd leases of native clients and of the region's leaders. */
 export class EtcdLeases {
+  /** Whether the keys being read are current. Those in the history name leases that have ended. */
+  isPresent = false;
   readonly #connection: EtcdConnection;
   /** The high bits of the leaders' lease ids. Each leader derives them from the note's key. */
   readonly #mark: bigint;
@@ -28,7 +30,7 @@ export class EtcdLeases {
   async ownerOf(lease: bigint, isTimed: boolean): Promise<BackendNode["owner"]> {
     if (lease === 0n) return undefined;
     if (lease >> timeBits === this.#mark) {
-      this.#own.add(lease);
+      if (this.isPresent) this.#own.add(lease);
       return "meridian";
     }
     const id = BigInt.asUintN(64, lease).toString(16);
@@ -48,10 +50,11 @@ export class EtcdLeases {
     return lease;
   }
 
-  /** Renews the leader's leases, and forgets those that have ended. */
+  /** Renews the leader's leases. @throws {Error} if one has ended. */
   async renew(): Promise<void> {
     for (const lease of this.#own) {
-      if (!(await this.#connection.keepAlive(lease))) this.#own.delete(lease);
+      if (!(await this.#connection.keepAlive(lease)))
+        throw new Error("the leader's lease has ended");
     }
   }
 }

@@ -8,11 +8,18 @@ import type { EtcdRange } from "./keys.ts";
 const [eventsMax, eventBytesMax] = [10_000, 32 << 20];
 /** Retry interval for progress requests, which etcd ignores while a watch is lagging. */
 const progressMs = 20;
+/** Number of unanswered progress requests after which the watch is first reopened. */
+const unansweredMax = 50;
+
+/** Ends a watch whose events etcd no longer has. */
+export class CompactedError extends Error {
+  override readonly name = "CompactedError";
+}
 
 interface Awaited {
   readonly revision: number;
-  /** Whether the note was written in the awaited revision. */
-  readonly isNoted: boolean;
+  /** Set if the note was written in that revision. With "or events", any event ends the wait. */
+  readonly sign: "note" | "note or events" | undefined;
   readonly done: (error?: Error) => void;
 }
 
@@ -25,10 +32,12 @@ interface Awaited {
  * events, so if there is a note, the request waits for the note's own event on the same stream.
  */
 export class EtcdWatch {
-  readonly #stream: ReturnType<EtcdConnection["watches"]>;
+  readonly #connection: EtcdConnection;
+  readonly #ranges: readonly EtcdRange[];
+  #stream: ReturnType<EtcdConnection["watches"]>;
   readonly #listener: BackendListener;
   /** Watch ids: first that of the range, then that of the note. */
-  readonly #ids: number[] = [];
+  #ids: number[] = [];
   #events: WatchEvent[] = [];
   #bytes = 0;
   /** Events of a response that is not complete yet. */
@@ -38,6 +47,8 @@ export class EtcdWatch {
   #noted = 0;
   #awaited: Awaited | undefined;
   #asking: NodeJS.Timeout | undefined;
+  /** Intervals of `#asking` since the last response with events. */
+  #unanswered = 0;
   #failure: Error | undefined;
 
   constructor(
@@ -48,14 +59,9 @@ export class EtcdWatch {
   ) {
     this.#seen = revision;
     this.#listener = listener;
-    this.#stream = connection.watches();
-    this.#stream.on("error", (error) => this.#end(refusalOf(error)));
-    this.#stream.on("end", () => this.#end(new Error("the server ended the watch")));
-    this.#stream.on("data", (response: WatchResponse) => this.#onResponse(response));
-    for (const range of ranges) {
-      const create_request = { ...range, start_revision: revision + 1, fragment: true };
-      this.#stream.write({ create_request });
-    }
+    this.#connection = connection;
+    this.#ranges = ranges;
+    this.#stream = this.#open();
   }
 
   get seen(): number {
@@ -63,7 +69,7 @@ export class EtcdWatch {
   }
 
   /** Resolves when all events up to a revision have arrived. */
-  reach(revision: number, isNoted: boolean): Promise<void> {
+  reach(revision: number, sign?: Awaited["sign"]): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) return reject(this.#failure);
       const done = (error?: Error): void => {
@@ -72,7 +78,7 @@ export class EtcdWatch {
         if (error === undefined) resolve();
         else reject(error);
       };
-      this.#awaited = { revision, isNoted, done };
+      this.#awaited = { revision, sign, done };
       this.#stream.resume();
       this.#look();
     });
@@ -97,6 +103,20 @@ export class EtcdWatch {
     this.#stream.cancel();
   }
 
+  #open(): ReturnType<EtcdConnection["watches"]> {
+    const stream = this.#connection.watches();
+    const isUsed = (): boolean => stream === this.#stream;
+    stream.on("error", (error) => isUsed() && this.#end(refusalOf(error)));
+    stream.on("end", () => isUsed() && this.#end(new Error("the server ended the watch")));
+    stream.on("data", (response: WatchResponse) => isUsed() && this.#onResponse(response));
+    [this.#ids, this.#fragments] = [[], []];
+    for (const range of this.#ranges) {
+      const create_request = { ...range, start_revision: this.#seen + 1, fragment: true };
+      stream.write({ create_request });
+    }
+    return stream;
+  }
+
   #end(error: Error): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
@@ -108,12 +128,15 @@ export class EtcdWatch {
     const { events = [], header } = response;
     const id = numberOf(response.watch_id);
     if (numberOf(response.compact_revision) !== 0) {
-      return this.#end(new Error("the server has compacted changes that were not read yet"));
+      return this.#end(
+        new CompactedError("the server has compacted changes that were not read yet"),
+      );
     }
     if (response.canceled === true) {
       return this.#end(new Error(response.cancel_reason || "the server ended the watch"));
     }
     const revision = numberOf(events.at(-1)?.kv.mod_revision);
+    if (events.length > 0) this.#unanswered = 0;
     if (response.created === true) this.#ids.push(id);
     else if (events.length === 0) this.#onProgress(numberOf(header.revision));
     else if (id !== this.#ids[0]) this.#noted = revision;
@@ -141,12 +164,31 @@ export class EtcdWatch {
 
   #look(): void {
     if (this.#awaited === undefined) return;
-    const { revision, isNoted, done } = this.#awaited;
+    const { revision, sign, done } = this.#awaited;
     // The leader already knows the changes of its own transaction.
-    if (isNoted && this.#seen === revision - 1) this.#seen = revision;
+    if (sign !== undefined && this.#seen === revision - 1) this.#seen = revision;
     if (this.#seen >= revision) return done();
-    if (this.#asking !== undefined || (isNoted && this.#noted < revision)) return;
-    const ask = (): void => void this.#stream.write({ progress_request: {} });
+    if (sign === "note or events" && this.#events.length > 0) return done();
+    if (this.#asking === undefined && (sign === undefined || this.#noted >= revision)) this.#ask();
+  }
+
+  /**
+   * Requests progress until the wait ends. If etcd 3.4.25 to 3.4.30 or 3.5.8 to 3.5.12 is asked
+   * while a watch catches up, it ignores all requests on that stream until the next event. So a
+   * silent stream is replaced, and the new one gets time to catch up: twice as much each time.
+   */
+  #ask(): void {
+    let [patience, pause] = [unansweredMax, 0];
+    const ask = (): void => {
+      this.#unanswered += 1;
+      if (this.#unanswered > patience) {
+        const silent = this.#stream;
+        [this.#stream, this.#unanswered] = [this.#open(), 0];
+        [patience, pause] = [2 * patience, patience / 2];
+        silent.cancel();
+      } else if (this.#unanswered > pause) this.#stream.write({ progress_request: {} });
+    };
+    this.#unanswered = 0;
     this.#asking = setInterval(ask, progressMs);
     ask();
   }

@@ -17,7 +17,7 @@ import {
 
 import { type BackendOptions, dependence } from "../backend-options.ts";
 import { decodeNote, encodeNote, superseded } from "../note.ts";
-import { connectToAny, type ServerPlace } from "../source-place.ts";
+import { ServerChoice } from "../source-place.ts";
 import { SessionExpiredError, ZookeeperConnection, ZookeeperError } from "./connection.ts";
 import { notes, parentOf, ZookeeperPaths } from "./paths.ts";
 import { aclText, ZookeeperReader } from "./reader.ts";
@@ -42,7 +42,8 @@ const scanMsMin = 2_000;
 const data = new Uint8Array(0);
 
 /** Uses a ZooKeeper ensemble as a region's backend. Its path `part` maps to `root`. */
-export function zookeeperBackend({ name, root, part, place }: BackendOptions): Backend {
+export function zookeeperBackend({ name, root, part, servers, place }: BackendOptions): Backend {
+  const choice = new ServerChoice();
   const paths = new ZookeeperPaths(root, part);
   const { notePlace } = paths;
   let sessionMs = usualSessionMs;
@@ -51,6 +52,7 @@ export function zookeeperBackend({ name, root, part, place }: BackendOptions): B
     root,
     top: root,
     notePlace,
+    servers,
     nodesMax,
     bytesMax,
     dataBytesMax,
@@ -58,11 +60,11 @@ export function zookeeperBackend({ name, root, part, place }: BackendOptions): B
     holds: (path) => paths.holds(path),
     leaseMs: () => sessionMs,
     async connect(listener) {
-      return await connectToAny(await place(), async (server) => {
-        const connection = await ZookeeperConnection.open(server);
-        sessionMs = connection.timeoutMs;
-        return new ZookeeperLink(server, connection, paths, listener);
-      });
+      const connection = await choice.connect(await place(), (server) =>
+        ZookeeperConnection.open(server),
+      );
+      sessionMs = connection.timeoutMs;
+      return new ZookeeperLink(connection, paths, listener);
     },
   };
 }
@@ -73,7 +75,6 @@ export function zookeeperBackend({ name, root, part, place }: BackendOptions): B
  */
 class ZookeeperLink implements BackendConnection {
   position = 0;
-  readonly #server: ServerPlace;
   readonly #paths: ZookeeperPaths;
   readonly #listener: BackendListener;
   #connection: ZookeeperConnection;
@@ -86,13 +87,7 @@ class ZookeeperLink implements BackendConnection {
   #isClosed = false;
   #isScanning = false;
 
-  constructor(
-    server: ServerPlace,
-    connection: ZookeeperConnection,
-    paths: ZookeeperPaths,
-    listener: BackendListener,
-  ) {
-    this.#server = server;
+  constructor(connection: ZookeeperConnection, paths: ZookeeperPaths, listener: BackendListener) {
     this.#paths = paths;
     this.#listener = listener;
     this.#connection = connection;
@@ -102,6 +97,10 @@ class ZookeeperLink implements BackendConnection {
 
   get size(): number {
     return this.#reader.known.size - 1;
+  }
+
+  get changedAt(): number {
+    return this.#reader.changedAt;
   }
 
   async readNote(): Promise<StoredNote | undefined> {
@@ -165,14 +164,14 @@ class ZookeeperLink implements BackendConnection {
 
   async commit(transaction: BackendTransaction, note: BackendNote): Promise<Committed | undefined> {
     const [paths, { known }, { session }] = [this.#paths, this.#reader, this.#connection];
-    const parts = partsOf({ paths, known, session }, transaction);
+    const notePart = this.#notePart(note);
+    const parts = partsOf({ paths, known }, transaction, notePart);
     const guarded = parts.map(({ kind, path }) =>
       kind === "create" || kind === "delete" ? parentOf(path) : path,
     );
     if (!(await this.#reader.hasSameAccess(guarded))) return undefined;
-    for (const change of aclsOf({ paths, known, session }, transaction))
-      await this.#prepare(change);
-    const [noted, ...outcomes] = await this.#multi([this.#notePart(note), ...parts]);
+    for (const change of aclsOf({ paths, known }, transaction)) await this.#prepare(change);
+    const [noted, ...outcomes] = await this.#multi([notePart, ...parts]);
     if (noted?.stat === undefined) return await this.#judge(noted, outcomes, parts);
     const revision = noted.stat.mzxid;
     this.#note = { version: noted.stat.version, session };
@@ -299,7 +298,7 @@ class ZookeeperLink implements BackendConnection {
   }
 
   async #reconnect(session: string | undefined): Promise<void> {
-    const connection = await ZookeeperConnection.open(this.#server, session);
+    const connection = await ZookeeperConnection.open(this.#connection.place, session);
     if (this.#isClosed) {
       connection.detach();
       throw new Error("the connection was closed");
@@ -333,8 +332,7 @@ class ZookeeperLink implements BackendConnection {
     const others = (changed.get(path) ?? 0) - 1;
     if (others > 0) changed.set(path, others);
     else changed.delete(path);
-    const owner =
-      kind === "create" && part.isEphemeral ? this.#connection.session.slice(0, 16) : "";
+    const owner = kind === "create" && part.isEphemeral ? known.owner : "";
     const acl = aclText(kind === "create" ? part.acl : undefined);
     const before = known.get(path) ?? { czxid: revision, owner, aversion: 0, acl };
     if (kind === "delete") known.delete(path);

@@ -54,6 +54,7 @@ export class ZookeeperConnection implements Disposable {
   timeoutMs = 0;
   /** The zxid of the last response. All events up to it have arrived. */
   zxid = 0;
+  readonly place: ServerPlace;
   readonly #socket: Socket;
   readonly #packets = new PacketReader(answerBytesMax);
   readonly #waiting = new Map<number, (answer: Buffer | Error) => void>();
@@ -64,7 +65,8 @@ export class ZookeeperConnection implements Disposable {
   #heardMs = performance.now();
   #onGreeted: ((packet: Buffer) => void) | undefined;
 
-  private constructor(socket: Socket) {
+  private constructor(place: ServerPlace, socket: Socket) {
+    this.place = place;
     this.#socket = socket;
     this.#pinging = setInterval(() => this.#ping(), pingMs);
     socket.on("data", (bytes: Buffer) => this.#onData(bytes));
@@ -74,17 +76,15 @@ export class ZookeeperConnection implements Disposable {
    * Opens a session, or resumes `session`. `auth` is `scheme:proof`, such as `digest:ann:secret`.
    * @throws {Error} if the server is unreachable, or does not accept clients.
    */
-  static async open(
-    { host, port, auth, tls }: ServerPlace,
-    session: string = noSession,
-  ): Promise<ZookeeperConnection> {
+  static async open(place: ServerPlace, session: string = noSession): Promise<ZookeeperConnection> {
+    const { host, port, auth, tls } = place;
     const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls });
     return await new Promise((resolve, reject) => {
       const silent = new Error("no ZooKeeper server is reachable at this address");
       socket.setTimeout(silenceMs, () => socket.destroy(silent));
       socket.once("error", reject);
       socket.once("connect", () => {
-        const connection = new ZookeeperConnection(socket.setKeepAlive(true, silenceMs));
+        const connection = new ZookeeperConnection(place, socket.setKeepAlive(true, silenceMs));
         const fail = (error?: Error): void => {
           const reason = error ?? new Error("the server closed the connection");
           reject(reason);
@@ -116,7 +116,7 @@ export class ZookeeperConnection implements Disposable {
     [request, value]: readonly [Shape<Asked>, Asked],
     response: Shape<Answered>,
   ): Promise<Answered> {
-    this.#last += 1;
+    this.#last = xidAfter(this.#last);
     const bytes = await this.#request(this.#last, type, (to) => request.write(to, value));
     return response.read(new JuteReader(bytes));
   }
@@ -131,7 +131,7 @@ export class ZookeeperConnection implements Disposable {
   [Symbol.dispose](): void {
     this.onLost = () => undefined;
     this.#fail(new Error("the connection was closed"));
-    this.#send(this.#last + 1, opcode.closeSession);
+    this.#send(xidAfter(this.#last), opcode.closeSession);
     this.#socket.end();
   }
 
@@ -222,6 +222,11 @@ export class ZookeeperConnection implements Disposable {
     this.onLost = () => undefined;
     onLost(reason);
   }
+}
+
+/** The number of the next request. Numbers have 32 bits, and the negative ones are reserved. */
+export function xidAfter(last: number): number {
+  return (last % 0x7f_ff_ff_ff) + 1;
 }
 
 /** Whether an error is a server error with the given code. */

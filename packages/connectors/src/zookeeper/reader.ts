@@ -13,14 +13,9 @@ import type { BackendChange, BackendNode } from "@meridian/region";
 
 import { mapSome } from "../backend-options.ts";
 import { isRefusal, type ZookeeperConnection } from "./connection.ts";
+import { type KnownNode, KnownNodes } from "./known-nodes.ts";
 import { isInternal, parentOf, type ZookeeperPaths } from "./paths.ts";
 import { dataResponse, statResponse, type ZookeeperStat } from "./records.ts";
-
-/** The last delivered state of a node. */
-export interface KnownNode extends Omit<ZookeeperStat, "numChildren" | "nextSequence"> {
-  /** The node's ACL as JSON: "" if it is unrestricted, undefined if ZooKeeper hides it. */
-  readonly acl: string | undefined;
-}
 
 interface Found {
   readonly node: BackendNode;
@@ -32,6 +27,7 @@ interface Found {
 const hidden: ZookeeperStat = {
   czxid: 0,
   mzxid: 0,
+  pzxid: 0,
   version: 0,
   aversion: -1,
   owner: "",
@@ -51,15 +47,18 @@ const schemes: ReadonlySet<string> = new Set(["world", "digest", "sasl", "ip", "
  */
 export class ZookeeperReader {
   /** The last delivered state of each node, by ZooKeeper path. */
-  readonly known: Map<string, KnownNode> = new Map();
+  readonly known: KnownNodes;
   /** Number of events since each node was read, by ZooKeeper path. */
   readonly changed: Map<string, number> = new Map();
+  /** See `BackendConnection`. */
+  changedAt = 0;
   readonly #connection: ZookeeperConnection;
   readonly #paths: ZookeeperPaths;
 
   constructor(connection: ZookeeperConnection, paths: ZookeeperPaths) {
     this.#connection = connection;
     this.#paths = paths;
+    this.known = new KnownNodes(connection.session.slice(0, 16));
   }
 
   /** Sets a recursive watch. Returns false if the server is older than 3.6. */
@@ -196,6 +195,7 @@ export class ZookeeperReader {
       ]);
       if (found === undefined || listed === undefined) return undefined;
       const { data, stat } = found;
+      this.changedAt = Math.max(this.changedAt, stat.mzxid, stat.pzxid);
       const rules = accessOf(listed.acl);
       const isOpened = rules.access === undefined && stat.aversion > 0;
       const node = { ...this.#nodeOf(path, stat), data, ...rules, isOpened };
@@ -213,8 +213,8 @@ export class ZookeeperReader {
   }
 
   #nodeOf(path: string, stat: ZookeeperStat): Omit<BackendNode, "data"> {
-    const { mzxid: revision, czxid: created, nextSequence } = stat;
-    return { path, revision, created, nextSequence, owner: this.#ownerOf(stat) };
+    const { mzxid: revision, czxid: created, version, nextSequence } = stat;
+    return { path, revision, created, version, nextSequence, owner: this.#ownerOf(stat) };
   }
 
   #ownerOf({ owner }: ZookeeperStat): BackendNode["owner"] {
@@ -271,8 +271,8 @@ function accessOf(access: readonly Access[]): Pick<BackendNode, "access" | "refu
   // ZooKeeper masks the hash of a password for callers without the admin permission.
   if (access.some(({ scheme, id }) => scheme === "digest" && id.endsWith(":x"))) {
     const remedy =
-      "pass --auth digest:USER:PASSWORD for a user with admin permission on it, " +
-      "or for the superuser";
+      "give --auth, or the backend's `auth`, a user with admin permission on it, " +
+      "or the superuser";
     return { access, refusal: `has an ACL that ZooKeeper hides: ${remedy}` };
   }
   const unknown = access.find(({ scheme }) => !schemes.has(scheme));

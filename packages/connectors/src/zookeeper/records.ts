@@ -17,6 +17,8 @@ import {
 export interface ZookeeperStat {
   readonly czxid: number;
   readonly mzxid: number;
+  /** The zxid of the last creation or deletion of a child. */
+  readonly pzxid: number;
   readonly version: number;
   readonly aversion: number;
   readonly numChildren: number;
@@ -77,11 +79,12 @@ export const statResponse: Shape<ZookeeperStat> = answered((from) => {
   const [czxid, mzxid] = [from.long(), from.long(), from.long(), from.long()];
   const [version, cversion, aversion] = [from.int(), from.int(), from.int()];
   const owner = readSessionId(from).replace(/^0+$/, "");
-  const [, numChildren] = [from.int(), from.int(), from.long()];
+  const [, numChildren, pzxid] = [from.int(), from.int(), from.long()];
   // `cversion` counts each existing child once and each deleted child twice.
   return {
     czxid,
     mzxid,
+    pzxid,
     version,
     aversion,
     numChildren,

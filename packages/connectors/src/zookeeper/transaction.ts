@@ -1,16 +1,15 @@
 import { type Access, errorCode, isNullDataMark } from "@meridian/doors/zookeeper-protocol";
 import { type BackendPut, type BackendTransaction, RefusedNodesError } from "@meridian/region";
 
+import { type KnownNode, type KnownNodes, loggedBytes } from "./known-nodes.ts";
 import { notes, parentOf, type ZookeeperPaths } from "./paths.ts";
-import { aclText, type KnownNode } from "./reader.ts";
+import { aclText } from "./reader.ts";
 import type { MultiPart } from "./records.ts";
 
 /** The state from which a transaction is built. */
 export interface ZookeeperState {
   readonly paths: ZookeeperPaths;
-  readonly known: ReadonlyMap<string, KnownNode>;
-  /** See `ZookeeperConnection`. */
-  readonly session: string;
+  readonly known: KnownNodes;
 }
 
 /** An operation of a multi, with the Meridian path that it applies to. */
@@ -18,11 +17,16 @@ export type PlacedPart = MultiPart & { readonly of: string };
 
 /** Characters that ZooKeeper rejects in a path. */
 const forbidden = /[\p{Cc}\u{e000}-\u{f8ff}\u{fff0}-\u{10ffff}]/u;
+/** Maximum multi size. ZooKeeper drops the connection of a request of 1 MiB by default. */
+const bytesMax = 1_048_000;
+/** Upper bounds for the encoding of an operation and of an ACL entry, without their contents. */
+const [partBytes, entryBytes] = [64, 12];
 /**
- * Maximum multi size. ZooKeeper drops the connection at 1 MiB by default, and the note adds bytes.
+ * Maximum size of the paths that the leader's session owns. ZooKeeper logs the end of a session as
+ * one record with all its paths. If that exceeds the size of a request, servers may fail to read
+ * their own logs, and never start again (ZOOKEEPER-4306).
  */
-const bytesMax = 1_042_000;
-const partBytes = 64;
+const ownedBytesMax = 900_000;
 const data = new Uint8Array(0);
 
 /**
@@ -51,6 +55,7 @@ export const refusals: ReadonlyMap<number, string> = new Map([
 export function partsOf(
   state: ZookeeperState,
   { writes, unchanged = [] }: BackendTransaction,
+  note: MultiPart,
 ): readonly PlacedPart[] {
   const puts = writes.filter((write) => write.kind === "put");
   const invalid = puts.map(({ path }) => path).filter((path) => forbidden.test(path));
@@ -64,13 +69,36 @@ export function partsOf(
     // The sort is stable, so sequential nodes are numbered in the order of their writes.
     ...puts.sort((a, b) => depthOf(a.path) - depthOf(b.path)).flatMap((put) => putOf(state, put)),
   ];
-  let bytes = 0;
-  for (const part of parts) {
-    bytes += partBytes + Buffer.byteLength(part.path) + ("data" in part ? part.data.byteLength : 0);
-  }
+  refuseOwning(state.known, parts);
+  const bytes = parts.reduce((sum, part) => sum + sizeOf(part), sizeOf(note));
   if (bytes <= bytesMax) return parts;
   const reason = `is part of a transaction of ${bytes} bytes; ZooKeeper's limit is ${bytesMax}`;
   throw new RefusedNodesError([...new Set(parts.map(({ of }) => of))], reason, "TOO_LARGE");
+}
+
+/** Refuses new ephemeral nodes beyond `ownedBytesMax`. */
+function refuseOwning(known: KnownNodes, parts: readonly PlacedPart[]): void {
+  let bytes = known.ownedBytes;
+  const beyond = parts.filter((part) => {
+    if (part.kind === "delete") bytes -= known.ownedAt(part.path);
+    if (part.kind !== "create" || part.isEphemeral !== true) return false;
+    bytes += loggedBytes(part.path) + (part.isSequential === true ? 10 : 0);
+    return bytes > ownedBytesMax;
+  });
+  if (beyond.length === 0) return;
+  const reason =
+    `would take the paths of Meridian's ephemeral nodes beyond ${ownedBytesMax} bytes, ` +
+    "the most that a ZooKeeper session can safely own";
+  const paths = beyond.map(({ of }) => of);
+  throw new RefusedNodesError(paths, reason, "TOO_LARGE");
+}
+
+function sizeOf(part: MultiPart): number {
+  let bytes = partBytes + Buffer.byteLength(part.path);
+  for (const { scheme, id } of (part.kind === "create" && part.acl) || []) {
+    bytes += entryBytes + Buffer.byteLength(scheme + id);
+  }
+  return bytes + ("data" in part ? part.data.byteLength : 0);
 }
 
 /** Builds a check. A multi cannot assert that a node is absent, so this creates and deletes it. */
@@ -93,12 +121,13 @@ function deletionOf({ paths, known }: ZookeeperState, of: string): readonly Plac
 }
 
 function putOf(state: ZookeeperState, put: BackendPut): readonly PlacedPart[] {
-  const { paths, known, session } = state;
+  const { paths, known } = state;
   const { path: of, owner, unnumbered } = put;
   const present = unnumbered === undefined ? known.get(paths.there(of)) : undefined;
   const isEphemeral = typeof owner === "object";
-  const wanted = isEphemeral ? session.slice(0, 16) : "";
-  if (present !== undefined && (owner === "native" || present.owner === wanted)) {
+  const wanted = isEphemeral ? known.owner : "";
+  const stays = owner === "native" || (present?.owner === wanted && put.isRecreated !== true);
+  if (present !== undefined && stays) {
     const version = put.isBlind === true ? -1 : present.version;
     return [{ kind: "set", path: paths.there(of), data: put.data, version, of }];
   }
@@ -124,7 +153,8 @@ export function aclsOf(
 ): readonly { of: string; acl: readonly Access[] | undefined; existing: KnownNode | undefined }[] {
   return writes.flatMap((write) => {
     if (write.kind !== "put") return [];
-    const [acl, existing] = [aclOf(write), known.get(paths.there(write.path))];
+    const acl = aclOf(write);
+    const existing = write.isRecreated === true ? undefined : known.get(paths.there(write.path));
     const isCopied = copiesAccess === true && (existing?.acl ?? aclText(acl)) !== aclText(acl);
     return (existing === undefined ? acl !== undefined : isCopied)
       ? [{ of: write.path, acl, existing }]

@@ -1,5 +1,6 @@
 import { InputBudget, openChannel } from "@meridian/transport";
 import { globalCluster } from "@meridian/tree";
+import { RegionalRevisions } from "./relay/regional-revisions.ts";
 import { Relay, type RelayOptions } from "./relay/relay.ts";
 import { Port, type PortSecurity } from "./server/port.ts";
 import type { Connection } from "./server/protocols.ts";
@@ -22,8 +23,6 @@ export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "r
    * The budget for incomplete requests, shared with other servers. Defaults to a per-door budget.
    */
   readonly input?: InputBudget | undefined;
-  /** Connects to a node of another cluster. Defaults to gRPC with the door's certificates. */
-  readonly connect?: EtcdNode["connect"] | undefined;
   /** Called with the reason when connections cannot be relayed to the global tier. */
   readonly onRelayFailure?: RelayOptions["onFailure"] | undefined;
 }
@@ -38,11 +37,10 @@ const relayKeepalive = { keepaliveMs: 3_000, keepaliveTimeoutMs: 3_000 };
  */
 export class EtcdDoor {
   readonly #options: EtcdDoorOptions;
-  /** Options for the channels to other clusters. */
-  readonly #far = { isFar: true, platformId: (): string => this.#node.node.platform };
   readonly #node: EtcdNode;
   readonly #settings: EtcdSettings;
   readonly #port: Port;
+  readonly #regional: RegionalRevisions;
   /** The service or relay that handles connections. Set once the door is listening. */
   #way: EtcdService | Relay | undefined;
   /** The removed members that have already been reported to `#way`. */
@@ -52,10 +50,10 @@ export class EtcdDoor {
 
   private constructor(options: EtcdDoorOptions) {
     const { root, progressMs = 10 * 60_000, input = new InputBudget(), security } = options;
-    const connect = (address: string) => openChannel(address, { ...this.#far, tls: security?.tls });
     this.#options = options;
-    this.#node = { ...options, input, connect: options.connect ?? connect };
+    this.#node = { ...options, input };
     this.#settings = { root, progressMs };
+    this.#regional = new RegionalRevisions(options, options.onRelayFailure);
     this.#port = new Port((connection) => this.#adopt(connection), security);
   }
 
@@ -109,10 +107,12 @@ export class EtcdDoor {
   #chooseWay(): void {
     const { node, root, security, onRelayFailure: onFailure } = this.#options;
     const { tree, place } = node;
-    const isRelayed =
+    const isStrict =
       place.cluster !== globalCluster &&
       tree.cluster !== "" &&
       tree.ownership(root).cluster === globalCluster;
+    const isRelayed = isStrict && !this.#regional.areInUse;
+    if (isStrict && !isRelayed) this.#regional.handOver();
     const isChosen = this.#way !== undefined && this.#way instanceof Relay === isRelayed;
     if (isChosen || this.#closed !== undefined) return;
     this.#way?.close();
@@ -121,8 +121,10 @@ export class EtcdDoor {
     const tls = security?.tls;
     const url = `${tls === undefined ? "http" : "https"}://${this.#address}`;
     if (isRelayed) {
-      const connect = (to: string) => openChannel(to, { ...this.#far, tls, ...relayKeepalive });
-      this.#way = new Relay({ ...this.#node, ...this.#settings, url, connect, onFailure });
+      const far = { isFar: true, platformId: () => node.platform, tls, ...relayKeepalive };
+      const connect = (to: string) => openChannel(to, far);
+      const events = { onFailure, onUnsupported: () => this.#regional.keep() };
+      this.#way = new Relay({ ...this.#node, ...this.#settings, url, connect, ...events });
     } else {
       this.#way = new EtcdService(this.#node, this.#settings);
       this.#way.register(place.node, url);

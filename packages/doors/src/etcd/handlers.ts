@@ -1,5 +1,6 @@
 import { AccountBook } from "./auth/accounts.ts";
 import { AuthService } from "./auth/auth.ts";
+import { CurrentAccounts } from "./auth/current-accounts.ts";
 import { Guard } from "./auth/guard.ts";
 import { RuleGuard } from "./auth/rule-guard.ts";
 import { EtcdCalls } from "./calls/calls.ts";
@@ -9,11 +10,13 @@ import { ClusterService } from "./cluster/cluster.ts";
 import { MaintenanceService } from "./cluster/maintenance.ts";
 import type { Members } from "./cluster/members.ts";
 import { KeyValueService } from "./kv/kv.ts";
+import { streamRange } from "./kv/range-stream.ts";
 import { LeaseService } from "./lease/lease.ts";
 import { LeaseAccess } from "./lease/lease-access.ts";
 import { ElectionService } from "./recipes/election.ts";
 import { LockService } from "./recipes/lock.ts";
 import { WithheldKeys } from "./moved/withheld-keys.ts";
+import type { RangeRequest } from "./protocol/messages.ts";
 import { refusal } from "./protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamHandler } from "./server/call.ts";
 import type { Store } from "./store/store.ts";
@@ -37,31 +40,52 @@ export function handlersOf(parts: ServiceParts): Handlers {
   const book = new AccountBook(store);
   const withheld = new WithheldKeys(store, store.node.place.region);
   const guard = new Guard(book, new RuleGuard(store), withheld, wallMs);
-  const calls = new EtcdCalls(store, guard, wallMs);
+  const calls = new EtcdCalls(store, guard);
+  // Waiters and observers confirm their permission whenever they wake.
+  store.waits.dependOn(() => calls.authority);
+  const current = new CurrentAccounts(store, guard);
   const access = new LeaseAccess(store, guard);
   const kv = new KeyValueService(store, access);
   const lease = new LeaseService(store, guard, access, random);
   const cluster = new ClusterService(store, members);
   const maintenance = new MaintenanceService(store, members);
-  const lock = new LockService(store, kv, lease);
-  const election = new ElectionService(store, kv, lease, calls);
-  const auth = new AuthService(store, book, wallMs);
+  const lock = new LockService(store, kv, lease, guard);
+  const election = new ElectionService(store, kv, lease, calls, guard);
+  const auth = new AuthService(store, book, guard, wallMs);
   const unary: UnaryHandlers = {
     ...authHandlers(auth),
     ...recipeHandlers(lock, election),
     ...keyHandlers(kv, lease),
     ...clusterHandlers(cluster, maintenance),
   };
+  const serve = <Request extends object, T>(
+    name: string,
+    handler: (request: Request, call: EtcdCall) => T,
+  ) => {
+    return (message: Request, caller: Caller): T | Promise<Awaited<T>> => {
+      const run = (call: EtcdCall): T => handler(message, call);
+      const login = guard.authenticate(caller);
+      if (!login.accounts.enabled) return calls.serve(name, message, caller, run, login);
+      return current.judge({ name, message, caller }, login, (known) =>
+        calls.serve(name, message, caller, run, known),
+      );
+    };
+  };
+  const page = serve("KV/Range", (request: RangeRequest, call) => kv.range(request, call));
   const streams: Record<string, StreamHandler> = {
+    "KV/RangeStream": (call) => streamRange(call, page),
     "v3electionpb.Election/Observe": election.observe.bind(election),
     "Watch/Watch": (call) => hub.accept(call, calls),
     "Lease/LeaseKeepAlive": lease.keepAlive.bind(lease),
     "Maintenance/Snapshot": maintenance.snapshot.bind(maintenance),
   };
   return {
-    unary: byPath(unary, (name, handler) => (request: never, caller: Caller) => {
-      onCall(caller.address);
-      return calls.serve(name, request, caller, (call) => handler(request, call));
+    unary: byPath(unary, (name, handler) => {
+      const served = serve(name, handler);
+      return (request: never, caller: Caller) => {
+        onCall(caller.address);
+        return served(request, caller);
+      };
     }),
     streams: byPath(streams, (name, handler) => (stream: StreamCall<never, unknown>) => {
       onCall(stream.caller.address);
@@ -150,8 +174,10 @@ function clusterHandlers(cluster: ClusterService, maintenance: MaintenanceServic
     "Cluster/MemberUpdate": cluster.refuse.bind(cluster),
     "Cluster/MemberPromote": cluster.refuse.bind(cluster),
     "Maintenance/Status": maintenance.status.bind(maintenance),
+    "grpc.health.v1.Health/Check": maintenance.health.bind(maintenance),
     "Maintenance/Alarm": maintenance.alarm.bind(maintenance),
     "Maintenance/Defragment": maintenance.defragment.bind(maintenance),
+    "Maintenance/Downgrade": maintenance.downgrade.bind(maintenance),
     "Maintenance/Hash": maintenance.hash.bind(maintenance),
     "Maintenance/HashKV": maintenance.hashKeys.bind(maintenance),
     "Maintenance/MoveLeader": maintenance.moveLeader.bind(maintenance),
@@ -165,7 +191,7 @@ function byPath<Own, Served>(
 ): ReadonlyMap<string, Served> {
   return new Map(
     Object.entries(handlers).map(([name, handler]) => {
-      return [name.startsWith("v3") ? `/${name}` : `/etcdserverpb.${name}`, served(name, handler)];
+      return [name.includes(".") ? `/${name}` : `/etcdserverpb.${name}`, served(name, handler)];
     }),
   );
 }

@@ -3,7 +3,6 @@ import type { InputBudget } from "@meridian/transport";
 import { LeaderStreams } from "./calls/leader-streams.ts";
 import { Members } from "./cluster/members.ts";
 import { handlersOf } from "./handlers.ts";
-import type { ConnectNode } from "./moved/home-calls.ts";
 import { unreadable, refusal } from "./protocol/status.ts";
 import { pagesOf } from "./server/pages.ts";
 import { type Connection, Protocols } from "./server/protocols.ts";
@@ -18,8 +17,6 @@ export interface EtcdNode {
   readonly input: InputBudget;
   readonly random: () => number;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
-  /** Connects to a node of another cluster, to which keys may move. */
-  readonly connect: ConnectNode;
 }
 
 /** The settings of one door's services. */
@@ -63,6 +60,7 @@ export class EtcdService {
         // The watches of a removed member would stay open but silent.
         if (!node.isReadable) hub.close(unreadable(node));
         store.conditions.onTurnEnd();
+        store.waits.onTurnEnd();
         leaderStreams.onTurnEnd();
       } catch (error) {
         hub.close(error as Error);
@@ -118,7 +116,7 @@ export class EtcdService {
     clearInterval(this.#progress);
     this.#isOpen.abort();
     this.#store.conditions.close();
-    this.#store.moved.close();
+    this.#store.waits.close();
     this.#hub.close(refusal("stopped"));
     this.#protocols.close();
   }

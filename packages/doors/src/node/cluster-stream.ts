@@ -11,7 +11,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { isWrite, nameOf, type NodeStream, type Settle, type Visitor } from "./access.ts";
-import type { SessionNode } from "./clusters.ts";
+import type { SessionNode, Way } from "./clusters.ts";
 import { OlderNode } from "./older-node.ts";
 
 /** Callbacks for a session's events in one cluster. */
@@ -34,10 +34,7 @@ export interface StreamEvents {
 
 /** Options for opening a stream. */
 export interface StreamOptions {
-  /**
-   * The cluster's members. Each is tried once, until one sends a welcome or a non-retryable error.
-   */
-  readonly nodes: readonly SessionNode[];
+  readonly way: Way;
   /** Timeout for a member's response, or undefined for no timeout. */
   readonly responseTimeoutMs: number | undefined;
   readonly visitor: Visitor;
@@ -59,22 +56,29 @@ interface Open {
  */
 const sequenceGap = 2 ** 20;
 const retryMs = 50;
+const silent = new MeridianError("NOT_LEADER", "no member of the cluster is responding");
 
 /**
- * A session's stream to one cluster. It selects a member, numbers requests, batches each turn's
- * requests into one frame, and matches responses to requests. Requests rejected due to overload are
- * retried in order.
+ * A session's stream to one cluster. It numbers requests, batches each turn's requests into one
+ * frame, and matches responses to requests. Requests rejected due to overload are retried in order.
  */
 export class ClusterStream {
   /** The cluster's welcome message; undefined until the session is open. */
   welcome: IWelcome | undefined;
   /** The cluster's zxid jumps, complete at least up to the latest response. */
   jumps: Jumps = [];
+  /** The index of the entry that ended the session; 0 if it is not known. */
+  endIndex = 0;
   readonly #options: StreamOptions;
   #events: StreamEvents;
   #stream: NodeStream | undefined;
   #older: OlderNode | undefined;
-  #tried = 0;
+  /** Ends the wait for a member's welcome, so that no other member is tried. */
+  #stay: (() => void) | undefined;
+  /** Handles the end of the stream to the current member. */
+  #lose: (reason: IError | undefined) => void = () => undefined;
+  /** Why the latest member did not open the session. */
+  #refusal: IError | undefined = silent.toWire();
   readonly #open = new Map<number, Open>();
   /** Unanswered writes, oldest first. */
   readonly #writes: Open[] = [];
@@ -92,9 +96,12 @@ export class ClusterStream {
   constructor(options: StreamOptions, events: StreamEvents) {
     this.#options = options;
     this.#events = events;
-    const unknown = new MeridianError("NOT_LEADER", "no member of the cluster is known");
-    if (options.nodes.length > 0) this.#tryNext(undefined);
-    else queueMicrotask(() => this.#end(unknown.toWire()));
+    options
+      .way((node, signal) => this.#greet(node, signal))
+      .catch((error: unknown) => {
+        if (error instanceof MeridianError) this.#end(this.#refusal);
+        else this.#fail(error);
+      });
   }
 
   /** Queues a request and takes ownership of it. `flush` sends it. */
@@ -146,30 +153,38 @@ export class ClusterStream {
   /** Closes the stream without calling `ended`. The session remains until it expires. */
   close(): void {
     this.#isOver = true;
+    this.#stay?.();
     clearTimeout(this.#retry);
     clearTimeout(this.#responseTimer);
     this.#stream?.close();
   }
 
-  #tryNext(reason: IError | undefined): void {
-    const { nodes, visitor, hello } = this.#options;
-    const node = nodes[this.#tried];
-    if (node === undefined) return this.#end(reason);
-    const [attempt, before] = [(this.#tried += 1), this.#stream];
-    const isCurrent = (): boolean => attempt === this.#tried && !this.#isOver;
-    before?.close();
-    const handler = {
-      onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
-      onClose: (error: Error | undefined) => void (isCurrent() && this.#lose(reasonOf(error))),
-    };
-    this.#stream = node.session(handler, visitor);
-    this.#identities = visitor.identities?.length ?? 0;
-    this.#stream.send({ hello });
-    this.#wait(() =>
-      this.#lose(
-        new MeridianError("NOT_LEADER", "no member of the cluster is responding").toWire(),
-      ),
-    );
+  /** Sends the hello to a member. Rejects if another member may give a better answer. */
+  #greet(node: SessionNode, signal: AbortSignal | undefined): Promise<void> {
+    const { visitor, hello } = this.#options;
+    return new Promise((stay, pass) => {
+      if (this.#isOver) return stay();
+      let isPassed = false;
+      const isCurrent = (): boolean => !isPassed && !this.#isOver;
+      const lose = (reason: IError | undefined): void => {
+        if (!isCurrent()) return;
+        if (this.welcome !== undefined || isFinal(reason)) return this.#end(reason);
+        isPassed = true;
+        this.#refusal = reason;
+        this.#stream?.close();
+        pass(silent);
+      };
+      [this.#stay, this.#lose] = [stay, lose];
+      signal?.addEventListener("abort", () => lose(silent.toWire()));
+      const handler = {
+        onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
+        onClose: (error: Error | undefined) => lose(reasonOf(error)),
+      };
+      this.#stream = node.session(handler, visitor);
+      this.#identities = visitor.identities?.length ?? 0;
+      this.#stream.send({ hello });
+      this.#wait(() => lose(silent.toWire()));
+    });
   }
 
   #wait(giveUp: () => void): void {
@@ -177,11 +192,6 @@ export class ClusterStream {
     clearTimeout(this.#responseTimer);
     if (responseTimeoutMs !== undefined)
       this.#responseTimer = setTimeout(giveUp, responseTimeoutMs);
-  }
-
-  #lose(reason: IError | undefined): void {
-    if (this.welcome === undefined && !isFinal(reason)) this.#tryNext(reason);
-    else this.#end(reason);
   }
 
   #submit(request: Encodable<IRequest>, settle: Settle): void {
@@ -197,12 +207,16 @@ export class ClusterStream {
     try {
       this.#onFrame(frame);
     } catch (error) {
-      this.close();
-      this.#events.failed(error);
+      this.#fail(error);
     }
   }
 
-  #onFrame({ welcome, responses, events, farewell, jumps }: IServerFrame): void {
+  #fail(error: unknown): void {
+    this.close();
+    this.#events.failed(error);
+  }
+
+  #onFrame({ welcome, responses, events, farewell, endIndex, jumps }: IServerFrame): void {
     if (jumps.length > 0) this.jumps = jumps;
     if (welcome !== undefined) this.#onWelcome(welcome);
     let next = 0;
@@ -218,11 +232,14 @@ export class ClusterStream {
     }
     if (between.length > 0) this.#tell(between);
     for (; next < responses.length; next += 1) this.#answer(responses[next]);
-    if (farewell !== undefined && !this.#isOver) this.#lose(farewell);
+    if (farewell === undefined) return;
+    this.endIndex = endIndex;
+    this.#lose(farewell);
   }
 
   #onWelcome(welcome: IWelcome): void {
     clearTimeout(this.#responseTimer);
+    this.#stay?.();
     this.welcome = welcome;
     this.jumps = welcome.jumps;
     this.#lastSequence = welcome.appliedSequence + sequenceGap;

@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
+import type { OtherClusters } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
 import { globalCluster, guestMarks } from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
 import type { NodeAccess } from "./access.ts";
 
 /** The platform as a door's node sees it. */
@@ -13,28 +15,40 @@ export interface PlatformView {
   readonly clusters: readonly string[];
   /** The cluster that accepts writes to a path; undefined if every region accepts them. */
   ownerOf(path: string): string | undefined;
+  /** Whether the residency of a path allows a region to hold it. */
+  mayHold(path: string, region: string): boolean;
   /** A version that changes whenever the zones change. */
   zones(): unknown;
   /** Whether the node's own tree contains a path. */
   has(path: string): boolean;
   /** The log index at which a path moved to its current home; 0 if its zone has never moved. */
   arrivalOf(path: string): number;
-  /** The members of another cluster, in order of preference. */
-  membersOf(cluster: string): readonly Pick<Channel, "session">[];
+  readonly others: Pick<OtherClusters, "call">;
 }
 
 /** A node that hosts sessions. */
 export type SessionNode = Pick<NodeAccess, "session">;
+
+/**
+ * Offers the members of a cluster to `open`, nearest healthy first, until it resolves. `open`
+ * rejects with NOT_LEADER to get the next one; `signal` aborts if its member has turned silent.
+ */
+export type Way = (
+  open: (node: SessionNode, signal?: AbortSignal) => Promise<void>,
+) => Promise<void>;
 
 const alone: PlatformView = {
   cluster: "",
   region: "",
   clusters: [],
   ownerOf: () => undefined,
+  mayHold: () => true,
   zones: () => undefined,
   has: () => true,
   arrivalOf: () => 0,
-  membersOf: () => [],
+  others: {
+    call: () => Promise.reject(new MeridianError("NOT_LEADER", "no other cluster is known")),
+  },
 };
 
 /**
@@ -71,12 +85,12 @@ export class Clusters {
     return this.ownerOf(this.root) ?? this.own;
   }
 
-  /** The region to use for paths that any region can serve. */
-  get anyRegion(): string {
-    const { cluster, region, clusters } = this.#platform;
-    if (cluster !== globalCluster) return cluster;
-    if (clusters.includes(region)) return region;
-    return clusters.find((name) => name !== globalCluster) ?? cluster;
+  /** The regions that can serve a path without an owner, the door's own first. */
+  regionsFor(path: string): readonly string[] {
+    const { region, clusters } = this.#platform;
+    return clusters
+      .filter((name) => name !== globalCluster && this.#platform.mayHold(path, name))
+      .toSorted((a, b) => Number(b === region) - Number(a === region));
   }
 
   /** The secret prefix that identifies sessions with the given home cluster. */
@@ -103,12 +117,24 @@ export class Clusters {
     return this.#platform.arrivalOf(path);
   }
 
-  /** The nodes of a cluster, in order of preference. */
-  nodesOf(cluster: string): readonly SessionNode[] {
-    if (cluster === this.own) return [this.#own];
-    const { region } = this.#platform;
-    return this.#platform.membersOf(cluster).map((member) => visited(member, region));
+  /** The way to a cluster. For the door's own cluster, it leads straight to the door's node. */
+  wayTo(cluster: string): Way {
+    const { others, region } = this.#platform;
+    return cluster === this.own ? (open) => open(this.#own) : wayTo(others, cluster, region);
   }
+}
+
+/** The way to another cluster, for a door in `region`. */
+export function wayTo(others: PlatformView["others"], cluster: string, region: string): Way {
+  // A hello can be repeated, and each stream bounds its own wait.
+  const options = { deadlineAtMs: Infinity, isRepeatable: true };
+  return (open) => {
+    return others.call(
+      cluster,
+      (to, { signal }) => open(visited(to.channel, region), signal),
+      options,
+    );
+  };
 }
 
 /**

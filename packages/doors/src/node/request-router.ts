@@ -30,6 +30,8 @@ interface Errand {
   readonly isWrite: boolean;
   /** The target cluster. If undefined, the zone table determines the target. */
   cluster: string | undefined;
+  /** For a path without an owner: the regions to try if `cluster` is unreachable. */
+  spare?: readonly string[];
   /** When the request was first redirected; undefined if it never was. */
   movedAtMs: number | undefined;
 }
@@ -66,6 +68,8 @@ export class RequestRouter {
   #pause: NodeJS.Timeout | undefined;
   /** Other clusters in which watches have been set. */
   readonly #watched = new Set<string>();
+  /** The region that has replaced an unreachable one. Going back could reorder the writes. */
+  #substitute = "";
   #count = 0;
   #isOver = false;
 
@@ -95,13 +99,19 @@ export class RequestRouter {
   }
 
   /**
-   * Fails the requests for an unreachable cluster. Returns false if doing so would conceal a lost
-   * watch, or a write with an unknown outcome, from the client.
+   * Fails the requests for an unreachable cluster, or passes them to the next region if any region
+   * can serve them. Returns false if doing so would conceal a lost watch, or a write with an
+   * unknown outcome, from the client.
    */
   giveUp(cluster: string): boolean {
     const sent = this.#lane.cluster === cluster ? [...this.#sent] : [];
     if (this.#watched.has(cluster) || sent.some((errand) => errand.isWrite)) return false;
     for (const errand of sent) this.#sent.delete(errand);
+    for (const errand of [...this.#waiting, ...this.#returned]) {
+      const [next, ...spare] = errand.cluster === cluster ? (errand.spare ?? []) : [];
+      if (next !== undefined)
+        [errand.cluster, errand.spare, this.#substitute] = [next, spare, next];
+    }
     const failed = new Set(this.#waiting.filter((errand) => this.#clusterOf(errand) === cluster));
     this.#waiting = this.#waiting.filter((errand) => !failed.has(errand));
     const refusal = unserved(`${cluster} is unreachable`);
@@ -137,19 +147,18 @@ export class RequestRouter {
     const stream = cluster === home ? this.#options.stream : branches.to(cluster, owns(request));
     if (stream === undefined) return false;
     this.#sent.add(errand);
-    const sent = errand.isWrite ? request : this.#readAt(cluster, request);
+    const sent = errand.isWrite ? request : this.#readAt(cluster, errand);
     stream.submit(sent, (response) => this.#answer(errand, cluster, stream, response));
     return true;
   }
 
   /** Ensures that a read reflects all of the client's earlier writes. */
-  #readAt(cluster: string, request: Encodable<IRequest>): Encodable<IRequest> {
+  #readAt(cluster: string, { request, spare }: Errand): Encodable<IRequest> {
     const { home, branches } = this.#options;
-    if (cluster !== home) return { ...request, consistency: undefined };
     const { seen } = branches;
-    return seen === undefined
-      ? request
-      : { ...request, after: [...(request.after ?? []), ...seen] };
+    const read = cluster === home ? request : { ...request, consistency: undefined };
+    if (seen === undefined || (cluster !== home && spare === undefined)) return read;
+    return { ...read, after: [...(request.after ?? []), ...seen] };
   }
 
   #answer(errand: Errand, cluster: string, stream: ClusterStream, response: IResponse): void {
@@ -201,11 +210,23 @@ export class RequestRouter {
     const refusal = refuseFollowing(errand, hint !== "" && owners.size > 1);
     if (refusal !== undefined) return this.#finish(errand, refusal);
     const isMoving = hint === "" && errand.isWrite && !owners.has(undefined);
-    errand.cluster = isMoving ? this.#lane.cluster : hint || clusters.anyRegion;
+    errand.cluster = isMoving ? this.#lane.cluster : hint || this.#anyRegion(errand);
     if (isMoving || errand.movedAtMs !== undefined) this.#pauseMs = retryAfterMs || pauseMs;
     errand.movedAtMs ??= performance.now();
     if (errand.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, errand.order);
     this.#return(errand);
+  }
+
+  /** Chooses the region for a path without an owner, and notes the others. */
+  #anyRegion(errand: Errand): string {
+    const { clusters } = this.#options;
+    const { get, exists, children, watch } = errand.request;
+    const [path = clusters.root] = pathsOf(errand.request);
+    const [first = clusters.own, ...spare] = clusters
+      .regionsFor((get ?? exists ?? children ?? watch)?.path ?? path)
+      .toSorted((a, b) => Number(b === this.#substitute) - Number(a === this.#substitute));
+    errand.spare = spare;
+    return first;
   }
 
   /** Discards the response to a read, and any watch that the read set on a stream. */

@@ -67,6 +67,11 @@ export class SessionLink {
     return this.#stream.jumps;
   }
 
+  /** The index of the home cluster's entry that ended the session; 0 if it is not known. */
+  get endIndex(): number {
+    return this.#stream.endIndex;
+  }
+
   /** Whether a znode's zxids are log indexes of the session's home cluster. */
   isAtHome(path: string): boolean {
     const { clusters } = this.#ways;
@@ -133,16 +138,18 @@ export class SessionLink {
     );
     const responseTimeoutMs =
       cluster === clusters.own && cluster === this.#home ? undefined : shareMs;
-    const [nodes, nextId] = [clusters.nodesOf(cluster), () => this.nextId()];
-    const options = { nodes, responseTimeoutMs, visitor: this.#visitor, hello, nextId };
+    const [way, nextId] = [clusters.wayTo(cluster), () => this.nextId()];
+    const options = { way, responseTimeoutMs, visitor: this.#visitor, hello, nextId };
     return new ClusterStream(options, { ...this.#events, ...opening });
   }
 
   #onWelcome(welcome: IWelcome): void {
     const shared = { home: this.#home, stream: this.#stream };
+    // Branches use the home's number, so a late branch of an earlier connection takes nothing over.
+    const numbered = { attachment: welcome.attachment || this.#hello.attachment, takesOver: false };
     const branches = new Branches({
       ...shared,
-      hello: { ...this.#hello, timeoutMs: welcome.timeoutMs || readerTimeoutMs },
+      hello: { ...this.#hello, ...numbered, timeoutMs: welcome.timeoutMs || readerTimeoutMs },
       connect: (cluster, hello, opening) => this.#connect(cluster, hello, opening),
       onReady: () => this.#goOn(),
       onLost: (cluster, loss) => this.#onBranchLost(cluster, loss),

@@ -17,9 +17,12 @@ import { JuteError } from "./jute/reader.ts";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 import { PacketReader, type Received } from "./packet-reader.ts";
+import { isClose } from "./protocol/opcode.ts";
+import type { ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 import type { ZookeeperAccounts } from "./sasl/login.ts";
 import { ZookeeperSession } from "./session.ts";
+import type { SystemNodes } from "./system-nodes.ts";
 
 /** Maximum outstanding requests per connection. At this limit, the door stops reading from it. */
 const openRequestsMax = 4_000;
@@ -36,6 +39,8 @@ export interface ConnectionOptions {
   /** Returns the platform id, or "" if there is none. */
   readonly platformId?: (() => string) | undefined;
   readonly paths: RootedPaths;
+  readonly system: SystemNodes;
+  readonly readers: ReadOnlySessions;
   readonly traffic: Traffic;
   readonly accounts: ZookeeperAccounts | undefined;
   /** The budget for incomplete packets. */
@@ -69,6 +74,8 @@ export class ZookeeperConnection implements FlowOwner {
   readonly #packets: PacketReader;
   #isBegun = false;
   #isOver = false;
+  /** Set while the door finishes the requests of a client that sent a close and hung up. */
+  #lingering: NodeJS.Timeout | undefined;
   #isCorked = false;
   #writtenAtMs = 0;
   /** When the client last sent data, or when reading from it was last resumed. */
@@ -107,8 +114,8 @@ export class ZookeeperConnection implements FlowOwner {
     socket.setTimeout(greetingMaxMs, () => this.end("the handshake timed out"));
     socket.on("data", (chunk) => this.#receive(chunk));
     socket.on("drain", () => this.session?.drained());
-    socket.on("error", () => this.#close("the connection was lost"));
-    socket.on("close", () => this.#close("the client disconnected"));
+    socket.on("error", () => this.#onHangUp("the connection was lost"));
+    socket.on("close", () => this.#onHangUp("the client disconnected"));
   }
 
   onDelayed(): void {
@@ -139,9 +146,25 @@ export class ZookeeperConnection implements FlowOwner {
     this.end("internal error in the ZooKeeper door");
   }
 
+  /**
+   * Handles the loss of the socket. If the client has sent a close, its requests are carried out up
+   * to that close, for at most one session timeout.
+   */
+  #onHangUp(reason: string): void {
+    const { session } = this;
+    if (this.#isOver || this.#lingering !== undefined) return;
+    if (session === undefined || !(session.isClosing || this.#packets.some(isClose))) {
+      return this.#close(reason);
+    }
+    const timeoutMs = session.welcome?.timeoutMs || greetingMaxMs;
+    this.#lingering = setTimeout(() => this.#close(reason), timeoutMs);
+    session.drained();
+  }
+
   #close(reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    clearTimeout(this.#lingering);
     this.#account.set(this.#unread, 0);
     this.#flow.close();
     this.session?.close();
@@ -245,7 +268,7 @@ export class ZookeeperConnection implements FlowOwner {
       return this.end("the session belongs to another platform, or its password is invalid");
     }
     const socket = this.#socket;
-    const { ways, paths } = this.#options;
+    const { ways, paths, system, readers } = this.#options;
     const identities = new ClientIdentities(
       socket.remoteAddress ?? "",
       ownerOfSocket(socket),
@@ -254,6 +277,8 @@ export class ZookeeperConnection implements FlowOwner {
     this.session = new ZookeeperSession({
       ways,
       paths,
+      system,
+      readers,
       greeting,
       identities,
       traffic: this.#options.traffic,
@@ -261,7 +286,7 @@ export class ZookeeperConnection implements FlowOwner {
         address: this.address,
         identities: identities.proved,
         get bufferedBytes() {
-          return socket.writableLength;
+          return socket.destroyed ? 0 : socket.writableLength;
         },
       },
       outlet: {
@@ -309,9 +334,8 @@ export class ZookeeperConnection implements FlowOwner {
     this.received += 1;
     this.#options.traffic.received += 1;
     this.#cost += requestCost + (next.kind === "packet" ? next.bytes.byteLength : 0);
-    if (next.kind === "packet") session.take(next.bytes, ticket);
-    else if (next.length < 0) throw new JuteError(`packet too large: ${next.length} bytes`);
-    else session.refuse(next.head);
+    if (next.kind === "packet" || next.length >= 0 || session.isClosing) session.take(next, ticket);
+    else throw new JuteError(`packet too large: ${next.length} bytes`);
   }
 
   /** Queues a packet. Packets from the same turn are sent together. */
@@ -328,6 +352,7 @@ export class ZookeeperConnection implements FlowOwner {
         if (this.#unread.isHeld && !this.#isFull) this.#advance();
       });
     }
+    if (!this.#socket.writable) return;
     if (Buffer.isBuffer(packet)) this.#socket.write(packet);
     else for (const part of packet) this.#socket.write(part);
   }

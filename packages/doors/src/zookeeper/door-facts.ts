@@ -40,7 +40,7 @@ export interface DoorPlace {
 }
 
 /** The ZooKeeper version that the door emulates, in the format that monitoring tools expect. */
-const zookeeperVersion = "3.8.0";
+const zookeeperVersion = "3.9.5";
 
 /** Provides the door's status to monitoring tools, independent of the protocol they use. */
 export class DoorFacts {

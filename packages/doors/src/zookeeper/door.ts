@@ -14,8 +14,10 @@ import { ZookeeperConnection } from "./connection.ts";
 import { DoorFacts, type NodeContents, type NodeState } from "./door-facts.ts";
 import { FourLetterWords } from "./four-letter-words.ts";
 import { Traffic } from "./traffic.ts";
+import { ReadOnlySessions } from "./read-only-sessions.ts";
 import { RootedPaths } from "./rooted-paths.ts";
 import type { ZookeeperAccounts } from "./sasl/login.ts";
+import { SystemNodes } from "./system-nodes.ts";
 
 const plain = { tls: undefined, onRefusal: () => undefined };
 
@@ -82,6 +84,8 @@ export class ZookeeperDoor {
   readonly #server: Server;
   readonly #options: ZookeeperDoorOptions;
   readonly #paths: RootedPaths;
+  readonly #system: SystemNodes;
+  readonly #readers = new ReadOnlySessions();
   readonly #ways: SessionWays;
   readonly #traffic = new Traffic();
   readonly #words: FourLetterWords;
@@ -95,6 +99,7 @@ export class ZookeeperDoor {
     this.#options = options;
     this.#input = options.input ?? new InputBudget();
     this.#paths = new RootedPaths(options.root);
+    this.#system = new SystemNodes(this.#paths, (path) => options.platform?.has(path) === true);
     const clusters = new Clusters(options.node, options.root, options.platform);
     this.#ways = { clusters, absent: new AbsentClusters() };
     const facts = new DoorFacts(this.#connections, this.#traffic, options);
@@ -164,6 +169,8 @@ export class ZookeeperDoor {
       ways: this.#ways,
       platformId: this.#options.platformId,
       paths: this.#paths,
+      system: this.#system,
+      readers: this.#readers,
       traffic: this.#traffic,
       input: this.#input,
       admission,

@@ -22,7 +22,7 @@ export class FourLetterWords {
       },
       stat: async (showsClients) => {
         const status = await this.#status();
-        const clients = `Clients:\n${showsClients ? this.#clients() : ""}\n`;
+        const clients = `Clients:\n${showsClients ? this.#clients(false) : ""}\n`;
         return `Zookeeper version: ${versionOf(status)}\n${clients}${this.#server(status)}`;
       },
       mntr: async () => {
@@ -32,7 +32,7 @@ export class FourLetterWords {
       conf: () => this.#configuration(),
       envi: async () => this.#environment(await this.#status()),
       dump: () => this.#dump(),
-      cons: () => `${this.#clients()}\n`,
+      cons: () => `${this.#clients(true)}\n`,
       wchs: () => this.#watchSummary(),
       wchc: () => {
         const all = [...this.#facts.watched()];
@@ -104,13 +104,14 @@ export class FourLetterWords {
     ].join("\n");
   }
 
-  #clients(): string {
+  #clients(withSessions: boolean): string {
     return [...this.#facts.connections]
       .map(({ address, received, sent, session }) => {
         const { sessionId = 0, timeoutMs = 0 } = session?.welcome ?? {};
         const open = session?.openRequests ?? 0;
         const counts = `queued=${open},recved=${received},sent=${sent}`;
-        return ` /${address}[1](${counts},sid=${hex(sessionId)},to=${timeoutMs})\n`;
+        const more = withSessions ? `,sid=${hex(sessionId)},to=${timeoutMs}` : "";
+        return ` /${address}[1](${counts}${more})\n`;
       })
       .join("");
   }

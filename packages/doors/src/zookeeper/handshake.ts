@@ -47,9 +47,10 @@ export function readGreeting(
     secret,
     timeoutMs: Math.max(0, timeoutMs),
     create: isNew,
-    // ZooKeeper clients do not number their connections. The newer connection must take over the
-    // session, and writes from the older one must not be applied after that.
-    attachment: nowMs,
+    // ZooKeeper clients do not number their connections, so the node does. Earlier releases number
+    // them by the time. Starting from there keeps a session usable in a cluster that has both.
+    takesOver: true,
+    attachment: isNew ? 1 : nowMs,
   };
   const isSound = isNew || (isKnown && password.byteLength === passwordBytes);
   const isForeign = !isNew && isSound && isForeignSession(sessionId, secret, platform);

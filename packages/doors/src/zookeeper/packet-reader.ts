@@ -3,7 +3,7 @@ import { BegunMessage } from "@meridian/transport";
 /** A unit of client input: a complete packet, or the start of an oversized one. */
 export type Received =
   | { readonly kind: "packet"; readonly bytes: Buffer }
-  | { readonly kind: "too-long"; readonly head: Buffer; readonly length: number };
+  | { readonly kind: "too-long"; readonly bytes: Buffer; readonly length: number };
 
 /** Number of bytes retained from an oversized packet, which is the size of the request header. */
 const headBytes = 8;
@@ -81,13 +81,24 @@ export class PacketReader {
     return { kind: "packet", bytes: this.#take(length + 4).subarray(4) };
   }
 
+  /** Whether one of the complete packets that `next` has yet to return passes a test. */
+  some(test: (packet: Buffer) => boolean): boolean {
+    this.#skip();
+    for (let at = 0; at + 4 <= this.#bytes;) {
+      const end = at + 4 + this.#rest.readUInt32BE(at);
+      if (end <= this.#bytes && test(this.#rest.subarray(at + 4, end))) return true;
+      at = end;
+    }
+    return false;
+  }
+
   #refuse(length: number): Received | undefined {
-    if (length < headBytes) return { kind: "too-long", head: Buffer.alloc(headBytes), length };
+    if (length < headBytes) return { kind: "too-long", bytes: Buffer.alloc(headBytes), length };
     if (this.#bytes < headBytes + 4) return undefined;
     const head = Buffer.from(this.#take(headBytes + 4).subarray(4));
     this.#skipped = length - headBytes;
     this.#skip();
-    return { kind: "too-long", head, length };
+    return { kind: "too-long", bytes: head, length };
   }
 
   #skip(): void {

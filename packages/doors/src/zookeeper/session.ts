@@ -1,6 +1,7 @@
 import type { Ticket } from "@meridian/transport";
 import { indexUpTo, shownAt } from "@meridian/tree";
 import {
+  Consistency,
   type Encodable,
   type IError,
   type IHello,
@@ -18,11 +19,14 @@ import type { Traffic } from "./traffic.ts";
 import { accepted, expired, type Greeting } from "./handshake.ts";
 import { JuteError, JuteReader } from "./jute/reader.ts";
 import { JuteWriter, type Packet } from "./jute/writer.ts";
+import type { Received } from "./packet-reader.ts";
 import { errorCode } from "./protocol/error-code.ts";
-import { opcode, writes, xid } from "./protocol/opcode.ts";
+import { isClose, opcode, writes, xid } from "./protocol/opcode.ts";
 import { replyHeader, requestHeader, watchEvent } from "./protocol/record.ts";
+import type { ReadOnlySession, ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 import { withShownStats } from "./shown-stats.ts";
+import type { SystemNodes } from "./system-nodes.ts";
 import { type Plan, type Reply, type Translator, Unanswerable } from "./translation/plan.ts";
 import { translations } from "./translation/table.ts";
 import { type ClientEvent, WatchBook } from "./watch-book.ts";
@@ -31,8 +35,6 @@ import { type ClientEvent, WatchBook } from "./watch-book.ts";
 const connected = 3;
 /** How long a client waits for this node to catch up if the client has seen a later state. */
 const catchUpMs = 5_000;
-/** How long to wait for a node without a quorum to regain one. */
-const quorumMs = 1_000;
 
 /** The connection that carries a session. */
 export interface SessionOutlet {
@@ -51,6 +53,8 @@ export interface SessionOutlet {
 export interface SessionOptions {
   readonly ways: SessionWays;
   readonly paths: RootedPaths;
+  readonly system: SystemNodes;
+  readonly readers: ReadOnlySessions;
   readonly visitor: Visitor;
   readonly identities: ClientIdentities;
   readonly greeting: Greeting;
@@ -59,14 +63,17 @@ export interface SessionOptions {
 }
 
 /** A ZooKeeper client connection, backed by a session on the node. */
-export class ZookeeperSession {
+export class ZookeeperSession implements ReadOnlySession {
   readonly watches: WatchBook;
+  /** Whether the client has asked to close the session. Its later requests are dropped. */
+  isClosing = false;
   /** The latest log index that was sent to the client. */
   #lastIndex = 0;
   readonly #connect: (hello: Encodable<IHello>) => SessionLink;
   #link: SessionLink;
   /** Whether the node has no quorum, in which case the client reads the node's local state. */
   #isReadOnly = false;
+  readonly #readers: ReadOnlySessions;
   readonly #answers: AnswerQueue;
   readonly #greeting: Greeting;
   readonly #outlet: SessionOutlet;
@@ -77,7 +84,7 @@ export class ZookeeperSession {
   #pingedAtMs = -Infinity;
   #isFlushing = false;
   /** Packets held until the session is open, or until the `#fence` request is answered. */
-  #held: (readonly [Buffer, Ticket | undefined])[] = [];
+  #held: (readonly [Received, Ticket | undefined])[] = [];
   #heldBytes = 0;
   /** The request that later requests must wait for. */
   #fence: Place | undefined;
@@ -85,7 +92,8 @@ export class ZookeeperSession {
   #closing: { readonly place: Place; readonly xid: number } | undefined;
 
   constructor(options: SessionOptions) {
-    const { ways, paths, visitor, identities, greeting, outlet, traffic } = options;
+    const { ways, paths, system, visitor, identities, greeting, outlet, traffic } = options;
+    this.#readers = options.readers;
     this.#greeting = greeting;
     this.#outlet = outlet;
     this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic);
@@ -102,7 +110,7 @@ export class ZookeeperSession {
     this.watches = new WatchBook(() => this.#link.nextId(), send);
     const arrivalOf = (path: string): number => ways.clusters.arrivalOf(path);
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
-    this.#translator = { paths, watches: this.watches, identities, arrivalOf, indexOf };
+    this.#translator = { paths, system, watches: this.watches, identities, arrivalOf, indexOf };
   }
 
   /** The latest zxid that was sent to the client. */
@@ -132,16 +140,10 @@ export class ZookeeperSession {
   }
 
   /** Handles a client request. Call `flush` after the last request of a turn. */
-  take(packet: Buffer, ticket: Ticket | undefined): void {
-    if (this.#isAccepted && this.#fence === undefined) return this.#handle(packet, ticket);
-    this.#held.push([packet, ticket]);
-    this.#heldBytes += packet.byteLength;
-  }
-
-  /** Rejects a request whose packet was too long to read. */
-  refuse(head: Buffer): void {
-    const { xid: id } = requestHeader.read(new JuteReader(head));
-    this.#reply(this.#answers.open(), id, { error: errorCode.marshallingError });
+  take(request: Received, ticket: Ticket | undefined): void {
+    if (this.isClosing) return ticket?.release();
+    this.isClosing = request.kind === "packet" && isClose(request.bytes);
+    this.#enqueue(request, ticket);
   }
 
   flush(): void {
@@ -177,7 +179,20 @@ export class ZookeeperSession {
 
   /** Handles the loss of the connection. The session remains until it expires. */
   close(): void {
+    this.#readers.delete(this);
     this.#link.close();
+  }
+
+  probe(withinMs: number, onQuorum: () => void): void {
+    const sync = { path: this.#translator.paths.root };
+    this.#link.submit({ sync, deadlineMs: withinMs }, ({ error }) => {
+      if (error === undefined) onQuorum();
+    });
+    this.#link.flush();
+  }
+
+  release(): void {
+    this.#outlet.end("quorum was restored");
   }
 
   #open(granted: IWelcome): void {
@@ -189,7 +204,9 @@ export class ZookeeperSession {
     if (index === 0) return this.#accept(welcome);
     const after = [{ cluster: welcome.cluster, incarnation: welcome.incarnation, index }];
     const exists = { path: this.#translator.paths.root };
-    this.#link.submit({ exists, after, deadlineMs: catchUpMs }, ({ error }) => {
+    // The position orders the read, so it needs no quorum.
+    const read = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: catchUpMs };
+    this.#link.submit(read, ({ error }) => {
       if (error === undefined) this.#accept(welcome);
       else this.#outlet.end(`the client has seen a later zxid than this node: ${error.message}`);
     });
@@ -216,21 +233,27 @@ export class ZookeeperSession {
     const held = this.#held;
     this.#held = [];
     this.#heldBytes = 0;
-    for (const [packet, ticket] of held) this.take(packet, ticket);
+    for (const [packet, ticket] of held) this.#enqueue(packet, ticket);
     this.#link.flush();
   }
 
-  #handle(packet: Buffer, ticket: Ticket | undefined): void {
-    const from = new JuteReader(packet);
+  #enqueue(request: Received, ticket: Ticket | undefined): void {
+    if (this.#isAccepted && this.#fence === undefined) return this.#handle(request, ticket);
+    this.#held.push([request, ticket]);
+    this.#heldBytes += request.bytes.byteLength;
+  }
+
+  #handle({ kind, bytes }: Received, ticket: Ticket | undefined): void {
+    const from = new JuteReader(bytes);
     const { xid: id, type } = requestHeader.read(from);
-    const place = this.#answers.open(packet.byteLength, ticket);
+    const place = this.#answers.open(bytes.byteLength, ticket);
+    if (kind === "too-long") return this.#reply(place, id, { error: errorCode.marshallingError });
     if (type === opcode.closeSession) {
       this.#closing = { place, xid: id };
       return this.#closeWhenIdle();
     }
-    if (this.#isReadOnly) {
-      if (writes.has(type)) return this.#reply(place, id, { error: errorCode.notReadOnly });
-      if (type === opcode.ping) this.#lookForQuorum();
+    if (this.#isReadOnly && writes.has(type)) {
+      return this.#reply(place, id, { error: errorCode.notReadOnly });
     }
     const translation = translations.get(type);
     if (translation === undefined) {
@@ -264,7 +287,8 @@ export class ZookeeperSession {
     };
     if (left === 0) return finish();
     for (const [at, request] of requests.entries()) {
-      this.#link.submit(request, (answer) => {
+      this.#link.submit(request, (given) => {
+        const answer = this.#translator.system.addTo(request, given);
         if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
         if (answer.children?.more === true) return;
         answers[at] = withShownStats(this.#link, request, answer);
@@ -315,20 +339,15 @@ export class ZookeeperSession {
     for (const event of events) this.#answers.tell(this.#packetOf(event));
   }
 
-  #packetOf({ type, path }: ClientEvent): Buffer {
+  #packetOf({ type, path, position }: ClientEvent): Buffer {
     const to = new JuteWriter();
-    replyHeader.write(to, { xid: xid.event, zxid: -1, error: 0 });
+    // Clients may compare an event's zxid with those of responses, which are the home cluster's.
+    const isHome = position?.cluster === this.#welcome?.cluster && this.#link.isAtHome(path);
+    const zxid = position !== undefined && isHome ? shownAt(this.#link.jumps, position.index) : -1;
+    replyHeader.write(to, { xid: xid.event, zxid, error: 0 });
     const { paths } = this.#translator;
     watchEvent.write(to, { type, state: connected, path: paths.toClient(path) });
     return to.packet();
-  }
-
-  /** Checks for a quorum. Once it is restored, the client must reconnect, as in ZooKeeper. */
-  #lookForQuorum(): void {
-    const sync = { path: this.#translator.paths.root };
-    this.#link.submit({ sync, deadlineMs: quorumMs }, ({ error }) => {
-      if (error === undefined) this.#outlet.end("quorum was restored");
-    });
   }
 
   /**
@@ -343,12 +362,17 @@ export class ZookeeperSession {
     if (this.#welcome === undefined && !this.#isReadOnly && this.#mayRead(code)) {
       this.#isReadOnly = true;
       this.#link = this.#connect({ sessionId: 0 });
+      // An edge never hosts the session, so its client would return as a reader.
+      if (code !== "UNSUPPORTED") this.#readers.add(this);
       return;
     }
     if (this.#closing !== undefined && code === "SESSION_EXPIRED") {
       const { place, xid: id } = this.#closing;
       this.#closing = undefined;
-      this.#reply(place, id, { error: 0 });
+      this.#lastIndex = Math.max(this.#lastIndex, this.#link.endIndex);
+      // Without a quorum, a session that began before the outage cannot end.
+      const isKept = this.#isReadOnly && this.#greeting.hello?.create !== true;
+      this.#reply(place, id, { error: isKept ? errorCode.notReadOnly : 0 });
     } else if (this.#welcome === undefined && isRefused(reason)) {
       this.#outlet.write(expired(this.#greeting));
     }

@@ -3,6 +3,7 @@ import {
   EventKind,
   HiddenNodes,
   type IError,
+  type IPosition,
   type IRequest,
   type IWatch,
   type IWatchEvents,
@@ -18,6 +19,8 @@ export interface ClientEvent {
   readonly type: number;
   /** The znode's path. */
   readonly path: string;
+  /** The position of the change; undefined if the client missed it while it was disconnected. */
+  readonly position?: IPosition | undefined;
 }
 
 /** A watch that the client has requested. */
@@ -145,7 +148,7 @@ export class WatchBook {
         const type = eventTypes[kind];
         const index = position?.index ?? 0;
         if (index !== placed.at(-1)?.index) turn += 1;
-        if (type !== undefined) placed.push({ type, path, index, turn, place });
+        if (type !== undefined) placed.push({ type, path, position, index, turn, place });
       }
     }
     // Indexes of different clusters are not comparable, so only the events of one transaction are

@@ -75,6 +75,9 @@ test("an ACL that permits only to read keeps a key and its children from writes"
   const key = base64("/b/child");
   expect(await answer("KV/DeleteRange", { key })).toContain("permission denied");
   expect(await answer("KV/Put", { key })).toContain("revision");
+  // The end of the lease would delete the key.
+  await answer("Lease/LeaseGrant", { ID: 7, TTL: 60 });
+  expect(await answer("KV/Put", { key, lease: 7 })).toContain("permission denied");
 });
 
 test("hidden values stay hidden in watches, prev_kv and earlier revisions", async () => {

@@ -42,3 +42,22 @@ test("what is no request is refused as by etcd, and others go on", async () => {
   other.close();
   await live.close();
 });
+
+test("a connection outlasts as many cancelled streams as Node allows", async (context) => {
+  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+  // Before Node 22.10, a server cannot raise the limit of 1,000.
+  const rounds = major * 100 + minor < 2_210 ? 9 : 50;
+  const live = await openDoors();
+  const session = http2.connect(`http://${live.doors[0]?.address ?? ""}`);
+  context.onTestFinished(() => live.close());
+  const head = { ":method": "POST", "content-type": "application/grpc" };
+  const cancel = async (): Promise<void> => {
+    const stream = session.request({ ...head, ":path": "/etcdserverpb.Watch/Watch" });
+    await once(stream, "response");
+    stream.close(http2.constants.NGHTTP2_CANCEL);
+  };
+  for (let round = 0; round < rounds; round += 1)
+    await Promise.all(Array.from({ length: 100 }, cancel));
+  expect([session.closed, session.destroyed]).toEqual([false, false]);
+  session.destroy();
+});

@@ -1,27 +1,200 @@
-import { Scene } from "@meridian/replica/harness";
-import { expect, test } from "vitest";
-import { servicesAt } from "./support/services.ts";
+import { globalPlan, Scene } from "@meridian/replica/harness";
+import { accessPath } from "@meridian/tree";
+import { expect, test, vi } from "vitest";
+import type { Compare, TxnRequest } from "../../src/etcd/protocol/messages.ts";
+import { LockService } from "../../src/etcd/recipes/lock.ts";
+import { callerAt } from "./support/door-node.ts";
+import { callAs, servicesAt } from "./support/services.ts";
 
-test("transactions that compare and write one key take a few log entries each", async () => {
-  const plan = { cluster: "us-west", voters: 3 };
+const key = Buffer.from("/busy");
+const range_end = Buffer.of();
+const exists = { key, range_end, target: 0, result: 1, version: 0 };
+const put = (name: string, more = {}) => {
+  return { request_put: { key: Buffer.from(name), value: Buffer.from(name), ...more } };
+};
+
+/** Starts a cluster with the etcd services of each member. */
+async function started(voters: number, lacking: readonly string[] = []) {
+  const plan = { cluster: "us-west", voters };
   const scene = new Scene(1, [plan]);
   const group = await scene.group(plan);
   const { tree } = await group.led();
-  const key = Buffer.from("/counter");
-  const exists = { key, range_end: Buffer.of(), target: 0, result: 1, version: 0 };
-  const put = [{ request_put: { key, value: key } }];
+  await scene.run(1_000);
+  const doors = group.members.map((member) => {
+    const services = servicesAt(group, member);
+    const { store, kv, leases, guard } = services;
+    vi.spyOn(store.node, "lacking", "get").mockReturnValue(new Set(lacking as never[]));
+    store.node.onTurnEnd(() => store.waits.onTurnEnd());
+    return { ...services, locks: new LockService(store, kv, leases, guard) };
+  });
+  const [door] = doors;
+  if (door === undefined) throw new Error("a cluster has members");
+  const settled = <T>(work: Promise<T>): Promise<T> => scene.clock.settled(work);
+  return { scene, tree, doors, settled, ...door };
+}
+
+test.for([
+  { release: "this release", lacking: [], entriesMax: 300 },
+  { release: "an earlier release", lacking: ["transactions"], entriesMax: 4 * 300 },
+])("transactions on one key take few entries with members of $release", async (given) => {
+  const { scene, tree, doors } = await started(3, given.lacking);
   const before = tree.appliedIndex;
   const outcomes: unknown[] = [];
-  for (const member of group.members) {
-    const { kv, call } = servicesAt(group, member);
+  for (const { kv, call } of doors) {
     for (let count = 0; count < 100; count += 1) {
       void kv
-        .txn({ compare: [exists], success: put, failure: put }, call)
+        .txn({ compare: [exists], success: [put("/busy")], failure: [put("/busy")] }, call)
         .then(({ succeeded }) => succeeded, String)
         .then((outcome) => outcomes.push(outcome));
     }
   }
   await scene.until("all are answered", () => outcomes.length === 300, 60_000);
   expect(outcomes.filter((outcome) => outcome !== true)).toEqual([false]);
-  expect(tree.appliedIndex - before).toBeLessThan(4 * 300);
+  expect(tree.appliedIndex - before).toBeLessThanOrEqual(given.entriesMax);
+});
+
+test.for<[string, Compare]>([
+  ["version", exists],
+  ["mod revision", { key, range_end, target: 2, result: 1, mod_revision: 1 }],
+  ["value", { key, range_end, target: 3, result: 0, value: key }],
+  ["lease", { key, range_end, target: 4, result: 0, lease: 0 }],
+  ["range", { ...exists, range_end: Buffer.from("/c") }],
+])("a compare of a busy key's %s commits with its first entry", async ([, compare]) => {
+  const { tree, kv, call, settled } = await started(1);
+  await settled(kv.put(put("/busy").request_put, call));
+  const before = tree.appliedIndex;
+  const overtaking = kv.put(put("/busy").request_put, call);
+  const success = [put("/other"), { request_range: { key, range_end } }];
+  const answer = await settled(kv.txn({ compare: [compare], success, failure: [] }, call));
+  await overtaking;
+  expect(answer.succeeded).toBe(true);
+  expect(answer.responses[1]?.response_range?.kvs[0]?.version).toBe(2);
+  expect(tree.appliedIndex - before).toBe(2);
+});
+
+test("a write that overtakes a transaction decides its branch and its answer", async () => {
+  const { tree, kv, call, settled } = await started(1);
+  const nested = { compare: [exists], success: [put("/inner")], failure: [put("/wrong")] };
+  const request: TxnRequest = {
+    compare: [{ ...exists, result: 0 }],
+    success: [put("/wrong")],
+    failure: [{ request_delete_range: { key, range_end, prev_kv: true } }, { request_txn: nested }],
+  };
+  const before = tree.appliedIndex;
+  void kv.put(put("/busy").request_put, call);
+  expect(await settled(kv.txn(request, call))).toMatchObject({
+    succeeded: false,
+    responses: [
+      { response_delete_range: { deleted: 1, prev_kvs: [{ value: key }] } },
+      { response_txn: { succeeded: true } },
+    ],
+  });
+  expect(tree.appliedIndex - before).toBe(2);
+  expect(tree.children("/regions/us-west/etcd")?.names).toEqual(["inner"]);
+});
+
+test("an error in a branch counts only if the log takes that branch", async () => {
+  const { tree, kv, call, settled } = await started(1);
+  const future = { request_range: { key, range_end, revision: 1e9 } };
+  const request = { compare: [exists], success: [put("/wrong"), future], failure: [put("/a")] };
+  expect((await settled(kv.txn(request, call))).succeeded).toBe(false);
+  void kv.put(put("/busy").request_put, call);
+  await expect(settled(kv.txn(request, call))).rejects.toThrow("future revision");
+  expect(tree.stat("/regions/us-west/etcd/wrong")).toBeUndefined();
+});
+
+test("the first fault of a branch is the one reported", async () => {
+  const { kv, call, settled } = await started(1);
+  const future = { request_range: { key, range_end, revision: 1e9 } };
+  const unleased = put("/a", { lease: 7, ignore_value: true, value: Buffer.of() });
+  const run = (...success: TxnRequest["success"]) =>
+    settled(kv.txn({ compare: [], success, failure: [] }, call));
+  await expect(run(future, unleased)).rejects.toThrow("future revision");
+  await expect(run(unleased, future)).rejects.toThrow("lease not found");
+});
+
+test("a nested transaction has the operations that those around it leave", async () => {
+  const { kv, call, settled } = await started(1);
+  const nest = (count: number, ...inner: number[]): TxnRequest => {
+    const [next, ...rest] = inner;
+    const failure = next === undefined ? [] : [{ request_txn: nest(next, ...rest) }];
+    return { compare: Array.from({ length: count }, () => exists), success: [], failure };
+  };
+  await settled(kv.txn(nest(100, 20, 8), call));
+  for (const request of [nest(100, 29), nest(100, 20, 9)]) {
+    await expect(settled(kv.txn(request, call))).rejects.toThrow("too many operations");
+  }
+});
+
+test("the tree judges a write for its caller, by the rules in force when it applies", async () => {
+  const scene = new Scene(1, [globalPlan]);
+  const group = await scene.group(globalPlan);
+  const { store, kv } = servicesAt(group, await group.led(), "/global/etcd");
+  const settled = <T>(work: Promise<T>): Promise<T> => scene.clock.settled(work);
+  await scene.run(1_000);
+  const roles = { app: [{ prefix: store.pathOf("/app"), verbs: ["write", "create"] }] };
+  const table = { version: 1, roles, bindings: [{ role: "app", to: ["etcd:ann"] }] };
+  const data = Buffer.from(JSON.stringify(table));
+  await settled(store.write([{ kind: "put", path: accessPath, data, owner: 0 }]));
+  const putAs = (user: string, name: string) =>
+    settled(kv.put(put(name).request_put, callAs([user])));
+  await putAs("etcd:ann", "/app/a");
+  await expect(putAs("etcd:ann", "/b")).rejects.toThrow("permission denied");
+  await expect(putAs("etcd:bob", "/app/a")).rejects.toThrow("permission denied");
+});
+
+/** Starts a cluster at whose first door `count` leases, numbered from 1, ask for one lock. */
+async function queued(voters: number, count: number) {
+  const cluster = await started(voters);
+  const { scene, leases, call, settled } = cluster;
+  const heard: string[] = [];
+  const lock = (lease: number, door = 0): AbortController => {
+    const caller = callerAt("10.0.0.1:1");
+    void cluster.doors[door]?.locks
+      .lock({ name: key, lease }, { caller, request: { caller } })
+      .then(
+        () => heard.push(`${lease} holds`),
+        (error: Error) => heard.push(`${lease}: ${error.message}`),
+      );
+    return caller.gone;
+  };
+  const calls: AbortController[] = [];
+  for (let ID = 1; ID <= count; ID += 1) {
+    await settled(leases.grant({ ID, TTL: 600 }, call));
+    calls.push(lock(ID));
+    await scene.run(100);
+  }
+  const unlock = async (lease: number): Promise<void> => {
+    await settled(cluster.locks.unlock({ key: Buffer.from(`/busy/${lease.toString(16)}`) }, call));
+    await scene.run(100);
+  };
+  return { ...cluster, heard, calls, lock, unlock };
+}
+
+test("a release makes only the next waiter read the queue", async () => {
+  const { store, heard, unlock } = await queued(1, 50);
+  using reads = vi.spyOn(Object.getPrototypeOf(store.tree.values), "visitKeys");
+  await unlock(1);
+  expect(heard).toEqual(["1 holds", "2 holds"]);
+  expect(reads).toHaveBeenCalledTimes(1);
+});
+
+test("a waiter whose key has gone gets an error, and the next one keeps waiting", async () => {
+  const { heard, lock, unlock } = await queued(1, 3);
+  await unlock(2);
+  lock(2);
+  expect(heard).toEqual(["1 holds", "2: etcdserver: requested lease not found"]);
+  await unlock(1);
+  expect(heard.slice(2)).toEqual(["3 holds"]);
+});
+
+test("a lost call withdraws its key, unless the client has asked another door", async () => {
+  const { scene, heard, calls, lock, unlock } = await queued(3, 4);
+  lock(3, 1);
+  await scene.run(100);
+  calls[1]?.abort();
+  calls[2]?.abort();
+  await scene.run(100);
+  await unlock(1);
+  expect(heard.filter((it) => it.endsWith("holds"))).toEqual(["1 holds", "3 holds"]);
 });

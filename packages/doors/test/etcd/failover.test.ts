@@ -6,7 +6,7 @@ import type { StreamCall } from "../../src/etcd/server/call.ts";
 import type { Store } from "../../src/etcd/store/store.ts";
 import { WatchHub } from "../../src/etcd/watch/watch-hub.ts";
 import { callerAt, callsOf } from "./support/door-node.ts";
-import { servicesAt } from "./support/services.ts";
+import { callAs, servicesAt } from "./support/services.ts";
 
 /** Collects keys and their revisions, as reported by a watch on all keys from revision `start`. */
 function watched(store: Store, start: number): Map<string, number> {
@@ -68,4 +68,33 @@ test("leaders that crash take no acknowledged write along, and no event", async 
     expect(held).toEqual(new Map([...held, ...acknowledged]));
     expect(events).toEqual(held);
   }
+});
+
+test("writes wait for a leader until their deadline, and only a bounded number", async () => {
+  const plan = { cluster: "us-west", voters: 3 };
+  const scene = new Scene(1, [plan]);
+  const group = await scene.group(plan);
+  const member = await group.led();
+  const { store, kv } = servicesAt(group, member);
+  store.node.onTurnEnd(() => store.conditions.onTurnEnd());
+  const outcomes: string[] = [];
+  const put = (): void => {
+    kv.put({ key: Buffer.from("/key"), value: Buffer.of() }, callAs([])).then(
+      () => outcomes.push("written"),
+      (error: Error) => outcomes.push(error.message),
+    );
+  };
+  const link = (cut: boolean): void => scene.link([member.place.node], group.names, { cut });
+  link(true);
+  await scene.run(10_000);
+  for (let count = 0; count < 65; count += 1) put();
+  await scene.run(6_000);
+  expect(outcomes.splice(0)).toEqual(["etcdserver: no leader"]);
+  await scene.run(2_000);
+  expect(outcomes.splice(0)).toEqual(Array.from({ length: 64 }, () => "etcdserver: no leader"));
+  put();
+  await scene.run(1_000);
+  link(false);
+  await scene.run(6_000);
+  expect(outcomes).toEqual(["written"]);
 });

@@ -47,3 +47,40 @@ test("watches that a full stream leaves behind share their reads of the history"
   expect(reads.mock.calls.length).toBeGreaterThan(3);
   expect(reads.mock.calls.length).toBeLessThan(30);
 });
+
+test("missed large values come in fragments of one response, to one unread stream", async () => {
+  const plan = { cluster: "us-west", voters: 1 };
+  const scene = new Scene(1, [plan]);
+  const group = await scene.group(plan);
+  const { store, kv, call } = servicesAt(group, await group.led());
+  const [key, value] = [Buffer.from("/large"), Buffer.alloc(2 ** 20)];
+  for (let count = 0; count < 20; count += 1) {
+    await scene.clock.settled(Promise.resolve(kv.put({ key, value }, call)));
+  }
+  const hub = new WatchHub(store);
+  const open = (fragment = true) => {
+    const counts: number[] = [];
+    let gathered = 0;
+    let listener: StreamListener<WatchRequest> | undefined;
+    const send = ({ events, fragment: isPart }: WatchResponse): boolean => {
+      gathered += events?.length ?? 0;
+      if (events === undefined || isPart === true) return true;
+      counts.push(gathered);
+      gathered = 0;
+      return false;
+    };
+    const caller = callerAt("10.0.0.1:1");
+    hub.accept({ caller, send, end() {}, listen: (it) => void (listener = it) }, callsOf(store));
+    const create_request = { key, range_end: Buffer.of(), start_revision: 1, fragment };
+    listener?.onMessage({ create_request });
+    return { counts, drain: () => listener?.onDrain?.() };
+  };
+  expect(open(false).counts).toEqual([1]);
+  const [first, second] = [open(), open()];
+  expect(first.counts[0]).toBeGreaterThanOrEqual(10);
+  expect(first.counts[0]).toBeLessThanOrEqual(16);
+  expect(second.counts).toEqual([1]);
+  for (const stream of [first, first, second, second, second]) stream.drain();
+  for (const { counts } of [first, second]) expect(counts.reduce((a, b) => a + b)).toBe(20);
+  expect(second.counts[1]).toBeGreaterThanOrEqual(10);
+});

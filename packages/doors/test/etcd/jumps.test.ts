@@ -120,7 +120,12 @@ test("the door reports a compaction in the client's numbers", async () => {
   const { stream } = watch(old);
   await expect.poll(() => stream.messages.at(-1)).toMatchObject({ compact_revision: `${fresh}` });
   const hashed = { compact_revision: `${fresh}`, hash_revision: `${fresh}` };
-  expect(await call("Maintenance/HashKV", { revision: fresh })).toMatchObject(hashed);
+  expect(await call("Maintenance/HashKV", {})).toMatchObject(hashed);
+  // As in etcd, the answer for a revision stays the same when a compaction reaches it.
+  const revision = await put(a);
+  const before = await call("Maintenance/HashKV", { revision });
+  await call("KV/Compact", { revision });
+  expect(await call("Maintenance/HashKV", { revision })).toEqual(before);
 });
 
 test("a leader from before the jump keeps its turn, and its successor fences it", async () => {

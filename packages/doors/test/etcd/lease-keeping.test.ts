@@ -210,3 +210,25 @@ test.each([24_000, 24_100, 24_200, 24_300, 50_000])(
     expect([renewals.answers[0]?.TTL, lives()]).toEqual([60, true]);
   },
 );
+
+test("the renewals of a stream are answered in their order", async () => {
+  const scene = new Scene(1, [plan]);
+  const group = await scene.group(plan);
+  await group.led();
+  await scene.run(1_000);
+  const leases = leasesAt(group, group.followers[0]!);
+  // A long lease, a short one and an unknown one each take their own time.
+  await scene.clock.settled(leases.grant({ ID: 1, TTL: 600 }, callAs([])));
+  await scene.clock.settled(leases.grant({ ID: 2, TTL: 5 }, callAs([])));
+  const heard: unknown[] = [];
+  leases.keepAlive({
+    send: ({ TTL }: { TTL: number }) => heard.push(TTL) > 0,
+    end: (error?: Error) => heard.push(error ?? "end"),
+    listen(listener: StreamListener<LeaseRequest>) {
+      for (const ID of [1, 3, 2, 1, 3]) listener.onMessage({ ID });
+      listener.onEnd();
+    },
+  } as never);
+  await scene.until("the stream ends", () => heard.length === 6, 10_000);
+  expect(heard).toEqual([600, 0, 5, 600, 0, "end"]);
+});

@@ -84,6 +84,24 @@ test.each(["us", "eu"])(
   },
 );
 
+test("a queue whose contenders tie is not sorted, also after its zone is back", async () => {
+  const { platform, client, call } = await started();
+  const puts = [1, 2].map((lease) => ({ request_put: { key: base64(`/z/q/${lease}`), lease } }));
+  for (const ID of [1, 2]) await client.call("Lease/LeaseGrant", { ID, TTL: 600 });
+  await move(platform, zone);
+  await move(platform, { ...zone, home: "eu" });
+  await call("Txn", { success: puts });
+  await call("Txn", {
+    success: ["a", "b"].map((name) => ({ request_put: { key: base64(`/z/p/${name}`) } })),
+  });
+  const sorted = (name: string) => {
+    const range = { key: base64(`/z/${name}/`), range_end: base64(`/z/${name}0`) };
+    return call("Range", { ...range, sort_target: "CREATE", sort_order: "ASCEND" });
+  };
+  await expect(sorted("q")).rejects.toThrow("share a create revision");
+  expect((await sorted("p")).kvs).toHaveLength(2);
+});
+
 test("watches of both doors end where a copy of the home skips writes", async () => {
   const { platform, client, put } = await started();
   await put("0");
@@ -113,4 +131,23 @@ test("watches of both doors end where a copy of the home skips writes", async ()
   expect(watch.messages.at(-1)?.canceled).toBe(true);
   // The two writes before the large transaction may arrive one by one.
   expect(watcher.events.length).toBeLessThanOrEqual(2);
+});
+
+test("a lease is renewed at the home of its keys, and never confirmed without it", async () => {
+  const platform = await livePlatform();
+  const { scene, group } = platform;
+  await platform.setZones({ ...zone, home: "eu" });
+  const client = new RawClient(await platform.etcdDoor("us", root));
+  onTestFinished(() => client.close());
+  const renew = () => client.call("Lease/LeaseKeepAlive", { ID: "1" });
+  await eventually(async () => (await client.call("KV/Put", { key: base64("/z/other") })).ok);
+  await client.call("Lease/LeaseGrant", { ID: "1", TTL: "600" });
+  expect(await client.call("KV/Put", { key, lease: "1" })).toMatchObject({ ok: true });
+  const silenceMs = (): number => group("eu").leader!.silenceMs(1);
+  await eventually(() => silenceMs() > 1_000);
+  const sinceMs = scene.clock.nowMs();
+  await eventually(async () => (await renew()).ok);
+  expect(silenceMs()).toBeLessThanOrEqual(scene.clock.nowMs() - sinceMs);
+  scene.link(group("us").names, group("eu").names, { cut: true });
+  expect(await renew()).toMatchObject({ ok: false });
 });

@@ -43,6 +43,27 @@ test("a lock is held by one client, and the next one gets it when it is given up
   await call("v3lockpb.Lock/Lock", { name });
 });
 
+test("contenders whose keys share a create revision get the lock one by one", async () => {
+  const leases = [await lease(), await lease(), await lease()];
+  const keys = leases.map((id) => base64(`/tied/${BigInt(id).toString(16)}`));
+  // A region that mirrors several writes in one entry gives them one revision too.
+  await call("KV/Txn", {
+    success: keys.map((key, at) => ({ request_put: { key, lease: leases[at] } })),
+  });
+  const holders: number[] = [];
+  let holding = 0;
+  const turns = leases.map(async (id) => {
+    const { key } = await call("v3lockpb.Lock/Lock", { name: base64("/tied"), lease: id });
+    holding += 1;
+    await call("KV/Put", { key: base64("/tied-work") });
+    holders.push(holding);
+    holding -= 1;
+    await call("v3lockpb.Lock/Unlock", { key });
+  });
+  await Promise.all(turns);
+  expect(holders).toEqual([1, 1, 1]);
+});
+
 test("candidates lead in turn, and observers hear of each leader and value", async () => {
   const name = base64("/election");
   const observer = client.exchange("v3electionpb.Election/Observe");
@@ -52,6 +73,7 @@ test("candidates lead in turn, and observers hear of each leader and value", asy
   const one = { name, lease: await lease(), value: base64("one") };
   const two = { name, lease: await lease(), value: base64("two") };
   const { leader } = await call("v3electionpb.Election/Campaign", one);
+  expect(await call("v3electionpb.Election/Leader", { name })).toHaveProperty("kv.version", "1");
   const waiting = call("v3electionpb.Election/Campaign", two);
   await call("v3electionpb.Election/Proclaim", { leader, value: base64("more") });
   await call("v3electionpb.Election/Resign", { leader });
@@ -63,4 +85,19 @@ test("candidates lead in turn, and observers hear of each leader and value", asy
   expect(values.at(-1)).toBe(base64("two"));
   expect(values).toContain(base64("more"));
   observer.close();
+});
+
+test("a proclamation attaches the key to the lease that it names", async () => {
+  const name = base64("/attached");
+  const [first, second] = [await lease(), await lease()];
+  const { leader } = await call("v3electionpb.Election/Campaign", { name, lease: first });
+  const proclaim = async (named: string) => {
+    await call("v3electionpb.Election/Proclaim", {
+      leader: { ...(leader as object), lease: named },
+    });
+    return await call("v3electionpb.Election/Leader", { name });
+  };
+  expect(await proclaim(second)).toHaveProperty("kv.lease", second);
+  expect(await proclaim("0")).toHaveProperty("kv.lease", second);
+  await expect(proclaim("7")).rejects.toThrow("lease not found");
 });

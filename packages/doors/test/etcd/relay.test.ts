@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import net from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { systemClock } from "@meridian/serving";
+import { OtherClusters, systemClock } from "@meridian/serving";
 import { InputBudget, openChannel, serve } from "@meridian/transport";
 import { expect, onTestFinished, test } from "vitest";
 import { Relay } from "../../src/etcd/relay/relay.ts";
@@ -30,14 +30,20 @@ async function relayed(certified = "") {
   );
   const topology = servers.map(({ address }, at) => {
     return {
+      node: `global-${at}`,
       cluster: "global",
-      role: "global-voter",
+      group: "",
+      role: "global-voter" as const,
       region: at === 0 ? "eu" : "us",
       address,
       addressFrom: {},
     };
   });
-  const node = { place: { node: "eu-1", region: "eu" }, topology } as never;
+  const channels = new Map(servers.map(({ address }) => [address, openChannel(address)]));
+  const place = { node: "eu-1", region: "eu" };
+  const channelTo = (address: string) => channels.get(address)!;
+  const others = new OtherClusters({ ...place, ...parts, topology: () => topology, channelTo });
+  const node = { place, others } as never;
   const { pipeline } = nodeOf(live.members[0]!);
   const relay = new Relay({ ...parts, node, pipeline, root, progressMs: 200, url: "http://eu-1" });
   const port = new Port((it) => relay.adopt({ ...it, client: { ...it.client, certified } }));
@@ -49,6 +55,8 @@ async function relayed(certified = "") {
   };
   onTestFinished(async () => {
     relay.close();
+    others.close();
+    for (const channel of channels.values()) channel.close();
     await Promise.all([port.close(), live.close(), ...servers.map((server) => server.close())]);
   });
   /** Returns the error message that a new connection gets, or "" if it succeeds. */

@@ -1,4 +1,4 @@
-import { AccessRules, pathOf, type Tree, type Verb } from "@meridian/tree";
+import { accessPath, AccessRules, type Operation, pathOf, Tree, type Verb } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { type KeyUse, RuleGuard } from "../../src/etcd/auth/rule-guard.ts";
 import type { AccountBook } from "../../src/etcd/auth/accounts.ts";
@@ -8,12 +8,17 @@ import type { Caller } from "../../src/etcd/server/call.ts";
 /** Creates the guard for a door at `root`, with access rules for the user ann. */
 function guardOf(root: string, prefix: string, ...verbs: Verb[]): RuleGuard {
   const roles = { ann: [{ prefix, verbs }] };
-  const rules = new AccessRules({
-    version: 1,
-    roles,
-    bindings: [{ role: "ann", to: ["etcd:ann"] }],
-  });
-  return new RuleGuard({ root, tree: { rules } as Tree, pathOf: (key) => pathOf(root, key) });
+  const table = { version: 1, roles, bindings: [{ role: "ann", to: ["etcd:ann"] }] };
+  const zones = Buffer.from(JSON.stringify([{ prefix: "/", consistency: "strict" }]));
+  const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0, identities: ["super:a"] };
+  const tree = new Tree();
+  const data = Buffer.from(JSON.stringify(table));
+  const operations: Operation[] = [
+    { kind: "bootstrap", cluster: "global", regions: [], zones },
+    { kind: "create", path: accessPath, data, mode: "persistent", ttlMs: 0, parents: false },
+  ];
+  operations.forEach((operation, at) => tree.apply(at + 1, 1, { ...issued, operation }));
+  return new RuleGuard({ root, tree, pathOf: (key) => pathOf(root, key) });
 }
 
 function may(guard: RuleGuard, use: KeyUse, key: string, end = "", user = "ann"): boolean {
@@ -66,7 +71,8 @@ test("a certificate signs its common name in, and its identity counts in access 
   };
   expect(check("app", [identity])).not.toThrow();
   expect(check("app", [])).toThrow("permission denied");
-  expect(check("other", [identity])).toThrow("user name is empty");
+  expect(check("other", [identity])).toThrow("permission denied");
+  expect(check("", [identity])).toThrow("user name is empty");
 });
 
 /** A guard without etcd authentication, whose access rules let ann read `/app`. */

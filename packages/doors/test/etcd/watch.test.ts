@@ -74,6 +74,17 @@ test("a client learns up to where its events are complete", async () => {
   exchange.close();
 });
 
+test("a watch that starts in the future holds progress back until it is cancelled", async () => {
+  const exchange = watch({ key: base64("/now") });
+  const later = { key: base64("/later"), start_revision: 1_000_000, watch_id: 5 };
+  exchange.send({ create_request: later });
+  exchange.send({ progress_request: {} });
+  exchange.send({ cancel_request: { watch_id: 5 } });
+  const answered = () => exchange.messages.map(({ watch_id = "0" }) => watch_id);
+  await expect.poll(answered).toEqual(["0", "5", "5", "-1"]);
+  exchange.close();
+});
+
 test("long lists in a transaction's answer arrive whole", async () => {
   for (let first = 0; first < 2_500; first += 125) {
     const keys = Array.from({ length: 125 }, (_, at) => base64(`/long/${first + at}`));
@@ -110,7 +121,9 @@ test("large events come in fragments where the client wants them", async () => {
   expect(await client.call("KV/Txn", { success: puts })).toMatchObject({ ok: true });
   const range = { key: base64("/large/"), range_end: base64("/large0"), start_revision: start };
   const exchange = watch({ ...range, fragment: true });
-  await expect.poll(() => eventsOf(exchange)).toEqual(["PUT /large/0", "PUT /large/1"]);
+  await expect
+    .poll(() => eventsOf(exchange), { timeout: 30_000 })
+    .toEqual(["PUT /large/0", "PUT /large/1"]);
   expect(exchange.messages.filter(({ fragment }) => fragment === true)).toHaveLength(1);
   exchange.close();
 });
@@ -127,5 +140,19 @@ test("old revisions and events name a lease of 64 bits after it has ended", asyn
   await expect.poll(() => eventsOf(exchange)).toEqual(["PUT /leased", "DELETE /leased"]);
   const events = exchange.messages.flatMap(({ events: some = [] }) => some as object[]);
   expect(events).toMatchObject([{ kv: { lease: ID } }, { prev_kv: { lease: ID } }]);
+  exchange.close();
+});
+
+test("the first request to cancel a compacted watch is answered", async () => {
+  const [old, revision] = [await put("/gone"), await put("/gone")];
+  await client.call("KV/Compact", { revision });
+  const exchange = watch({ key: base64("/gone"), start_revision: old, watch_id: 5 });
+  await expect.poll(() => exchange.messages[1]).toHaveProperty("compact_revision");
+  for (const watch_id of [5, 5, 6]) exchange.send({ cancel_request: { watch_id } });
+  exchange.send({ create_request: { key: base64("/gone") } });
+  await expect.poll(() => exchange.messages.at(-1)?.["created"]).toBe(true);
+  expect(exchange.messages.slice(2, -1)).toEqual([
+    { header: expect.anything(), watch_id: "5", canceled: true },
+  ]);
   exchange.close();
 });

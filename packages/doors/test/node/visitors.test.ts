@@ -1,24 +1,29 @@
 import type { Encodable, IClientFrame } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { Clusters } from "../../src/node/clusters.ts";
+import { type PlatformView, wayTo } from "../../src/node/clusters.ts";
 import { opened, startedNode } from "../support/own-node-scene.ts";
 
 const handler = { onFrame: () => undefined, onClose: () => undefined };
 
-test("a client at a node of another cluster has its own rights there, and a region", () => {
+test("a client at a node of another cluster has its own rights there, and a region", async () => {
   const sent: Encodable<IClientFrame>[] = [];
   const stream = {
     bufferedBytes: 0,
     send: (frame: Encodable<IClientFrame>): void => void sent.push(frame),
     close: () => undefined,
   };
-  const member = { session: () => stream };
-  const place = { cluster: "eu", region: "eu", clusters: [] };
-  const platform = { ...place, ownerOf: () => "global", membersOf: () => [member] };
-  const [node] = new Clusters(member, "/", platform).nodesOf("global");
-  const session = node?.session(handler, { address: "10.0.0.1:1", identities: ["ip:10.0.0.1"] });
-  session?.send({ hello: { sessionId: 7 } });
-  session?.send({ acknowledged: 1 });
+  const member = { channel: { session: () => stream } } as never;
+  const others: PlatformView["others"] = { call: (_, attempt) => attempt(member, {} as never) };
+  await wayTo(
+    others,
+    "global",
+    "eu",
+  )((node) => {
+    const session = node.session(handler, { address: "10.0.0.1:1", identities: ["ip:10.0.0.1"] });
+    session.send({ hello: { sessionId: 7 } });
+    session.send({ acknowledged: 1 });
+    return Promise.resolve();
+  });
   expect(sent).toEqual([
     { hello: { sessionId: 7, region: "eu", visitor: { identities: ["ip:10.0.0.1"] } } },
     { acknowledged: 1 },

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { RegionalMember } from "@meridian/region";
-import type { GroupMember } from "@meridian/replica";
+import { GroupMember } from "@meridian/replica";
 import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
-import { type Tree, zonesPath } from "@meridian/tree";
+import { mayHold, type Tree, zonesPath } from "@meridian/tree";
 import { expect, onTestFinished } from "vitest";
 import { EtcdDoor } from "../../src/etcd/door.ts";
 import type { PlatformView } from "../../src/node/clusters.ts";
@@ -60,7 +60,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
   for (const plan of plans) {
     groups.set(
       plan.cluster,
-      await scene.group(plan, plan.cluster === "global" ? {} : region(scene)),
+      await scene.group(plan, plan.cluster === "global" ? global(scene) : region(scene)),
     );
   }
   for (const one of groups.values()) await one.led();
@@ -84,7 +84,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       const member = group(cluster).members[place]!;
       const door = await ZookeeperDoor.open({
         node: new OwnNode(member.sessions.handlers(), member.place.region),
-        platform: viewOf(scene, member, groups),
+        platform: viewOf(member, groups),
         admission: member.sessions.pipeline.admission,
         host: "127.0.0.1",
         port: 0,
@@ -96,7 +96,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       return door.address;
     },
     async etcdDoor(cluster, root) {
-      const door = await openEtcdDoor(scene, groups, cluster, root);
+      const door = await openEtcdDoor(groups, cluster, root);
       doors.push(door);
       return door.address;
     },
@@ -110,29 +110,27 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
   };
 }
 
-function openEtcdDoor(scene: Scene, groups: Map<string, Group>, cluster: string, root: string) {
+function openEtcdDoor(groups: Map<string, Group>, cluster: string, root: string) {
   const member = groups.get(cluster)!.members[0]!;
   const { node } = member.place;
-  const topology = [...groups].map(([name, { names }]) => {
-    return {
-      cluster: name,
-      region: name,
-      address: names[0],
-      addressFrom: {},
-      role: "regional-voter",
-    };
-  });
-  const own = nodeOf(member);
   return EtcdDoor.open({
-    ...own,
-    node: Object.create(own.node, { topology: { value: topology } }),
-    connect: (address) => scene.network.openChannel(node, address),
+    ...nodeOf(member),
     root,
     host: "127.0.0.1",
     port: 0,
     random: Math.random,
     clock: groups.get(cluster)!.life(node).clock,
   });
+}
+
+function global(scene: Scene): Partial<GroupOptions> {
+  return {
+    make: (options) => {
+      const operate = (address: string) => scene.network.openChannel(options.place.node, address);
+      const member = new GroupMember({ ...options, operate });
+      return { member, services: () => member.services(), stop: () => member.stop() };
+    },
+  };
 }
 
 function region(scene: Scene): Partial<GroupOptions> {
@@ -146,18 +144,17 @@ function region(scene: Scene): Partial<GroupOptions> {
   };
 }
 
-function viewOf(scene: Scene, member: GroupMember, groups: Map<string, Group>): PlatformView {
-  const { cluster, region: own, node } = member.place;
+function viewOf(member: GroupMember, groups: Map<string, Group>): PlatformView {
+  const { cluster, region: own } = member.place;
   return {
     cluster,
     region: own,
     clusters: [...groups.keys()],
     ownerOf: (path) => member.tree.ownership(path).cluster,
+    mayHold: (path, holder) => mayHold(member.tree.ownership(path), holder),
     zones: () => member.tree.zonesInForce,
     has: (path) => member.tree.stat(path) !== undefined,
-    arrivalOf: (path) => member.tree.ownership(path).zone.moved?.since ?? 0,
-    membersOf: (other) => {
-      return (groups.get(other)?.names ?? []).map((name) => scene.network.openChannel(node, name));
-    },
+    arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
+    others: member.others,
   };
 }

@@ -19,6 +19,8 @@ export interface LiveDoors {
   create(path: string, value: object): Promise<unknown>;
   /** Crashes a member. Its door stays open. */
   crash(place: number): void;
+  /** Restarts a crashed member, without its door. */
+  boot(place: number): Promise<unknown>;
   close(): Promise<void>;
 }
 
@@ -67,6 +69,7 @@ export async function openZookeeperDoors(
       return new OwnNode(first.sessions.handlers()).execute({ create, ownWork: true });
     },
     crash: (place) => group.crash(names[place] ?? "", 0),
+    boot: (place) => group.boot(names[place] ?? ""),
     tree: first.tree,
     addresses: doors.map(({ address }) => address).join(","),
     async close() {

@@ -1,8 +1,14 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { JuteReader } from "../../src/zookeeper/jute/reader.ts";
+import type { Shape } from "../../src/zookeeper/jute/shape.ts";
 import { JuteWriter } from "../../src/zookeeper/jute/writer.ts";
-import { connectRequest, connectResponse } from "../../src/zookeeper/protocol/record.ts";
+import {
+  connectRequest,
+  connectResponse,
+  createRequest,
+  replyHeader,
+} from "../../src/zookeeper/protocol/record.ts";
 
 /** A client that sends arbitrary bytes, valid or not, and collects the packets that it receives. */
 export class RawClient {
@@ -47,7 +53,7 @@ export class RawClient {
    * Sends the handshake. If `takesReadOnly` is undefined, uses the old 44-byte form, which has no
    * read-only flag.
    */
-  async greet(sessionId = 0, password = Buffer.alloc(16), takesReadOnly?: boolean) {
+  async greet(sessionId = 0, password: Uint8Array = Buffer.alloc(16), takesReadOnly?: boolean) {
     const to = new JuteWriter();
     const { lastZxidSeen, timeoutMs } = this;
     const common = { protocolVersion: 0, lastZxidSeen, timeoutMs };
@@ -59,9 +65,40 @@ export class RawClient {
     return { ...connectResponse.read(answer), isReadOnly: answer.left > 0 && answer.bool() };
   }
 
+  /** Sends a request, and returns the header and the body of the next packet. */
+  async call(type: number, body?: Uint8Array) {
+    this.send(request(1, type, body));
+    return await this.reply();
+  }
+
+  /** Returns the next packet's header and body, or undefined once the connection is closed. */
+  async reply() {
+    const body = await this.packet();
+    return body && { ...replyHeader.read(body), body };
+  }
+
+  /** Sends the last bytes, and closes the connection without waiting for responses. */
+  hangUp(bytes: Buffer): void {
+    this.#socket.end(bytes);
+    this.#socket.resume();
+  }
+
   close(): void {
     this.#socket.destroy();
   }
+}
+
+/** Encodes the arguments of a request. */
+export function bodyOf<T>(shape: Shape<T>, value: T): Buffer {
+  const to = new JuteWriter();
+  shape.write(to, value);
+  return to.packet().subarray(4);
+}
+
+/** Encodes the arguments that create an empty node with an open ACL. */
+export function creation(path: string, flags = 0): Buffer {
+  const acl = [{ permissions: 31, scheme: "world", id: "anyone" }];
+  return bodyOf(createRequest, { path, data: undefined, acl, flags });
 }
 
 /** Builds a packet with a request header. */

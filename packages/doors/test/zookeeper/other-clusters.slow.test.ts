@@ -147,7 +147,7 @@ test("a session outlasts the move of its door's root", async () => {
   expect(await client.connect(other)).toBe("open");
   expect([await client.create("/more", ephemeral), await client.children("/")]).toEqual([
     0,
-    ["lock", "more"],
+    ["lock", "more", "zookeeper"],
   ]);
   await client.ask(opcode.closeSession);
   expect(platform.tree("eu").stat(near.prefix)?.numChildren).toBe(0);
@@ -205,6 +205,21 @@ test("a restored watch fires if its zone came to the session's home meanwhile", 
   expect(client.events).toEqual(["4 /far/a"]);
 });
 
+test("a restored watch fires if its zone left and rejoined its template meanwhile", async () => {
+  const { platform, client, other } = await started("/regions/us", [near]);
+  await client.create("/far/a");
+  // Advance the zxids of `us` past those of `eu`.
+  for (let step = 0; step < 50; step += 1) await client.create(`/ahead-${step}`);
+  await move(platform, near);
+  const writer = await PlainClient.at(await platform.door("eu", far.prefix), timeoutMs);
+  expect(await writer.set("/a", "abroad")).toBe(0);
+  await move(platform, far);
+  await platform.setZones();
+  await client.connect(other);
+  await client.setWatches({ data: ["/far/a"] });
+  expect(client.events).toEqual(["3 /far/a"]);
+});
+
 test("reads go on while a zone moves, and its ephemeral nodes stay listed", async () => {
   const { platform, door } = await started("/regions/us", [near]);
   const [client, reader] = [await PlainClient.at(door, 60_000), await PlainClient.at(door, 60_000)];
@@ -252,4 +267,26 @@ test("on a strict root, sessions and locks outlast the loss of the global leader
   platform.group("global").crash(lost);
   expect(await resumed(client, doors[1]!)).toBe("open");
   expect(await client.create("/lock", ephemeral)).toBe(errorCode.nodeExists);
+});
+
+test("on a strict root, sessions go to the nearest member of the global tier", async () => {
+  const platform = await livePlatform(3);
+  await platform.setZones();
+  const { scene, group } = platform;
+  scene.link(group("us").names, group("global").names.slice(0, 2), { delayMs: 300 });
+  const door = await platform.door("us", "/global");
+  for (let count = 0; count < 6; count += 1) await PlainClient.at(door, 60_000);
+  expect(group("global").members.map(({ sessions }) => sessions.connections)).toEqual([0, 0, 6]);
+});
+
+test("a session in the global tier goes on with eventual writes in the next region", async () => {
+  const shared = { prefix: "/global/shared", consistency: "eventual" };
+  const { platform, client } = await started("/global", [shared], "global");
+  const { scene, group } = platform;
+  scene.isolate(...group("us").names);
+  expect(await client.create("/shared/a")).toBe(0);
+  scene.heal();
+  expect(await client.set("/shared/a", "1")).toBe(0);
+  expect(await client.get("/shared/a")).toBe("1");
+  expect(platform.tree("eu").stat("/global/shared/a")).toMatchObject({ origin: "eu" });
 });

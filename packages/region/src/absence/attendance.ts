@@ -1,5 +1,5 @@
 import type { GroupMember } from "@meridian/replica";
-import { invariant, type Log, type ClusterCalls } from "@meridian/serving";
+import { invariant, type Log, type RemoteTree } from "@meridian/serving";
 import {
   type Absence,
   absencesPath,
@@ -26,7 +26,7 @@ export interface AttendanceOptions {
   readonly region: string;
   readonly member: GroupMember;
   readonly retention: Retention;
-  readonly owner: ClusterCalls;
+  readonly owner: RemoteTree;
   readonly log: Log;
   /** The pullers, keyed by the cluster that they follow. */
   readonly pullers: () => ReadonlyMap<string, Puller>;

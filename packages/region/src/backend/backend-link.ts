@@ -1,16 +1,19 @@
 import { sleep } from "@meridian/serving";
-import { type Applied, hasValueIn, lackingFor } from "@meridian/tree";
+import { type Applied, compactionIn, hasValueIn, lackingFor } from "@meridian/tree";
 import type { Backend, BackendConnection } from "./backend.ts";
 import { KeptNodes } from "./kept-nodes.ts";
 import { OwnNodes } from "./own-nodes.ts";
+import { type FailoverPolicy, overlap } from "./root-plan.ts";
 import { Backlog } from "./sync/backlog.ts";
 import { absorb, type ConnectedBackend } from "./sync/connected-backend.ts";
 import { Decider } from "./sync/decider.ts";
 import { claim, FencedBackend } from "./sync/fenced-backend.ts";
 import { Importer } from "./sync/importer.ts";
 import { Interruption } from "./sync/interruption.ts";
+import { LeaseLoss } from "./sync/lease-loss.ts";
 import type { LinkContext } from "./sync/link-context.ts";
 import { LinkHealth } from "./sync/link-health.ts";
+import { doubtOutside } from "./sync/outside-nodes.ts";
 import { reconcile } from "./sync/reconciliation.ts";
 import { writeBehind } from "./sync/write-behind.ts";
 
@@ -19,6 +22,7 @@ export interface BackendLinkOptions extends Pick<
   LinkContext,
   "backend" | "root" | "regionLog" | "gate" | "log" | "random"
 > {
+  readonly policy: FailoverPolicy;
   /** Whether the link may open a connection now. */
   readonly mayConnect: () => boolean;
 }
@@ -43,7 +47,7 @@ class Reconnect extends Error {}
  */
 export class BackendLink {
   readonly backend: Backend;
-  readonly health: LinkHealth = new LinkHealth();
+  readonly health: LinkHealth;
   state: "connecting" | "comparing" | "connected" | "away" = "connecting";
   /** The reason the backend is unreachable, or "" once it is connected. */
   reason = "";
@@ -60,13 +64,16 @@ export class BackendLink {
   #onDrained: (() => void) | undefined;
   #notedAtMs = -Infinity;
   #cancelNote: (() => void) | undefined;
+  /** The log index up to which a client has compacted at a door of this backend, or 0. */
+  #compacted = 0;
   #isWoken = false;
   #onWoken: () => void = () => {};
   #isStopped = false;
 
-  constructor({ mayConnect, ...options }: BackendLinkOptions) {
+  constructor({ mayConnect, policy, ...options }: BackendLinkOptions) {
     const guard: LinkContext["guard"] = (work) => this.#interruption.guard(work);
     this.backend = options.backend;
+    this.health = new LinkHealth(policy.errors * ((options.backend.servers ?? 1) - 1));
     this.kept = new KeptNodes(options.log);
     this.#mayConnect = mayConnect;
     this.#context = {
@@ -101,6 +108,12 @@ export class BackendLink {
     if (author === this.#context) return;
     const { backend, backlog } = this.#context;
     for (const change of transactions.flatMap(({ changes }) => changes)) {
+      const compaction = compactionIn(change);
+      if (compaction !== undefined && overlap(compaction.root, backend.top)) {
+        this.#compacted = compaction.index;
+        this.wake();
+      }
+      if (!backend.holds(change.path)) doubtOutside(this.#context, this.kept, change.path);
       // A node that loses its value is reported as "changed".
       const isSeen = backend.isTree || change.kind === "changed" || hasValueIn(change);
       if (!isSeen || !backend.holds(change.path)) continue;
@@ -202,11 +215,14 @@ export class BackendLink {
     const kept = new KeptNodes(log);
     const own = new OwnNodes(() => regionLog.tree, backend, { root: root.plan.name, store });
     const fenced = new FencedBackend(context, connection, kept, found);
-    const connected = { context, fenced, own, kept, importer: new Importer(context, own, kept) };
+    const leases = new LeaseLoss(context, own, fenced, found);
+    const importer = new Importer(context, own, kept, leases);
+    const connected = { context, fenced, own, kept, importer };
     [this.state, this.store, this.kept, this.#fenced] = ["comparing", store, kept, fenced];
     this.health.onUp();
     void this.#renew(connection, this.#interruption);
     const nodes = await reconcile(connected, found);
+    leases.isWatching = true;
     const decider = new Decider(connected);
     // A standby is up to date once it has received the differences found by the comparison,
     // regardless of later changes.
@@ -248,6 +264,7 @@ export class BackendLink {
   async #exchange(connected: ConnectedBackend, isFirst: boolean): Promise<void> {
     const { fenced, context } = connected;
     const { clock } = context.regionLog.member;
+    await fenced.compact(this.#compacted);
     await absorb(connected, await fenced.take());
     const leftMs = fenced.epoch === undefined ? 0 : this.#notedAtMs + noteMs - clock.nowMs();
     this.#cancelNote?.();
@@ -274,8 +291,9 @@ export class BackendLink {
     const { clock } = this.#context.regionLog.member;
     try {
       while (interruption.error === undefined) {
+        const sentAtMs = clock.nowMs();
         await this.health.time(interruption.guard(connection.renew()));
-        this.health.unrenewedMs = 0;
+        [this.health.unrenewedMs, this.health.renewedAtMs] = [0, sentAtMs];
         await sleep(clock, renewMs);
       }
     } catch (error) {
@@ -295,6 +313,12 @@ export class BackendLink {
  */
 async function claimAuthority(connected: ConnectedBackend, epoch: number): Promise<void> {
   const { memory, regionLog, root } = connected.context;
+  // A failover cannot wait for the last writes. If the backend has refused one, its clients would
+  // build on an older value.
+  const [node] = connected.kept.listed;
+  if (root.record.forcedAtMs !== undefined && connected.kept.refused.length > 0) {
+    throw new Error(`it is not faithful: ${node?.path} ${node?.reason}`);
+  }
   const { number = 0 } = regionLog.tree.authorities.get(root.plan.name) ?? {};
   memory.number = Math.max(memory.number, number);
   connected.fenced.epoch = epoch;

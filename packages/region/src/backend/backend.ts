@@ -19,6 +19,8 @@ export interface BackendNode {
   readonly revision: number;
   /** Backend revision at which the node was created. */
   readonly created: number;
+  /** Number of writes since the creation, if the backend counts them. */
+  readonly version?: number;
   /**
    * The node's owner, or undefined if the node is persistent. "meridian" means a lease or session
    * of the region's leader.
@@ -71,6 +73,8 @@ export interface BackendPut {
    * value.
    */
   readonly isBlind?: boolean;
+  /** Whether the write replaces a node that the same command has deleted. */
+  readonly isRecreated?: boolean;
   /** The path without its sequence number, if the backend is to assign the number. */
   readonly unnumbered?: string | undefined;
 }
@@ -134,6 +138,10 @@ export interface BackendNote {
   readonly pending?: readonly string[];
   /** Fingerprints of the paths whose latest change the backend refused. */
   readonly refused?: readonly string[];
+  /** Fingerprints of the leader's ephemeral nodes that the last transaction gave up. */
+  readonly released?: readonly string[];
+  /** Whether the region was restored from a backup, and has not compared the backend since. */
+  readonly isInherited?: boolean;
 }
 
 /** A note read from the backend, with its revision. */
@@ -160,7 +168,9 @@ export interface Backend {
   readonly top: string;
   /** Where the backend stores the note, for messages: `key NAME` or `node PATH`. */
   readonly notePlace: string;
-  /** Maximum number of nodes per transaction. `bytesMax` limits the size of a batch. */
+  /** Number of servers in the address. Each connection begins its search at the next one. */
+  readonly servers?: number;
+  /** Any transaction of half this many nodes, with up to `bytesMax` of data, fits. */
   readonly nodesMax: number;
   readonly bytesMax: number;
   /** Maximum data size of one node. */
@@ -189,12 +199,20 @@ export interface BackendConnection {
   readonly size: number;
   /** Set if the backend may silently hide nodes. Describes the cause and the remedy. */
   readonly incomplete?: string | undefined;
+  /** After `readAll`, a revision that no change in the backend's scope exceeds, if one is known. */
+  readonly changedAt?: number;
   readNote(): Promise<StoredNote | undefined>;
   /**
    * Replaces the note that was read, and returns the revision of that write.
    * @throws {SupersededError} if another process has written the note.
    */
   claim(note: BackendNote): Promise<number>;
+  /**
+   * Returns the next changes after a revision, one per revision and including those of leaders, up
+   * to the claim. The first `readAll` has the state at the claim. Resolves to none at the end, and
+   * to undefined if the history is compacted. Absent if the backend has no history.
+   */
+  replay?(after: number): Promise<readonly BackendChange[] | undefined>;
   /**
    * Reads all nodes in batches, parents first. Subsequent changes are then delivered incrementally.
    */
@@ -217,13 +235,21 @@ export interface BackendConnection {
    * @throws {Error} if the backend hides one of them.
    */
   confirmGone?(paths: readonly string[]): Promise<void>;
-  /** Renews the leader's leases, and verifies that the backend has a quorum. */
+  /**
+   * Renews the leader's leases, and verifies that the backend has a quorum.
+   * @throws {Error} if one of the leases has ended. A connection never replaces such a lease.
+   */
   renew(): Promise<void>;
   /**
    * Raises the number of a node's next sequential child to at least `next`.
    * @throws {RefusedNodesError} if raising it takes too long.
    */
   raiseSequence?(path: string, next: number): Promise<void>;
+  /**
+   * Discards history, if that is due. `index` is the log index up to which a door's client has
+   * compacted, or 0. Resolves to the backend's reason if it refuses.
+   */
+  compact?(index: number): Promise<string | undefined>;
   /** Closes the connection. The leader's leases remain for the next connection. */
   close(): void;
 }

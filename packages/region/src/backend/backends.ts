@@ -40,7 +40,9 @@ export class Backends {
     this.#roots = plans.map((plan) => new Root({ ...options, plan, regionLog, gate }));
     this.#log = options.log;
     for (const { root } of regionLog.tree.authorities.all) {
-      if (!plans.some(({ name }) => name === root)) void this.#takeOver(root);
+      // The records of gaps and renewals are not named by a path.
+      const isDropped = root.startsWith("/") && !plans.some(({ name }) => name === root);
+      if (isDropped) void this.#takeOver(root);
     }
   }
 

@@ -13,8 +13,8 @@ const refusedMax = 200;
 const foreignMax = 100_000;
 
 /**
- * Tracks the nodes that differ between the tree and a backend because one side does not accept
- * them.
+ * Tracks the nodes that are not known to be equal in the tree and in a backend. A connected backend
+ * without such nodes is faithful.
  */
 export class KeptNodes {
   readonly #log: Log;
@@ -24,6 +24,8 @@ export class KeptNodes {
   readonly #foreign = new Map<string, string>();
   /** The kept nodes that cannot be read, and whose descendants are therefore unknown. */
   readonly #unreadable = new Set<string>();
+  /** Maps each node that may be written, but whose ACL is not known to be equal, to the reason. */
+  readonly #doubted = new Map<string, string>();
 
   constructor(log: Log) {
     this.#log = log;
@@ -31,8 +33,13 @@ export class KeptNodes {
 
   /** A bounded list of the kept nodes' paths and reasons. */
   get listed(): readonly { readonly path: string; readonly reason: string }[] {
-    const all = [...this.#refused, ...this.#foreign].slice(0, listedMax);
-    return all.map(([path, reason]) => ({ path, reason }));
+    const listed = [];
+    for (const reasons of [this.#refused, this.#foreign, this.#doubted]) {
+      for (const [path, reason] of reasons) {
+        if (listed.push({ path, reason }) === listedMax) return listed;
+      }
+    }
+    return listed;
   }
 
   /** Fingerprints of the paths whose latest change is missing from the backend. */
@@ -67,6 +74,12 @@ export class KeptNodes {
    */
   refuse(path: string, reason: string): void {
     this.#add(this.#refused, refusedMax, path, reason);
+  }
+
+  /** Records why a node is in doubt. Without a reason, it no longer is. */
+  doubt(path: string, reason: string | undefined): void {
+    if (reason === undefined) this.#doubted.delete(path);
+    else this.#add(this.#doubted, Infinity, path, reason);
   }
 
   /** Removes a node once both sides agree on it again. */

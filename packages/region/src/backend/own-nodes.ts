@@ -55,6 +55,11 @@ export class OwnNodes {
     return proxyOf(this.tree.session(session))?.store === this.#names.store ? "native" : "meridian";
   }
 
+  /** Whether a node of the tree belongs to one of the leader's leases in the backend. */
+  isLeased(path: string): boolean {
+    return this.ownerOf(this.at(path)) === "meridian";
+  }
+
   /** Whether a node has the same owner in the tree as in the backend. */
   hasOwnerOf(own: OwnNode, { owner }: BackendNode): boolean {
     if (typeof owner === "object") return own.stat.ephemeralOwner === this.openingOf(owner).session;
@@ -91,9 +96,8 @@ export class OwnNodes {
     return { kind: "put", path, data: own.data, owner: this.#leaseOf(own), access };
   }
 
-  /** Paths of all nodes that the backend should have, parents first. */
-  *paths(): Generator<string, undefined> {
-    const { backend } = this;
+  /** Paths of all nodes that a backend should have, parents first. */
+  *paths(backend: Backend = this.backend): Generator<string, undefined> {
     const waiting = [backend.top];
     for (let parent = waiting.pop(); parent !== undefined; parent = waiting.pop()) {
       let from = "";

@@ -1,7 +1,7 @@
 import type { Replica } from "@meridian/replica";
 import {
   type Clock,
-  type ClusterCalls,
+  type RemoteTree,
   invariant,
   isFinal,
   type Log,
@@ -24,7 +24,7 @@ import { type OwnedNode, pathsOf, Replay } from "./replay.ts";
 export interface SettlerOptions {
   readonly region: string;
   readonly replica: Replica;
-  readonly owner: ClusterCalls;
+  readonly owner: RemoteTree;
   readonly clock: Clock;
   readonly log: Log;
   /** Whether the global tier is reachable. */

@@ -65,6 +65,11 @@ export class LeaderContact {
   safeIndex = 0;
   /** The leader's commit index from the first append received since startup. */
   firstCommit: number | undefined;
+  /**
+   * The index to apply before vouching. Sessions may have ended while this member was out of
+   * contact, and the leader's response can arrive long before the entries that say so.
+   */
+  catchUpIndex = 0;
   readonly #cluster: string;
   readonly #incarnation: number;
   readonly #clock: Clock;
@@ -82,6 +87,7 @@ export class LeaderContact {
   /** Time of this member's last exchange with the leader or the followers. */
   #keptAtMs = -Infinity;
   #leads = false;
+  /** On the leader: until when it has run without a pause in which it could have been deposed. */
   #contactAtMs: number;
   /** Whether this process has been the leader, or has received a response from one. */
   #hadContact = false;
@@ -120,10 +126,16 @@ export class LeaderContact {
   /**
    * Whether clients may treat this member's responses as proof that their sessions are alive. False
    * until its first report after startup, because the leader does not extend session timeouts to
-   * cover that period.
+   * cover that period. False after a pause of the leader's process, until a quorum confirms it.
    */
   get vouches(): boolean {
-    return this.#hadContact && this.silenceMs <= contactMaxMs;
+    return this.#hadContact && this.#clock.nowMs() - this.#contactAtMs <= contactMaxMs;
+  }
+
+  /** Records that the process is running. Call this several times a second. */
+  onSweep(nowMs: number): void {
+    if (this.#leads && this.vouches) this.#contactAtMs = nowMs;
+    this.sweepQuestions(nowMs);
   }
 
   /** Whether the last contact was at least `againMs` ago. If so, records a contact now. */
@@ -138,11 +150,11 @@ export class LeaderContact {
   lead(leads: boolean): void {
     if (this.#leads === leads) return;
     const nowMs = this.#clock.nowMs();
+    if (leads || this.vouches) this.#contactAtMs = nowMs;
     this.#leads = leads;
     this.#hadContact = true;
-    if (leads) return this.liveness.lead(nowMs);
-    this.liveness.follow();
-    this.#contactAtMs = nowMs;
+    if (leads) this.liveness.lead(nowMs);
+    else this.liveness.follow();
   }
 
   /** On a follower: builds the report for the leader. */
@@ -221,8 +233,7 @@ export class LeaderContact {
     }
     const reportedAtMs = answer.sentAtMs - this.#lifeMs;
     if (reportedAtMs < this.#startedAtMs || reportedAtMs > this.#clock.nowMs()) return;
-    this.#contactAtMs = Math.max(this.#contactAtMs, reportedAtMs);
-    this.#hadContact = true;
+    this.#onContact(reportedAtMs, answer);
     const { wallMs = 0, answeredAtMs = 0 } = answer;
     if (wallMs > 0) this.#time?.follow(wallMs, reportedAtMs);
     this.#echoOffsetMs = answeredAtMs > 0 ? answeredAtMs - this.#clock.nowMs() : undefined;
@@ -240,6 +251,14 @@ export class LeaderContact {
   /** Records a read index response: `index` covers everything that was committed at `askedAtMs`. */
   onProof(index: number, askedAtMs: number): void {
     this.freshness.note(this.#cluster, index, askedAtMs);
+    if (this.#leads) this.#contactAtMs = Math.max(this.#contactAtMs, askedAtMs);
+  }
+
+  #onContact(atMs: number, { ages }: LivenessAnswer): void {
+    const committed = ages.find(({ origin }) => origin === this.#cluster)?.index ?? 0;
+    if (!this.vouches) this.catchUpIndex = Math.max(this.catchUpIndex, committed);
+    this.#contactAtMs = Math.max(this.#contactAtMs, atMs);
+    this.#hadContact = true;
   }
 
   /** Records a member's clock. Returns a timestamp for it to echo if the clock seems off, or 0. */

@@ -31,7 +31,7 @@ export class ClusterAbilities {
     replica.lacking = () => this.lacking;
     replica.contact.abilities = () => [...this.lacking];
     replica.contact.onAbilities = (from, told) => this.#told.set(from, told);
-    replica.listen({ onTurnEnd: () => this.#onTurnEnd(), onSoftState: () => this.#told.clear() });
+    replica.listen({ onStanding: () => this.#onStanding(), onSoftState: () => this.#told.clear() });
   }
 
   /** On the leader: members that are down, or have not reported that they can read every format. */
@@ -56,7 +56,7 @@ export class ClusterAbilities {
     return { kind: "refused", reason: "mixed-versions", message };
   }
 
-  #onTurnEnd(): void {
+  #onStanding(): void {
     const { configuration } = this.#replica;
     if (configuration === this.#known) return;
     this.#known = configuration;

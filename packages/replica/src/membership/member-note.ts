@@ -41,7 +41,7 @@ export function wasRemoved({ notes }: Configuration, node: NodeId): boolean {
 }
 
 /** Whether a node is a former member that is not even part of a joint configuration any more. */
-export function hasLeft(configuration: Configuration, node: NodeId): boolean {
+function hasLeft(configuration: Configuration, node: NodeId): boolean {
   return wasRemoved(configuration, node) && !membersOf(configuration).includes(node);
 }
 

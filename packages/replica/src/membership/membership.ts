@@ -63,7 +63,7 @@ export class Membership implements MembershipHandlers {
   constructor(replica: Replica, options: MembershipOptions) {
     this.#replica = replica;
     this.#options = options;
-    replica.listen({ onTurnEnd: () => this.#writeDown() });
+    replica.listen({ onStanding: () => this.#writeDown() });
   }
 
   /** The nodes of the platform. This cluster's members come from its configuration. */

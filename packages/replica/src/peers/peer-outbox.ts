@@ -124,6 +124,7 @@ export class PeerOutbox {
 
   /** Sends all buffered messages. */
   flush(peers: PeerTransport): void {
+    if (this.#drafts.size === 0) return;
     this.#relays.arrange(this.#drafts, (to) => this.#draft(to));
     // Other regions go first, because their messages take longest to arrive and each frame takes
     // time to send.
@@ -133,7 +134,7 @@ export class PeerOutbox {
       }
     }
     // A cleared map's old hash tables would retain the entries until a full garbage collection.
-    if (this.#drafts.size > 0) this.#drafts = new Map();
+    this.#drafts = new Map();
     this.#isPressing = false;
   }
 

@@ -1,8 +1,6 @@
 import type { PeerFrame } from "@meridian/transport";
 
-/** Whether a frame contains only messages for the Raft core. */
-export function isRoutine(frame: PeerFrame): boolean {
-  const { forwards, forwardAnswers, liveness, livenessAnswer, traces = [] } = frame;
-  const items = forwards.length + forwardAnswers.length + traces.length;
-  return items === 0 && liveness === undefined && livenessAnswer === undefined;
+/** Whether a frame contains only messages for the Raft core, forwarded writes and their answers. */
+export function isRoutine({ liveness, livenessAnswer, traces }: PeerFrame): boolean {
+  return liveness === undefined && livenessAnswer === undefined && (traces?.length ?? 0) === 0;
 }

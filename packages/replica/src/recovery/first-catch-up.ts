@@ -23,7 +23,7 @@ export class FirstCatchUp {
     this.#clock = clock;
     this.#startedAtMs = clock.nowMs();
     this.#storedCommit = recovering || commitIndex === 0 ? undefined : commitIndex;
-    replica.listen({ onTurnEnd: () => void this.isDone });
+    replica.listen({ onStanding: () => void this.isDone });
   }
 
   /**

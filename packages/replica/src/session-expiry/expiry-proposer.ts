@@ -1,4 +1,11 @@
-import type { Command, Lacking, Operation, Session, Tree } from "@meridian/tree";
+import {
+  type Command,
+  type Lacking,
+  type Operation,
+  requestKeptMs,
+  type Session,
+  type Tree,
+} from "@meridian/tree";
 import type { Clock } from "@meridian/serving";
 import { sameMs } from "../leader-contact/cluster-time.ts";
 import type { SessionLiveness } from "./session-liveness.ts";
@@ -82,7 +89,8 @@ export class ExpiryProposer {
     const leases = [...checkpoints].map(([session, silentMs]) => ({ session, silentMs }));
     // The modification time may have been recorded by another member, whose clock may be behind.
     const paths = tree.dueReaps(timeMs - sameMs, reapsMax);
-    const reaps = paths.length > 0 || tree.isBehind;
+    // While writes with request ids keep coming, they make the tree forget the earlier ones.
+    const reaps = paths.length > 0 || tree.isBehind || tree.requests.isDue(timeMs - requestKeptMs);
     this.#isFull = sessions.length === expiredMax || paths.length === reapsMax || tree.isBehind;
     return [
       ...(sessions.length > 0

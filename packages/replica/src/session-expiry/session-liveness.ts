@@ -45,6 +45,8 @@ export class SessionLiveness {
   readonly #touched = new Map<number, number>();
   /** The checkpoints that this leader most recently proposed, which may not be applied yet. */
   readonly #proposed = new Map<number, number>();
+  /** The timeouts of the sessions that were last found overdue, whose expiry may be in flight. */
+  readonly #expiring = new Map<number, number>();
   #leadsSinceMs: number | undefined;
 
   /** `leaseMs` is how long a leader may remain in office without responses from a quorum. */
@@ -82,11 +84,13 @@ export class SessionLiveness {
 
   /**
    * On the leader: time since a session was last renewed, or since this member became leader. An
-   * in-flight checkpoint is included, so that a renewal also clears that checkpoint.
+   * in-flight checkpoint is included, so that a renewal also clears that checkpoint. A session
+   * whose expiry is in flight stays silent, since no renewal can save it.
    */
   silenceMs(session: number, nowMs: number): number {
     const heardAtMs = this.#heard.get(session) ?? this.#leadsSinceMs ?? nowMs;
-    return Math.max(nowMs - heardAtMs, this.#proposed.get(session) ?? 0);
+    const proposedMs = this.#expiring.get(session) ?? this.#proposed.get(session) ?? 0;
+    return Math.max(nowMs - heardAtMs, proposedMs);
   }
 
   /**
@@ -143,6 +147,7 @@ export class SessionLiveness {
   /** Called when this member is no longer the leader. */
   follow(): void {
     this.#leadsSinceMs = undefined;
+    this.#expiring.clear();
     this.#proposed.clear();
     this.#heard.clear();
     this.#reports.clear();
@@ -157,7 +162,8 @@ export class SessionLiveness {
   /** On the leader: returns the sessions that have been silent for longer than their timeout. */
   overdue(sessions: Iterable<Timed>, nowMs: number, max: number): readonly number[] {
     invariant(this.#leadsSinceMs !== undefined, "only the leader expires sessions");
-    const overdue: number[] = [];
+    const overdue = this.#expiring;
+    overdue.clear();
     const vouchedUntilMs = this.#vouchedUntilMs(nowMs);
     const lagMs = this.#reports.size > 0 ? reportMaxMs : 0;
     for (const { id, timeoutMs, silentMs = 0 } of sessions) {
@@ -165,10 +171,11 @@ export class SessionLiveness {
       // A member never confirms the renewal of a checkpointed session without the leader.
       const aliveAtMs = vouchedUntilMs - silentMs;
       if (heardAtMs === undefined) this.#heard.set(id, nowMs - silentMs);
-      else if (nowMs - Math.max(heardAtMs + lagMs, aliveAtMs) > timeoutMs) overdue.push(id);
-      if (overdue.length >= max) break;
+      else if (nowMs - Math.max(heardAtMs + lagMs, aliveAtMs) > timeoutMs)
+        overdue.set(id, timeoutMs);
+      if (overdue.size >= max) break;
     }
-    return overdue;
+    return [...overdue.keys()];
   }
 
   /**

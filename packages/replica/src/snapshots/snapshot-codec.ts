@@ -50,10 +50,14 @@ export function decodeRecord(bytes: Uint8Array): SnapshotRecord {
     return { kind: "provisional", write: whole as ProvisionalWrite };
   }
   if (loss !== undefined) return { kind: "loss", loss: decodeLoss(loss) };
-  return header === undefined ? decodeCopy(message) : decodeHeader(header);
+  return header === undefined ? decodeRare(message) : decodeHeader(header);
 }
 
-function decodeCopy({ copy, difference: held }: ISnapshotRecord): SnapshotRecord {
+function decodeRare({ copy, difference: held, request }: ISnapshotRecord): SnapshotRecord {
+  if (request !== undefined) {
+    const { response, ...rest } = request;
+    return { kind: "request", request: { ...rest, result: decodeResult(response) } };
+  }
   if (copy?.position !== undefined) {
     const torn = copy.torn.map((share) => (share === "merged" ? share : "mirrored"));
     return { kind: "copy", copy: { ...copy, position: copy.position, torn } };
@@ -87,6 +91,7 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
           completeAfter,
           authorities: record.authorities,
           jumps: record.jumps,
+          formerHomes: record.formerHomes,
         },
       };
     }
@@ -101,6 +106,8 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
       return { quota: encodeQuota(record.quota) };
     case "session":
       return { session: encodeSession(record.session) };
+    case "request":
+      return { request: { ...record.request, response: encodeResult(record.request.result) } };
     case "ending":
       return { session: { session: record.session, ended: true } };
     case "cursor":
@@ -135,6 +142,7 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
     ...(completeAfter.size > 0 && { completeAfter }),
     ...(header.authorities.length > 0 && { authorities: header.authorities }),
     ...(header.jumps.length > 0 && { jumps: header.jumps }),
+    ...(header.formerHomes.length > 0 && { formerHomes: header.formerHomes }),
     kind: "header",
     index,
     incarnation,
@@ -213,7 +221,8 @@ function decodeResult(response: IResponse | undefined): Result {
   const provisional = receiptId === "" ? {} : { provisional: receiptId };
   if (response?.multi !== undefined) return { kind: "multi", parts, ...provisional };
   if (node?.stat === undefined) return { kind: "done", ...provisional };
-  return { kind: "node", path: node.path, stat: decodeStat(node.stat), ...provisional };
+  const sum = node.data.byteLength > 0 && { value: Number(Buffer.from(node.data).toString()) };
+  return { kind: "node", path: node.path, stat: decodeStat(node.stat), ...provisional, ...sum };
 }
 
 function decodePart(part: NonNullable<IResponse["multi"]>["parts"][number]): PartResult {

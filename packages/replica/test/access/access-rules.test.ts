@@ -5,7 +5,7 @@ import {
   errorCodeName,
   type IRequest,
   type IResponse,
-  type IWatchEvents,
+  type IWatchResponse,
   MeridianError,
   Request,
   WatchKind,
@@ -176,8 +176,8 @@ function watchAs(coordination: CoordinationHandlers, identity: string) {
   const opened = { count: 0, error: undefined as Error | undefined };
   const stream = {
     bufferedBytes: 0,
-    send: (sent: Encodable<IWatchEvents>) => {
-      opened.count += sent.events?.length ?? 0;
+    send: (sent: Encodable<IWatchResponse>) => {
+      opened.count += sent.events?.events?.length ?? 0;
     },
     close: (error?: Error) => {
       opened.error = error;

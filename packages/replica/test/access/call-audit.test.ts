@@ -25,7 +25,7 @@ async function recording(seed: number, table: object) {
     const signal = new AbortController().signal;
     const caller = { address: "10.0.0.1:1", identities, signal, deadlineMs: 5_000 };
     let isOver = false;
-    void leader.sessions.answer(whole, caller).finally(() => (isOver = true));
+    void leader.sessions.calls.answer(whole, caller).finally(() => (isOver = true));
     await scene.until("the call is over", () => isOver);
   };
   const data = Buffer.from(JSON.stringify({ version: 1, roles: {}, bindings: [], ...table }));

@@ -6,5 +6,6 @@ export { Group, type GroupOptions, groupTiming, type Restart } from "./group.ts"
 export type { Life, Part } from "./life.ts";
 export { Links } from "./links.ts";
 export { globalPlan, type GroupPlan, topologyOf, type VotersPlan } from "./plan.ts";
+export { beginCall, plainCall } from "./plain-call.ts";
 export { Scene } from "./scene.ts";
 export { codeOf, type Pending, SessionClient, textOf } from "./session-client.ts";

@@ -42,6 +42,7 @@ export class SessionClient {
   #lastSequence = 0;
   #opened = false;
   #counts = true;
+  #takesOver = false;
   #attachments = 0;
 
   /** A `sessionId` of 0 opens streams without a session. */
@@ -75,6 +76,12 @@ export class SessionClient {
     return this;
   }
 
+  /** Lets the nodes number the client's streams, as a door does. */
+  takesOver(): this {
+    this.#takesOver = true;
+    return this;
+  }
+
   /** Opens a stream to a node, sends the hello, and resends all unanswered writes in order. */
   connect(node: string, secret: Uint8Array = this.#secret): void {
     this.#stream?.close();
@@ -99,6 +106,7 @@ export class SessionClient {
       create: !this.#opened,
       region: "us-west",
       attachment: this.#counts ? (this.#attachments += 1) : 0,
+      ...(this.#takesOver && { attachment: 1, takesOver: true, awaitsAttachment: true }),
     };
     stream.send({
       hello,

@@ -53,17 +53,28 @@ test("an answer to an earlier life of a member proves nothing to the next", asyn
 });
 
 test("silence counts from the last report that was answered, never while leading", async () => {
-  const { time, leader, follower } = pair();
+  const { time, leader, leaderClock, follower } = pair();
   const report = follower.report(0);
   await time.run(100);
   follower.onAnswer(leader.answerTo("b", report, 0, always));
   expect(follower.silenceMs).toBe(100);
-  await time.run(5_000);
+  for (let sweep = 0; sweep < 50; sweep += 1) {
+    await time.run(100);
+    leader.onSweep(leaderClock.nowMs());
+  }
   expect(follower.silenceMs).toBe(5_100);
   expect(leader.silenceMs).toBe(0);
   leader.lead(false);
   await time.run(70);
   expect(leader.silenceMs).toBe(70);
+});
+
+test("a leader that is deposed after a pause counts the pause as silence", async () => {
+  const { time, leader, leaderClock } = pair();
+  await time.run(5_000);
+  leader.onSweep(leaderClock.nowMs());
+  leader.lead(false);
+  expect(leader.silenceMs).toBe(5_000);
 });
 
 test("a member vouches from a leader's first answer until it was silent for too long", async () => {

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { codeOf, type Group, Scene, SessionClient } from "../harness/index.ts";
 
 const plan = { cluster: "us-west", voters: 3 };
@@ -54,6 +54,53 @@ test("pending writes of an earlier stream are void once a later one exists", asy
   const again = young.set(path, "later");
   await scene.answered(again);
   expect([codeOf(again), again.response?.node?.stat?.version]).toEqual(["", 2]);
+});
+
+test("a stream that takes over voids the pending first write of the first stream", async () => {
+  const { scene, group, names } = await started(69);
+  const [leader = "", first = "", second = ""] = names;
+  const old = new SessionClient(scene, "old", 7).takesOver();
+  await old.open(first);
+  scene.link([first], [leader, second], { cut: true });
+  old.create(path);
+  await scene.run(10);
+  const young = new SessionClient(scene, "young", 7).takesOver();
+  await young.open(second);
+  scene.heal();
+  await scene.until("the earlier stream ends", () => old.over);
+  await scene.run(2_000);
+  expect(group.members.map(({ tree }) => tree.stat(path))).toEqual(names.map(() => undefined));
+  expect(young.isOpen).toBe(true);
+});
+
+test("streams that take over at the same time are never welcomed under one number", async () => {
+  const { scene, names } = await started(70);
+  await new SessionClient(scene, "first", 7).takesOver().open(names[0] ?? "");
+  const numbers: number[] = [];
+  for (let turn = 0; turn < 40; turn += 1) {
+    const clients = names.map((node) => new SessionClient(scene, `${node} ${turn}`, 7).takesOver());
+    for (const [at, client] of clients.entries()) {
+      client.connect(names[(at + turn) % names.length] ?? "");
+      await scene.run(Math.floor(scene.random() * 4));
+    }
+    await scene.run(200);
+    expect(clients.filter(({ isOpen }) => isOpen).length).toBeLessThanOrEqual(1);
+    numbers.push(...clients.flatMap(({ welcome }) => welcome?.attachment ?? []));
+  }
+  expect(numbers.length).toBeGreaterThan(0);
+  expect(new Set(numbers).size).toBe(numbers.length);
+});
+
+test("a goodbye that the log did not take is not confirmed", async () => {
+  const { scene, group, names } = await started(71);
+  const [, first = ""] = names;
+  const client = new SessionClient(scene, "client", 7);
+  await client.open(first);
+  const member = group.members.find(({ place }) => place.node === first);
+  if (member !== undefined) vi.spyOn(member, "submit").mockReturnValue(false);
+  client.frame([], true);
+  await scene.until("the stream ends", () => client.over);
+  expect([client.farewell, member?.tree.session(7)?.id]).toEqual(["NOT_LEADER", 7]);
 });
 
 test("a hello that arrives late takes nothing from the stream that came after it", async () => {

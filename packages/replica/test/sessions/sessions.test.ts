@@ -312,6 +312,38 @@ test("a leader that was paused does not expire all sessions", async () => {
   stop();
 });
 
+test("a leader that wakes up answers nothing for a session that its successor ended", async () => {
+  const { scene, group, leader } = await started(5);
+  const { node } = leader.place;
+  const client = new SessionClient(scene, "client", 7, 2_000);
+  await client.open(node);
+  await group.level();
+  group.life(node).clock.pause();
+  scene.link([node], group.names, { cut: true });
+  await scene.until("the session has ended", () => group.members.some((it) => !it.tree.session(7)));
+  group.life(node).clock.resume();
+  const asked = [client.ask({ ping: {} }), client.get(root, eventual)];
+  await scene.run(3_000);
+  expect(asked.map(({ response }) => response)).toEqual([undefined, undefined]);
+});
+
+test("a member that comes back vouches only once it knows which sessions have ended", async () => {
+  const { scene, group, leader } = await started(6);
+  const [member] = group.followers as [GroupMember];
+  const { node } = member.place;
+  await new SessionClient(scene, "client", 7, 2_000).open(node);
+  const writer = new SessionClient(scene, "writer", 8, 60_000);
+  await writer.open(leader.place.node);
+  scene.link([node], group.names, { cut: true });
+  await scene.run(3_000);
+  for (let at = 0; at < 40; at += 1) await scene.answered(writer.set(root, "v".repeat(100_000)));
+  await scene.until("the session has ended", () => !hasSession(group, 7));
+  await scene.run(1_000);
+  scene.link([node], group.names, { cut: false, bytesPerSecond: 2_000_000 });
+  await scene.until("the member vouches", () => member.vouches);
+  expect(member.tree.session(7)).toBeUndefined();
+});
+
 test("a session closed by its owner goes with its ephemerals, after its last writes", async () => {
   const { scene, group, leader } = await started(5);
   const client = new SessionClient(scene, "client", 7);

@@ -17,7 +17,9 @@ export const timeoutsSchema: z.ZodType<Timeouts> = z.strictObject({
     "Time without a heartbeat before a voter campaigns. A random delay is added.",
   ),
   sessionMinMs: time.describe("Shortest session timeout that a client is granted."),
-  sessionMaxMs: time.describe("Longest session timeout that a client is granted."),
+  sessionMaxMs: time.describe(
+    "Longest session timeout that a client is granted. With ZooKeeper as a backend, 40000.",
+  ),
   leaderlessMs: time.describe(
     "Time without a leader before the node redirects its clients to other nodes.",
   ),

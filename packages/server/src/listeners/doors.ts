@@ -1,14 +1,14 @@
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { parseAddress } from "@meridian/input";
 import { type GroupMember, viewOf } from "@meridian/replica";
-import { mayInspect, type Pipeline, systemClock } from "@meridian/serving";
+import { mayInspect, type Pipeline } from "@meridian/serving";
 import type { InputBudget, OnRefusal, RenewedTls, Services } from "@meridian/transport";
 import { type AccessRules, shownAt } from "@meridian/tree";
 import type { Encodable, IDoorClient, IDoorStatus } from "@meridian/wire";
 
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
 import type { Log } from "../observability/log.ts";
-import { type DoorWays, platformOf } from "./door-owner.ts";
+import { platformOf } from "./door-owner.ts";
 import type { SaslUsers } from "./sasl-users.ts";
 
 /** The node services that the doors expose. */
@@ -17,7 +17,6 @@ export interface DoorNode {
   readonly pipeline: Pipeline;
   /** The local Raft member, or undefined for an edge. */
   readonly member?: GroupMember | undefined;
-  readonly channelTo: DoorWays["channelTo"];
   /** The node's certificates, which its doors also present. */
   readonly tls: RenewedTls | undefined;
   /** Called for each caller that a door rejects. */
@@ -48,7 +47,7 @@ export class Doors {
    * Opens the configured doors. Rejects if an address is in use; the caller must still call
    * `close`.
    */
-  async open({ services, pipeline, member, channelTo, ...ports }: DoorNode): Promise<void> {
+  async open({ services, pipeline, member, ...ports }: DoorNode): Promise<void> {
     const { input, platformId, ...security } = ports;
     const [config, log] = [this.#config, this.#log];
     const { doors, region } = config;
@@ -60,7 +59,7 @@ export class Doors {
       const place = placeOf(doors.zookeeper, region);
       const door = await ZookeeperDoor.open({
         node: new OwnNode(coordination, region),
-        platform: member && platformOf(place.root, config, { member, channelTo }, log),
+        platform: member && platformOf(place.root, member, log),
         ...place,
         platformId,
         accounts: await this.#accounts(),
@@ -95,7 +94,7 @@ export class Doors {
         security,
         input,
         random,
-        clock: systemClock,
+        clock: member.clock,
       });
       log.info({ listen: door.address, root }, "serving etcd clients");
       this.#etcd = { system: "etcd", root, door };

@@ -1,7 +1,7 @@
 import type { RelayHost } from "@meridian/doors";
 import { type GroupMember, viewOf } from "@meridian/replica";
 import { systemClock } from "@meridian/serving";
-import { type FrameHandler, openChannel, type Services } from "@meridian/transport";
+import { type FrameHandler, type Services } from "@meridian/transport";
 import { type IRelayFrame, MeridianError } from "@meridian/wire";
 
 import type { DoorNode } from "./doors.ts";
@@ -14,7 +14,7 @@ export class RelayedDoors {
   #host: RelayHost | undefined;
   #isClosed = false;
 
-  constructor(member: GroupMember, { tls, input }: Pick<DoorNode, "tls" | "input">) {
+  constructor(member: GroupMember, { input }: Pick<DoorNode, "input">) {
     this.#open = async () => {
       const { RelayHost } = await import("@meridian/doors");
       this.#host = new RelayHost({
@@ -23,7 +23,6 @@ export class RelayedDoors {
         input,
         random: Math.random,
         clock: systemClock,
-        connect: (address) => openChannel(address, { tls, isFar: true, isNode: true }),
       });
       return this.#host;
     };

@@ -1,4 +1,4 @@
-import type { OpenFollow, OperationChannel } from "@meridian/serving";
+import type { OpenFollow } from "@meridian/serving";
 import { type Channel, Neighbours, openChannel, type RenewedTls } from "@meridian/transport";
 
 import { PeerTraffic } from "../observability/usage.ts";
@@ -6,9 +6,13 @@ import { PeerTraffic } from "../observability/usage.ts";
 /** The members that run in this process. */
 export const neighbours: Neighbours = new Neighbours();
 
+/** Maximum number of clients' streams on one connection. A node accepts 1,000. */
+const lineStreamsMax = 500;
+
 /** A node's connections to other nodes: one for each address, shared by all streams and calls. */
 export class Channels {
   readonly #channels = new Map<string, Channel>();
+  readonly #lines = new Map<string, { readonly channel: Channel; streams: number }[]>();
   /** The transport for messages to members of the node's own cluster. */
   readonly traffic: PeerTraffic = new PeerTraffic();
   /** Returns the node's platform id, or "". Nodes of another platform reject these channels. */
@@ -23,25 +27,30 @@ export class Channels {
     return (handler) => this.to(address).follow(handler);
   };
 
-  readonly operate = (address: string): OperationChannel => {
-    const options = (deadlineMs: number | undefined) =>
-      deadlineMs === undefined ? {} : { deadlineMs };
-    return {
-      execute: (request, { deadlineMs } = {}) =>
-        this.to(address).execute(request, options(deadlineMs)),
-    };
-  };
-
   readonly to = (address: string): Channel => {
-    const known = this.#channels.get(address);
-    const platformId = (): string => this.platformId();
-    const options = { isFar: true, isNode: true, tls: this.#tls, platformId };
-    const channel = known ?? openChannel(address, options);
+    const channel = this.#channels.get(address) ?? this.#open(address);
     this.#channels.set(address, channel);
     return channel;
   };
 
+  /** Takes room for one stream on a connection that carries only the traffic of clients. */
+  readonly lineTo = (address: string): { readonly channel: Channel; release(): void } => {
+    const lines = this.#lines.get(address) ?? [];
+    this.#lines.set(address, lines);
+    let line = lines.find(({ streams }) => streams < lineStreamsMax);
+    if (line === undefined) lines.push((line = { channel: this.#open(address), streams: 0 }));
+    const taken = line;
+    taken.streams += 1;
+    return { channel: taken.channel, release: () => void (taken.streams -= 1) };
+  };
+
   close(): void {
     for (const channel of this.#channels.values()) channel.close();
+    for (const { channel } of [...this.#lines.values()].flat()) channel.close();
+  }
+
+  #open(address: string): Channel {
+    const platformId = (): string => this.platformId();
+    return openChannel(address, { isFar: true, isNode: true, tls: this.#tls, platformId });
   }
 }

@@ -34,7 +34,7 @@ export class PlatformIdentity {
     let wasFounded = false;
     member.replica.listen({
       onSweep: () => this.#look(),
-      onTurnEnd: () => {
+      onStanding: () => {
         if (wasFounded || member.tree.cluster === "") return;
         wasFounded = true;
         this.#look();

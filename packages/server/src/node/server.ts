@@ -1,5 +1,12 @@
+import { randomBytes } from "node:crypto";
 import type { MemberData } from "@meridian/replica";
-import { inStep, OperationMeter, systemClock, withOperatorRules } from "@meridian/serving";
+import {
+  inStep,
+  OperationMeter,
+  OtherClusters,
+  systemClock,
+  withOperatorRules,
+} from "@meridian/serving";
 import { connectionAccount, InputBudget, type Services } from "@meridian/transport";
 import { platformOf } from "@meridian/tree";
 
@@ -17,6 +24,8 @@ import { refusedOperator, withAudit } from "../observability/audit.ts";
 import { ConnectionAlarm } from "../observability/connection-alarm.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { withUsage } from "../observability/usage.ts";
+import { withRecipes } from "../recipes/recipes.ts";
+import { withRouting } from "../router/routing.ts";
 import { Channels, neighbours } from "./channels.ts";
 import type { Disposers } from "./disposers.ts";
 import { checkSoleVoter } from "./earlier-history.ts";
@@ -92,7 +101,7 @@ export async function startServer(
 
   disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
-  await doors.open({ ...ports, services, pipeline, member, platformId, channelTo: channels.to });
+  await doors.open({ ...ports, services, pipeline, member, platformId });
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
@@ -146,7 +155,16 @@ function servicesOf(
   const tables = followSecurityTables(config, tier, context);
   disposers.defer(() => tables.stop());
   const { member } = tier;
-  let services = withZones(tier.services(), { region: config.region, channelTo: channels.to });
+  const topology = () => (member ?? tier).topology ?? [];
+  const { node, region } = config;
+  const edge = { clock: systemClock, node, region, topology, channelTo: channels.to };
+  const others = member?.others ?? new OtherClusters(edge);
+  disposers.defer(() => others.close());
+  const ways = { others, topology, lineTo: channels.lineTo, clock: systemClock };
+  let services = withRouting(tier.services(), (member ?? tier).sessions, ways);
+  const means = { node: (member ?? tier).sessions?.member, clock: systemClock, randomBytes };
+  services = withRecipes(services, { ...means, log: context.log });
+  services = withZones(services, { region, channelTo: channels.to });
   services = withDoors(services, doors, context.relayed);
   services = withEncryption(services, config);
   const { storage, log } = context;

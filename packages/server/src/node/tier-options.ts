@@ -83,12 +83,22 @@ export function timingOf(config: NodeConfig): ReplicaTiming {
   };
 }
 
+/**
+ * The longest session that ZooKeeper grants by default. A client with a longer one would still hold
+ * its lock when ZooKeeper has ended the session of a lost region, and given the lock away.
+ */
+const zookeeperMs = 40_000;
+
 /** The configured limits of a node, with defaults filled in. */
-export function limitsOf({ limits, timeouts }: NodeConfig): typeof memberLimits {
+export function limitsOf({ limits, timeouts, backend = [] }: NodeConfig): typeof memberLimits {
   const { sessionMinMs, sessionMaxMs, leaderlessMs } = timeouts;
+  const hasZookeeper = backend.some(({ address }) => address.startsWith("zookeeper:"));
+  const defaultMaxMs = hasZookeeper
+    ? Math.max(zookeeperMs, sessionMinMs ?? 0)
+    : memberLimits.timeoutMaxMs;
   return {
     timeoutMinMs: sessionMinMs ?? memberLimits.timeoutMinMs,
-    timeoutMaxMs: sessionMaxMs ?? memberLimits.timeoutMaxMs,
+    timeoutMaxMs: sessionMaxMs ?? defaultMaxMs,
     leaderlessMaxMs: leaderlessMs ?? memberLimits.leaderlessMaxMs,
     streamsMax: limits.streamsMax ?? memberLimits.streamsMax,
     writesMax: limits.writesMax ?? memberLimits.writesMax,

@@ -7,7 +7,13 @@ import {
   type GroupMemberOptions,
   type MemberData,
 } from "@meridian/replica";
-import { type OperationMeter, type Pipeline, systemClock } from "@meridian/serving";
+import {
+  type OperationMeter,
+  type Pipeline,
+  systemClock,
+  type SessionService,
+  type TopologyNode,
+} from "@meridian/serving";
 import { StorageError } from "@meridian/storage";
 import {
   createPeerTransport,
@@ -39,8 +45,12 @@ export interface Tier {
   services(): Services;
   /** The request pipeline, which the doors share with the services. */
   readonly pipeline: Pipeline;
+  /** The client service of an edge. A member's is `member.sessions`. */
+  readonly sessions?: SessionService;
   /** The tree of an edge. A member's tree is `member.tree`. */
   readonly tree?: Tree;
+  /** The nodes that an edge knows. Those of a member are `member.topology`. */
+  readonly topology?: readonly TopologyNode[];
   /** The local Raft member, or undefined for an edge. */
   readonly member?: GroupMember;
   /** Called once the listeners are open. */
@@ -88,7 +98,7 @@ export function startEdge(config: NodeConfig, context: TierContext): Tier {
 export function startMember(config: NodeConfig, data: MemberData, context: TierContext): Tier {
   const { log, fail, onIncarnation, tls, meter, audit, traces, backends, channels } = context;
   const { storage, tree } = data;
-  const { follow, operate, traffic } = channels;
+  const { follow, to: operate, traffic } = channels;
   const { node, region, role, group = "", cluster } = config;
   const tier = tierOf(role) === "global" ? "global" : "regional";
   const name = clusterOf(config);

@@ -1,4 +1,5 @@
 import {
+  type AccessRules,
   type Change,
   mayHold,
   parentOf,
@@ -84,7 +85,7 @@ export function hiddenBy(
   aspect: Aspect,
   node: Sighting,
 ): "residency" | "rules" | "acl" | undefined {
-  const { verbs, permissions, isKept } = needs[aspect];
+  const { permissions, isKept } = needs[aspect];
   const { path } = node;
   if (tree.isRestricted) {
     const ownership = tree.ownership(path);
@@ -92,12 +93,23 @@ export function hiddenBy(
     if (isBound && !mayHold(ownership, region)) return "residency";
   }
   const { rules } = tree;
-  // Every client reads the zone table to find the owner of a path.
-  if (rules !== undefined && (path !== zonesPath || verbs[0] !== "read")) {
-    for (const verb of verbs) if (!rules.permits(identities, verb, path)) return "rules";
-  }
+  if (rules !== undefined && !rulesShow(rules, identities, aspect, path)) return "rules";
   if (permissions === 0 || isExempt === true) return undefined;
   return aclPermits(tree, identities, permissions, node) ? undefined : "acl";
+}
+
+/** Whether the access rules let a caller see an aspect of a path. */
+export function rulesShow(
+  rules: AccessRules,
+  identities: readonly string[],
+  aspect: Aspect,
+  path: string,
+): boolean {
+  const { verbs } = needs[aspect];
+  // Every client reads the zone table to find the owner of a path.
+  if (path === zonesPath && verbs[0] === "read") return true;
+  for (const verb of verbs) if (!rules.permits(identities, verb, path)) return false;
+  return true;
 }
 
 /**

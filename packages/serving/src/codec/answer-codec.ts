@@ -35,7 +35,7 @@ export function appliedResponse(
 ): Encodable<IResponse> {
   const index = Math.max(first, appliedIndex);
   // Special-case the most common result, because an object spread is several times slower.
-  if (result.kind === "node" && result.provisional === undefined) {
+  if (result.kind === "node" && result.provisional === undefined && result.value === undefined) {
     return { id, index, consistency, node: { path: result.path, stat: encodeStat(result.stat) } };
   }
   return { ...encodeResult(result), id, index, consistency };
@@ -44,11 +44,13 @@ export function appliedResponse(
 /** Encodes the part of a response that depends on the write's result. */
 export function encodeResult(result: Result): Encodable<IResponse> {
   switch (result.kind) {
-    case "node":
+    case "node": {
+      const sum = result.value !== undefined && { data: Buffer.from(String(result.value)) };
       return {
-        node: { path: result.path, stat: encodeStat(result.stat) },
+        node: { path: result.path, stat: encodeStat(result.stat), ...sum },
         ...provisionalPart(result.provisional),
       };
+    }
     case "done":
       return provisionalPart(result.provisional);
     case "multi":

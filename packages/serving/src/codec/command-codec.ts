@@ -8,7 +8,6 @@ import {
   readableBy,
   type Settlement,
   type TreeErrorCode,
-  type ValueOperation,
 } from "@meridian/tree";
 import {
   Command as CommandMessage,
@@ -17,6 +16,7 @@ import {
   type ICreate,
   type IMulti,
   type IMultiOperation,
+  type IPlainCall,
   type IRefuseGrowth,
   type IRequest,
   type ISetAccess,
@@ -32,10 +32,7 @@ import {
   modeOf,
 } from "./change-codec.ts";
 import { encodeAccess } from "../reads/read-access.ts";
-import { encodeValueOperation, valuesOf } from "./value-codec.ts";
-
-/** Data of at least this size is copied once rather than up to four times. */
-const largeBytesMin = 16 * 1024;
+import { encodeValues, valuesOf } from "./value-codec.ts";
 
 /**
  * Encodes a command for the log, in a form readable by members that lack the features in `lacking`.
@@ -46,10 +43,11 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const { identities, decided } = command;
   const tracksConflicts = command.hasEarlierMerges !== true;
   const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
-  if (large || decided !== undefined || isLarge(operation)) {
+  const call = callOf(command);
+  if (large || decided !== undefined || call !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    const message = { ...issued, tracksConflicts, decided, ...encodeOperation(operation) };
-    return Buffer.concat(CommandMessage.encodeParts(message));
+    const message = { ...issued, tracksConflicts, decided, call, ...encodeOperation(operation) };
+    return CommandMessage.encode(message);
   }
   // Special-case the most common command, because an object spread would dominate its cost.
   if (operation.kind === "set") {
@@ -91,9 +89,26 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const { session, sequence, acknowledged, timeMs, attachment, identities } = message;
   const issued = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
   const marked = message.decided === undefined ? issued : { ...issued, decided: message.decided };
-  const command = message.tracksConflicts ? marked : { ...marked, hasEarlierMerges: true };
+  const merged = message.tracksConflicts ? marked : { ...marked, hasEarlierMerges: true };
+  const command = message.call === undefined ? merged : withCall(merged, message.call);
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
   return hasFirstBounds ? { ...command, hasFirstBounds } : command;
+}
+
+function callOf({ request, owner, operation }: Command): Encodable<IPlainCall> | undefined {
+  const isAddition = operation.kind === "create" && operation.isAddition === true;
+  if (request === undefined && owner === undefined && !isAddition) return undefined;
+  return { ...request, owner, isAddition };
+}
+
+function withCall(command: Command, { owner, isAddition, ...request }: IPlainCall): Command {
+  const { operation } = command;
+  return {
+    ...command,
+    ...(request.key !== "" && { request }),
+    ...(owner !== 0 && { owner }),
+    ...(isAddition && operation.kind === "create" && { operation: { ...operation, isAddition } }),
+  };
 }
 
 /** The write operation in a client's request; undefined for a read or an unknown request type. */
@@ -104,14 +119,6 @@ export function operationOf(request: IRequest): Operation | undefined {
   if (request.delete !== undefined) return { kind: "delete", ...request.delete };
   if (request.setAccess !== undefined) return accessOf(request.setAccess);
   return request.multi === undefined ? undefined : multiOf(request.multi.operations, true);
-}
-
-/** Whether a client's write has a large value. */
-function isLarge(operation: Operation | NodeOperation | ValueOperation): boolean {
-  const { kind } = operation;
-  if (kind === "multi" || kind === "values") return operation.operations.some(isLarge);
-  const hasData = kind === "set" || kind === "create" || kind === "put";
-  return hasData && (operation.data?.byteLength ?? 0) >= largeBytesMin;
 }
 
 function encodeOperation(operation: Operation): Encodable<ICommand> {
@@ -130,7 +137,7 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
         multi: multiMessage(operation.operations),
       };
     case "values":
-      return { writeValues: { operations: operation.operations.map(encodeValueOperation) } };
+      return { writeValues: encodeValues(operation) };
     case "provisional":
       return operation.operation.kind === "multi"
         ? { provisionalMulti: multiMessage(operation.operation.operations) }
@@ -209,7 +216,7 @@ function decodeOperation(message: ICommand): Operation | undefined {
   if (message.delete !== undefined) return { kind: "delete", ...message.delete };
   if (message.multi !== undefined) return multiOf(message.multi.operations, message.asWhole);
   if (message.setAccess !== undefined) return accessOf(message.setAccess);
-  if (message.writeValues !== undefined) return valuesOf(message.writeValues.operations);
+  if (message.writeValues !== undefined) return valuesOf(message.writeValues);
   return decodeSessionOperation(message) ?? decodeClusterOperation(message);
 }
 

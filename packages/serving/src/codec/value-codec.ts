@@ -1,10 +1,35 @@
-import type { Operation, ValueOperation } from "@meridian/tree";
-import type { Encodable, IValueOperation } from "@meridian/wire";
+import {
+  type KeyRange,
+  type Operation,
+  testTargets,
+  type ValueOperation,
+  type ValueTest,
+} from "@meridian/tree";
+import type {
+  Encodable,
+  ICompareValues,
+  IKeyRange,
+  IValueOperation,
+  IWriteValues,
+} from "@meridian/wire";
+
+/** A range of the keys below a root. */
+interface RootedRange {
+  readonly root: string;
+  readonly range: KeyRange;
+}
 
 const noData = new Uint8Array(0);
 
-/** Encodes a step of a key-value write for the log. */
-export function encodeValueOperation(operation: ValueOperation): Encodable<IValueOperation> {
+/** Encodes a key-value write for the log. */
+export function encodeValues({
+  operations,
+  isForCaller = false,
+}: Extract<Operation, { kind: "values" }>): Encodable<IWriteValues> {
+  return { operations: operations.map(encodeValueOperation), isForCaller };
+}
+
+function encodeValueOperation(operation: ValueOperation): Encodable<IValueOperation> {
   switch (operation.kind) {
     case "put": {
       const { path, data, owner } = operation;
@@ -20,11 +45,16 @@ export function encodeValueOperation(operation: ValueOperation): Encodable<IValu
     }
     case "clear":
       return { clear: operation };
-    case "clear-keys": {
-      const { root, range } = operation;
-      const [from, to] = [range.from, range.to ?? ""].map((key) => Buffer.from(key, "latin1"));
-      return { clearKeys: { root, from, to } };
-    }
+    case "clear-keys":
+      return { clearKeys: encodeRange(operation) };
+    case "compare":
+      return { compare: { path: operation.path, ...encodeTest(operation.test) } };
+    case "compare-keys":
+      return { compare: { keys: encodeRange(operation), ...encodeTest(operation.test) } };
+    case "branch":
+      return { branch: operation };
+    case "abort":
+      return { abort: {} };
     case "clear-spans":
       return { clearSpans: operation };
     case "expect":
@@ -38,14 +68,14 @@ export function encodeValueOperation(operation: ValueOperation): Encodable<IValu
  * Decodes a key-value write from the log; undefined if this version does not recognize one of its
  * steps.
  */
-export function valuesOf(steps: readonly IValueOperation[]): Operation | undefined {
+export function valuesOf({ operations: steps, isForCaller }: IWriteValues): Operation | undefined {
   const operations: ValueOperation[] = [];
   for (const step of steps) {
     const operation = decodeValueOperation(step);
     if (operation === undefined) return undefined;
     operations.push(operation);
   }
-  return { kind: "values", operations };
+  return isForCaller ? { kind: "values", operations, isForCaller } : { kind: "values", operations };
 }
 
 function decodeValueOperation(step: IValueOperation): ValueOperation | undefined {
@@ -60,19 +90,46 @@ function decodeValueOperation(step: IValueOperation): ValueOperation | undefined
     };
   }
   if (clear !== undefined) return { kind: "clear", ...clear };
-  if (clearKeys !== undefined) {
-    const [from = "", to] = [clearKeys.from, clearKeys.to].map((key) =>
-      Buffer.from(key).toString("latin1"),
-    );
-    return {
-      kind: "clear-keys",
-      root: clearKeys.root,
-      range: { from, to: to === "" ? undefined : to },
-    };
-  }
+  if (clearKeys !== undefined) return { kind: "clear-keys", ...decodeRange(clearKeys) };
+  if (step.compare !== undefined) return decodeComparison(step.compare);
+  if (step.branch !== undefined) return { kind: "branch", ...step.branch };
+  if (step.abort !== undefined) return { kind: "abort" };
   if (clearSpans !== undefined) return { kind: "clear-spans", spans: clearSpans.spans };
   if (expect !== undefined) return { kind: "expect", ...expect };
   if (expectSpans === undefined) return undefined;
   const { spans, count, newest } = expectSpans;
   return { kind: "expect-spans", spans, census: { count, newest } };
+}
+
+function encodeRange({ root, range }: RootedRange): Encodable<IKeyRange> {
+  return {
+    root,
+    from: Buffer.from(range.from, "latin1"),
+    to: Buffer.from(range.to ?? "", "latin1"),
+  };
+}
+
+function decodeRange({ root, ...keys }: IKeyRange): RootedRange {
+  const [from = "", to] = [keys.from, keys.to].map((key) => Buffer.from(key).toString("latin1"));
+  return { root, range: { from, to: to === "" ? undefined : to } };
+}
+
+function encodeTest({ target, orders, operand }: ValueTest): Encodable<ICompareValues> {
+  const number = testTargets.indexOf(target);
+  if (typeof operand !== "bigint") return { target: number, orders, operand };
+  const bytes = Buffer.allocUnsafe(8);
+  bytes.writeBigInt64BE(operand);
+  return { target: number, orders, operand: bytes };
+}
+
+function decodeComparison(compare: ICompareValues): ValueOperation | undefined {
+  const { path, keys, orders, operand } = compare;
+  const target = testTargets[compare.target];
+  if (target === undefined || (target !== "data" && operand.byteLength !== 8)) return undefined;
+  const test: ValueTest =
+    target === "data"
+      ? { target, orders, operand }
+      : { target, orders, operand: Buffer.from(operand).readBigInt64BE() };
+  if (keys === undefined) return { kind: "compare", path, test };
+  return { kind: "compare-keys", ...decodeRange(keys), test };
 }

@@ -1,4 +1,5 @@
 import type { Lacking } from "@meridian/tree";
+import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
 
@@ -11,6 +12,7 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   /** Whether the node participates in its cluster and holds its state. A leader is not required. */
   readonly isReadable: boolean;
   readonly topology: readonly TopologyNode[];
+  readonly others: OtherClusters;
   /** Log formats that some member may be unable to read. */
   readonly lacking: Lacking;
   /** Why the cluster rejects writes that add data; undefined if it accepts them. */

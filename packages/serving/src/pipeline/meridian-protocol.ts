@@ -4,6 +4,7 @@ import {
   type IRequest,
   type IResponse,
   MultiOutcome,
+  SessionStep,
 } from "@meridian/wire";
 import type { CallAudit } from "../access/call-audit.ts";
 import type { OperationName } from "../operation-meter.ts";
@@ -12,7 +13,7 @@ import type { Call, Principal, Protocol } from "./call.ts";
 /** A call in Meridian's own protocol. */
 export type MeridianCall = Call<IRequest, Encodable<IResponse>>;
 
-const writes = ["create", "set", "delete", "setAccess"] as const;
+const writes = ["create", "set", "delete", "setAccess", "addition"] as const;
 const denied = errorCodeNumber("PERMISSION_DENIED");
 const outside = errorCodeNumber("RESIDENCY_DENIED");
 const unknown = errorCodeNumber("UNKNOWN");
@@ -24,6 +25,7 @@ export const meridianProtocol: Protocol<IRequest, Encodable<IResponse>> = {
   operationOf,
   costOf(request) {
     if (request.ping !== undefined || request.unwatch !== undefined) return undefined;
+    if (request.sessionCall?.step === SessionStep.RENEW) return undefined;
     if (request.multiRead !== undefined) {
       return { operations: request.multiRead.parts.length, bytes: 0 };
     }
@@ -85,7 +87,7 @@ function reportWrite(
   node: Encodable<IResponse>["node"],
   { error, index = 0 }: Encodable<IResponse>,
 ): void {
-  const write = part.set ?? part.create ?? part.delete ?? part.setAccess;
+  const write = part.set ?? part.create ?? part.delete ?? part.setAccess ?? part.addition;
   if (write === undefined) return;
   // A sequential node's path differs from the requested one.
   const path = node?.path || write.path;

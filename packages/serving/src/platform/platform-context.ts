@@ -2,6 +2,7 @@ import type { Clock } from "../clock.ts";
 import type { Log } from "../log.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
+import type { OtherClusters } from "./other-clusters.ts";
 import type { RegionsAsked } from "./regions-asked.ts";
 import type { Tables } from "./tables.ts";
 
@@ -12,6 +13,7 @@ export interface PlatformContext {
   readonly clock: Clock;
   readonly log: Log;
   readonly topology: () => readonly TopologyNode[];
-  /** Creates a client for querying regions, using the current topology or the given one. */
-  readonly asking: (topology?: readonly TopologyNode[]) => RegionsAsked;
+  readonly others: OtherClusters;
+  /** Creates a client for querying regions, by default through `others`. */
+  readonly asking: (way?: OtherClusters) => RegionsAsked;
 }

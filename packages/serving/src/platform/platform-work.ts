@@ -8,7 +8,7 @@ import { isPassing } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
-import { callsTo, type OperationChannel } from "./cluster-calls.ts";
+import type { OtherClusters } from "./other-clusters.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { RegionChanges } from "./region-changes.ts";
 import { RegionsAsked } from "./regions-asked.ts";
@@ -22,7 +22,7 @@ export interface PlatformWorkOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly topology: () => readonly TopologyNode[];
-  readonly operate: (address: string) => OperationChannel;
+  readonly others: OtherClusters;
 }
 
 const lookPeriodMs = 500;
@@ -38,13 +38,10 @@ export class PlatformWork {
   /** Stops the periodic work. */
   readonly stop: () => void;
 
-  constructor({ member, pipeline, clock, log, topology, operate }: PlatformWorkOptions) {
+  constructor({ member, pipeline, clock, log, topology, others }: PlatformWorkOptions) {
     const tables = new Tables(member, pipeline, clock);
-    const asking = (nodes = topology()): RegionsAsked => {
-      const calls = (region: string) => callsTo(region, nodes, member.place.region, operate);
-      return new RegionsAsked(calls, () => tables.position, clock);
-    };
-    this.#context = { member, tables, clock, log, topology, asking };
+    const asking = (way = others) => new RegionsAsked(way, () => tables.position, clock);
+    this.#context = { member, tables, clock, log, topology, others, asking };
     this.#pipeline = pipeline;
     this.#moves = new ZoneMoves(this.#context);
     this.#regions = new RegionChanges(this.#context);

@@ -91,17 +91,19 @@ export class RegionChanges {
     { region, members, dryRun }: IChangeRegion,
     caller: AuditedCaller,
   ): Promise<Encodable<IRegionChange>> {
-    const { member, tables, clock, topology, asking, log } = this.#context;
+    const { member, tables, clock, asking, log } = this.#context;
     const refuse = (): void => {
       const fault = faultOfRegion(region) ?? this.#faultOfNew(region, members);
       if (fault !== undefined) throw refused(fault);
     };
     refuse();
     const entry = { region, state: "added", members, isLost: false } as const;
-    const asked = asking(topologyWith([], [{ ...entry, sinceMs: 0 }]));
+    const way = this.#context.others.among(topologyWith([], [{ ...entry, sinceMs: 0 }]));
     // A response shows that the cluster is running and follows this platform.
     const request = { zoneDigest: { path: zonesPath }, after: [tables.position] };
-    const { servedBy } = await asked.ask(region, request, clock.nowMs() + 3 * silentMs);
+    const { servedBy } = await asking(way)
+      .ask(region, request, clock.nowMs() + 3 * silentMs)
+      .finally(() => way.close());
     if (servedBy?.cluster !== region) {
       throw refused(`${servedBy?.node} belongs to ${servedBy?.cluster}, not to ${region}`);
     }
@@ -112,7 +114,7 @@ export class RegionChanges {
       return { ...listWith(this.#context, entry), [zonesPath]: tables.zones };
     });
     const others = member.tree.regions.filter((name) => name !== region);
-    const all = asking(topology());
+    const all = asking();
     const copies = await Promise.all(others.map((name) => all.copyIfAny(name, zonesPath)));
     log.info({ region }, "a region was added");
     return { silent: others.filter((_, at) => copies[at] === undefined) };

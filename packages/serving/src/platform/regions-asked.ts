@@ -8,7 +8,8 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { type Clock, sleep } from "../clock.ts";
-import { type ClusterCalls, isFinal } from "./cluster-calls.ts";
+import type { OtherClusters } from "./other-clusters.ts";
+import { isFinal } from "./remote-tree.ts";
 
 /** One cluster's copy of a zone, and its log position. */
 export interface ZoneCopy extends Omit<IZoneDigest, "zonesVersion"> {
@@ -22,6 +23,7 @@ export interface ZoneCopy extends Omit<IZoneDigest, "zonesVersion"> {
 
 /** Time allowed for a region to respond before it is considered unreachable. */
 export const silentMs = 3_000;
+const answerMaxMs = 5_000;
 const retryMs = 100;
 const noZone = {
   digest: "",
@@ -33,19 +35,15 @@ const noZone = {
   isTorn: false,
 };
 
-/**
- * Queries regions on behalf of one operation. Each region responds once it has the current zone
- * table.
- */
+/** Queries regions. Each region responds once it has the current zone table. */
 export class RegionsAsked {
-  readonly #calls = new Map<string, ClusterCalls>();
-  readonly #callsTo: (region: string) => ClusterCalls;
+  readonly #others: OtherClusters;
   readonly #table: () => Position;
   readonly #clock: Clock;
 
   /** `table` gives the position of the current zone table. */
-  constructor(callsTo: (region: string) => ClusterCalls, table: () => Position, clock: Clock) {
-    this.#callsTo = callsTo;
+  constructor(others: OtherClusters, table: () => Position, clock: Clock) {
+    this.#others = others;
     this.#table = table;
     this.#clock = clock;
   }
@@ -77,19 +75,17 @@ export class RegionsAsked {
     }
   }
 
-  /** Tries each member of a region in turn. Rejects with the same errors as `copy`. */
+  /** Repeats a request until a member of a region serves it. Rejects as `copy` does. */
   async ask(
     region: string,
     request: Encodable<IRequest>,
     untilMs: number,
   ): Promise<IExecuteResponse> {
-    const calls = this.#calls.get(region) ?? this.#callsTo(region);
-    this.#calls.set(region, calls);
     // If a member hangs, there must be time left to try the next one.
     const deadlineMs = Math.max(silentMs / 3, Math.ceil((untilMs - this.#clock.nowMs()) / 3));
     for (;;) {
       try {
-        return await calls.execute(request, deadlineMs);
+        return await this.#others.execute(region, request, Math.min(deadlineMs, answerMaxMs));
       } catch (cause) {
         if (isFinal(cause) || !(cause instanceof MeridianError)) throw cause;
         if (this.#clock.nowMs() + retryMs >= untilMs) {

@@ -42,7 +42,8 @@ export function zonesWith(
 
 /**
  * Returns the table without a given entry if that entry equals its template; otherwise undefined.
- * The template inherits the entry's fencing token offset.
+ * The template inherits the entry's fencing token offset, even if that is 0: the doors conclude
+ * from it that its nodes may have zxids of another cluster.
  */
 export function zonesRejoined(
   zones: readonly ZoneEntry[],
@@ -53,8 +54,8 @@ export function zonesRejoined(
   const [implied, above] = [zoneAt(others, prefix), entryOf(others, prefix)];
   if (own === undefined || implied === undefined || above === undefined) return undefined;
   if (policyOf(own) !== policyOf(implied)) return undefined;
-  if (fenceOf(above) >= fenceOf(own)) return others;
-  return zonesWith(others, above.prefix, { ...above, fence: fenceOf(own) });
+  const fence = Math.max(fenceOf(above), fenceOf(own));
+  return zonesWith(others, above.prefix, { ...above, fence });
 }
 
 function policyOf(zone: ZoneEntry): string {

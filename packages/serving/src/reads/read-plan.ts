@@ -25,7 +25,7 @@ export type ReadPlan =
 /**
  * Decides how a node serves a read of a path, or which cluster should serve it. The node either
  * provides the requested consistency, returns staler data along with its age, or refuses. The
- * response names the level that was delivered. That is never `quorum`, which only the SDK gathers.
+ * response names the level that was delivered. That is never `quorum`, which a router gathers.
  */
 export function planRead(place: Place, ownership: Ownership, asked: number): ReadPlan {
   const { cluster, zone } = ownership;
@@ -57,6 +57,10 @@ function planEventual(place: Place, ownership: Ownership, asked: number): ReadPl
       message:
         "strict reads are not supported in an eventual zone: use quorum, regional or eventual",
     });
+  }
+  if (asked === Consistency.QUORUM) {
+    const message = "a session stream reads from one region: use a unary call for a quorum read";
+    return refuse({ code: "UNSUPPORTED", message });
   }
   if (place.tier === "global" || !isHeldAt(place, ownership)) return moved(place, "");
   if (asked === Consistency.EVENTUAL || asked === Consistency.UNSPECIFIED) {

@@ -242,6 +242,10 @@ export class Reads {
 
   #unconfirmed(): Refusal {
     const { place } = this.#member;
+    if (place.tier === "edge") {
+      const message = `${place.node} is an edge: send this request to a member of ${place.cluster}`;
+      return { code: "UNSUPPORTED", message };
+    }
     const code = place.tier === "global" ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
     const message = `no quorum of cluster ${place.cluster} confirmed the read in time`;
     return { code, message };

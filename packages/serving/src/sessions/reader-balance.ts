@@ -1,6 +1,6 @@
+import type { Channel } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
 import { type Clock, inStep } from "../clock.ts";
-import type { OperationChannel } from "../platform/cluster-calls.ts";
 import type { Place } from "../serving-node.ts";
 import { addressFor, type TopologyNode } from "../topology.ts";
 
@@ -20,7 +20,7 @@ export interface BalanceOptions {
   readonly clock: Clock;
   readonly streams: () => Iterable<ReadingStream>;
   readonly topology: () => readonly TopologyNode[];
-  readonly operate: (address: string) => OperationChannel;
+  readonly operate: (address: string) => Channel;
 }
 
 const periodMs = 2_000;

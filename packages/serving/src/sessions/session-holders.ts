@@ -10,7 +10,9 @@ export interface Holding {
    * The client's sequence number for this stream within its session; 0 if the client does not
    * number its streams.
    */
-  readonly attachment: number;
+  attachment: number;
+  /** Whether this node numbers the stream, because its client cannot. */
+  readonly takesOver: boolean;
   /** Whether the session was opened for this stream, so that no other stream can hold it. */
   readonly isFirst: boolean;
   farewell(refusal: Refusal): void;
@@ -53,13 +55,22 @@ export class SessionHolders<Stream extends Holding> {
    * Attaches a session to a stream and ends its previous stream, on this node or another. If a
    * later stream of the same client holds the session, ends this stream instead and returns false.
    * `onKnown` runs once the stream is recorded in the log.
+   *
+   * A stream that takes over gets the next number. If this node lags, the log may already hold that
+   * number or a higher one. The node then applies that entry before its own, which ends the stream
+   * before `onKnown`, so no two streams write under one number.
    */
   take(stream: Stream, known: Session, onKnown?: () => void): boolean {
-    const { session, attachment, isFirst } = stream;
+    const { session, isFirst } = stream;
     const older = this.get(session);
     invariant(known.id === session, "a stream attaches to the session that it requested");
     invariant(older !== stream, "a stream attaches to its session only once");
     const newest = Math.max(older?.attachment ?? 0, known.attachment);
+    // The first stream has number 1, which the log records only with that stream's first write.
+    if (stream.takesOver && !isFirst) {
+      stream.attachment = Math.max(stream.attachment, newest + 1, 2);
+    }
+    const { attachment } = stream;
     if (attachment < newest) {
       stream.farewell(movedFrom(stream, newest));
       return false;

@@ -1,5 +1,6 @@
 import { type Flow, largeMessageBytes, requestCost, type Ticket } from "@meridian/transport";
 import type { IClientFrame, IRequest } from "@meridian/wire";
+import type { Clock } from "../clock.ts";
 import { invariant } from "../invariant.ts";
 
 /** The stream that owns a `SessionInput`. */
@@ -48,6 +49,7 @@ export class SessionInput {
   #uploadBytes = 0;
   #isOpen = false;
   #isQueued = false;
+  #isLookingAhead = false;
 
   constructor(flow: Flow, owner: InputOwner) {
     this.#flow = flow;
@@ -63,6 +65,21 @@ export class SessionInput {
   open(): void {
     this.#isOpen = true;
     this.#advance();
+  }
+
+  /**
+   * Starts no frame until the input that has already arrived is read. A node that was frozen or cut
+   * off finds a write, and right behind it the end of the stream: the client has gone on in another
+   * region, and the write would replace its later ones.
+   */
+  lookAhead(clock: Pick<Clock, "defer">): void {
+    this.#isLookingAhead = true;
+    clock.defer(() =>
+      clock.defer(() => {
+        this.#isLookingAhead = false;
+        if (this.#isOpen) this.#advance();
+      }),
+    );
   }
 
   /** Drops all frames. */
@@ -113,7 +130,8 @@ export class SessionInput {
 
   #advance(): void {
     const first = this.#frames[0];
-    if (this.#isOpen && !this.#isQueued && first && first.ticket?.isGranted !== false) {
+    const mayStart = this.#isOpen && !this.#isQueued && !this.#isLookingAhead;
+    if (mayStart && first && first.ticket?.isGranted !== false) {
       const { frame, bytes, started } = first;
       const count = Math.min(stepRequests, frame.requests.length - started);
       this.#isQueued = true;

@@ -1,5 +1,11 @@
 import { type Caller, requestCost } from "@meridian/transport";
-import { type Attached, isLease, isSameSecret, type Operation } from "@meridian/tree";
+import {
+  type Attached,
+  isLease,
+  isPlainSession,
+  isSameSecret,
+  type Operation,
+} from "@meridian/tree";
 import {
   type Encodable,
   type IHello,
@@ -99,6 +105,8 @@ export class SessionOpening {
       const message = `expected at most ${keptMax} sessions per request, found ${count}`;
       return { code: "BAD_ARGUMENTS", message };
     }
+    // Only a member that reaches its leader can confirm a renewal.
+    if (sessions.length > 0 && !this.#member.vouches) return noLeader(this.#member);
     const isOpen = ({ sessionId }: IKeptSession): boolean => !this.#isWithheld(sessionId, caller);
     const kept = await Promise.all([
       ...sessions.filter(isOpen).map((session) => this.#keep(session, open)),
@@ -117,7 +125,7 @@ export class SessionOpening {
       return Promise.resolve(undefined);
     }
     if (!isOpened) return Promise.resolve(undefined);
-    const granted = this.#grant(timeoutMs);
+    const granted = this.grant(timeoutMs);
     const operation = { kind: "open-session", session, secret, timeoutMs: granted } as const;
     return new Promise((resolve) => {
       this.#writes.submit(operation, (outcome) => {
@@ -154,7 +162,7 @@ export class SessionOpening {
     if (tree.session(hello.sessionId) !== undefined) return this.#resume(stream, hello);
     if (hello.create) return this.#create(stream, hello);
     // This node may just be lagging, so check with the leader before declaring a session expired.
-    const deadlineAtMs = this.#clock.nowMs() + this.#grant(hello.timeoutMs);
+    const deadlineAtMs = this.#clock.nowMs() + this.grant(hello.timeoutMs);
     this.#member.barrier(deadlineAtMs, (passed) => {
       if (stream.closed) return;
       if (passed) this.#resume(stream, hello);
@@ -178,7 +186,7 @@ export class SessionOpening {
       kind: "open-session",
       session: hello.sessionId,
       secret: hello.secret,
-      timeoutMs: this.#grant(hello.timeoutMs),
+      timeoutMs: this.grant(hello.timeoutMs),
     };
     // The stream's requests wait for the outcome: the session may already exist with another
     // secret, and this node may not have seen it yet.
@@ -207,12 +215,15 @@ export class SessionOpening {
 
   /**
    * A lease's secret does not authenticate the caller. Under access rules, only the etcd door knows
-   * the lease's owner.
+   * the lease's owner. The secret of a plain call's session proves nothing without its opener's
+   * identity.
    */
   #isWithheld(sessionId: number, caller: Partial<Caller>): boolean {
     const { tree } = this.#member;
-    const session = tree.rules && tree.session(sessionId);
-    return session !== undefined && isLease(session) && !mayBringVisitors(caller);
+    const session = tree.session(sessionId);
+    if (session === undefined) return false;
+    const isBound = isPlainSession(session) || (tree.rules !== undefined && isLease(session));
+    return isBound && !mayBringVisitors(caller);
   }
 
   #welcome(stream: SessionStream, hello: IHello): void {
@@ -229,7 +240,7 @@ export class SessionOpening {
         appliedSequence: session?.appliedSequence ?? 0,
         hasWholeReads: true,
         ...(awaitsAttachment && { index: tree.appliedIndex, branches: tree.branchesOf(sessionId) }),
-        ...(awaitsAttachment && { jumps: tree.jumps }),
+        ...(awaitsAttachment && { jumps: tree.jumps, attachment: stream.attachment }),
       });
     };
     if (session === undefined) return welcome();
@@ -238,7 +249,8 @@ export class SessionOpening {
     if (!awaitsAttachment) welcome();
   }
 
-  #grant(timeoutMs: number): number {
+  /** The timeout that a session gets for the one that it asks for. */
+  grant(timeoutMs: number): number {
     const { timeoutMinMs, timeoutMaxMs } = this.#limits;
     return Math.min(Math.max(timeoutMs, timeoutMinMs), timeoutMaxMs);
   }

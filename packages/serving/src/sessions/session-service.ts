@@ -2,10 +2,9 @@ import {
   type AcceptedStream,
   type Caller,
   type CoordinationHandlers,
-  type Executed,
   type FrameHandler,
-  type FrameStream,
   type WatchHandler,
+  type WatchStream,
 } from "@meridian/transport";
 import { type AccessRules, type Applied, validatePath, type Zone } from "@meridian/tree";
 import {
@@ -13,33 +12,31 @@ import {
   type IClientConnection,
   type IClientFrame,
   type IHello,
-  type IRequest,
   type IServerFrame,
   type IWatch,
-  type IWatchEvents,
   Request,
 } from "@meridian/wire";
 import type { CallAudit } from "../access/call-audit.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
-import { identitiesOf } from "../access/identities.ts";
+import { UnaryCalls } from "../calls/unary-calls.ts";
 import { type Clock, inStep } from "../clock.ts";
-import { operationOf } from "../codec/command-codec.ts";
 import { type ServingNode, positionOf } from "../serving-node.ts";
-import { meridianProtocol } from "../pipeline/meridian-protocol.ts";
+import type { Principal } from "../pipeline/call.ts";
+import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protocol.ts";
 import { Pipeline, type PipelineLimits, type PipelineRecorders } from "../pipeline/pipeline.ts";
 import type { Reads } from "../reads/reads.ts";
 import { noLeader, notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
-import { refuseElsewhere, regionOf } from "../residency.ts";
+import { regionOf } from "../residency.ts";
 import { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { ProgressRounds, type ProgressStream } from "../watches/progress-rounds.ts";
 import { isKnownKind } from "../watches/watch-events.ts";
+import { progressOf } from "../watches/watch-origins.ts";
 import { WatchRegistry } from "../watches/watch-registry.ts";
-import { WatchReport } from "../watches/watch-report.ts";
-import { StandaloneWatch } from "../watches/standalone-watch.ts";
+import { type LoneWatch, type RouteWatch, StandaloneWatch } from "../watches/standalone-watch.ts";
 import type { WriteOutcome } from "../writes/offered-write.ts";
-import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
-import { identityOf, SessionOpening, type TimeoutLimits } from "./session-opening.ts";
+import type { Writes } from "../writes/writes.ts";
+import { SessionOpening, type TimeoutLimits } from "./session-opening.ts";
 import { SessionStream, type StreamHost } from "./session-stream.ts";
 
 /** Limits on a node's client streams and sessions. */
@@ -66,6 +63,8 @@ export class SessionService implements StreamHost {
   readonly watches: WatchRegistry = new WatchRegistry();
   readonly scheduler: StreamScheduler;
   readonly pipeline: Pipeline;
+  /** Serves the operations without a session. */
+  readonly calls: UnaryCalls;
   readonly clock: Clock;
   /** Records client activity; undefined if auditing is off. */
   readonly audit: CallAudit | undefined;
@@ -73,7 +72,7 @@ export class SessionService implements StreamHost {
   readonly #opening: SessionOpening;
   readonly #streams = new Set<SessionStream>();
   /** Streams of watches without a session. */
-  readonly #watchers = new Set<StandaloneWatch>();
+  readonly #watchers = new Set<LoneWatch>();
   /** Streams whose responses are held until the leader is reachable again. */
   readonly #awaitingLeader = new Set<SessionStream>();
   readonly #progress: ProgressRounds = new ProgressRounds(() => this.#allStreams());
@@ -101,6 +100,7 @@ export class SessionService implements StreamHost {
     this.clock = clock;
     this.#limits = limits;
     this.#opening = new SessionOpening(member, clock, random, this.writes, limits);
+    this.calls = new UnaryCalls(member, this.pipeline, this.#opening, clock);
     this.#cancelSweeps = inStep(clock, sweepPeriodMs, () => this.#sweep());
   }
 
@@ -118,8 +118,8 @@ export class SessionService implements StreamHost {
   handlers(): CoordinationHandlers {
     return {
       session: (stream, caller) => this.accept(stream, caller),
-      execute: (request, caller) => this.answer(request, caller),
-      watch: (watch, stream, caller) => this.watch(watch, stream, caller),
+      execute: (request, caller, options) => this.calls.answer(request, caller, options),
+      watch: (watch, stream, caller, options) => this.watch(watch, stream, caller, options),
       admission: this.pipeline.admission,
     };
   }
@@ -142,11 +142,13 @@ export class SessionService implements StreamHost {
   onApplied(applied: Applied): void {
     const { tree } = this.member;
     if (tree.rules !== this.#rules || tree.zonesInForce !== this.#residency) this.#revoke();
-    for (const transaction of applied.transactions) this.watches.notify(transaction, tree);
+    this.watches.onApplied(applied.transactions, tree);
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
     for (const session of applied.endedSessions) {
       const message = `session ${session} has ended`;
-      this.#opening.holderOf(session)?.farewell({ code: "SESSION_EXPIRED", message });
+      this.#opening
+        .holderOf(session)
+        ?.farewell({ code: "SESSION_EXPIRED", message }, applied.index);
     }
   }
 
@@ -182,7 +184,9 @@ export class SessionService implements StreamHost {
   endSession(stream: SessionStream): void {
     const { session } = stream;
     if (session === 0) return stream.farewell({ code: "SESSION_EXPIRED", message: "goodbye" });
-    this.writes.submit({ kind: "close-session", session, isWhole: true }, () => {
+    this.writes.submit({ kind: "close-session", session, isWhole: true }, ({ kind }) => {
+      // The session may still exist, so the client must not be told that it has ended.
+      if (kind !== "applied") return stream.farewell(noLeader(this.member));
       stream.farewell({ code: "SESSION_EXPIRED", message: `session ${session} was closed` });
     });
   }
@@ -209,55 +213,43 @@ export class SessionService implements StreamHost {
     this.#opening.forget(stream);
   }
 
-  /** Executes one operation without a session, for simple tools. */
-  async answer(request: IRequest, caller: Caller): Promise<Executed> {
-    const deadlineAtMs = this.clock.nowMs() + (caller.deadlineMs ?? defaultDeadlineMs);
-    const operation = operationOf(request);
-    const { pipeline } = this;
-    const identities = identitiesOf(caller, request.ownWork);
-    const region = regionOf(caller, request.region);
-    const principal = pipeline.identify(caller.door ?? "unary", identities, caller.address, region);
-    const parent = request.traceparent || caller.traceparent || "";
-    const call = pipeline.begin(meridianProtocol, principal, request, parent);
-    const refused = call.refusal ?? (this.member.takesPart ? undefined : notAdmitted(this.member));
-    const response = await new Promise<Executed["response"]>((resolve) => {
-      if (refused !== undefined) resolve({ error: encodeRefusal(refused) });
-      else if (request.keepSessions !== undefined) {
-        void this.#opening.keep(request.keepSessions, caller).then((refusal) => {
-          resolve(refusal === undefined ? {} : { error: encodeRefusal(refusal) });
-        });
-      } else if (operation === undefined) {
-        this.reads.execute(request, principal, deadlineAtMs, resolve);
-      } else {
-        const write = { operation, identities, region, traceparent: call.traceparent };
-        this.writes.execute(write, deadlineAtMs, resolve);
-      }
-    });
-    call.end(response);
-    return { response, servedBy: identityOf(this.member) };
-  }
-
-  /** Opens one watch without a session, for simple tools. */
+  /** Opens one watch without a session. `route` may return a watch that another node serves. */
   watch(
     watch: IWatch,
-    stream: FrameStream<Encodable<IWatchEvents>>,
+    stream: WatchStream,
     caller: Partial<Caller> = {},
+    { region = "", route }: { readonly region?: string; readonly route?: RouteWatch } = {},
   ): WatchHandler {
-    const { identities = [], address = "", traceparent = "" } = caller;
-    const principal = this.pipeline.identify("unary", identities, address, regionOf(caller, ""));
-    const request = { ...noRequest, watch };
-    const call = this.pipeline.begin(meridianProtocol, principal, request, traceparent);
+    const call = this.#beginWatch(watch, caller, region);
+    const { caller: principal } = call;
     const { account } = principal;
     const use = { watchCount: 1 };
-    const watcher = new StandaloneWatch(this, stream, caller, () => {
+    const onEnd = (): void => {
       this.#watchers.delete(watcher);
       account?.leave(use);
-    });
+    };
     const unfit = call.refusal ?? this.#refuseWatch(watch);
+    const watcher: LoneWatch =
+      (unfit === undefined ? route?.(principal, onEnd) : undefined) ??
+      new StandaloneWatch(this, stream, principal, onEnd);
     this.#watchers.add(watcher);
     const refused = unfit ?? account?.refuseWatch() ?? account?.enter(use) ?? watcher.open(watch);
     call.end(refused === undefined ? {} : { error: encodeRefusal(refused) });
     if (refused !== undefined) watcher.close(refused);
+    return watcher;
+  }
+
+  /** Opens a watch that another node received, counted and admitted. */
+  watchForwarded(watch: IWatch, stream: WatchStream, principal: Principal): WatchHandler {
+    const watcher = new StandaloneWatch(this, stream, principal, () => {
+      this.#watchers.delete(watcher);
+    });
+    const unfit = this.#refuseWatch(watch);
+    this.#watchers.add(watcher);
+    const refused = unfit ?? watcher.open(watch);
+    if (refused === undefined) return watcher;
+    if (refused.code.endsWith("_DENIED")) this.audit?.refuse(principal, "watch", watch.path);
+    watcher.close(refused);
     return watcher;
   }
 
@@ -292,12 +284,23 @@ export class SessionService implements StreamHost {
     for (const watcher of this.#watchers) watcher.revoke();
   }
 
+  #beginWatch(watch: IWatch, caller: Partial<Caller>, region: string): MeridianCall {
+    const { identities = [], address = "", traceparent = "" } = caller;
+    const principal = this.pipeline.identify(
+      "unary",
+      identities,
+      address,
+      regionOf(caller, region),
+    );
+    return this.pipeline.begin(meridianProtocol, principal, { ...noRequest, watch }, traceparent);
+  }
+
   #refuseWatch({ path, kind }: IWatch): Refusal | undefined {
     const fault = validatePath(path);
     if (fault !== undefined) return { code: "BAD_PATH", message: fault };
     if (!this.member.takesPart) return notAdmitted(this.member);
     if (this.connections >= this.#limits.streamsMax) return this.#full();
-    if (isKnownKind(kind)) return refuseElsewhere(this.member, path);
+    if (isKnownKind(kind)) return undefined;
     return {
       code: "UNSUPPORTED",
       message: `this version does not support watches of kind ${kind}`,
@@ -348,11 +351,10 @@ export class SessionService implements StreamHost {
 
   #tellProgress(): void {
     if (this.watches.size === 0) return;
-    const report = WatchReport.ofProgress([
-      positionOf(this.member),
-      ...this.member.tree.cursors().values(),
-    ]);
-    this.#progress.advance(this.connections, sweepPeriodMs, report);
+    // An edge's positions also advance without a transaction.
+    this.watches.onApplied([], this.member.tree);
+    const progress = progressOf(this.member.tree, positionOf(this.member));
+    this.#progress.advance(this.connections, sweepPeriodMs, progress);
   }
 
   *#allStreams(): Generator<ProgressStream, undefined> {

@@ -36,8 +36,8 @@ import { FramePacker } from "../streams/frame-packer.ts";
 import type { ScheduledStream, StreamScheduler } from "../streams/stream-scheduler.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
+import type { Progress } from "../watches/watch-origins.ts";
 import type { WatchRegistry } from "../watches/watch-registry.ts";
-import type { WatchReport } from "../watches/watch-report.ts";
 import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
 import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, SessionInput } from "./session-input.ts";
@@ -85,6 +85,8 @@ const catchUpsMax = 4;
  * silence.
  */
 const noticeMs = 500;
+/** Silence after which a client may have left for another region. */
+const silenceMs = 1_000;
 /** Maximum number of outstanding requests per stream. */
 const openRequestsMax = 16_384;
 
@@ -102,6 +104,8 @@ export class SessionStream
   readonly peer: Partial<Caller>;
   /** Whether the session was opened for this stream. */
   isFirst = false;
+  /** See `Holding`. */
+  attachment = 0;
   /** See `ReadingStream`. */
   reads = 0;
   writes = 0;
@@ -171,12 +175,9 @@ export class SessionStream
     return this.#hello?.sessionId ?? 0;
   }
 
-  /**
-   * The client's sequence number for this stream within its session; 0 if the client does not
-   * number its streams.
-   */
-  get attachment(): number {
-    return this.#hello?.attachment ?? 0;
+  /** See `Holding`. */
+  get takesOver(): boolean {
+    return this.#hello?.takesOver === true && this.#hello.awaitsAttachment;
   }
 
   /** The client's region: the one in its certificate, or else the one that it declares. */
@@ -203,7 +204,9 @@ export class SessionStream
     const last = frame.requests.at(-1);
     if (last !== undefined || this.#hello === undefined) {
       this.#readId = last?.id ?? 0;
+      const beforeMs = this.#readAtMs;
       this.#readAtMs = this.#host.clock.nowMs();
+      if (this.#readAtMs - beforeMs >= silenceMs) this.#onSilenceEnded(frame);
     }
     if (this.#hello === undefined) this.#greet(frame.hello);
     if (this.#closed) return;
@@ -219,12 +222,17 @@ export class SessionStream
     });
   }
 
+  #onSilenceEnded({ requests }: IClientFrame): void {
+    if (this.#input.isOpen && requests.some(isWrite)) this.#input.lookAhead(this.#host.clock);
+  }
+
   #greet(hello: IHello | undefined): void {
     if (hello === undefined) {
       const message = "the first frame of a session stream must be a hello";
       return this.farewell({ code: "BAD_ARGUMENTS", message });
     }
     this.#hello = hello;
+    this.attachment = hello.attachment;
     const { way, identities, address } = this.#principal;
     const visitor = mayBringVisitors(this.peer) ? hello.visitor : undefined;
     const [own, region] = [visitor?.identities ?? identities, regionOf(this.peer, hello.region)];
@@ -355,8 +363,8 @@ export class SessionStream
     this.#stream.send({ jumps });
   }
 
-  /** Ends the stream with a reason that the client can act on. */
-  farewell(refusal: Refusal): void {
+  /** Ends the stream with a reason. `endIndex` is that of the entry that ended the session. */
+  farewell(refusal: Refusal, endIndex: number = 0): void {
     if (this.#closed) return;
     if (this.#mayAnswer && !this.#packer.hasLongAnswer) {
       // A slow reader resumes its watches from the last position that it received.
@@ -364,7 +372,7 @@ export class SessionStream
       this.#announceJumps();
       while (!this.#packer.isEmpty) this.#stream.sendEncoded(this.#packer.take());
     }
-    this.#stream.send({ farewell: encodeRefusal(refusal) });
+    this.#stream.send({ farewell: encodeRefusal(refusal), endIndex });
     this.#stream.close();
     this.onClose();
   }
@@ -412,9 +420,9 @@ export class SessionStream
   }
 
   /** Sends the node's progress to the watches, so that they can resume without a gap. */
-  progress(report: WatchReport): void {
+  progress(progress: Progress): void {
     // Progress reports would only accumulate for a client that is not reading.
-    if (this.#watches.size > 0 && this.#packer.reports === 0) this.#watches.progress(report);
+    if (this.#watches.size > 0 && this.#packer.reports === 0) this.#watches.progress(progress);
   }
 
   #flushSoon(): void {

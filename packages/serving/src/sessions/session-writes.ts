@@ -1,5 +1,5 @@
-import type { Command, Operation } from "@meridian/tree";
-import type { Encodable, IRequest, IResponse } from "@meridian/wire";
+import { type Command, lackingFor, type Operation } from "@meridian/tree";
+import { type Encodable, ErrorCode, type IRequest, type IResponse } from "@meridian/wire";
 import type { MeridianCall } from "../pipeline/meridian-protocol.ts";
 import { encodeResult } from "../codec/answer-codec.ts";
 import { encodeCommand, operationOf } from "../codec/command-codec.ts";
@@ -10,6 +10,7 @@ import type { WriteOutcome } from "../writes/offered-write.ts";
 import type { WriteGate } from "../writes/write-gate.ts";
 import { encodeWriteRefusal, type WriteRefusal } from "../writes/write-check.ts";
 import { defaultDeadlineMs, queueFull, refuseSize, type Writes } from "../writes/writes.ts";
+import { MovedWrites } from "./moved-writes.ts";
 import type { SessionOrder } from "./session-order.ts";
 
 /** The dependencies of `SessionWrites`. */
@@ -41,6 +42,8 @@ export class SessionWrites {
   readonly #order: SessionOrder;
   readonly #settle: (call: MeridianCall, response: Encodable<IResponse>) => void;
   readonly #gate: WriteGate;
+  /** Created with the first MOVED. */
+  #moved: MovedWrites | undefined;
   #acknowledged = 0;
   /** Sequence number of the first temporarily refused write; Infinity if there is none. */
   #refusedFrom = Infinity;
@@ -95,13 +98,14 @@ export class SessionWrites {
     const { request, caller } = call;
     const operation = operationOf(request);
     const refusal = this.#refuse(call, operation);
-    if (refusal !== undefined || operation === undefined) {
-      this.letOthersPass(request);
-      return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
-    }
     const { sequence } = request;
     // A retried write may have reached the log via another node, so only the log has its outcome.
     const isNew = sequence >= this.#newFrom;
+    const isRefused = refusal !== undefined && (isNew || refusal.code !== "MOVED");
+    if (isRefused || operation === undefined) {
+      this.letOthersPass(request);
+      return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
+    }
     if (isNew) this.#newFrom = sequence + 1;
     const full = this.#node.writes.refuseGrowth(operation);
     if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
@@ -116,11 +120,24 @@ export class SessionWrites {
       timeMs: this.#node.writes.wallMs(),
       attachment,
       identities: caller.identities,
-      operation: full === undefined ? operation : { kind: "refuse", message: full.message },
+      operation: (refusal ?? full) ? this.#logged(operation, refusal, full) : operation,
     };
     const ticket = this.#order.begin();
     if (this.#gate.concerns(command)) this.#offer(call, command, ticket, isNew);
     else this.#submit(call, command, ticket);
+  }
+
+  /**
+   * The operation to log. A refusal stands in for a write that must not be applied now, and gets
+   * the cached response if the write was applied before. A seal may be lifted before the log
+   * reaches the write, so the refusal cannot be left to the tree.
+   */
+  #logged(operation: Operation, moved: Refusal | undefined, full: Refusal | undefined): Operation {
+    if (full !== undefined) return { kind: "refuse", message: full.message };
+    if (moved?.retryAfterMs === undefined) return operation;
+    const refusal = { kind: "refuse", message: moved.message, code: "MOVED" } as const;
+    const { lacking } = this.#node.member;
+    return lacking && lackingFor(refusal, lacking) ? operation : refusal;
   }
 
   /**
@@ -160,10 +177,8 @@ export class SessionWrites {
     if (overtaking !== undefined) return overtaking;
     if (operation === undefined || request.sequence === 0) return unknownWrite;
     const refusal = this.#node.writes.check(operation, caller.region);
-    // A retried write may have been applied before its zone moved, so only the log knows its
-    // outcome.
-    const isNew = request.sequence >= this.#newFrom;
-    return refusal?.code !== "MOVED" || isNew ? refusal : undefined;
+    if (refusal?.code === "MOVED") this.#noteMoved(operation, request.sequence);
+    return refusal ?? this.#moved?.refuse(operation, request.sequence, this.#acknowledged);
   }
 
   /**
@@ -172,6 +187,15 @@ export class SessionWrites {
    */
   letOthersPass({ sequence }: IRequest): void {
     if (sequence === this.#refusedFrom) this.#refusedFrom = Infinity;
+  }
+
+  #noteMoved(operation: Operation, sequence: number): void {
+    const { member, writes } = this.#node;
+    this.#moved ??= new MovedWrites(
+      () => member.tree,
+      () => writes.wallMs(),
+    );
+    this.#moved.add(operation, sequence);
   }
 
   #refuseOvertaking({ sequence }: IRequest): Refusal | undefined {
@@ -199,7 +223,7 @@ export class SessionWrites {
       bytes,
       traceparent,
       deadlineAtMs: reads.deadlineAtMs(request, defaultDeadlineMs),
-      done: (outcome) => this.#onOutcome(call, ticket, outcome),
+      done: (outcome) => this.#onOutcome(call, command, ticket, outcome),
     });
     if (isTaken) {
       this.#submitted += 1;
@@ -211,14 +235,17 @@ export class SessionWrites {
   }
 
   /** Handles a write's outcome. The write is audited even if its stream has already ended. */
-  #onOutcome(call: MeridianCall, ticket: number, outcome: WriteOutcome): void {
+  #onOutcome(call: MeridianCall, command: Command, ticket: number, outcome: WriteOutcome): void {
     const { request } = call;
     this.#submitted -= 1;
     // The client will retry with the same sequence number; until then, no later write may overtake
     // it.
     const isDone = outcome.kind === "applied" || outcome.kind === "short";
     if (!isDone) this.noteRefused(request);
-    this.#end(call, ticket, this.#node.writes.responseOf(outcome, request.id));
+    const response = this.#node.writes.responseOf(outcome, request.id);
+    if (response.error?.code === ErrorCode.MOVED)
+      this.#noteMoved(command.operation, request.sequence);
+    this.#end(call, ticket, response);
   }
 
   #end(call: MeridianCall, ticket: number, response: Encodable<IResponse>): void {

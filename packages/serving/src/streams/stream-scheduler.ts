@@ -42,6 +42,7 @@ export class StreamScheduler {
   /** Streams whose clients have not yet read the data sent to them. */
   readonly #blocked = new Set<ScheduledStream>();
   #scheduled = false;
+  #isFlushComing = false;
   /** Bytes that streams have written in this slice. */
   #sentBytes = 0;
   /**
@@ -72,11 +73,17 @@ export class StreamScheduler {
   /** Schedules a stream to be served in this turn. */
   soon(stream: ScheduledStream): void {
     this.#dirty.add(stream);
-    this.#schedule();
+    if (!this.#isFlushComing) this.#schedule();
+  }
+
+  /** Promises a call of `flush` in this turn, so that `soon` need not schedule one. */
+  expectFlush(): void {
+    this.#isFlushComing = true;
   }
 
   /** Serves streams for one slice, at most once per turn of the event loop. */
   flush(): void {
+    this.#isFlushComing = false;
     if (this.#dirty.size + this.#loaded.size > 0 && !this.#isBehind) this.#slice();
   }
 

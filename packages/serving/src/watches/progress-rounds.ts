@@ -1,8 +1,8 @@
-import type { WatchReport } from "./watch-report.ts";
+import type { Progress } from "./watch-origins.ts";
 
 /** A stream whose watches receive progress notifications. */
 export interface ProgressStream {
-  progress(report: WatchReport): void;
+  progress(progress: Progress): void;
 }
 
 /** Interval between progress notifications on a stream whose watched znodes have not changed. */
@@ -30,7 +30,7 @@ export class ProgressRounds {
    * Notifies the streams that became due in the last `elapsedMs`. `count` is the total number of
    * streams.
    */
-  advance(count: number, elapsedMs: number, report: WatchReport): void {
+  advance(count: number, elapsedMs: number, progress: Progress): void {
     this.#due += (count * elapsedMs) / roundMs;
     for (; this.#due >= 1; this.#due -= 1) {
       let next = this.#round.next();
@@ -38,7 +38,7 @@ export class ProgressRounds {
         this.#round = this.#streams();
         next = this.#round.next();
       }
-      if (next.done !== true) next.value.progress(report);
+      if (next.done !== true) next.value.progress(progress);
     }
   }
 }

@@ -22,6 +22,11 @@ const toldMax = 10_000;
  * watcher has already seen.
  */
 export class ResumeFilter {
+  /**
+   * The clusters whose mirrors are behind the watcher. A copy of such a cluster has no news: either
+   * the watcher has seen that state, or the copy ends the watch.
+   */
+  readonly awaited: Set<string> = new Set();
   readonly #seen: ReadonlyMap<string, Position>;
   /** The positions seen by the watcher that this node has not reached yet. */
   readonly #ahead: Map<string, Position>;
@@ -61,9 +66,10 @@ export class ResumeFilter {
    */
   newsOf(transaction: Transaction, tree: Tree): Transaction | undefined {
     const isSeen = this.#covers(transaction);
+    const isOldCopy = transaction.index === 0 && this.awaited.has(transaction.origin);
     const news: Change[] = [];
     for (const change of transaction.changes) {
-      if (isSeen) {
+      if (isSeen || (isOldCopy && tree.ownership(change.path).cluster !== undefined)) {
         if (this.#told?.has(change.path) !== false) news.push(change);
         continue;
       }

@@ -12,6 +12,7 @@ import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
 import { refuseUnheard } from "./unheard-watch.ts";
 import { WatchAccess } from "./watch-access.ts";
 import { isKnownKind, isOnce } from "./watch-events.ts";
+import type { Progress } from "./watch-origins.ts";
 import { type WatchRegistry, watchesPerStreamMax, watchOf } from "./watch-registry.ts";
 import { lost, type WatchResume } from "./watch-resume.ts";
 import { WatchReport } from "./watch-report.ts";
@@ -141,10 +142,10 @@ export class SessionWatches implements WatchSink {
    * Sends progress notifications to live watches. If there are very many, each call covers a
    * subset.
    */
-  progress(report: WatchReport): void {
+  progress(progress: Progress): void {
     const untold = this.#untold ?? this.#watches.values();
-    const hasMore = step(untold, ({ id, isUnresumable }) => {
-      if (!isUnresumable && !this.isLate(id)) this.#tell(id, report);
+    const hasMore = step(untold, (watch) => {
+      if (!watch.isUnresumable && !this.isLate(watch.id)) this.#tell(watch.id, progress(watch));
     });
     this.#untold = hasMore ? untold : undefined;
   }

@@ -1,13 +1,15 @@
-import type { Caller, FrameStream, WatchHandler } from "@meridian/transport";
-import { type Encodable, type IWatch, type IWatchEvents, MeridianError } from "@meridian/wire";
+import type { WatchHandler, WatchStream } from "@meridian/transport";
+import { type IWatch, MeridianError } from "@meridian/wire";
 import type { ScheduledStream } from "../streams/stream-scheduler.ts";
+import type { Principal } from "../pipeline/call.ts";
 import { positionOf } from "../serving-node.ts";
-import type { Refusal } from "../refusal.ts";
-import { regionOf } from "../residency.ts";
+import { encodeRefusal, type Refusal } from "../refusal.ts";
+import { refuseElsewhere } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
 import { tooSlow, type WatchSource } from "./session-watches.ts";
 import { WatchAccess } from "./watch-access.ts";
 import { isOnce } from "./watch-events.ts";
+import type { Progress } from "./watch-origins.ts";
 import type { WatchResume } from "./watch-resume.ts";
 import type { WatchReport } from "./watch-report.ts";
 
@@ -20,34 +22,44 @@ const partsMax = 4;
 /** Id of the only watch on its stream. */
 const watchId = 1;
 
+/** A watch without a session, as its node manages it. */
+export interface LoneWatch extends WatchHandler {
+  /** Opens the watch, or returns the reason why it cannot be opened. */
+  open(request: IWatch): Refusal | undefined;
+  /** Ends the watch if the current access rules or zones do not permit it. */
+  revoke(): void;
+  /** Offers a progress notification with the node's own positions. */
+  progress(progress: Progress): void;
+  close(refusal: Refusal): void;
+}
+
+/**
+ * Returns a watch that another node serves, or undefined if this node serves it. `onEnd` must run
+ * once, when the watch has ended.
+ */
+export type RouteWatch = (principal: Principal, onEnd: () => void) => LoneWatch | undefined;
+
 /** A watch on a dedicated stream, without a session. */
-export class StandaloneWatch implements WatchSink, WatchHandler, ScheduledStream {
+export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   readonly access: WatchAccess;
   readonly #source: WatchSource;
-  readonly #stream: FrameStream<Encodable<IWatchEvents>>;
+  readonly #stream: WatchStream;
   readonly #onEnd: () => void;
   #watch: RegisteredWatch | undefined;
   #catchUp: WatchResume | undefined;
   #isOver = false;
 
   /** `onEnd` runs once, when the stream has ended. */
-  constructor(
-    source: WatchSource,
-    stream: FrameStream<Encodable<IWatchEvents>>,
-    caller: Partial<Caller>,
-    onEnd: () => void,
-  ) {
+  constructor(source: WatchSource, stream: WatchStream, principal: Principal, onEnd: () => void) {
     this.#source = source;
     this.#stream = stream;
-    const { identities = [], address = "" } = caller;
-    this.access = new WatchAccess(source, { identities, address, region: regionOf(caller, "") });
+    this.access = new WatchAccess(source, principal);
     this.#onEnd = onEnd;
   }
 
-  /** Opens the watch, or returns the reason why it cannot be opened. */
   open(request: IWatch): Refusal | undefined {
     const { watches, member } = this.#source;
-    const refused = this.access.refuse(request);
+    const refused = refuseElsewhere(member, request.path) ?? this.access.refuse(request);
     if (refused !== undefined) return refused;
     const own = positionOf(this.#source.member);
     const outcome = watches.open(watchId, request, member.tree, own, this);
@@ -89,9 +101,11 @@ export class StandaloneWatch implements WatchSink, WatchHandler, ScheduledStream
 
   deliver(watch: RegisteredWatch, report: WatchReport): void {
     if (this.#isOver) return;
-    this.#stream.send({ watch: watchId, ...report.content });
+    // A single report may exceed the limit, so only earlier ones count. Catching up paces itself.
+    const isSlow = this.#catchUp === undefined && this.#stream.bufferedBytes > bufferedBytesMax;
+    if (isSlow) return this.close(tooSlow());
+    this.#stream.send({ events: { watch: watchId, ...report.content } });
     if (report.hasEvents && isOnce(watch.kind)) this.#finish(undefined);
-    else if (this.#stream.bufferedBytes > bufferedBytesMax) this.close(tooSlow());
   }
 
   onBlocked(): void {
@@ -99,14 +113,15 @@ export class StandaloneWatch implements WatchSink, WatchHandler, ScheduledStream
   }
 
   /** Sends a progress notification, unless the watch is still catching up. */
-  progress(report: WatchReport): void {
+  progress(progress: Progress): void {
     if (this.#isOver || this.#catchUp !== undefined || this.#stream.bufferedBytes > 0) return;
-    this.#stream.send({ watch: watchId, ...report.content });
+    if (this.#watch === undefined) return;
+    this.#stream.send({ events: { watch: watchId, ...progress(this.#watch).content } });
   }
 
   /** Ends the watch with a reason. */
-  close({ code, message }: Refusal): void {
-    this.#finish(new MeridianError(code, message));
+  close(refusal: Refusal): void {
+    this.#finish(MeridianError.fromWire(encodeRefusal(refusal)));
   }
 
   onDrain(): void {

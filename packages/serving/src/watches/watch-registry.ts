@@ -1,7 +1,16 @@
-import { type Change, parentOf, type Position, type Transaction, type Tree } from "@meridian/tree";
+import {
+  type Change,
+  type Gap,
+  isInGap,
+  parentOf,
+  type Position,
+  type Transaction,
+  type Tree,
+} from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
 import { isOpenToAll } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
+import { EarlyWatches } from "./early-watches.ts";
 import { newsOf, type RegisteredWatch, reportOf, type WatchSink } from "./registered-watch.ts";
 import { isOnce, isRecursive, type WatchSubject } from "./watch-events.ts";
 import { lost, WatchResume } from "./watch-resume.ts";
@@ -33,7 +42,9 @@ export class WatchRegistry {
    * up.
    */
   readonly #recursiveLengths = new Set<number>();
+  readonly #early = new EarlyWatches();
   #size = 0;
+  #gaps: readonly Gap[] = [];
 
   /** Number of live watches. */
   get size(): number {
@@ -45,8 +56,15 @@ export class WatchRegistry {
    * watch receives no events until `run` is called on the returned `catchUp`.
    */
   open(id: number, request: IWatch, tree: Tree, own: Position, sink: WatchSink): Registration {
+    this.endAtGaps(tree);
     const watch = watchOf(id, request, sink);
-    const begin = (): void => this.begin(watch);
+    const begin = (awaited: readonly Position[]): void => {
+      this.begin(watch);
+      for (const position of awaited) {
+        this.#early.add(watch, position);
+        watch.seen?.awaited.add(position.cluster);
+      }
+    };
     const resumed = WatchResume.from(request.from, watch, tree, own, begin);
     return typeof resumed === "string"
       ? { ok: false, refusal: lost(watch.path, resumed) }
@@ -60,9 +78,34 @@ export class WatchRegistry {
     const group = groups?.find((known) => isSame(known, watch));
     if (groups === undefined || group === undefined || !takeOut(group.watches, watch)) return;
     this.#size -= 1;
+    if (watch.seen !== undefined) this.#early.delete(watch);
     if (group.watches.length > 0) return;
     groups.splice(groups.indexOf(group), 1);
     if (groups.length === 0) index.delete(watch.path);
+  }
+
+  /** Notifies watches of an applied entry. */
+  onApplied(transactions: readonly Transaction[], tree: Tree): void {
+    const reached = this.#early.isEmpty ? undefined : this.#endAtCopies(tree);
+    for (const transaction of transactions) this.notify(transaction, tree);
+    reached?.forEach(([watch, { cluster }]) => watch.seen?.awaited.delete(cluster));
+    this.endAtGaps(tree);
+  }
+
+  /**
+   * Returns the awaited positions that the tree has reached. A watch ends if a copy has jumped over
+   * its position, because the differences are not those from the state that it has seen.
+   */
+  #endAtCopies(tree: Tree): ReturnType<EarlyWatches["takeReached"]> {
+    const reached = this.#early.takeReached(tree);
+    for (const [watch, position] of reached) {
+      const outcome = tree.outcomeAt(new Map([[position.cluster, position]]));
+      if (outcome === "continue" || watch.seen === undefined) continue;
+      watch.sink.fail(watch, lost(watch.path, outcome));
+      // It may have awaited several clusters.
+      watch.seen = undefined;
+    }
+    return reached;
   }
 
   /** Notifies watches of a transaction that was just applied to the tree. */
@@ -94,6 +137,19 @@ export class WatchRegistry {
         if (isOnce(watch.kind)) this.remove(watch);
         watch.sink.deliver(watch, report);
       }
+    }
+  }
+
+  /** Ends the persistent watches that a new gap in the import from a backend concerns. */
+  endAtGaps({ authorities: { gaps } }: Tree): void {
+    if (gaps === this.#gaps) return;
+    const added = gaps.filter((gap) => !this.#gaps.includes(gap));
+    this.#gaps = gaps;
+    if (added.length === 0) return;
+    for (const group of [...this.#exact.values(), ...this.#recursive.values()].flat()) {
+      const { path, kind, watches } = group;
+      if (isOnce(kind) || !added.some((gap) => isInGap(gap, path, isRecursive(kind)))) continue;
+      for (const watch of watches.slice()) watch.sink.fail(watch, lost(path, "compacted"));
     }
   }
 

@@ -1,11 +1,11 @@
-import { globalCluster, type Position, type Tree, type Zone } from "@meridian/tree";
-import { WatchKind } from "@meridian/wire";
+import { lastGap, type Position, type Tree } from "@meridian/tree";
 import { isOpenToAll } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
+import { isAtOrPast } from "./early-watches.ts";
 import { newsOf, type RegisteredWatch } from "./registered-watch.ts";
 import { ResumeFilter } from "./resume-filter.ts";
-import { isOnce, positionOf, type WatchSubject } from "./watch-events.ts";
-import { WatchReport } from "./watch-report.ts";
+import { isOnce, isRecursive, positionOf, type WatchSubject } from "./watch-events.ts";
+import { originsOf, progressOf } from "./watch-origins.ts";
 
 /**
  * The result of one step: "more" to continue, "done" once the watch is live, or the refusal that
@@ -13,17 +13,19 @@ import { WatchReport } from "./watch-report.ts";
  */
 export type CaughtUp = "more" | "done" | Refusal;
 
+/** Makes a watch live. `awaited` are the watcher's positions that a mirror has yet to reach. */
+type Begin = (awaited: readonly Position[]) => void;
+
 /**
  * Brings a watch up to date. It reads the missed events from the history in parts, as fast as the
  * client reads them, so a slow reader delays only itself.
  */
 export class WatchResume {
   readonly watch: RegisteredWatch;
-  readonly #begin: () => void;
-  /**
-   * The positions that the watcher has seen, by cluster. Undefined if the watch starts at the
-   * current state.
-   */
+  readonly #begin: Begin;
+  /** The positions that the watcher had seen when it resumed, by cluster. */
+  readonly #seen: ReadonlyMap<string, Position>;
+  /** The positions that the watcher has reached. Undefined if it starts at the current state. */
   #reached: Map<string, Position> | undefined;
   /** The point in the history at which to continue. */
   #next: number | undefined;
@@ -39,25 +41,27 @@ export class WatchResume {
     watch: RegisteredWatch,
     tree: Tree,
     own: Position,
-    begin: () => void,
+    begin: Begin,
   ): WatchResume | "compacted" | "forked" {
-    if (from.length === 0) return new WatchResume(watch, undefined, begin);
+    if (from.length === 0) return new WatchResume(watch, none, undefined, begin);
     const seen = new Map(from.map((position) => [position.cluster, position]));
-    const reached = resumePositions(watch, seen, tree, own);
+    const reached = resumePositions(watch, seen, none, tree, own);
     const outcome = tree.outcomeAt(reached);
     if (outcome !== "continue") return outcome;
     const here = [own, ...tree.cursors().values()];
-    watch.seen = new ResumeFilter(from, here);
+    watch.seen = new ResumeFilter(originsOf(watch, seen, tree).starts.values(), here);
     comeBackTo(here, reached);
-    return new WatchResume(watch, reached, begin);
+    return new WatchResume(watch, seen, reached, begin);
   }
 
   private constructor(
     watch: RegisteredWatch,
+    seen: ReadonlyMap<string, Position>,
     reached: Map<string, Position> | undefined,
-    begin: () => void,
+    begin: Begin,
   ) {
     this.watch = watch;
+    this.#seen = seen;
     this.#reached = reached;
     this.#begin = begin;
   }
@@ -69,20 +73,35 @@ export class WatchResume {
   run(tree: Tree, own: Position, roomBytes: number): CaughtUp {
     const { watch } = this;
     if (this.#reached !== undefined) {
+      // Since the last step, zones may have changed and new clusters may have appeared.
+      this.#reached = resumePositions(watch, this.#seen, this.#reached, tree, own);
       const outcome = this.#read(tree, this.#reached, roomBytes);
-      // Before the next step, zones may change and new clusters may appear.
-      if (outcome === "more") this.#reached = resumePositions(watch, this.#reached, tree, own);
       if (outcome !== "done" || this.#hasFired) return outcome;
       watch.seen?.reach([own, ...tree.cursors().values()]);
       if (watch.seen?.isAhead !== true) watch.seen = undefined;
     }
-    watch.sink.deliver(watch, WatchReport.ofProgress([own, ...tree.cursors().values()]));
-    this.#begin();
+    watch.sink.deliver(watch, progressOf(tree, own)(watch));
+    this.#begin(this.#awaited(tree));
     return "done";
+  }
+
+  /** Leaves out a path in an eventual zone, where a copy is merged like any other write. */
+  #awaited(tree: Tree): readonly Position[] {
+    const { watch } = this;
+    if (watch.seen === undefined || tree.ownership(watch.path).cluster === undefined) return [];
+    const { includes, starts, isAhead = false } = originsOf(watch, this.#seen, tree);
+    return [...starts.values()].filter((position) => {
+      const { cluster } = position;
+      if (cluster === tree.cluster || !includes(cluster)) return false;
+      // The first copy of a new owner continues from this node's state, which the watcher gets too.
+      if (!isAhead && position !== this.#seen.get(cluster)) return false;
+      return !isAtOrPast(tree.cursors().get(cluster), position);
+    });
   }
 
   #read(tree: Tree, reached: Map<string, Position>, roomBytes: number): CaughtUp {
     const { watch } = this;
+    if (skipsGap(watch, tree, reached.get(tree.cluster))) return lost(watch.path, "compacted");
     // While this node is behind the watcher, changes to all paths must be examined.
     const path = watch.seen?.isAhead === true ? undefined : watch.path;
     const missed = tree.changesAfter(reached, this.#next, path);
@@ -109,6 +128,8 @@ export class WatchResume {
   }
 }
 
+const none: ReadonlyMap<string, Position> = new Map();
+
 /** The refusal for a watch that cannot resume from its position. */
 export function lost(path: string, outcome: "compacted" | "forked"): Refusal {
   return outcome === "compacted"
@@ -129,20 +150,24 @@ export function lost(path: string, outcome: "compacted" | "forked"): Refusal {
 /**
  * The positions to resume from, one for each cluster of the tree. A cluster that can produce events
  * for the watch, but that the watcher has not seen, resumes from its beginning; if that is
- * compacted, the watcher must be notified. All other clusters are skipped.
+ * compacted, the watcher must be notified. All other clusters are skipped. `reached` is the result
+ * of the previous step.
  */
 function resumePositions(
   subject: WatchSubject,
   seen: ReadonlyMap<string, Position>,
+  reached: ReadonlyMap<string, Position>,
   tree: Tree,
   own: Position,
 ): Map<string, Position> {
   const positions = new Map<string, Position>();
-  const concerns = originsOf(subject, seen, tree);
+  const { includes, starts } = originsOf(subject, seen, tree);
   for (const position of [own, ...tree.cursors().values()]) {
     const { cluster } = position;
-    if (!concerns(cluster)) positions.set(cluster, { ...position, index: Infinity });
-    else positions.set(cluster, seen.get(cluster) ?? { ...position, index: 0 });
+    const known = reached.get(cluster);
+    if (known !== undefined && known.index !== Infinity) positions.set(cluster, known);
+    else if (!includes(cluster)) positions.set(cluster, { ...position, index: Infinity });
+    else positions.set(cluster, starts.get(cluster) ?? { ...position, index: 0 });
   }
   return positions;
 }
@@ -161,38 +186,8 @@ function comeBackTo(here: readonly Position[], reached: Map<string, Position>): 
   }
 }
 
-/** Returns the clusters from which a watch can receive events. */
-function originsOf(
-  { path, kind }: WatchSubject,
-  seen: ReadonlyMap<string, Position>,
-  tree: Tree,
-): (cluster: string) => boolean {
-  const single = kind === WatchKind.DATA || kind === WatchKind.EXISTS;
-  if (!single && hasZoneBelow(path, tree.zones().zones)) return () => true;
-  const { cluster: owner, zone } = tree.ownership(path);
-  if (owner === undefined) return (cluster) => cluster !== globalCluster;
-  // A watcher that was disconnected during a move may lack the last writes of the old home.
-  const { from, index = 0 } = zone.moved ?? {};
-  return (cluster) =>
-    cluster === owner || (cluster === from && (seen.get(from)?.index ?? index) < index);
-}
-
-/**
- * Each zone table's prefixes, split into components. Cached because thousands of watches may need
- * them at once.
- */
-const prefixParts = new WeakMap<readonly Zone[], readonly (readonly string[])[]>();
-
-/** Whether a zone begins below a path. The zone's prefix may contain the region template. */
-function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
-  let prefixes = prefixParts.get(zones);
-  if (prefixes === undefined) {
-    prefixes = zones.map(({ prefix }) => prefix.slice(1).split("/"));
-    prefixParts.set(zones, prefixes);
-  }
-  const above = path === "/" ? [] : path.slice(1).split("/");
-  return prefixes.some((parts) => {
-    if (parts.length <= above.length) return false;
-    return above.every((part, place) => part === parts[place] || parts[place] === "{region}");
-  });
+/** Whether a lasting watch would pass over changes of a backend that were never imported. */
+function skipsGap({ path, kind }: RegisteredWatch, tree: Tree, from?: Position): boolean {
+  if (from === undefined || isOnce(kind)) return false;
+  return from.index <= lastGap(tree, path, isRecursive(kind));
 }

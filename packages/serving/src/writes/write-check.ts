@@ -1,6 +1,7 @@
 import { defaultLimits } from "@meridian/consensus";
 import { unfitData } from "@meridian/merge";
 import {
+  type Ability,
   identityPath,
   lackingFor,
   type Operation,
@@ -131,11 +132,19 @@ function refuseOwner(
 
 /** Rejects a write whose log entry would be unreadable to members that run an earlier release. */
 function refuseUnreadable(
-  { place, lacking }: Pick<ServingNode, "place" | "lacking">,
+  member: Pick<ServingNode, "place" | "lacking">,
   operation: Operation,
 ): Refusal | undefined {
-  const ability = lacking && lackingFor(operation, lacking);
-  if (ability === undefined) return undefined;
+  const ability = member.lacking && lackingFor(operation, member.lacking);
+  return ability && refuseLacking(member, ability);
+}
+
+/** Refuses what needs an ability that a member of the cluster may lack. */
+export function refuseLacking(
+  { place, lacking }: Pick<ServingNode, "place" | "lacking">,
+  ability: Ability,
+): Refusal | undefined {
+  if (lacking?.has(ability) !== true) return undefined;
   const what = `"${ability}" requires a format that earlier releases cannot read`;
   const message = `${what}: upgrade all of ${place.cluster}, then run \`meridian fleet finalize\``;
   return { code: "UNSUPPORTED", message };

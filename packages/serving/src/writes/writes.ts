@@ -22,7 +22,10 @@ import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check
 export const defaultDeadlineMs = 30_000;
 
 /** A write without a session, and the caller's region. */
-export interface UnnumberedWrite extends Pick<Command, "operation" | "identities"> {
+export interface UnnumberedWrite extends Pick<
+  Command,
+  "operation" | "identities" | "owner" | "request"
+> {
   readonly region: string;
   /** The trace context of the write. Defaults to "", which means that it is not traced. */
   readonly traceparent?: string | undefined;
@@ -119,31 +122,41 @@ export class Writes {
     deadlineAtMs: number,
     done: (response: Encodable<IResponse>) => void,
   ): void {
-    this.propose(write, deadlineAtMs, (outcome) => {
-      if (outcome.kind === "refused") done(encodeWriteRefusal(outcome.refusal, write.operation));
-      else done(outcome.kind === "failed" ? encodeResult(outcome) : this.responseOf(outcome, 0));
-    });
+    this.propose(write, deadlineAtMs, (outcome) => done(this.responseTo(outcome, write.operation)));
+  }
+
+  /** The response to a write without a session. */
+  responseTo(outcome: UnnumberedOutcome, operation: Operation | undefined): Encodable<IResponse> {
+    if (outcome.kind === "refused") return encodeWriteRefusal(outcome.refusal, operation);
+    return outcome.kind === "failed" ? encodeResult(outcome) : this.responseOf(outcome, 0);
   }
 
   /** Checks a write without a session from a caller in `region`, and attempts it once. */
   propose(
-    { operation, identities = [], region, traceparent }: UnnumberedWrite,
+    write: UnnumberedWrite,
     deadlineAtMs: number,
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
+    const { operation, identities = [], region, owner } = write;
     const unfit = this.check(operation, region) ?? this.refuseGrowth(operation);
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
-    const pass = (): void => {
-      const refusal = this.#member.serving
-        ? this.#submit({ operation, identities, traceparent }, deadlineAtMs, done)
-        : noLeader(this.#member);
-      if (refusal !== undefined) done({ kind: "refused", refusal });
-    };
+    const pass = (): void => this.enter(write, deadlineAtMs, done);
     const timeMs = this.wallMs();
     const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs, identities };
-    const command = { ...issued, operation };
+    const command = { ...issued, owner, operation };
     // Writes without a session are unordered, so each gets its own gate.
     this.gate().offer({ command, mayRefuse: () => true, pass, refuse: done });
+  }
+
+  /** Attempts a write without a session once, and leaves every check to the tree. */
+  enter(
+    write: Omit<UnnumberedWrite, "region">,
+    deadlineAtMs: number,
+    done: (outcome: UnnumberedOutcome) => void,
+  ): void {
+    const member = this.#member;
+    const refusal = member.serving ? this.#submit(write, deadlineAtMs, done) : noLeader(member);
+    if (refusal !== undefined) done({ kind: "refused", refusal });
   }
 
   /** Submits one of the node's own commands to the log, such as opening a session. */
@@ -154,13 +167,19 @@ export class Writes {
   }
 
   #submit(
-    { operation, identities = [], traceparent = "" }: Omit<UnnumberedWrite, "region">,
+    {
+      operation,
+      identities = [],
+      traceparent = "",
+      owner,
+      request,
+    }: Omit<UnnumberedWrite, "region">,
     deadlineAtMs: number,
     done: (outcome: WriteOutcome) => void,
   ): Refusal | undefined {
     const sequence = this.drawTicket();
     const issued = { session: 0, sequence, acknowledged: 0, timeMs: this.wallMs(), identities };
-    const bytes = encodeCommand({ ...issued, operation }, this.#member.lacking);
+    const bytes = encodeCommand({ ...issued, owner, request, operation }, this.#member.lacking);
     const refused = refuseSize(bytes);
     if (refused !== undefined) return refused;
     const repeatable = operation.kind.endsWith("-session");

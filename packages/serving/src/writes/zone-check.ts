@@ -7,21 +7,21 @@ import {
   type ZoneTable,
   zonesPath,
 } from "@meridian/tree";
-import type { OperationChannel } from "../platform/cluster-calls.ts";
+import { MeridianError } from "@meridian/wire";
+import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
-import { addressFor, type TopologyNode } from "../topology.ts";
+import type { TopologyNode } from "../topology.ts";
 import { faultOfSites, sitesOf } from "./zone-sites.ts";
 
 /** The dependencies of `ZoneCheck`. */
 export interface ZoneCheckOptions {
   readonly member: Pick<ServingNode, "place" | "tree">;
   readonly topology: () => readonly TopologyNode[];
-  /** Connects to an address. If undefined, only the local cluster's data is checked. */
-  readonly operate: ((address: string) => OperationChannel) | undefined;
+  readonly others: OtherClusters;
 }
 
 /** Timeout for a region's response, after which a partitioned region is skipped. */
-const answerMaxMs = 2_000;
+const answerMaxMs = 4_000;
 
 /**
  * Runs the checks on a new zone table that no single cluster can run: that its regions exist, and
@@ -69,22 +69,14 @@ export class ZoneCheck {
 
   /** The conflicts in another region; empty if none of its nodes responds. */
   async #ask(region: string, table: Uint8Array): Promise<readonly ZoneViolation[]> {
-    const { member, topology, operate } = this.#options;
-    const nodes = topology().filter((node) => {
-      return node.cluster === region && node.role.startsWith("regional");
-    });
-    if (operate === undefined) return [];
-    for (const node of nodes) {
-      try {
-        const channel = operate(addressFor(node, member.place.region));
-        const request = { fitZones: { table, everywhere: false }, ownWork: true };
-        const { response } = await channel.execute(request, { deadlineMs: answerMaxMs });
-        return response?.zoneFit?.misfits ?? [];
-      } catch {
-        // Try the region's next node.
-      }
+    try {
+      const request = { fitZones: { table, everywhere: false } };
+      const { response } = await this.#options.others.execute(region, request, answerMaxMs);
+      return response?.zoneFit?.misfits ?? [];
+    } catch (error) {
+      if (error instanceof MeridianError) return [];
+      throw error;
     }
-    return [];
   }
 }
 

@@ -13,6 +13,7 @@ import {
   type IRequest,
   type IWatch,
   type IWatchEvents,
+  type IWatchResponse,
   type MeridianError,
   Request,
   Response,
@@ -161,7 +162,7 @@ export class GuardedNode {
   async call(caller: Caller, request: Encodable<IRequest>): Promise<Received> {
     const received = new Received();
     const asked = Request.decode(Request.encode({ consistency: Consistency.EVENTUAL, ...request }));
-    const { response } = await this.#sessions.answer(asked, caller);
+    const { response } = await this.#sessions.calls.answer(asked, caller);
     received.add(Response.encode(response), response.error);
     return received;
   }
@@ -196,7 +197,7 @@ export class GuardedNode {
   /** Calls the Watch method. */
   watch(caller: Caller, watch: Encodable<IWatch>): Received {
     const received = new Received();
-    const send = (report: Encodable<IWatchEvents>): void => {
+    const send = ({ events: report = {} }: Encodable<IWatchResponse>): void => {
       const bytes = WatchEvents.encode(report);
       received.add(bytes, report.error);
       received.events.push(...WatchEvents.decode(bytes).events);

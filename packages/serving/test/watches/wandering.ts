@@ -33,7 +33,7 @@ export abstract class Place {
   }
 
   notify(transactions: readonly Transaction[]): void {
-    for (const transaction of transactions) this.registry.notify(transaction, this.tree);
+    this.registry.onApplied(transactions, this.tree);
   }
 
   value(path: string): string | undefined {

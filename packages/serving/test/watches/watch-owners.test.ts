@@ -1,6 +1,8 @@
 import { type Change, type Operation, type Position, Tree } from "@meridian/tree";
 import { type IWatchEvents, WatchEvents, WatchKind } from "@meridian/wire";
 import { expect, test } from "vitest";
+import type { Refusal } from "../../src/refusal.ts";
+import type { RegisteredWatch } from "../../src/watches/registered-watch.ts";
 import { WatchRegistry } from "../../src/watches/watch-registry.ts";
 import type { WatchReport } from "../../src/watches/watch-report.ts";
 
@@ -11,6 +13,7 @@ class Node {
   readonly tree: Tree;
   readonly registry: WatchRegistry = new WatchRegistry();
   readonly told: IWatchEvents[] = [];
+  readonly ends: string[] = [];
   #zonesAt = 10;
 
   constructor(incarnation: number = 1) {
@@ -32,7 +35,7 @@ class Node {
   apply(operation: Operation): void {
     const { tree, registry } = this;
     const applied = tree.apply(tree.appliedIndex + 1, 1, { ...command, operation });
-    for (const transaction of applied.transactions) registry.notify(transaction, tree);
+    registry.onApplied(applied.transactions, tree);
   }
 
   create(path: string): void {
@@ -44,6 +47,20 @@ class Node {
   seed(origin: string, index: number, nodes: readonly Change[]): void {
     const range = { incarnation: 1, index, afterPath: "", toPath: "", last: true };
     this.apply({ kind: "seed-remote", origin, ...range, nodes });
+  }
+
+  /** Installs a snapshot in numbered parts, whose differences have no position. */
+  copy(origin: string, index: number, nodes: readonly Change[]): void {
+    const range = { incarnation: 1, index, afterPath: "", toPath: "", last: true, part: 1 };
+    this.apply({ kind: "seed-remote", origin, ...range, nodes });
+  }
+
+  /** Replicates a transaction of another cluster that creates a node. */
+  follow(origin: string, index: number, path: string): void {
+    const from = this.tree.cursors().get(origin)?.index ?? 0;
+    const changes = [changeOf(path, Buffer.from("theirs"), index)];
+    const transactions = [{ index, origin, incarnation: 1, timeMs: 1, changes }];
+    this.apply({ kind: "apply-remote", origin, incarnation: 1, from, to: index, transactions });
   }
 
   /** Simulates the global tier moving /apps to another region. */
@@ -60,13 +77,17 @@ class Node {
   }
 
   /** Watches /apps, and returns the error code if the watch is rejected. */
-  watch(from: readonly Position[]): string {
+  watch(from: readonly Position[], kind: number = WatchKind.PERSISTENT_RECURSIVE): string {
     const { tree, registry, own } = this;
     const deliver = (_: unknown, report: WatchReport): void => {
       this.told.push(WatchEvents.decode(report.body));
     };
-    const request = { path: "/apps", kind: WatchKind.PERSISTENT_RECURSIVE, from, withData: true };
-    const opened = registry.open(1, request, tree, own, { deliver });
+    const fail = (watch: RegisteredWatch, { code }: Refusal): void => {
+      registry.remove(watch);
+      this.ends.push(code);
+    };
+    const request = { path: "/apps", kind, from, withData: true };
+    const opened = registry.open(1, request, tree, own, { deliver, fail });
     if (!opened.ok) return opened.refusal.code;
     const caughtUp = opened.catchUp.run(tree, own, Infinity);
     return caughtUp === "done" ? "" : JSON.stringify(caughtUp);
@@ -171,4 +192,83 @@ test("the deletion and the new creation of a node are both reported, at their po
   expect(node.events).toEqual(live);
   const stats = node.told.flatMap(({ events }) => events.map(({ stat }) => stat?.czxid));
   expect(stats.filter((czxid) => czxid !== undefined)).toEqual([start + 2, start + 4]);
+});
+
+const inEurope = (index: number): Position => ({ cluster: "eu-west", incarnation: 1, index });
+
+/** A mirror of /apps that has followed its home up to index 50. */
+function mirror(): Node {
+  const node = new Node();
+  node.giveTo("eu-west");
+  node.copy("eu-west", 50, []);
+  return node;
+}
+
+const kinds = [WatchKind.PERSISTENT_RECURSIVE, WatchKind.CHILD];
+
+test.each(kinds)("a copy that the token covers is not reported (%i)", (kind) => {
+  for (const index of [85, 90]) {
+    const node = mirror();
+    expect(node.watch([inEurope(90)], kind)).toBe("");
+    node.copy("eu-west", index, [changeOf("/apps/a", Buffer.from("seen"), 80)]);
+    expect([node.events, node.ends]).toEqual([[], []]);
+    node.follow("eu-west", 91, "/apps/b");
+    expect(node.events).toEqual([expect.stringMatching(/ eu-west 91$/)]);
+  }
+});
+
+test.each(kinds)("a copy that passes over the token ends the watch (%i)", (kind) => {
+  // Without a difference, the copy hides the deletion of a node that only the watcher has seen.
+  for (const nodes of [[changeOf("/apps/a", Buffer.from("seen"), 80)], []]) {
+    const node = mirror();
+    expect(node.watch([inEurope(90)], kind)).toBe("");
+    node.copy("eu-west", 95, nodes);
+    expect([node.events, node.ends]).toEqual([[], ["COMPACTED"]]);
+  }
+});
+
+test("a copy is reported once the mirror has reached the token", () => {
+  const node = mirror();
+  expect(node.watch([inEurope(90)])).toBe("");
+  node.follow("eu-west", 90, "/elsewhere");
+  node.copy("eu-west", 95, [changeOf("/apps/a", Buffer.from("new"), 93)]);
+  expect([node.events[0], node.ends]).toEqual(["/apps/a eu-west 0", []]);
+});
+
+test("a watch from before a path left and returned cannot pass over a copy", () => {
+  const node = new Node();
+  node.copy("eu-west", 50, []);
+  const from = [node.own];
+  node.giveTo("eu-west");
+  node.copy("eu-west", 60, [changeOf("/apps/a", Buffer.from("theirs"), 55)]);
+  node.giveTo("us-west");
+  expect(node.watch(from)).toBe("COMPACTED");
+  expect(node.watch([node.own])).toBe("");
+});
+
+test("a path that changes hands while its watch catches up loses no event", () => {
+  const node = new Node();
+  node.copy("eu-west", 50, []);
+  const from = [node.own, inEurope(50)];
+  for (const name of ["a", "b"]) node.create(`/apps/${name}`);
+  const request = { path: "/apps", kind: WatchKind.PERSISTENT_RECURSIVE, from, withData: true };
+  const opened = node.registry.open(1, request, node.tree, node.own, { deliver: () => undefined });
+  if (!opened.ok) throw new Error(opened.refusal.message);
+  expect(opened.catchUp.run(node.tree, node.own, 1)).toBe("more");
+  node.giveTo("eu-west");
+  node.copy("eu-west", 60, [changeOf("/apps/c", Buffer.from("theirs"), 55)]);
+  expect(opened.catchUp.run(node.tree, node.own, Infinity)).toMatchObject({ code: "COMPACTED" });
+});
+
+test.each([
+  [50, []],
+  [60, ["COMPACTED"]],
+])("a watcher at %i of the old home gets the new home's copy, or %j", (index, ends) => {
+  const node = mirror();
+  node.copy("apac", 20, []);
+  node.follow("apac", 21, "/elsewhere");
+  node.giveTo("apac");
+  expect(node.watch([inEurope(index)])).toBe("");
+  node.copy("apac", 30, [changeOf("/apps/a", Buffer.from("theirs"), 25)]);
+  expect([node.events.length > 0, node.ends]).toEqual([ends.length === 0, ends]);
 });

@@ -1,7 +1,8 @@
+import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { Entry, EntryKind } from "@meridian/consensus";
 import { laterFormat, StorageError } from "../storage.ts";
-import { readUint53, uint53Bytes, writeUint53 } from "../uint53.ts";
+import { readUint53, uint53Bytes, writeUint32, writeUint53 } from "../uint53.ts";
 
 /** A run of consecutive entries as the table stores it. */
 export interface PackedRecord {
@@ -137,25 +138,25 @@ function packRecord(
   }
   const value = Buffer.allocUnsafe(valueBytes);
   const firstIndex = (entries[0] as Entry).index;
-  value.writeUInt32BE(previous, 4);
+  writeUint32(value, previous, 4);
   value[8] = file === 0 ? format : referringFormat;
   writeUint53(value, firstIndex, 9);
-  value.writeUInt32BE(entries.length, countAt);
-  value.writeUInt32BE(state.length, countAt + 4);
-  state.copy(value, headerBytes);
+  writeUint32(value, entries.length, countAt);
+  writeUint32(value, state.length, countAt + 4);
+  value.set(state, headerBytes);
   let offset = headerBytes + state.length;
   for (let i = 0; i < entries.length; i++) {
     const { kind, term, data } = entries[i] as Entry;
     const content = references[i] ?? data;
     value[offset] = kinds.indexOf(kind) + (content === data ? 0 : isReference);
     writeUint53(value, term, offset + 1);
-    value.writeUInt32BE(content.byteLength, offset + 1 + uint53Bytes);
+    writeUint32(value, content.byteLength, offset + 1 + uint53Bytes);
     offset += entryHeaderBytes;
     value.set(content, offset);
     offset += content.byteLength;
   }
   const chain = crc32(value.subarray(4), previous);
-  value.writeUInt32BE(chain, 0);
+  writeUint32(value, chain, 0);
   return { firstIndex, value, chain, file };
 }
 

@@ -1,9 +1,10 @@
+import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { invariant } from "../invariant.ts";
 import type { Files, OpenFile } from "../medium.ts";
 import { StorageError } from "../storage.ts";
 import type { DurableState } from "../state.ts";
-import { readUint53, writeUint53 } from "../uint53.ts";
+import { readUint53, writeUint32, writeUint53 } from "../uint53.ts";
 
 /** The newest batch that is known to be durable. */
 export interface Mark {
@@ -120,9 +121,9 @@ function encodeSlot(state: DurableState): Buffer {
   const slot = Buffer.allocUnsafe(slotBytes);
   writeUint53(slot, state.sequence, 4);
   writeUint53(slot, state.log.lastIndex, 12);
-  slot.writeUInt32BE(state.log.lastChain, 20);
+  writeUint32(slot, state.log.lastChain, 20);
   writeUint53(slot, state.memberRevision, oldSlotBytes);
-  slot.writeUInt32BE(crc32(slot.subarray(4)), 0);
+  writeUint32(slot, crc32(slot.subarray(4)), 0);
   return slot;
 }
 

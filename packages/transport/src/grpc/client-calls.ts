@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
-import { CoordinationService, type Method } from "@meridian/wire";
+import { CoordinationService, type Method, PeerService, RecipesService } from "@meridian/wire";
 import { machineClock } from "../clock.ts";
 import { type AdmissionControl, type Flow, requestCost } from "../flow.ts";
 import { provedBy } from "../identity/proved-identities.ts";
@@ -9,10 +9,20 @@ import { serverInternals } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
 
+/** Lock, Campaign and Leader may wait for another client, and are therefore not brief. */
+const waiting: readonly unknown[] = [
+  RecipesService.lock,
+  RecipesService.campaign,
+  RecipesService.leader,
+];
+
 /** The paths of operations without a session, each of which uses its own stream. */
 const briefPaths: ReadonlySet<string> = new Set(
-  Object.values<Method<unknown, unknown>>(CoordinationService)
-    .filter(({ responseStream }) => !responseStream)
+  [
+    ...Object.values<Method<unknown, unknown>>({ ...CoordinationService, ...RecipesService }),
+    PeerService.forward,
+  ]
+    .filter((method) => !method.responseStream && !waiting.includes(method))
     .map(({ path }) => path),
 );
 

@@ -1,7 +1,7 @@
 import type { ClientWritableStream } from "@grpc/grpc-js";
 import { ByteWriter } from "./byte-writer.ts";
 import { clientInternals } from "./internals.ts";
-import { MessageStream } from "./message-stream.ts";
+import { MessageStream, prefixBytes } from "./message-stream.ts";
 
 /**
  * Writes messages to a call that responds only when it ends. The writer uses the call's HTTP/2
@@ -18,18 +18,14 @@ export class ClientWriter {
   }
 
   get bufferedBytes(): number {
-    return this.#writer.bufferedBytes + (this.#direct?.bufferedBytes ?? 0);
+    return (this.#direct ?? this.#writer).bufferedBytes;
   }
 
-  write(bytes: Buffer): void {
-    (this.#straight() ?? this.#writer).write(bytes);
-  }
-
-  /** Writes a message in several parts and avoids copying them where possible. */
-  writeParts(parts: readonly Buffer[]): void {
-    const straight = this.#straight();
-    if (straight === undefined) this.#writer.write(Buffer.concat(parts));
-    else straight.writeParts(parts);
+  /** Writes the parts of a message that has its prefix; see `framed`. */
+  write(parts: readonly Buffer[]): void {
+    const straight = this.#direct ?? this.#straight();
+    if (straight === undefined) this.#writer.write(Buffer.concat(parts).subarray(prefixBytes));
+    else straight.writeFramed(parts);
   }
 
   #straight(): MessageStream | undefined {

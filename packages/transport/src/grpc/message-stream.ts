@@ -1,4 +1,6 @@
+import { Buffer } from "node:buffer";
 import type { Http2Stream } from "node:http2";
+import type { Codec, Encodable } from "@meridian/wire";
 import { largeMessageBytes } from "../flow.ts";
 import { BegunMessage } from "./input/begun-message.ts";
 import { removeReader } from "./internals.ts";
@@ -68,16 +70,21 @@ export class MessageStream {
     const { byteLength } = message;
     if (byteLength >= largeMessageBytes) return this.writeParts([message]);
     const bytes = Buffer.allocUnsafe(prefixBytes + byteLength);
-    bytes[0] = 0;
-    bytes.writeUInt32BE(byteLength, 1);
+    putPrefix(bytes, byteLength);
     bytes.set(message, prefixBytes);
     this.#put(bytes);
   }
 
   /** Writes a message in several parts without copying them. */
   writeParts(parts: readonly Buffer[]): void {
+    this.writeFramed(framedParts(parts));
+  }
+
+  /** Writes the parts of a message that has its prefix; see `framed`. */
+  writeFramed(parts: readonly Buffer[]): void {
+    if (parts.length === 1) return this.#put(parts[0] as Buffer);
     this.#stream.cork();
-    for (const part of framedParts(parts)) this.#put(part);
+    for (const part of parts) this.#put(part);
     this.#stream.uncork();
   }
 
@@ -134,7 +141,29 @@ export class MessageStream {
 /** Prepends the gRPC prefix to the parts of a message, without copying them. */
 export function framedParts(parts: readonly Buffer[]): readonly Buffer[] {
   const byteLength = parts.reduce((sum, part) => sum + part.byteLength, 0);
-  const prefix = Buffer.alloc(prefixBytes);
-  prefix.writeUInt32BE(byteLength, 1);
+  const prefix = Buffer.allocUnsafe(prefixBytes);
+  putPrefix(prefix, byteLength);
   return [prefix, ...parts];
+}
+
+/** A message with its gRPC prefix, in the parts that go to the socket. */
+export interface Framed {
+  readonly parts: readonly Buffer[];
+  /** Length of the message without its prefix. */
+  readonly byteLength: number;
+}
+
+/** Encodes a message behind its prefix. Large values are referenced, and must not change. */
+export function framed<T>(codec: Codec<T>, message: Encodable<T>): Framed {
+  const parts = codec.encodeParts(message, prefixBytes);
+  let byteLength = -prefixBytes;
+  for (const part of parts) byteLength += part.byteLength;
+  putPrefix(parts[0] as Buffer, byteLength);
+  return { parts, byteLength };
+}
+
+/** Writes the flag of an uncompressed message, and its length in big-endian order. */
+function putPrefix(bytes: Buffer, byteLength: number): void {
+  bytes[0] = 0;
+  for (let at = 1; at < prefixBytes; at += 1) bytes[at] = byteLength >>> (32 - 8 * at);
 }

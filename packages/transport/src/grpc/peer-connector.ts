@@ -27,6 +27,7 @@ import { ClientLife } from "./client-life.ts";
 import { ClientWriter } from "./client-writer.ts";
 import { whenConnected } from "./connecting.ts";
 import { asIs } from "./definition.ts";
+import { framed } from "./message-stream.ts";
 import { errorOfStatus } from "./status.ts";
 
 /** Timeouts for connections to peers. */
@@ -173,13 +174,11 @@ class GrpcPeerConnection implements PeerConnection {
     return this.#stream?.writer.bufferedBytes ?? 0;
   }
 
-  send(frame: Encodable<IPeerFrame>, isLarge: boolean): void {
+  send(frame: Encodable<IPeerFrame>): void {
     if (this.#over) return;
-    const parts = isLarge ? PeerFrame.encodeParts(frame) : [PeerFrame.encode(frame)];
-    this.#onSent(parts.reduce((sum, { byteLength }) => sum + byteLength, 0));
-    const [first] = parts;
-    if (isLarge) this.#stream?.writer.writeParts(parts);
-    else if (first !== undefined) this.#stream?.writer.write(first);
+    const { parts, byteLength } = framed(PeerFrame, frame);
+    this.#onSent(byteLength);
+    this.#stream?.writer.write(parts);
   }
 
   close(): void {
@@ -195,7 +194,7 @@ class GrpcPeerConnection implements PeerConnection {
     });
     this.#life.begun(call);
     this.#stream = { call, writer: new ClientWriter(call) };
-    this.send({ hello }, false);
+    this.send({ hello });
     this.#events.opened();
   }
 

@@ -17,7 +17,7 @@ export interface PeerTransportOptions extends Pick<
   /** Address of a node as host:port, or undefined if unknown. Called for every attempt. */
   resolve(node: string): string | undefined;
   /** Called with the size of each frame sent to a peer. */
-  onSent?(peer: string, bytes: number): void;
+  readonly onSent?: ((peer: string, bytes: number) => void) | undefined;
   readonly limits?: Partial<PeerLimits & PeerConnecting>;
   readonly tls?: Tls | RenewedTls | undefined;
   /** The members in this process. Frames to them bypass the network. By default, there are none. */
@@ -43,7 +43,7 @@ export function createPeerTransport(options: PeerTransportOptions): PeerTranspor
       (node) => options.resolve(node),
       limits,
       options.tls,
-      (peer, bytes) => options.onSent?.(peer, bytes),
+      options.onSent,
       options.neighbours,
     ),
     clock: machineClock,

@@ -15,17 +15,17 @@ import {
   LocalPlatformService,
   MeridianError,
   PeerService,
+  RecipesService,
   type Encodable,
-  type IWatchEvents,
-  type IWatchResponse,
   type Method,
 } from "@meridian/wire";
 import { adminCalls, platformCalls } from "../calls/admin-calls.ts";
-import { coordinationCalls } from "../calls/coordination-calls.ts";
+import { coordinationCalls, forwardedCalls } from "../calls/coordination-calls.ts";
+import { recipeCalls } from "../calls/recipe-calls.ts";
 import { FramedStream, type FrameShape, decodeBounded } from "../streams/framed-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { CoordinationHandlers, Services } from "../service.ts";
-import type { Acceptor, FrameStream } from "../streams/stream.ts";
+import type { Acceptor } from "../streams/stream.ts";
 import { peerCalls } from "../peers/peer-calls.ts";
 import type { Answer, UnaryCall } from "../calls/unary-call.ts";
 import { reportForeignPeer } from "./admission/foreign-peers.ts";
@@ -57,6 +57,7 @@ export function servedServices(
   clientCalls: ClientCalls,
 ): readonly ServedService[] {
   const { coordination, changes, peers, relay, admin, platform } = services;
+  const forwarded = coordination?.forwarded;
   const found: ServedService[] = [];
   const add = (
     methods: Methods,
@@ -76,11 +77,15 @@ export function servedServices(
       watch: watching(coordination, serving),
     });
   }
+  if (services.recipes !== undefined) add(RecipesService, recipeCalls(services.recipes), {});
   if (changes !== undefined) {
     add(ChangesService, [], { follow: accepting(ChangesService.follow, changes.follow, serving) });
   }
   if (peers !== undefined)
-    add(PeerService, peerCalls(peers), {
+    add(PeerService, [...peerCalls(peers), ...forwardedCalls(forwarded)], {
+      ...(forwarded && {
+        forwardWatch: accepting(PeerService.forwardWatch, forwarded.watch, serving),
+      }),
       ...peerHandlers(peers, { ...serving, messageBytesMax: 2 * serving.messageBytesMax }),
       ...(relay && { relay: accepting(PeerService.relay, relay, serving) }),
     });
@@ -170,9 +175,9 @@ function watching(handlers: CoordinationHandlers, { messageBytesMax, onFault }: 
   return (call: ServerWritableStream<Buffer, Buffer>): void => {
     const stream = new FramedStream(new ServerBytes(call, 2 * messageBytesMax), shape);
     try {
-      const { watch } = decodeBounded(call.request, incoming, messageBytesMax);
+      const { watch, options } = decodeBounded(call.request, incoming, messageBytesMax);
       if (watch === undefined) throw new MeridianError("BAD_ARGUMENTS", "the request has no watch");
-      const handler = handlers.watch(watch, eventsOf(stream), new GrpcCaller(call));
+      const handler = handlers.watch(watch, stream, new GrpcCaller(call), options);
       stream.receive({
         onFrame: () => undefined,
         onDrain: () => handler.onDrain?.(),
@@ -183,17 +188,5 @@ function watching(handlers: CoordinationHandlers, { messageBytesMax, onFault }: 
       if (refusal === undefined) onFault(error);
       stream.close(refusal ?? internalError());
     }
-  };
-}
-
-function eventsOf(
-  stream: FrameStream<Encodable<IWatchResponse>>,
-): FrameStream<Encodable<IWatchEvents>> {
-  return {
-    get bufferedBytes() {
-      return stream.bufferedBytes;
-    },
-    send: (events) => stream.send({ events }),
-    close: (error) => stream.close(error),
   };
 }

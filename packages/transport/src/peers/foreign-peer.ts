@@ -75,11 +75,13 @@ function refusalBy(
 /**
  * Whether a legitimate peer is calling the member that this one has replaced. This is expected:
  * after `a.2` replaces `a`, the leader still calls `a` at the same address to announce its removal.
+ * A node that has just lost its data starts as `a`, whichever generation it was.
  */
 function isForReplaced(hello: IPeerHello, member: PeerMember, attested?: Identity): boolean {
   const own = member.identity;
   if (baseName(hello.to) !== baseName(own.node)) return false;
-  if (generationOf(hello.to) >= generationOf(own.node)) return false;
+  const isLater = generationOf(own.node) > generationOf(hello.to);
+  if (!isLater && member.isNew?.() !== true) return false;
   const fault = mismatchOf({ ...hello, to: own.node }, own) ?? otherPlatform(hello, member);
   return (fault ?? forgedReason(hello, attested, member)) === undefined;
 }

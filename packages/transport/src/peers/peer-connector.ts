@@ -27,10 +27,10 @@ export interface PeerConnectionEvents {
 /** A stream of frames to one peer. */
 export interface PeerConnection {
   /**
-   * Sends a frame. Call this only after `opened`. `isLarge` marks a large frame, whose bytes are
-   * sent without copying where possible, and so must never be mutated.
+   * Sends a frame. Call this only after `opened`. Large values are sent without copying, and so
+   * must never be mutated.
    */
-  send(frame: Encodable<IPeerFrame>, isLarge: boolean): void;
+  send(frame: Encodable<IPeerFrame>): void;
   /** Passes a frame by reference instead of sending it. Present only on in-process connections. */
   hand?(frame: PeerFrame): void;
   readonly bufferedBytes: number;

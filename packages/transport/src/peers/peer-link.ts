@@ -7,8 +7,8 @@ import { peerFrameBytes, splitPeerFrame } from "./peer-frame-size.ts";
 import type { PeerFrame } from "./peer.ts";
 import { saysDeparted, saysSuperseded } from "./foreign-peer.ts";
 
-/** For frames of at least this size, avoiding copies is worth the additional writes. */
-const largeFrameBytes = 32 * 1024;
+/** Frames of at least this size may keep a slow link busy; see `Pulse`. */
+const largeFrameBytes = 128 * 1024;
 
 /** Limits on the traffic with one peer. */
 export interface PeerLimits {
@@ -143,11 +143,10 @@ export class PeerLink {
       return;
     }
     const bytes = peerFrameBytes(frame);
-    const isLarge = bytes >= largeFrameBytes;
     const parts =
       bytes <= limits.messageBytesMax ? [frame] : splitPeerFrame(frame, limits.messageBytesMax);
-    for (const part of parts) connection.send(peerFrameToWire(part, this.#packer), isLarge);
-    if (isLarge) this.onLarge(bytes);
+    for (const part of parts) connection.send(peerFrameToWire(part, this.#packer));
+    if (bytes >= largeFrameBytes) this.onLarge(bytes);
   }
 
   #opened(connection: PeerConnection): void {

@@ -13,7 +13,6 @@ const slowMs = 5_000;
  * process cannot observe. After a large frame, the stream is therefore considered busy for as long
  * as a link with this bandwidth would need to send it, up to a limit.
  */
-const largeBytes = 128 * 1024;
 const bytesPerMsMin = 100;
 const busyMsMax = 60_000;
 
@@ -83,7 +82,7 @@ export class Pulse {
 
   /** Records that the main stream is sending a large frame. */
   onLarge(bytes: number): void {
-    if (bytes < largeBytes || this.#isRefused) return;
+    if (this.#isRefused) return;
     const nowMs = this.#nowMs();
     const untilMs = Math.max(this.#slowUntilMs, nowMs) + bytes / bytesPerMsMin;
     this.#slowUntilMs = Math.min(untilMs, nowMs + busyMsMax);

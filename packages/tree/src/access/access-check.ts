@@ -6,7 +6,7 @@ import { AccessRules, isSuper } from "./access-rules.ts";
 import { accessPath, type AccessTable, type Verb, verbFor } from "./access-table.ts";
 
 /** The session and identities behind a write. */
-type Issuer = Pick<Command, "session" | "identities">;
+type Issuer = Pick<Command, "session" | "owner" | "identities">;
 
 const anonymous: readonly string[] = [];
 
@@ -38,13 +38,13 @@ export function refuseByRules(
  */
 export function refuseWrite(
   rules: AccessRules,
-  { session, identities = anonymous }: Issuer,
+  { session, owner = session, identities = anonymous }: Issuer,
   operation: NodeOperation | AccessOperation,
   node: Znode | undefined,
 ): Failure | undefined {
   const { kind, path } = operation;
   const verb = kind === "check" ? "read" : verbFor(path, needs[kind]);
-  const isOwn = session !== 0 && node?.owner === session;
+  const isOwn = owner !== 0 && node?.owner === owner;
   const isLock =
     kind === "create"
       ? operation.mode.startsWith("ephemeral")

@@ -2,6 +2,7 @@ import { addHash, finishHash, type Hash, hashNumber, hashText, newHash } from ".
 import type { NodeStore } from "../nodes/node-store.ts";
 import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import type { BackendPosition, Decided } from "./decided.ts";
+import { type Gap, gapIn } from "./gaps.ts";
 import { type Jumps, jumpsAbove } from "./jumps.ts";
 
 /** The replicated state of a root that has backends. */
@@ -17,6 +18,8 @@ export interface RootAuthority extends BackendPosition {
 export class Authorities {
   /** The points at which the revisions reported by doors jump past those of other systems. */
   jumps: Jumps = [];
+  /** The gaps in the imports from backends. A new gap replaces the list. */
+  gaps: readonly Gap[] = [];
   readonly #roots = new Map<string, RootAuthority>();
 
   get all(): readonly RootAuthority[] {
@@ -29,6 +32,8 @@ export class Authorities {
 
   restore({ root, record, number, revision }: RootAuthority): void {
     this.#roots.set(root, { root, record, number, revision });
+    const gap = gapIn(root, record);
+    if (gap !== undefined) this.gaps = [...this.gaps.filter(({ path }) => path !== gap.path), gap];
   }
 
   /** Replaces the record of a root. If the store changes, the revisions are reset. */

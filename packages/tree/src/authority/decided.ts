@@ -12,4 +12,6 @@ export interface BackendPosition {
 export interface Decided extends BackendPosition {
   /** The lowest numbers that these nodes may assign to their next sequential children. */
   readonly sequences: readonly { readonly path: string; readonly next: number }[];
+  /** The lowest versions that the written nodes may have afterwards. Requires `versions`. */
+  readonly versions?: readonly { readonly path: string; readonly version: number }[];
 }

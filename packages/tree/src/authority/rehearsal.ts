@@ -1,7 +1,9 @@
 import type { Change } from "../change.ts";
 import type { Command } from "../command.ts";
+import { visitKeys } from "../keys/key-walk.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { tryNodes } from "../nodes/node-commands.ts";
+import { answerRequest } from "../requests/request-commands.ts";
 import type { State } from "../state.ts";
 import { visitValues } from "../values/span.ts";
 import { clearValue, tryValues } from "../values/write.ts";
@@ -49,7 +51,10 @@ export function rehearse<Outcome>(state: State, play: (attempt: Rehearse) => Out
 }
 
 /** Whether the tree would respond to a command without applying it. */
-function isVoid(state: State, { session, sequence, attachment = 0 }: Command): boolean {
+function isVoid(state: State, command: Command): boolean {
+  const { owner, session, sequence, attachment = 0, request } = command;
+  if (request && answerRequest(state, 0, command, request) !== undefined) return true;
+  if (owner !== undefined && state.sessions.get(owner) === undefined) return true;
   if (session === 0) return state.isClosed;
   const known = state.sessions.get(session);
   if (known === undefined || (attachment > 0 && attachment < known.attachment)) return true;
@@ -60,7 +65,7 @@ function isVoid(state: State, { session, sequence, attachment = 0 }: Command): b
 function run(state: State, draft: Draft, command: Command): readonly string[] | undefined {
   const { operation } = command;
   if (operation.kind === "values") {
-    return tryValues(state, draft, command, operation.operations) === undefined ? [] : undefined;
+    return "code" in tryValues(state, draft, command, operation) ? undefined : [];
   }
   if (operation.kind === "close-session") {
     for (const path of state.sessions.get(operation.session)?.ephemerals ?? []) {
@@ -75,9 +80,10 @@ function run(state: State, draft: Draft, command: Command): readonly string[] | 
 
 function countedBy({ nodes }: State, { operation }: Command): readonly string[] {
   const counted: string[] = [];
+  const count = ({ path }: { readonly path: string }): boolean => counted.push(path) > 0;
   for (const step of operation.kind === "values" ? operation.operations : []) {
-    if (step.kind !== "expect-spans") continue;
-    visitValues(nodes, step.spans, ({ path }) => counted.push(path) > 0);
+    if (step.kind === "expect-spans") visitValues(nodes, step.spans, count);
+    if (step.kind === "compare-keys") visitKeys(nodes, step.root, step.range, (_, it) => count(it));
   }
   return counted;
 }

@@ -101,6 +101,7 @@ export class Draft {
       parent.countChild(node.czxid);
       parent.nextSequence += 1;
     }
+    if (this.#nodes.givenVersions !== undefined) this.#raiseVersion(node);
     this.#add(node);
   }
 
@@ -119,6 +120,7 @@ export class Draft {
     this.#touch(node);
     this.#nodes.setData(node, data);
     node.count(this.index, timeMs);
+    if (this.#nodes.givenVersions !== undefined) this.#raiseVersion(node);
     this.#record(node.change("changed"));
   }
 
@@ -169,6 +171,7 @@ export class Draft {
       node.begin(this.index, this.timeMs);
       node.ttlMs = 0;
     } else node.count(this.index, this.timeMs);
+    if (this.#nodes.givenVersions !== undefined) this.#raiseVersion(node);
     this.#record(node.change("changed"));
   }
 
@@ -271,6 +274,11 @@ export class Draft {
     this.#nodes.insert(node);
     this.#undo?.push(() => this.#nodes.remove(node));
     this.#record(node.change("created"));
+  }
+
+  /** Gives a written node the version that it has in a backend, unless that would lower it. */
+  #raiseVersion(node: Znode): void {
+    node.version = Math.max(node.version, this.#nodes.givenVersions?.get(node.path) ?? 0);
   }
 
   /** Saves a node's previous state. Must be called before it changes. */

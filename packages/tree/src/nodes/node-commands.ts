@@ -2,7 +2,7 @@ import { type Bounds, boundsOf, firstBounds, fitsMulti } from "../bounds.ts";
 import type { AccessOperation, Command, NodeOperation, Operation } from "../command.ts";
 import { type Failure, failed, type Refused } from "../failure.ts";
 import type { Draft } from "./draft.ts";
-import { type Written, writeNode } from "./node-writer.ts";
+import { addToNode, type Written, writeNode } from "./node-writer.ts";
 import { countOn } from "../quotas/quota-switch.ts";
 import { isDue } from "./reap-index.ts";
 import type { Applied, PartResult, Result } from "../result.ts";
@@ -32,13 +32,26 @@ export function write(
     command.timeMs,
     operation.kind === "create" && operation.parents,
   );
-  const written = writeNode(state, draft, command, operation);
+  const written = writeOne(state, draft, command, operation);
   if (isFailure(written)) {
     draft.rollBack();
     return unchanged(index, failed(written));
   }
-  const { path, stat } = written;
-  return state.finishOwn(draft, stat === undefined ? done : { kind: "node", path, stat });
+  const { path, stat, value } = written;
+  if (stat === undefined) return state.finishOwn(draft, done);
+  const result = { kind: "node", path, stat } as const;
+  return state.finishOwn(draft, value === undefined ? result : { ...result, value });
+}
+
+function writeOne(
+  state: State,
+  draft: Draft,
+  command: Command,
+  operation: NodeOperation | AccessOperation,
+): Written | Failure {
+  return operation.kind === "create" && operation.isAddition === true
+    ? addToNode(state, draft, command, operation)
+    : writeNode(state, draft, command, operation);
 }
 
 /** Applies several writes atomically. */
@@ -121,7 +134,7 @@ export function tryNodes(
   if (isMulti && operation.isWhole === true) quotas.beginWhole();
   const paths: string[] = [];
   for (const part of operations) {
-    const written = writeNode(state, draft, command, part);
+    const written = writeOne(state, draft, command, part);
     if (isFailure(written)) {
       quotas.endWhole();
       return isMulti ? failedAt(paths.length, written, operations) : failed(written);
@@ -149,6 +162,7 @@ export function reap(
   }
   if (state.strays.size > 0) endStrays(state, draft);
   goOnEnding(state, draft);
+  state.requests.forget(timeMs);
   if (draft.changes.length === 0) countOn(state);
   return state.finishOwn(draft);
 }

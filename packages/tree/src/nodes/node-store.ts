@@ -30,6 +30,8 @@ const noNodes: Siblings<Znode> = new Siblings<Znode>();
 
 /** Stores the nodes by path, along with all derived state: order, digest, owners and views. */
 export class NodeStore {
+  /** See `Decided.versions`. Set only while such a command is applied. */
+  givenVersions: ReadonlyMap<string, number> | undefined;
   /** Tracks quota usage. */
   readonly quotas: QuotaMeter = new QuotaMeter();
   /** Orders children by their etcd keys. */

@@ -11,6 +11,7 @@ import {
 } from "../bounds.ts";
 import type { AccessOperation, Command, NodeOperation } from "../command.ts";
 import { type AccessList, permission, permits } from "./access-list.ts";
+import { otherShares, sumOf } from "./addition.ts";
 import type { Draft } from "./draft.ts";
 import type { Failure } from "../failure.ts";
 import { invariant } from "../invariant.ts";
@@ -41,12 +42,14 @@ const listedMax = 10;
 export interface Written {
   readonly path: string;
   readonly stat: Stat | undefined;
+  /** For an addition, the counter's new value. */
+  readonly value?: number;
 }
 
 type Create = Extract<NodeOperation, { kind: "create" }>;
 
 /** The session and identities behind a write. */
-type Issuer = Pick<Command, "session" | "identities" | "hasFirstBounds">;
+type Issuer = Pick<Command, "session" | "owner" | "identities" | "hasFirstBounds">;
 
 /**
  * Applies one write in this cluster's own zones, following ZooKeeper's rules, or returns the
@@ -81,6 +84,31 @@ export function writeNode(
   if (kind === "delete") return remove(state, draft, node, shared);
   if (kind === "set-acl") return setAccess(draft, node, operation.acl, shared);
   return set(state, draft, issuer, node, operation, shared);
+}
+
+/**
+ * Applies an addition as a create of the counter's node, or as a set of it. The caller learns the
+ * value, so it must also be allowed to read the node, and the shares of other regions.
+ */
+export function addToNode(
+  state: State,
+  draft: Draft,
+  issuer: Issuer,
+  operation: Create,
+): Written | Failure {
+  const { path } = operation;
+  const node = state.nodes.get(path);
+  const others = otherShares(state, path, issuer.identities ?? []);
+  if ("code" in others) return others;
+  for (const each of node === undefined ? others : [node, ...others]) {
+    const read = writeNode(state, draft, issuer, { kind: "check", path: each.path, version: -1 });
+    if ("code" in read) return read;
+  }
+  const sum = sumOf(operation, node, others);
+  if ("code" in sum) return sum;
+  const change = { kind: "set", path, data: sum.data, version: -1 } as const;
+  const written = writeNode(state, draft, issuer, node === undefined ? operation : change);
+  return "code" in written ? written : { ...written, value: sum.value };
 }
 
 /**
@@ -201,8 +229,9 @@ function create(
 ): Written | Failure {
   const { mode, data, ttlMs, parents, writtenMs = Infinity } = operation;
   const shared = cluster === undefined ? zone : undefined;
+  const owner = issuer.owner ?? issuer.session;
   const refusal =
-    refuseCreate(operation, issuer.session, shared !== undefined) ??
+    refuseCreate(operation, owner, shared !== undefined) ??
     refuseData(state, issuer, operation.path, data) ??
     (shared === undefined ? undefined : refuseValue(state, operation.path, data, shared));
   if (refusal !== undefined) return refusal;
@@ -210,17 +239,13 @@ function create(
   if (!(parent instanceof Znode)) return parent;
   const denied = refuseIssuer(issuer, parent, permission.create);
   if (denied !== undefined) return denied;
-  const path = mode.endsWith("sequential")
-    ? operation.path + String(parent.nextSequence).padStart(10, "0")
-    : operation.path;
-  const fault =
-    path.length > operation.path.length + 10 ? faultOfDigits(operation, path) : undefined;
-  if (fault !== undefined) return { code: "BAD_PATH", message: fault };
+  const path = mode.endsWith("sequential") ? numberedPath(operation, parent) : operation.path;
+  if (typeof path !== "string") return path;
   const node = new Znode(path, draft.index, Math.min(writtenMs, draft.timeMs));
   node.data = data;
   node.mode = mode;
   node.ttlMs = ttlMs;
-  if (mode.startsWith("ephemeral")) node.owner = issuer.session;
+  if (mode.startsWith("ephemeral")) node.owner = owner;
   node.acl = operation.acl;
   if (operation.sequenceStart !== undefined) {
     node.nextSequence = operation.sequenceStart;
@@ -230,11 +255,15 @@ function create(
 }
 
 /**
- * Checks a path whose sequence number has more than ten digits against the limits that its create
- * request satisfied.
+ * The path of a sequential node. If its number has more than ten digits, it is checked against the
+ * limits that its create request satisfied.
  */
-function faultOfDigits(operation: Create, path: string): string | undefined {
-  return validatePathIn(path, boundsOf({ hasFirstBounds: !exceedsFirstBounds(operation) }).path);
+function numberedPath(operation: Create, parent: Znode): string | Failure {
+  const path = operation.path + String(parent.nextSequence).padStart(10, "0");
+  if (path.length <= operation.path.length + 10) return path;
+  const bounds = boundsOf({ hasFirstBounds: !exceedsFirstBounds(operation) });
+  const message = validatePathIn(path, bounds.path);
+  return message === undefined ? path : { code: "BAD_PATH", message };
 }
 
 function insert(

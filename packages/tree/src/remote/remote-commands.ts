@@ -32,6 +32,7 @@ export function applyRemote(
   if (command.hasEarlierMerges === true) state.completeAfter.delete(origin);
   else if (!state.completeAfter.has(origin)) state.completeAfter.set(origin, from);
   const taken: Transaction[] = [];
+  if (operation.transactions.length > 0) state.formerHomes.heardMs.set(origin, timeMs);
   for (const transaction of operation.transactions) {
     const draft = state.draft(index, timeMs);
     takeTransaction(state, draft, transaction);
@@ -58,6 +59,7 @@ export function seedRemote(
   const { origin, incarnation, last, replaces = false, part = 0 } = operation;
   const position = { cluster: origin, incarnation, index: operation.index };
   state.completeAfter.delete(origin);
+  state.formerHomes.heardMs.set(origin, timeMs);
   const transactions = (part === 0 ? takeInPlace : takePart)(state, timeMs, operation);
   if (transactions.some((each) => each.index === 0)) state.history.interrupt(origin);
   if (!last) return { ...unchanged(index), transactions };

@@ -13,6 +13,8 @@ export const guestMarks = { etcd: "etcd", zookeeper: "zook" } as const;
  * died.
  */
 const copyMark = [0x6b, 0x65, 0x70, 0x74]; // "kept"
+/** The secret prefix that marks a session that was opened by a plain call. */
+export const plainMark = "call";
 const longLeaseMs = 30_000;
 const checkpointIntervalMsMax = 60_000;
 const markLength = copyMark.length;
@@ -26,6 +28,11 @@ export function isGuest({ secret }: Pick<Session, "secret">): boolean {
 /** Whether a session is an etcd lease. Its secret is derived from its ID and its timeout. */
 export function isLease({ secret }: Pick<Session, "secret">): boolean {
   return markOf(secret) === guestMarks.etcd;
+}
+
+/** Whether a session was opened by a plain call. Its secret is derived from its opener's name. */
+export function isPlainSession({ secret }: Pick<Session, "secret">): boolean {
+  return markOf(secret) === plainMark;
 }
 
 /**

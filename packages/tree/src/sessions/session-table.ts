@@ -347,7 +347,7 @@ class Entry implements Session {
   add(answer: NumberedAnswer): void {
     this.appliedSequence = answer.sequence;
     this.#answers.push(answer);
-    this.#bytes += sizeOf(answer.result);
+    this.#bytes += sizeOfResult(answer.result);
   }
 
   /**
@@ -359,7 +359,7 @@ class Entry implements Session {
       const count = this.#answers.length - this.#first;
       const fits = count === 1 || (count <= answersMax && this.#bytes <= bytesMax);
       if (oldest.sequence > acknowledged && fits) break;
-      this.#bytes -= sizeOf(oldest.result);
+      this.#bytes -= sizeOfResult(oldest.result);
       this.#first += 1;
     }
     if (this.#first < 64 || this.#first * 2 < this.#answers.length) return;
@@ -370,7 +370,7 @@ class Entry implements Session {
   drop(isDropped: (answer: RememberedAnswer) => boolean): void {
     this.#answers = this.answers().filter((answer) => !isDropped(answer));
     this.#first = 0;
-    this.#bytes = this.#answers.reduce((sum, { result }) => sum + sizeOf(result), 0);
+    this.#bytes = this.#answers.reduce((sum, { result }) => sum + sizeOfResult(result), 0);
   }
 
   hash(): Hash {
@@ -396,7 +396,7 @@ class Entry implements Session {
 }
 
 /** Approximate memory usage of a response, in bytes. */
-function sizeOf(result: Result): number {
+export function sizeOfResult(result: Result): number {
   if (result.kind === "done") return 128;
   if (result.kind === "node") return 384 + result.path.length;
   let bytes = 128 + (result.kind === "failed" ? result.message.length : 0);

@@ -21,6 +21,8 @@ export function restoreRecord(state: State, record: SnapshotRecord): void {
       return state.nodes.quotas.restore(record.quota);
     case "session":
       return state.sessions.restore(record.session);
+    case "request":
+      return state.requests.set(record.request);
     case "ending":
       return state.sessions.end(record.session);
     case "cursor":
@@ -96,6 +98,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
     state.completeAfter.set(cluster, index);
   for (const authority of header.authorities ?? []) state.authorities.restore(authority);
   state.authorities.jumps = header.jumps ?? [];
+  state.formerHomes.all = header.formerHomes ?? [];
 }
 
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {

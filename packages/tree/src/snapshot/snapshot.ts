@@ -8,6 +8,8 @@ import type { Loss } from "../zones/journal.ts";
 import type { NodeRecord, NodeSink } from "../nodes/node-view.ts";
 import type { QuotaRecord } from "../quotas/quota-meter.ts";
 import type { CopyRecord } from "../remote/copies.ts";
+import type { FormerHome } from "../requests/former-homes.ts";
+import type { RememberedRequest } from "../requests/request-table.ts";
 import type { SessionRecord } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
 
@@ -28,6 +30,8 @@ export interface HeaderRecord {
   readonly authorities?: readonly RootAuthority[];
   /** See `Authorities.jumps`. Empty if absent. */
   readonly jumps?: Jumps;
+  /** See `FormerHomes`. Empty if absent. */
+  readonly formerHomes?: readonly FormerHome[];
 }
 
 /**
@@ -40,6 +44,7 @@ export type SnapshotRecord =
   | CopyRecord
   | { readonly kind: "quota"; readonly quota: QuotaRecord }
   | { readonly kind: "session"; readonly session: SessionRecord }
+  | { readonly kind: "request"; readonly request: RememberedRequest }
   /** An ended session that still has ephemeral nodes. */
   | { readonly kind: "ending"; readonly session: number }
   | { readonly kind: "cursor"; readonly position: Position }
@@ -107,6 +112,7 @@ interface Head {
   readonly quotas: readonly QuotaRecord[];
   readonly sessions: readonly SessionRecord[];
   readonly ending: readonly number[];
+  readonly requests: readonly RememberedRequest[];
   readonly cursors: readonly Position[];
   readonly copies: readonly CopyRecord[];
   readonly tombstones: readonly Change[];
@@ -132,10 +138,12 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
       ...(state.completeAfter.size > 0 && { completeAfter: new Map(state.completeAfter) }),
       ...(authorities.length > 0 && { authorities }),
       ...(jumps.length > 0 && { jumps }),
+      ...(state.formerHomes.all.length > 0 && { formerHomes: state.formerHomes.all }),
     },
     quotas: nodes.quotas.records(),
     sessions: sessions.records(),
     ending: sessions.ending(),
+    requests: [...state.requests.values()],
     cursors: [...cursors.values()],
     copies: state.copies.records(),
     tombstones: [...eventual.tombstones()],
@@ -150,6 +158,7 @@ function* head(parts: Head): Generator<SnapshotRecord, undefined> {
   for (const quota of quotas) yield { kind: "quota", quota };
   for (const session of sessions) yield { kind: "session", session };
   for (const session of ending) yield { kind: "ending", session };
+  for (const request of parts.requests) yield { kind: "request", request };
   for (const position of cursors) yield { kind: "cursor", position };
   yield* parts.copies;
   for (const change of tombstones) yield { kind: "tombstone", change };

@@ -44,3 +44,9 @@ export function leasedIn({ replaced = [] }: Transaction): (value: Value) => Valu
     return secret === undefined ? value : { data, stat, acl, secret };
   };
 }
+
+/** The ID of the lease that owns a value. For any other owner, this is the session ID or 0. */
+export function leaseIdOf({ stat, secret }: Value): bigint {
+  if (secret?.byteLength !== 16 || !isLease({ secret })) return BigInt(stat.ephemeralOwner);
+  return new DataView(secret.buffer, secret.byteOffset).getBigInt64(4);
+}

@@ -38,7 +38,41 @@ export type ValueOperation =
    */
   | { readonly kind: "expect"; readonly path: string; readonly mzxid: number }
   /** Fails with BAD_VERSION if any value in the spans has changed since the census was taken. */
-  | { readonly kind: "expect-spans"; readonly spans: readonly Span[]; readonly census: Census };
+  | { readonly kind: "expect-spans"; readonly spans: readonly Span[]; readonly census: Census }
+  | Comparison
+  /**
+   * Applies the next `successSteps` steps if all comparisons since the last branch passed, and
+   * otherwise the `failureSteps` steps after those. Branches may nest. All are decided before any
+   * step applies.
+   */
+  | { readonly kind: "branch"; readonly successSteps: number; readonly failureSteps: number }
+  /** Fails with BAD_VERSION. It stands for a branch that the issuer found invalid. */
+  | { readonly kind: "abort" };
+
+/** A test of one value, or of all values in a range. An empty range counts as a missing value. */
+export type Comparison =
+  | { readonly kind: "compare"; readonly path: string; readonly test: ValueTest }
+  | {
+      readonly kind: "compare-keys";
+      readonly root: string;
+      readonly range: KeyRange;
+      readonly test: ValueTest;
+    };
+
+/** The properties of a value that a test can compare, in the order of their numbers in the log. */
+export const testTargets = ["version", "created", "modified", "data", "lease"] as const;
+
+/** The bit for each way in which a property can relate to an operand. */
+export const order = { less: 1, equal: 2, greater: 4 } as const;
+
+/** Compares a property of a value, as etcd's clients see it, with an operand. */
+export type ValueTest = {
+  /** Sum of the `order` bits that pass. */
+  readonly orders: number;
+} & (
+  | { readonly target: "data"; readonly operand: Uint8Array }
+  | { readonly target: Exclude<(typeof testTargets)[number], "data">; readonly operand: bigint }
+);
 
 /**
  * A summary of the values in a list of spans. If two summaries are equal, no value changed between

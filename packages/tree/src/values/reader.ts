@@ -1,3 +1,4 @@
+import type { Failure } from "../failure.ts";
 import type { Key } from "../keys/key-path.ts";
 import type { KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
@@ -8,6 +9,7 @@ import type { HistoryPart } from "../history/history.ts";
 import type { Census, Span } from "./operation.ts";
 import { lastChange, takeCensus } from "./span.ts";
 import { hasValue, type Value, valueOf } from "./value.ts";
+import { refuseStep, type ValueTarget } from "./value-access.ts";
 
 /** A child of a node. */
 export interface Listed {
@@ -61,6 +63,11 @@ export class ValueReader {
    */
   lastChange(spans: readonly Span[]): number {
     return lastChange(this.#state.nodes, spans);
+  }
+
+  /** The refusal that access rules or lists would give a caller's step, if it applied now. */
+  refuse(identities: readonly string[], step: ValueTarget): Failure | undefined {
+    return refuseStep(this.#state, identities, step);
   }
 
   /** Makes the history retain replaced values at or below a path from now on. */

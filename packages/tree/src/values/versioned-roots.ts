@@ -1,3 +1,5 @@
+import { utf8Text } from "@meridian/merge";
+import type { Change } from "../change.ts";
 import { isWithin, parentOf } from "../nodes/path.ts";
 
 /**
@@ -5,6 +7,18 @@ import { isWithin, parentOf } from "../nodes/path.ts";
  * so every member keeps the versions there, even while it replays its log.
  */
 export const storeMark = "%!members";
+
+/** Name of the node below a store's root that holds the log index of its last compaction. */
+export const compactionMark = "%!compacted";
+
+/** The compaction of a store that a change records, if it records one. */
+export function compactionIn({
+  path,
+  data,
+}: Change): { readonly root: string; readonly index: number } | undefined {
+  if (!path.endsWith(`/${compactionMark}`)) return undefined;
+  return { root: parentOf(path), index: Number(utf8Text(data)) || 0 };
+}
 
 const markEnd = `/${storeMark}`;
 /** Maximum number of roots. Each write checks all of them. */

@@ -9,26 +9,27 @@ import { quote, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { Znode } from "../nodes/znode.ts";
+import { chooseSteps, type Chosen } from "./branches.ts";
 import { clearedMax, type ValueOperation } from "./operation.ts";
 import { takeCensus, visitValues } from "./span.ts";
 import { hasValue, modeOf } from "./value.ts";
+import { refuseStep } from "./value-access.ts";
 
 type Put = Extract<ValueOperation, { kind: "put" }>;
+type Values = Extract<Operation, { kind: "values" }>;
 
 /** Applies the steps of a key-value write atomically. */
-export function writeValues(
-  state: State,
-  index: number,
-  command: Command,
-  { operations }: Extract<Operation, { kind: "values" }>,
-): Applied {
+export function writeValues(state: State, index: number, command: Command, write: Values): Applied {
   // A range delete can fail only before it changes anything, and its undo log would be large.
-  const isOneDelete = operations.length === 1 && operations[0]?.kind === "clear-keys";
+  const isOneDelete = write.operations.length === 1 && write.operations[0]?.kind === "clear-keys";
   const draft = state.draft(index, command.timeMs, !isOneDelete);
-  const failure = tryValues(state, draft, command, operations);
-  if (failure === undefined) return state.finishOwn(draft);
-  draft.rollBack();
-  return unchanged(index, failed(failure));
+  const tried = tryValues(state, draft, command, write);
+  if ("code" in tried) {
+    draft.rollBack();
+    return unchanged(index, failed(tried));
+  }
+  const { passed } = tried;
+  return state.finishOwn(draft, passed.length === 0 ? undefined : { kind: "done", passed });
 }
 
 /** Applies the steps of a key-value write to a draft, stopping at the first failure. */
@@ -36,18 +37,21 @@ export function tryValues(
   state: State,
   draft: Draft,
   command: Command,
-  operations: readonly ValueOperation[],
-): Failure | undefined {
-  // The door that accepts key-value writes authorizes them itself, and marks them as authorized.
-  if (state.rules !== undefined && !isSuper(command.identities ?? [])) {
+  { operations, isForCaller = false }: Values,
+): Chosen | Failure {
+  const { identities = [] } = command;
+  if (!isForCaller && state.rules !== undefined && !isSuper(identities)) {
     const message = "no access rule permits key-value writes from this node: upgrade the node";
     return { code: "PERMISSION_DENIED", message };
   }
-  for (const operation of operations) {
-    const failure = apply(state, draft, operation, boundsOf(command));
+  const chosen = chooseSteps(state, operations);
+  if ("code" in chosen) return chosen;
+  for (const step of chosen.steps) {
+    const denial = isForCaller ? refuseStep(state, identities, step) : undefined;
+    const failure = denial ?? apply(state, draft, step, boundsOf(command));
     if (failure !== undefined) return failure;
   }
-  return undefined;
+  return chosen;
 }
 
 /** Deletes a node's value. The node stays as a container if other nodes are below it. */
@@ -59,10 +63,12 @@ export function clearValue(state: State, draft: Draft, node: Znode): void {
 function apply(
   state: State,
   draft: Draft,
-  operation: ValueOperation,
+  operation: Chosen["steps"][number],
   bounds: Bounds,
 ): Failure | undefined {
   switch (operation.kind) {
+    case "abort":
+      return { code: "BAD_VERSION", message: "the comparisons chose a branch that is not valid" };
     case "put":
       return put(state, draft, operation, bounds);
     case "clear": {

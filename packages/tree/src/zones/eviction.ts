@@ -5,6 +5,7 @@ import type { NodeStore } from "../nodes/node-store.ts";
 import { isWithin, nameOf } from "../nodes/path.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { ProvisionalWrites } from "../provisional/provisional-writes.ts";
+import type { RequestTable } from "../requests/request-table.ts";
 import type { Result } from "../result.ts";
 import type { SessionTable } from "../sessions/session-table.ts";
 import type { EventualZones } from "./eventual-zones.ts";
@@ -27,6 +28,7 @@ export interface ResidentState {
   readonly journal: Journal;
   readonly provisional: ProvisionalWrites;
   readonly sessions: SessionTable;
+  readonly requests: RequestTable;
   readonly history: History;
   residueIndex: number;
   /** Whether a path's zone allows its data in this region. */
@@ -49,6 +51,7 @@ export function evict(state: ResidentState, before: ZoneTable): boolean {
   state.journal.evict(isAway);
   state.provisional.hide(isAway);
   state.sessions.forgetAnswers(({ result }) => tells(result, isAway));
+  state.requests.withhold(isAway, `the result of the write may not be kept in ${state.region}`);
   // Watchers of these paths must move from the edge to its region, even if there was no data yet.
   let isFound = state.isAtEdge;
   for (const root of roots) isFound = removeBelow(state, root, isAway) || isFound;

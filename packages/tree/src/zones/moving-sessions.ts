@@ -72,10 +72,14 @@ export interface Branches {
   readonly coming: readonly string[];
 }
 
-/** The other clusters in which a session has ephemeral nodes. */
+/**
+ * The other clusters in which a session has ephemeral nodes. Without `isUnrecorded`, the session
+ * is taken to have recorded each cluster in which it created one.
+ */
 export function branchesOf(
   { cluster, nodes, sessions, zones, regionList }: SessionHome,
   id: number,
+  isUnrecorded: boolean,
 ): Branches {
   const [clusters, coming] = [new Set(sessions.get(id)?.branches), new Set<string>()];
   // A region that left cleanly has handed over all its nodes. The sessions of a lost region end
@@ -83,7 +87,7 @@ export function branchesOf(
   for (const { region, state, isLost } of regionList) {
     if (state === "removed" && !isLost) clusters.delete(region);
   }
-  if (zones.hasMoved || zones.isMoving) {
+  if (isUnrecorded || zones.hasMoved || zones.isMoving) {
     nodes.ownedBy(id).visit(undefined, ({ path }) => {
       const { cluster: home = cluster, zone } = zones.ownership(path);
       if (home !== cluster) clusters.add(home);

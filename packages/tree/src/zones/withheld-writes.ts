@@ -81,6 +81,7 @@ function namedPaths(zones: ZoneTable, operation: Operation): readonly string[] {
   return operation.operations.flatMap((step) => {
     if ("path" in step) return [step.path];
     if ("spans" in step) return step.spans.map(({ parent }) => parent);
+    if (!("range" in step)) return [];
     const [from = "", to] = [step.range.from, step.range.to].map(
       (key) => key && pathOf(step.root, key),
     );

@@ -1,6 +1,7 @@
 import { utf8Text } from "@meridian/merge";
 import type { Draft } from "../nodes/draft.ts";
 import type { Position } from "../change.ts";
+import { noteFormerHomes, type RememberingState } from "../requests/former-homes.ts";
 import type { Admissions } from "./admissions.ts";
 import { evict, type ResidentState } from "./eviction.ts";
 import { fetchTokens, keepTokens } from "./kept-tokens.ts";
@@ -22,7 +23,8 @@ import {
 import { nothing, Znode } from "../nodes/znode.ts";
 
 /** The part of a cluster's state that depends on the zone table, and the table itself. */
-export interface ZonedState extends MovingState, LosingState, ResidentState, DigestedState {
+export interface ZonedState
+  extends MovingState, LosingState, ResidentState, DigestedState, RememberingState {
   readonly cluster: string;
   readonly incarnation: number;
   readonly admissions: Admissions;
@@ -49,6 +51,7 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   const arrivals = arrivalsIn(state, before);
   const goesOn = (zone: Zone): boolean => arrivals.get(zone) === true && followsOn(state, zone);
   oustHolders(state, before);
+  noteFormerHomes(state, before, draft.timeMs);
   endMovedEphemerals(state, before, draft);
   keepTokens(state, before, draft, goesOn);
   keepLostWrites(state, before, draft.timeMs);

@@ -1,5 +1,6 @@
 import {
   type Applied,
+  type Command,
   type CreateMode,
   type NodeOperation,
   type Operation,
@@ -39,7 +40,7 @@ export interface ClusterOptions {
   readonly archive?: PageArchive;
 }
 
-export interface CommandOptions {
+export interface CommandOptions extends Pick<Command, "owner" | "request"> {
   readonly session?: number;
   readonly sequence?: number;
   readonly acknowledged?: number;
@@ -92,7 +93,8 @@ export class Cluster {
       hasFirstBounds,
       hasEarlierMerges: this.hasEarlierMerges,
     };
-    const command = { ...issued, ...(identities && { identities }), operation };
+    const { owner, request } = options;
+    const command = { ...issued, ...(identities && { identities }), owner, request, operation };
     const applied = this.tree.apply(this.index, term, command);
     this.#done.push(...applied.transactions.filter(({ origin }) => origin === this.name));
     return applied;

@@ -1,10 +1,11 @@
 /* oxlint-disable */
 // Generated from protos/meridian/v1/admin.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
-import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
+import { readUint64 } from "../integers.ts";
 import {
   RegionChange,
   ZoneMove,
@@ -164,162 +165,162 @@ export const StatusResponse: Codec<IStatusResponse> = codec(
 
 export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.tier !== undefined && m.tier !== 0) {
-    writeUint32(w.uint32(24), m.tier);
+    w.uint32(24, m.tier);
   }
   if (m.role !== undefined && m.role !== "") {
-    w.uint32(34).string(m.role);
+    w.string(34, m.role);
   }
   if (m.group !== undefined && m.group !== "") {
-    w.uint32(42).string(m.group);
+    w.string(42, m.group);
   }
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(50).string(m.cluster);
+    w.string(50, m.cluster);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(56), m.incarnation);
+    w.uint64(56, m.incarnation);
   }
   if (m.state !== undefined && m.state !== "") {
-    w.uint32(66).string(m.state);
+    w.string(66, m.state);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(72), m.term);
+    w.uint64(72, m.term);
   }
   if (m.leader !== undefined && m.leader !== "") {
-    w.uint32(82).string(m.leader);
+    w.string(82, m.leader);
   }
   if (m.commitIndex !== undefined && m.commitIndex !== 0) {
-    writeUint64(w.uint32(88), m.commitIndex);
+    w.uint64(88, m.commitIndex);
   }
   if (m.appliedIndex !== undefined && m.appliedIndex !== 0) {
-    writeUint64(w.uint32(96), m.appliedIndex);
+    w.uint64(96, m.appliedIndex);
   }
   if (m.firstIndex !== undefined && m.firstIndex !== 0) {
-    writeUint64(w.uint32(104), m.firstIndex);
+    w.uint64(104, m.firstIndex);
   }
   if (m.lastIndex !== undefined && m.lastIndex !== 0) {
-    writeUint64(w.uint32(112), m.lastIndex);
+    w.uint64(112, m.lastIndex);
   }
   if (m.znodes !== undefined && m.znodes !== 0) {
-    writeUint64(w.uint32(120), m.znodes);
+    w.uint64(120, m.znodes);
   }
   if (m.sessions !== undefined && m.sessions !== 0) {
-    writeUint64(w.uint32(128), m.sessions);
+    w.uint64(128, m.sessions);
   }
   if (m.watches !== undefined && m.watches !== 0) {
-    writeUint64(w.uint32(136), m.watches);
+    w.uint64(136, m.watches);
   }
   if (m.connections !== undefined && m.connections !== 0) {
-    writeUint64(w.uint32(144), m.connections);
+    w.uint64(144, m.connections);
   }
   if (m.partitionState !== undefined && m.partitionState !== "") {
-    w.uint32(154).string(m.partitionState);
+    w.string(154, m.partitionState);
   }
   if (m.mirrors !== undefined)
     for (const item of m.mirrors) {
-      w.uint32(162).fork();
+      const start = w.begin(162);
       writeMirrorStatus(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.members !== undefined)
     for (const item of m.members) {
-      w.uint32(170).fork();
+      const start = w.begin(170);
       writeMemberProgress(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.failoverReady !== undefined && m.failoverReady !== false) {
-    w.uint32(176).bool(m.failoverReady);
+    w.bool(176, m.failoverReady);
   }
   if (m.uptimeMs !== undefined && m.uptimeMs !== 0) {
-    writeUint64(w.uint32(184), m.uptimeMs);
+    w.uint64(184, m.uptimeMs);
   }
   if (m.memoryBytes !== undefined && m.memoryBytes !== 0) {
-    writeUint64(w.uint32(192), m.memoryBytes);
+    w.uint64(192, m.memoryBytes);
   }
   if (m.version !== undefined && m.version !== "") {
-    w.uint32(202).string(m.version);
+    w.string(202, m.version);
   }
   if (m.digest !== undefined && m.digest !== "") {
-    w.uint32(210).string(m.digest);
+    w.string(210, m.digest);
   }
   if (m.admission !== undefined && m.admission !== "") {
-    w.uint32(218).string(m.admission);
+    w.string(218, m.admission);
   }
   if (m.recovering !== undefined && m.recovering !== false) {
-    w.uint32(224).bool(m.recovering);
+    w.bool(224, m.recovering);
   }
   if (m.strangers !== undefined && m.strangers !== 0) {
-    writeUint64(w.uint32(232), m.strangers);
+    w.uint64(232, m.strangers);
   }
   if (m.loopDelayP99Us !== undefined && m.loopDelayP99Us !== 0) {
-    writeUint64(w.uint32(240), m.loopDelayP99Us);
+    w.uint64(240, m.loopDelayP99Us);
   }
   if (m.loopDelayMaxUs !== undefined && m.loopDelayMaxUs !== 0) {
-    writeUint64(w.uint32(248), m.loopDelayMaxUs);
+    w.uint64(248, m.loopDelayMaxUs);
   }
   if (m.ageMs !== undefined && m.ageMs !== 0) {
-    writeUint64(w.uint32(256), m.ageMs);
+    w.uint64(256, m.ageMs);
   }
   if (m.unmirrored !== undefined)
     for (const item of m.unmirrored) {
-      w.uint32(266).string(item);
+      w.string(266, item);
     }
   if (m.clockAheadMs !== undefined && m.clockAheadMs !== 0) {
-    w.uint32(273).double(m.clockAheadMs);
+    w.double(273, m.clockAheadMs);
   }
   if (m.lacking !== undefined)
     for (const item of m.lacking) {
-      w.uint32(482).string(item);
+      w.string(482, item);
     }
   if (m.laggingMembers !== undefined)
     for (const item of m.laggingMembers) {
-      w.uint32(490).string(item);
+      w.string(490, item);
     }
   if (m.away !== undefined)
     for (const item of m.away) {
-      w.uint32(362).string(item);
+      w.string(362, item);
     }
   if (m.residue !== undefined && m.residue !== false) {
-    w.uint32(496).bool(m.residue);
+    w.bool(496, m.residue);
   }
   if (m.backends !== undefined)
     for (const item of m.backends) {
-      w.uint32(506).fork();
+      const start = w.begin(506);
       writeBackendStatus(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.parts !== undefined)
     for (const item of m.parts) {
-      w.uint32(514).string(item);
+      w.string(514, item);
     }
   if (m.encrypted !== undefined && m.encrypted !== false) {
-    w.uint32(640).bool(m.encrypted);
+    w.bool(640, m.encrypted);
   }
   if (m.alarms !== undefined)
     for (const item of m.alarms) {
-      w.uint32(650).fork();
+      const start = w.begin(650);
       writeAlarm(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.writeRefusal !== undefined && m.writeRefusal !== "") {
-    w.uint32(658).string(m.writeRefusal);
+    w.string(658, m.writeRefusal);
   }
   if (m.treeMemoryPercent !== undefined && m.treeMemoryPercent !== 0) {
-    writeUint32(w.uint32(664), m.treeMemoryPercent);
+    w.uint32(664, m.treeMemoryPercent);
   }
   if (m.platform !== undefined && m.platform !== "") {
-    w.uint32(674).string(m.platform);
+    w.string(674, m.platform);
   }
   if (m.damagesFound !== undefined && m.damagesFound !== 0) {
-    writeUint64(w.uint32(960), m.damagesFound);
+    w.uint64(960, m.damagesFound);
   }
   if (m.heldBy !== undefined && m.heldBy !== "") {
-    w.uint32(970).string(m.heldBy);
+    w.string(970, m.heldBy);
   }
 }
 
@@ -585,10 +586,10 @@ export const Alarm: Codec<IAlarm> = codec("Alarm", writeAlarm, readAlarm);
 
 export function writeAlarm(m: Encodable<IAlarm>, w: Writer): void {
   if (m.kind !== undefined && m.kind !== "") {
-    w.uint32(10).string(m.kind);
+    w.string(10, m.kind);
   }
   if (m.text !== undefined && m.text !== "") {
-    w.uint32(18).string(m.text);
+    w.string(18, m.text);
   }
 }
 
@@ -655,46 +656,46 @@ export const BackendStatus: Codec<IBackendStatus> = codec(
 
 export function writeBackendStatus(m: Encodable<IBackendStatus>, w: Writer): void {
   if (m.name !== undefined && m.name !== "") {
-    w.uint32(10).string(m.name);
+    w.string(10, m.name);
   }
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(18).string(m.root);
+    w.string(18, m.root);
   }
   if (m.state !== undefined && m.state !== "") {
-    w.uint32(26).string(m.state);
+    w.string(26, m.state);
   }
   if (m.reason !== undefined && m.reason !== "") {
-    w.uint32(34).string(m.reason);
+    w.string(34, m.reason);
   }
   if (m.waiting !== undefined && m.waiting !== 0) {
-    writeUint64(w.uint32(40), m.waiting);
+    w.uint64(40, m.waiting);
   }
   if (m.kept !== undefined)
     for (const item of m.kept) {
-      w.uint32(50).fork();
+      const start = w.begin(50);
       writeKeptNode(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.authority !== undefined && m.authority !== "") {
-    w.uint32(58).string(m.authority);
+    w.string(58, m.authority);
   }
   if (m.epoch !== undefined && m.epoch !== 0) {
-    writeUint64(w.uint32(64), m.epoch);
+    w.uint64(64, m.epoch);
   }
   if (m.successor !== undefined && m.successor !== "") {
-    w.uint32(74).string(m.successor);
+    w.string(74, m.successor);
   }
   if (m.obstacle !== undefined && m.obstacle !== "") {
-    w.uint32(82).string(m.obstacle);
+    w.string(82, m.obstacle);
   }
   if (m.held !== undefined && m.held !== false) {
-    w.uint32(88).bool(m.held);
+    w.bool(88, m.held);
   }
   if (m.holders !== undefined && m.holders !== 0) {
-    writeUint64(w.uint32(96), m.holders);
+    w.uint64(96, m.holders);
   }
   if (m.lost !== undefined && m.lost !== 0) {
-    writeUint64(w.uint32(104), m.lost);
+    w.uint64(104, m.lost);
   }
 }
 
@@ -796,13 +797,13 @@ export function writeChangeAuthorityRequest(
   w: Writer,
 ): void {
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(10).string(m.root);
+    w.string(10, m.root);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(18).string(m.to);
+    w.string(18, m.to);
   }
   if (m.hold !== undefined && m.hold !== "") {
-    w.uint32(26).string(m.hold);
+    w.string(26, m.hold);
   }
 }
 
@@ -848,11 +849,11 @@ export function writeChangeAuthorityResponse(
   w: Writer,
 ): void {
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(10).string(m.root);
+    w.string(10, m.root);
   }
   if (m.backends !== undefined)
     for (const item of m.backends) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
 }
 
@@ -889,7 +890,7 @@ export const RetireKeyRequest: Codec<IRetireKeyRequest> = codec(
 
 export function writeRetireKeyRequest(m: Encodable<IRetireKeyRequest>, w: Writer): void {
   if (m.key !== undefined && m.key !== "") {
-    w.uint32(10).string(m.key);
+    w.string(10, m.key);
   }
 }
 
@@ -929,14 +930,14 @@ export const RetireKeyResponse: Codec<IRetireKeyResponse> = codec(
 
 export function writeRetireKeyResponse(m: Encodable<IRetireKeyResponse>, w: Writer): void {
   if (m.standing !== undefined && m.standing !== "") {
-    w.uint32(10).string(m.standing);
+    w.string(10, m.standing);
   }
   if (m.currentKey !== undefined && m.currentKey !== "") {
-    w.uint32(18).string(m.currentKey);
+    w.string(18, m.currentKey);
   }
   if (m.setAside !== undefined)
     for (const item of m.setAside) {
-      w.uint32(26).string(item);
+      w.string(26, item);
     }
 }
 
@@ -977,7 +978,7 @@ export const RaiseRevisionsRequest: Codec<IRaiseRevisionsRequest> = codec(
 
 export function writeRaiseRevisionsRequest(m: Encodable<IRaiseRevisionsRequest>, w: Writer): void {
   if (m.above !== undefined && m.above !== 0) {
-    writeUint64(w.uint32(8), m.above);
+    w.uint64(8, m.above);
   }
 }
 
@@ -1013,7 +1014,7 @@ export function writeRaiseRevisionsResponse(
   w: Writer,
 ): void {
   if (m.revision !== undefined && m.revision !== 0) {
-    writeUint64(w.uint32(8), m.revision);
+    w.uint64(8, m.revision);
   }
 }
 
@@ -1044,10 +1045,10 @@ export const KeptNode: Codec<IKeptNode> = codec("KeptNode", writeKeptNode, readK
 
 export function writeKeptNode(m: Encodable<IKeptNode>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.reason !== undefined && m.reason !== "") {
-    w.uint32(18).string(m.reason);
+    w.string(18, m.reason);
   }
 }
 
@@ -1102,34 +1103,34 @@ export const MirrorStatus: Codec<IMirrorStatus> = codec(
 
 export function writeMirrorStatus(m: Encodable<IMirrorStatus>, w: Writer): void {
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(10).string(m.origin);
+    w.string(10, m.origin);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(16), m.index);
+    w.uint64(16, m.index);
   }
   if (m.stalenessMs !== undefined && m.stalenessMs !== 0) {
-    writeUint64(w.uint32(24), m.stalenessMs);
+    w.uint64(24, m.stalenessMs);
   }
   if (m.connected !== undefined && m.connected !== false) {
-    w.uint32(32).bool(m.connected);
+    w.bool(32, m.connected);
   }
   if (m.roundTripMs !== undefined && m.roundTripMs !== 0) {
-    writeUint32(w.uint32(40), m.roundTripMs);
+    w.uint32(40, m.roundTripMs);
   }
   if (m.receivedBytes !== undefined && m.receivedBytes !== 0) {
-    writeUint64(w.uint32(48), m.receivedBytes);
+    w.uint64(48, m.receivedBytes);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(56), m.incarnation);
+    w.uint64(56, m.incarnation);
   }
   if (m.copying !== undefined && m.copying !== false) {
-    w.uint32(160).bool(m.copying);
+    w.bool(160, m.copying);
   }
   if (m.copiedNodes !== undefined && m.copiedNodes !== 0) {
-    writeUint64(w.uint32(168), m.copiedNodes);
+    w.uint64(168, m.copiedNodes);
   }
   if (m.unreadable !== undefined && m.unreadable !== false) {
-    w.uint32(176).bool(m.unreadable);
+    w.bool(176, m.unreadable);
   }
 }
 
@@ -1215,16 +1216,16 @@ export const MemberProgress: Codec<IMemberProgress> = codec(
 
 export function writeMemberProgress(m: Encodable<IMemberProgress>, w: Writer): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.matchIndex !== undefined && m.matchIndex !== 0) {
-    writeUint64(w.uint32(16), m.matchIndex);
+    w.uint64(16, m.matchIndex);
   }
   if (m.state !== undefined && m.state !== "") {
-    w.uint32(26).string(m.state);
+    w.string(26, m.state);
   }
   if (m.active !== undefined && m.active !== false) {
-    w.uint32(32).bool(m.active);
+    w.bool(32, m.active);
   }
 }
 
@@ -1303,25 +1304,25 @@ export const TopologyResponse: Codec<ITopologyResponse> = codec(
 export function writeTopologyResponse(m: Encodable<ITopologyResponse>, w: Writer): void {
   if (m.nodes !== undefined)
     for (const item of m.nodes) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeNodeAddress(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.zones !== undefined)
     for (const item of m.zones) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeZone(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
-    writeUint32(w.uint32(24), m.zonesVersion);
+    w.uint32(24, m.zonesVersion);
   }
   if (m.regions !== undefined)
     for (const item of m.regions) {
-      w.uint32(34).string(item);
+      w.string(34, item);
     }
   if (m.platform !== undefined && m.platform !== "") {
-    w.uint32(42).string(m.platform);
+    w.string(42, m.platform);
   }
 }
 
@@ -1390,35 +1391,32 @@ export const NodeAddress: Codec<INodeAddress> = codec(
 
 export function writeNodeAddress(m: Encodable<INodeAddress>, w: Writer): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.tier !== undefined && m.tier !== 0) {
-    writeUint32(w.uint32(24), m.tier);
+    w.uint32(24, m.tier);
   }
   if (m.role !== undefined && m.role !== "") {
-    w.uint32(34).string(m.role);
+    w.string(34, m.role);
   }
   if (m.group !== undefined && m.group !== "") {
-    w.uint32(42).string(m.group);
+    w.string(42, m.group);
   }
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(50).string(m.address);
+    w.string(50, m.address);
   }
   if (m.addressFrom !== undefined)
     for (const [key, value] of Object.entries(m.addressFrom)) {
-      w.uint32(58)
-        .fork()
-        .uint32(10)
-        .string(key)
-        .uint32(18)
-        .string(value ?? "")
-        .ldelim();
+      const start = w.begin(58);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
     }
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(66).string(m.cluster);
+    w.string(66, m.cluster);
   }
 }
 
@@ -1521,56 +1519,56 @@ export const Zone: Codec<IZone> = codec("Zone", writeZone, readZone);
 
 export function writeZone(m: Encodable<IZone>, w: Writer): void {
   if (m.prefix !== undefined && m.prefix !== "") {
-    w.uint32(10).string(m.prefix);
+    w.string(10, m.prefix);
   }
   if (m.consistency !== undefined && m.consistency !== "") {
-    w.uint32(18).string(m.consistency);
+    w.string(18, m.consistency);
   }
   if (m.home !== undefined && m.home !== "") {
-    w.uint32(26).string(m.home);
+    w.string(26, m.home);
   }
   if (m.conflict !== undefined && m.conflict !== "") {
-    w.uint32(34).string(m.conflict);
+    w.string(34, m.conflict);
   }
   if (m.replicate !== undefined)
     for (const item of m.replicate) {
-      w.uint32(42).string(item);
+      w.string(42, item);
     }
   if (m.priority !== undefined)
     for (const item of m.priority) {
-      w.uint32(162).string(item);
+      w.string(162, item);
     }
   if (m.degraded !== undefined && m.degraded !== "") {
-    w.uint32(170).string(m.degraded);
+    w.string(170, m.degraded);
   }
   if (m.residency !== undefined)
     for (const item of m.residency) {
-      w.uint32(322).string(item);
+      w.string(322, item);
     }
   if (m.outside !== undefined && m.outside !== "") {
-    w.uint32(330).string(m.outside);
+    w.string(330, m.outside);
   }
   if (m.acks !== undefined && m.acks !== "") {
-    w.uint32(482).string(m.acks);
+    w.string(482, m.acks);
   }
   if (m.acksShort !== undefined && m.acksShort !== "") {
-    w.uint32(490).string(m.acksShort);
+    w.string(490, m.acksShort);
   }
   if (m.edge !== undefined && m.edge !== "") {
-    w.uint32(498).string(m.edge);
+    w.string(498, m.edge);
   }
   if (m.moving !== undefined) {
-    w.uint32(642).fork();
+    const start = w.begin(642);
     writeZoneMoving(m.moving, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.moved !== undefined) {
-    w.uint32(650).fork();
+    const start = w.begin(650);
     writeZoneMoved(m.moved, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.fence !== undefined && m.fence !== 0) {
-    writeUint64(w.uint32(656), m.fence);
+    w.uint64(656, m.fence);
   }
 }
 
@@ -1673,10 +1671,10 @@ export const ZoneMoving: Codec<IZoneMoving> = codec("ZoneMoving", writeZoneMovin
 
 export function writeZoneMoving(m: Encodable<IZoneMoving>, w: Writer): void {
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(10).string(m.to);
+    w.string(10, m.to);
   }
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(18).string(m.id);
+    w.string(18, m.id);
   }
 }
 
@@ -1719,22 +1717,22 @@ export const ZoneMoved: Codec<IZoneMoved> = codec("ZoneMoved", writeZoneMoved, r
 
 export function writeZoneMoved(m: Encodable<IZoneMoved>, w: Writer): void {
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(10).string(m.from);
+    w.string(10, m.from);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(24), m.index);
+    w.uint64(24, m.index);
   }
   if (m.since !== undefined && m.since !== 0) {
-    writeUint64(w.uint32(32), m.since);
+    w.uint64(32, m.since);
   }
   if (m.fence !== undefined && m.fence !== 0) {
-    writeUint64(w.uint32(40), m.fence);
+    w.uint64(40, m.fence);
   }
   if (m.isLost !== undefined && m.isLost !== false) {
-    w.uint32(48).bool(m.isLost);
+    w.bool(48, m.isLost);
   }
 }
 
@@ -1794,7 +1792,7 @@ export const ZonesRequest: Codec<IZonesRequest> = codec(
 
 export function writeZonesRequest(m: Encodable<IZonesRequest>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
 }
 
@@ -1828,9 +1826,9 @@ export const ZonesResponse: Codec<IZonesResponse> = codec(
 export function writeZonesResponse(m: Encodable<IZonesResponse>, w: Writer): void {
   if (m.zones !== undefined)
     for (const item of m.zones) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeZone(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -1866,9 +1864,9 @@ export const PutZoneRequest: Codec<IPutZoneRequest> = codec(
 
 export function writePutZoneRequest(m: Encodable<IPutZoneRequest>, w: Writer): void {
   if (m.zone !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeZone(m.zone, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -1903,12 +1901,12 @@ export const PlanZoneRequest: Codec<IPlanZoneRequest> = codec(
 
 export function writePlanZoneRequest(m: Encodable<IPlanZoneRequest>, w: Writer): void {
   if (m.zone !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeZone(m.zone, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.remove !== undefined && m.remove !== false) {
-    w.uint32(16).bool(m.remove);
+    w.bool(16, m.remove);
   }
 }
 
@@ -1945,7 +1943,7 @@ export const RemoveZoneRequest: Codec<IRemoveZoneRequest> = codec(
 
 export function writeRemoveZoneRequest(m: Encodable<IRemoveZoneRequest>, w: Writer): void {
   if (m.prefix !== undefined && m.prefix !== "") {
-    w.uint32(10).string(m.prefix);
+    w.string(10, m.prefix);
   }
 }
 
@@ -1982,27 +1980,27 @@ export const ZonePlan: Codec<IZonePlan> = codec("ZonePlan", writeZonePlan, readZ
 
 export function writeZonePlan(m: Encodable<IZonePlan>, w: Writer): void {
   if (m.before !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeZone(m.before, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.after !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeZone(m.after, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.nodes !== undefined && m.nodes !== 0) {
-    writeUint64(w.uint32(24), m.nodes);
+    w.uint64(24, m.nodes);
   }
   if (m.misfits !== undefined)
     for (const item of m.misfits) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeZoneMisfit(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.effects !== undefined)
     for (const item of m.effects) {
-      w.uint32(42).string(item);
+      w.string(42, item);
     }
 }
 
@@ -2085,12 +2083,12 @@ export const QuotasResponse: Codec<IQuotasResponse> = codec(
 export function writeQuotasResponse(m: Encodable<IQuotasResponse>, w: Writer): void {
   if (m.quotas !== undefined)
     for (const item of m.quotas) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeQuotaUsage(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(18).string(m.cluster);
+    w.string(18, m.cluster);
   }
 }
 
@@ -2135,25 +2133,25 @@ export const QuotaUsage: Codec<IQuotaUsage> = codec("QuotaUsage", writeQuotaUsag
 
 export function writeQuotaUsage(m: Encodable<IQuotaUsage>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.nodesMax !== undefined && m.nodesMax !== 0) {
-    writeUint64(w.uint32(16), m.nodesMax);
+    w.uint64(16, m.nodesMax);
   }
   if (m.bytesMax !== undefined && m.bytesMax !== 0) {
-    writeUint64(w.uint32(24), m.bytesMax);
+    w.uint64(24, m.bytesMax);
   }
   if (m.nodes !== undefined && m.nodes !== 0) {
-    writeUint64(w.uint32(32), m.nodes);
+    w.uint64(32, m.nodes);
   }
   if (m.bytes !== undefined && m.bytes !== 0) {
-    writeUint64(w.uint32(40), m.bytes);
+    w.uint64(40, m.bytes);
   }
   if (m.counting !== undefined && m.counting !== false) {
-    w.uint32(48).bool(m.counting);
+    w.bool(48, m.counting);
   }
   if (m.owner !== undefined && m.owner !== "") {
-    w.uint32(58).string(m.owner);
+    w.string(58, m.owner);
   }
 }
 
@@ -2223,10 +2221,10 @@ export function writeTransferLeadershipRequest(
   w: Writer,
 ): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
 }
 
@@ -2270,13 +2268,13 @@ export function writeTransferLeadershipResponse(
   w: Writer,
 ): void {
   if (m.leader !== undefined && m.leader !== "") {
-    w.uint32(10).string(m.leader);
+    w.string(10, m.leader);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.pauseMs !== undefined && m.pauseMs !== 0) {
-    writeUint32(w.uint32(24), m.pauseMs);
+    w.uint32(24, m.pauseMs);
   }
 }
 
@@ -2339,9 +2337,9 @@ export const MembersResponse: Codec<IMembersResponse> = codec(
 
 export function writeMembersResponse(m: Encodable<IMembersResponse>, w: Writer): void {
   if (m.membership !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeMembership(m.membership, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -2384,31 +2382,31 @@ export const Membership: Codec<IMembership> = codec("Membership", writeMembershi
 
 export function writeMembership(m: Encodable<IMembership>, w: Writer): void {
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(10).string(m.cluster);
+    w.string(10, m.cluster);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.toldBy !== undefined && m.toldBy !== "") {
-    w.uint32(26).string(m.toldBy);
+    w.string(26, m.toldBy);
   }
   if (m.leader !== undefined && m.leader !== "") {
-    w.uint32(34).string(m.leader);
+    w.string(34, m.leader);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(40), m.term);
+    w.uint64(40, m.term);
   }
   if (m.heldBy !== undefined && m.heldBy !== "") {
-    w.uint32(50).string(m.heldBy);
+    w.string(50, m.heldBy);
   }
   if (m.changing !== undefined && m.changing !== false) {
-    w.uint32(56).bool(m.changing);
+    w.bool(56, m.changing);
   }
   if (m.members !== undefined)
     for (const item of m.members) {
-      w.uint32(66).fork();
+      const start = w.begin(66);
       writeGroupMembership(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -2503,47 +2501,44 @@ export const GroupMembership: Codec<IGroupMembership> = codec(
 
 export function writeGroupMembership(m: Encodable<IGroupMembership>, w: Writer): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.role !== undefined && m.role !== "") {
-    w.uint32(26).string(m.role);
+    w.string(26, m.role);
   }
   if (m.group !== undefined && m.group !== "") {
-    w.uint32(34).string(m.group);
+    w.string(34, m.group);
   }
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(42).string(m.address);
+    w.string(42, m.address);
   }
   if (m.addressFrom !== undefined)
     for (const [key, value] of Object.entries(m.addressFrom)) {
-      w.uint32(50)
-        .fork()
-        .uint32(10)
-        .string(key)
-        .uint32(18)
-        .string(value ?? "")
-        .ldelim();
+      const start = w.begin(50);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
     }
   if (m.standing !== undefined && m.standing !== "") {
-    w.uint32(58).string(m.standing);
+    w.string(58, m.standing);
   }
   if (m.leaving !== undefined && m.leaving !== false) {
-    w.uint32(64).bool(m.leaving);
+    w.bool(64, m.leaving);
   }
   if (m.matchIndex !== undefined && m.matchIndex !== 0) {
-    writeUint64(w.uint32(72), m.matchIndex);
+    w.uint64(72, m.matchIndex);
   }
   if (m.behind !== undefined && m.behind !== 0) {
-    writeUint64(w.uint32(80), m.behind);
+    w.uint64(80, m.behind);
   }
   if (m.state !== undefined && m.state !== "") {
-    w.uint32(90).string(m.state);
+    w.string(90, m.state);
   }
   if (m.active !== undefined && m.active !== false) {
-    w.uint32(96).bool(m.active);
+    w.bool(96, m.active);
   }
 }
 
@@ -2643,23 +2638,23 @@ export const ChangeMembersRequest: Codec<IChangeMembersRequest> = codec(
 export function writeChangeMembersRequest(m: Encodable<IChangeMembersRequest>, w: Writer): void {
   if (m.add !== undefined)
     for (const item of m.add) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeNodeAddress(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.promote !== undefined)
     for (const item of m.promote) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writePromotion(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.demote !== undefined)
     for (const item of m.demote) {
-      w.uint32(26).string(item);
+      w.string(26, item);
     }
   if (m.remove !== undefined)
     for (const item of m.remove) {
-      w.uint32(34).string(item);
+      w.string(34, item);
     }
 }
 
@@ -2702,10 +2697,10 @@ export const Promotion: Codec<IPromotion> = codec("Promotion", writePromotion, r
 
 export function writePromotion(m: Encodable<IPromotion>, w: Writer): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.group !== undefined && m.group !== "") {
-    w.uint32(18).string(m.group);
+    w.string(18, m.group);
   }
 }
 
@@ -2746,15 +2741,15 @@ export const ChangeMembersResponse: Codec<IChangeMembersResponse> = codec(
 
 export function writeChangeMembersResponse(m: Encodable<IChangeMembersResponse>, w: Writer): void {
   if (m.membership !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeMembership(m.membership, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.changed !== undefined && m.changed !== false) {
-    w.uint32(16).bool(m.changed);
+    w.bool(16, m.changed);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(24), m.index);
+    w.uint64(24, m.index);
   }
 }
 
@@ -2795,7 +2790,7 @@ export const HoldLeadershipRequest: Codec<IHoldLeadershipRequest> = codec(
 
 export function writeHoldLeadershipRequest(m: Encodable<IHoldLeadershipRequest>, w: Writer): void {
   if (m.group !== undefined && m.group !== "") {
-    w.uint32(10).string(m.group);
+    w.string(10, m.group);
   }
 }
 
@@ -2833,12 +2828,12 @@ export function writeHoldLeadershipResponse(
   w: Writer,
 ): void {
   if (m.membership !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeMembership(m.membership, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.changed !== undefined && m.changed !== false) {
-    w.uint32(16).bool(m.changed);
+    w.bool(16, m.changed);
   }
 }
 
@@ -2905,10 +2900,10 @@ export function writeStandForElectionResponse(
   w: Writer,
 ): void {
   if (m.leader !== undefined && m.leader !== "") {
-    w.uint32(10).string(m.leader);
+    w.string(10, m.leader);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(16), m.term);
+    w.uint64(16, m.term);
   }
 }
 
@@ -2947,10 +2942,10 @@ export const ForcePromoteRequest: Codec<IForcePromoteRequest> = codec(
 
 export function writeForcePromoteRequest(m: Encodable<IForcePromoteRequest>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.acceptLoss !== undefined && m.acceptLoss !== false) {
-    w.uint32(16).bool(m.acceptLoss);
+    w.bool(16, m.acceptLoss);
   }
 }
 
@@ -2989,11 +2984,11 @@ export const ForcePromoteResponse: Codec<IForcePromoteResponse> = codec(
 
 export function writeForcePromoteResponse(m: Encodable<IForcePromoteResponse>, w: Writer): void {
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(8), m.incarnation);
+    w.uint64(8, m.incarnation);
   }
   if (m.members !== undefined)
     for (const item of m.members) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
 }
 
@@ -3058,7 +3053,7 @@ export function writeFinalizeUpgradeResponse(
   w: Writer,
 ): void {
   if (m.changed !== undefined && m.changed !== false) {
-    w.uint32(8).bool(m.changed);
+    w.bool(8, m.changed);
   }
 }
 
@@ -3093,10 +3088,10 @@ export const SessionsRequest: Codec<ISessionsRequest> = codec(
 
 export function writeSessionsRequest(m: Encodable<ISessionsRequest>, w: Writer): void {
   if (m.after !== undefined && m.after !== 0) {
-    writeUint64(w.uint32(8), m.after);
+    w.uint64(8, m.after);
   }
   if (m.limit !== undefined && m.limit !== 0) {
-    writeUint32(w.uint32(16), m.limit);
+    w.uint32(16, m.limit);
   }
 }
 
@@ -3140,18 +3135,18 @@ export const SessionsResponse: Codec<ISessionsResponse> = codec(
 export function writeSessionsResponse(m: Encodable<ISessionsResponse>, w: Writer): void {
   if (m.sessions !== undefined)
     for (const item of m.sessions) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeSessionStatus(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.more !== undefined && m.more !== false) {
-    w.uint32(16).bool(m.more);
+    w.bool(16, m.more);
   }
   if (m.appliedIndex !== undefined && m.appliedIndex !== 0) {
-    writeUint64(w.uint32(24), m.appliedIndex);
+    w.uint64(24, m.appliedIndex);
   }
   if (m.leads !== undefined && m.leads !== false) {
-    w.uint32(32).bool(m.leads);
+    w.bool(32, m.leads);
   }
 }
 
@@ -3211,24 +3206,24 @@ export const SessionStatus: Codec<ISessionStatus> = codec(
 
 export function writeSessionStatus(m: Encodable<ISessionStatus>, w: Writer): void {
   if (m.sessionId !== undefined && m.sessionId !== 0) {
-    writeUint64(w.uint32(8), m.sessionId);
+    w.uint64(8, m.sessionId);
   }
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
-    writeUint32(w.uint32(16), m.timeoutMs);
+    w.uint32(16, m.timeoutMs);
   }
   if (m.ephemerals !== undefined && m.ephemerals !== 0) {
-    writeUint32(w.uint32(24), m.ephemerals);
+    w.uint32(24, m.ephemerals);
   }
   if (m.appliedSequence !== undefined && m.appliedSequence !== 0) {
-    writeUint64(w.uint32(32), m.appliedSequence);
+    w.uint64(32, m.appliedSequence);
   }
   if (m.silentMs !== undefined && m.silentMs !== 0) {
-    writeUint64(w.uint32(40), m.silentMs);
+    w.uint64(40, m.silentMs);
   }
   if (m.connection !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeClientConnection(m.connection, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -3295,13 +3290,13 @@ export const ClientConnection: Codec<IClientConnection> = codec(
 
 export function writeClientConnection(m: Encodable<IClientConnection>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(18).string(m.address);
+    w.string(18, m.address);
   }
   if (m.watches !== undefined && m.watches !== 0) {
-    writeUint32(w.uint32(24), m.watches);
+    w.uint32(24, m.watches);
   }
 }
 
@@ -3342,7 +3337,7 @@ export const EndSessionRequest: Codec<IEndSessionRequest> = codec(
 
 export function writeEndSessionRequest(m: Encodable<IEndSessionRequest>, w: Writer): void {
   if (m.sessionId !== undefined && m.sessionId !== 0) {
-    writeUint64(w.uint32(8), m.sessionId);
+    w.uint64(8, m.sessionId);
   }
 }
 
@@ -3375,7 +3370,7 @@ export const EndSessionResponse: Codec<IEndSessionResponse> = codec(
 
 export function writeEndSessionResponse(m: Encodable<IEndSessionResponse>, w: Writer): void {
   if (m.ended !== undefined && m.ended !== false) {
-    w.uint32(8).bool(m.ended);
+    w.bool(8, m.ended);
   }
 }
 
@@ -3431,9 +3426,9 @@ export const DoorsResponse: Codec<IDoorsResponse> = codec(
 export function writeDoorsResponse(m: Encodable<IDoorsResponse>, w: Writer): void {
   if (m.doors !== undefined)
     for (const item of m.doors) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeDoorStatus(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -3468,19 +3463,19 @@ export const DoorStatus: Codec<IDoorStatus> = codec("DoorStatus", writeDoorStatu
 
 export function writeDoorStatus(m: Encodable<IDoorStatus>, w: Writer): void {
   if (m.system !== undefined && m.system !== "") {
-    w.uint32(10).string(m.system);
+    w.string(10, m.system);
   }
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(18).string(m.address);
+    w.string(18, m.address);
   }
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(26).string(m.root);
+    w.string(26, m.root);
   }
   if (m.clients !== undefined)
     for (const item of m.clients) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeDoorClient(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -3531,22 +3526,22 @@ export const DoorClient: Codec<IDoorClient> = codec("DoorClient", writeDoorClien
 
 export function writeDoorClient(m: Encodable<IDoorClient>, w: Writer): void {
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(10).string(m.address);
+    w.string(10, m.address);
   }
   if (m.program !== undefined && m.program !== "") {
-    w.uint32(18).string(m.program);
+    w.string(18, m.program);
   }
   if (m.sessionId !== undefined && m.sessionId !== 0) {
-    writeUint64(w.uint32(24), m.sessionId);
+    w.uint64(24, m.sessionId);
   }
   if (m.connectedMs !== undefined && m.connectedMs !== 0) {
-    writeUint64(w.uint32(32), m.connectedMs);
+    w.uint64(32, m.connectedMs);
   }
   if (m.requests !== undefined && m.requests !== 0) {
-    writeUint64(w.uint32(40), m.requests);
+    w.uint64(40, m.requests);
   }
   if (m.watches !== undefined && m.watches !== 0) {
-    writeUint32(w.uint32(48), m.watches);
+    w.uint32(48, m.watches);
   }
 }
 
@@ -3613,13 +3608,13 @@ export const EventsRequest: Codec<IEventsRequest> = codec(
 
 export function writeEventsRequest(m: Encodable<IEventsRequest>, w: Writer): void {
   if (m.sinceMs !== undefined && m.sinceMs !== 0) {
-    writeUint64(w.uint32(8), m.sinceMs);
+    w.uint64(8, m.sinceMs);
   }
   if (m.after !== undefined && m.after !== 0) {
-    writeUint64(w.uint32(16), m.after);
+    w.uint64(16, m.after);
   }
   if (m.limit !== undefined && m.limit !== 0) {
-    writeUint32(w.uint32(24), m.limit);
+    w.uint32(24, m.limit);
   }
 }
 
@@ -3667,18 +3662,18 @@ export const EventsResponse: Codec<IEventsResponse> = codec(
 export function writeEventsResponse(m: Encodable<IEventsResponse>, w: Writer): void {
   if (m.events !== undefined)
     for (const item of m.events) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeEvent(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.last !== undefined && m.last !== 0) {
-    writeUint64(w.uint32(16), m.last);
+    w.uint64(16, m.last);
   }
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(26).string(m.node);
+    w.string(26, m.node);
   }
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(34).string(m.cluster);
+    w.string(34, m.cluster);
   }
 }
 
@@ -3740,34 +3735,34 @@ export const Event: Codec<IEvent> = codec("Event", writeEvent, readEvent);
 
 export function writeEvent(m: Encodable<IEvent>, w: Writer): void {
   if (m.key !== undefined && m.key !== "") {
-    w.uint32(10).string(m.key);
+    w.string(10, m.key);
   }
   if (m.kind !== undefined && m.kind !== "") {
-    w.uint32(18).string(m.kind);
+    w.string(18, m.kind);
   }
   if (m.level !== undefined && m.level !== "") {
-    w.uint32(26).string(m.level);
+    w.string(26, m.level);
   }
   if (m.text !== undefined && m.text !== "") {
-    w.uint32(34).string(m.text);
+    w.string(34, m.text);
   }
   if (m.fromMs !== undefined && m.fromMs !== 0) {
-    writeUint64(w.uint32(40), m.fromMs);
+    w.uint64(40, m.fromMs);
   }
   if (m.toMs !== undefined && m.toMs !== 0) {
-    writeUint64(w.uint32(48), m.toMs);
+    w.uint64(48, m.toMs);
   }
   if (m.cause !== undefined && m.cause !== "") {
-    w.uint32(58).string(m.cause);
+    w.string(58, m.cause);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(66).string(m.region);
+    w.string(66, m.region);
   }
   if (m.sequence !== undefined && m.sequence !== 0) {
-    writeUint64(w.uint32(72), m.sequence);
+    w.uint64(72, m.sequence);
   }
   if (m.evidence !== undefined && m.evidence !== "") {
-    w.uint32(82).string(m.evidence);
+    w.string(82, m.evidence);
   }
 }
 
@@ -3850,9 +3845,9 @@ export const NoteEventRequest: Codec<INoteEventRequest> = codec(
 
 export function writeNoteEventRequest(m: Encodable<INoteEventRequest>, w: Writer): void {
   if (m.event !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeEvent(m.event, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -3885,7 +3880,7 @@ export const NoteEventResponse: Codec<INoteEventResponse> = codec(
 
 export function writeNoteEventResponse(m: Encodable<INoteEventResponse>, w: Writer): void {
   if (m.sequence !== undefined && m.sequence !== 0) {
-    writeUint64(w.uint32(8), m.sequence);
+    w.uint64(8, m.sequence);
   }
 }
 
@@ -3922,13 +3917,13 @@ export const AuditRequest: Codec<IAuditRequest> = codec(
 
 export function writeAuditRequest(m: Encodable<IAuditRequest>, w: Writer): void {
   if (m.after !== undefined && m.after !== 0) {
-    writeUint64(w.uint32(8), m.after);
+    w.uint64(8, m.after);
   }
   if (m.limit !== undefined && m.limit !== 0) {
-    writeUint32(w.uint32(16), m.limit);
+    w.uint32(16, m.limit);
   }
   if (m.newest !== undefined && m.newest !== false) {
-    w.uint32(24).bool(m.newest);
+    w.bool(24, m.newest);
   }
 }
 
@@ -3977,13 +3972,13 @@ export const AuditResponse: Codec<IAuditResponse> = codec(
 export function writeAuditResponse(m: Encodable<IAuditResponse>, w: Writer): void {
   if (m.records !== undefined)
     for (const item of m.records) {
-      w.uint32(10).string(item);
+      w.string(10, item);
     }
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(18).string(m.node);
+    w.string(18, m.node);
   }
   if (m.more !== undefined && m.more !== false) {
-    w.uint32(24).bool(m.more);
+    w.bool(24, m.more);
   }
 }
 
@@ -4024,7 +4019,7 @@ export const UsageRequest: Codec<IUsageRequest> = codec(
 
 export function writeUsageRequest(m: Encodable<IUsageRequest>, w: Writer): void {
   if (m.growth !== undefined && m.growth !== false) {
-    w.uint32(8).bool(m.growth);
+    w.bool(8, m.growth);
   }
 }
 
@@ -4079,45 +4074,45 @@ export const UsageResponse: Codec<IUsageResponse> = codec(
 
 export function writeUsageResponse(m: Encodable<IUsageResponse>, w: Writer): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.uptimeMs !== undefined && m.uptimeMs !== 0) {
-    writeUint64(w.uint32(24), m.uptimeMs);
+    w.uint64(24, m.uptimeMs);
   }
   if (m.operations !== undefined)
     for (const item of m.operations) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeOperationCount(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.links !== undefined)
     for (const item of m.links) {
-      w.uint32(42).fork();
+      const start = w.begin(42);
       writeLinkUsage(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.growth !== undefined)
     for (const item of m.growth) {
-      w.uint32(50).fork();
+      const start = w.begin(50);
       writeGrowthSample(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.memoryMaxBytes !== undefined && m.memoryMaxBytes !== 0) {
-    writeUint64(w.uint32(56), m.memoryMaxBytes);
+    w.uint64(56, m.memoryMaxBytes);
   }
   if (m.vitals !== undefined) {
-    w.uint32(66).fork();
+    const start = w.begin(66);
     writeNodeVitals(m.vitals, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.bounds !== undefined)
     for (const item of m.bounds) {
-      w.uint32(74).fork();
+      const start = w.begin(74);
       writeGrowthBound(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -4203,19 +4198,19 @@ export const GrowthBound: Codec<IGrowthBound> = codec(
 
 export function writeGrowthBound(m: Encodable<IGrowthBound>, w: Writer): void {
   if (m.resource !== undefined && m.resource !== "") {
-    w.uint32(10).string(m.resource);
+    w.string(10, m.resource);
   }
   if (m.usedBytes !== undefined && m.usedBytes !== 0) {
-    w.uint32(17).double(m.usedBytes);
+    w.double(17, m.usedBytes);
   }
   if (m.maxBytes !== undefined && m.maxBytes !== 0) {
-    w.uint32(25).double(m.maxBytes);
+    w.double(25, m.maxBytes);
   }
   if (m.bytesPerZnode !== undefined && m.bytesPerZnode !== 0) {
-    w.uint32(33).double(m.bytesPerZnode);
+    w.double(33, m.bytesPerZnode);
   }
   if (m.bytesPerDataByte !== undefined && m.bytesPerDataByte !== 0) {
-    w.uint32(41).double(m.bytesPerDataByte);
+    w.double(41, m.bytesPerDataByte);
   }
 }
 
@@ -4274,18 +4269,18 @@ export const NodeVitals: Codec<INodeVitals> = codec("NodeVitals", writeNodeVital
 export function writeNodeVitals(m: Encodable<INodeVitals>, w: Writer): void {
   if (m.errors !== undefined)
     for (const item of m.errors) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeErrorCount(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.latencies !== undefined)
     for (const item of m.latencies) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeLatencyBucket(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.diskFreeBytes !== undefined && m.diskFreeBytes !== 0) {
-    w.uint32(25).double(m.diskFreeBytes);
+    w.double(25, m.diskFreeBytes);
   }
 }
 
@@ -4324,10 +4319,10 @@ export const ErrorCount: Codec<IErrorCount> = codec("ErrorCount", writeErrorCoun
 
 export function writeErrorCount(m: Encodable<IErrorCount>, w: Writer): void {
   if (m.code !== undefined && m.code !== "") {
-    w.uint32(10).string(m.code);
+    w.string(10, m.code);
   }
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(16), m.count);
+    w.uint64(16, m.count);
   }
 }
 
@@ -4366,10 +4361,10 @@ export const LatencyBucket: Codec<ILatencyBucket> = codec(
 
 export function writeLatencyBucket(m: Encodable<ILatencyBucket>, w: Writer): void {
   if (m.boundUs !== undefined && m.boundUs !== 0) {
-    writeUint32(w.uint32(8), m.boundUs);
+    w.uint32(8, m.boundUs);
   }
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(16), m.count);
+    w.uint64(16, m.count);
   }
 }
 
@@ -4420,28 +4415,28 @@ export const GrowthSample: Codec<IGrowthSample> = codec(
 
 export function writeGrowthSample(m: Encodable<IGrowthSample>, w: Writer): void {
   if (m.atMs !== undefined && m.atMs !== 0) {
-    writeUint64(w.uint32(8), m.atMs);
+    w.uint64(8, m.atMs);
   }
   if (m.znodes !== undefined && m.znodes !== 0) {
-    writeUint64(w.uint32(16), m.znodes);
+    w.uint64(16, m.znodes);
   }
   if (m.dataBytes !== undefined && m.dataBytes !== 0) {
-    writeUint64(w.uint32(24), m.dataBytes);
+    w.uint64(24, m.dataBytes);
   }
   if (m.memoryBytes !== undefined && m.memoryBytes !== 0) {
-    writeUint64(w.uint32(32), m.memoryBytes);
+    w.uint64(32, m.memoryBytes);
   }
   if (m.diskFreeBytes !== undefined && m.diskFreeBytes !== 0) {
-    writeUint64(w.uint32(40), m.diskFreeBytes);
+    w.uint64(40, m.diskFreeBytes);
   }
   if (m.operations !== undefined && m.operations !== 0) {
-    writeUint64(w.uint32(48), m.operations);
+    w.uint64(48, m.operations);
   }
   if (m.cpuMs !== undefined && m.cpuMs !== 0) {
-    writeUint64(w.uint32(56), m.cpuMs);
+    w.uint64(56, m.cpuMs);
   }
   if (m.uptimeMs !== undefined && m.uptimeMs !== 0) {
-    writeUint64(w.uint32(64), m.uptimeMs);
+    w.uint64(64, m.uptimeMs);
   }
 }
 
@@ -4513,10 +4508,10 @@ export const OperationCount: Codec<IOperationCount> = codec(
 
 export function writeOperationCount(m: Encodable<IOperationCount>, w: Writer): void {
   if (m.operation !== undefined && m.operation !== "") {
-    w.uint32(10).string(m.operation);
+    w.string(10, m.operation);
   }
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(16), m.count);
+    w.uint64(16, m.count);
   }
 }
 
@@ -4553,13 +4548,13 @@ export const LinkUsage: Codec<ILinkUsage> = codec("LinkUsage", writeLinkUsage, r
 
 export function writeLinkUsage(m: Encodable<ILinkUsage>, w: Writer): void {
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(10).string(m.from);
+    w.string(10, m.from);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(18).string(m.to);
+    w.string(18, m.to);
   }
   if (m.bytes !== undefined && m.bytes !== 0) {
-    writeUint64(w.uint32(24), m.bytes);
+    w.uint64(24, m.bytes);
   }
 }
 
@@ -4611,19 +4606,19 @@ export const MoveZoneRequest: Codec<IMoveZoneRequest> = codec(
 
 export function writeMoveZoneRequest(m: Encodable<IMoveZoneRequest>, w: Writer): void {
   if (m.prefix !== undefined && m.prefix !== "") {
-    w.uint32(10).string(m.prefix);
+    w.string(10, m.prefix);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(18).string(m.to);
+    w.string(18, m.to);
   }
   if (m.lost !== undefined && m.lost !== false) {
-    w.uint32(24).bool(m.lost);
+    w.bool(24, m.lost);
   }
   if (m.dryRun !== undefined && m.dryRun !== false) {
-    w.uint32(32).bool(m.dryRun);
+    w.bool(32, m.dryRun);
   }
   if (m.detach !== undefined && m.detach !== false) {
-    w.uint32(40).bool(m.detach);
+    w.bool(40, m.detach);
   }
 }
 
@@ -4680,13 +4675,13 @@ export const AddRegionRequest: Codec<IAddRegionRequest> = codec(
 
 export function writeAddRegionRequest(m: Encodable<IAddRegionRequest>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.members !== undefined)
     for (const item of m.members) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeRegionMember(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -4730,13 +4725,13 @@ export const RemoveRegionRequest: Codec<IRemoveRegionRequest> = codec(
 
 export function writeRemoveRegionRequest(m: Encodable<IRemoveRegionRequest>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.dryRun !== undefined && m.dryRun !== false) {
-    w.uint32(16).bool(m.dryRun);
+    w.bool(16, m.dryRun);
   }
   if (m.force !== undefined && m.force !== false) {
-    w.uint32(24).bool(m.force);
+    w.bool(24, m.force);
   }
 }
 

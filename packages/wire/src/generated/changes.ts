@@ -1,10 +1,11 @@
 /* oxlint-disable */
 // Generated from protos/meridian/v1/changes.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
-import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
+import { readUint64 } from "../integers.ts";
 import { readPosition, type IPosition, writePosition } from "./common.ts";
 import {
   readLoss,
@@ -61,24 +62,24 @@ export const FollowFrame: Codec<IFollowFrame> = codec(
 
 export function writeFollowFrame(m: Encodable<IFollowFrame>, w: Writer): void {
   if (m.open !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeOpenChanges(m.open, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.creditBytes !== undefined && m.creditBytes !== 0) {
-    writeUint64(w.uint32(16), m.creditBytes);
+    w.uint64(16, m.creditBytes);
   }
   if (m.sentAtMs !== undefined && m.sentAtMs !== 0) {
-    writeUint64(w.uint32(24), m.sentAtMs);
+    w.uint64(24, m.sentAtMs);
   }
   if (m.reads !== undefined)
     for (const item of m.reads) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writePartReads(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.releasesCopy !== undefined && m.releasesCopy !== false) {
-    w.uint32(40).bool(m.releasesCopy);
+    w.bool(40, m.releasesCopy);
   }
 }
 
@@ -131,10 +132,10 @@ export const PartReads: Codec<IPartReads> = codec("PartReads", writePartReads, r
 
 export function writePartReads(m: Encodable<IPartReads>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.reads !== undefined && m.reads !== 0) {
-    writeUint64(w.uint32(16), m.reads);
+    w.uint64(16, m.reads);
   }
 }
 
@@ -208,48 +209,48 @@ export const OpenChanges: Codec<IOpenChanges> = codec(
 
 export function writeOpenChanges(m: Encodable<IOpenChanges>, w: Writer): void {
   if (m.consumer !== undefined && m.consumer !== "") {
-    w.uint32(10).string(m.consumer);
+    w.string(10, m.consumer);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.from !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writePosition(m.from, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.ownOnly !== undefined && m.ownOnly !== false) {
-    w.uint32(32).bool(m.ownOnly);
+    w.bool(32, m.ownOnly);
   }
   if (m.prefixes !== undefined)
     for (const item of m.prefixes) {
-      w.uint32(42).string(item);
+      w.string(42, item);
     }
   if (m.unpacks !== undefined && m.unpacks !== false) {
-    w.uint32(48).bool(m.unpacks);
+    w.bool(48, m.unpacks);
   }
   if (m.chooses !== undefined && m.chooses !== false) {
-    w.uint32(56).bool(m.chooses);
+    w.bool(56, m.chooses);
   }
   if (m.edge !== undefined) {
-    w.uint32(66).fork();
+    const start = w.begin(66);
     writeEdgeParts(m.edge, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.skipsHidden !== undefined && m.skipsHidden !== false) {
-    w.uint32(72).bool(m.skipsHidden);
+    w.bool(72, m.skipsHidden);
   }
   if (m.takesInventory !== undefined && m.takesInventory !== false) {
-    w.uint32(80).bool(m.takesInventory);
+    w.bool(80, m.takesInventory);
   }
   if (m.resumesCopies !== undefined && m.resumesCopies !== false) {
-    w.uint32(88).bool(m.resumesCopies);
+    w.bool(88, m.resumesCopies);
   }
   if (m.copy !== undefined && m.copy !== "") {
-    w.uint32(98).string(m.copy);
+    w.string(98, m.copy);
   }
   if (m.copiedParts !== undefined && m.copiedParts !== 0) {
-    writeUint64(w.uint32(104), m.copiedParts);
+    w.uint64(104, m.copiedParts);
   }
 }
 
@@ -341,7 +342,7 @@ export const EdgeParts: Codec<IEdgeParts> = codec("EdgeParts", writeEdgeParts, r
 export function writeEdgeParts(m: Encodable<IEdgeParts>, w: Writer): void {
   if (m.paths !== undefined)
     for (const item of m.paths) {
-      w.uint32(10).string(item);
+      w.string(10, item);
     }
 }
 
@@ -391,42 +392,42 @@ export const ChangeFrame: Codec<IChangeFrame> = codec(
 
 export function writeChangeFrame(m: Encodable<IChangeFrame>, w: Writer): void {
   if (m.opened !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeOpened(m.opened, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.seed !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeSeedRemote(m.seed, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.transactions !== undefined)
     for (const item of m.transactions) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writeTransaction(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.bookmark !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeBookmark(m.bookmark, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.costBytes !== undefined && m.costBytes !== 0) {
-    writeUint64(w.uint32(40), m.costBytes);
+    w.uint64(40, m.costBytes);
   }
   if (m.packed !== undefined && m.packed.length > 0) {
-    w.uint32(50).bytes(m.packed);
+    w.bytes(50, m.packed);
   }
   if (m.traces !== undefined)
     for (const item of m.traces) {
-      w.uint32(58).fork();
+      const start = w.begin(58);
       writeTracedChange(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.inventory !== undefined) {
-    w.uint32(66).fork();
+    const start = w.begin(66);
     writeInventory(m.inventory, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -497,21 +498,21 @@ export const Inventory: Codec<IInventory> = codec("Inventory", writeInventory, r
 export function writeInventory(m: Encodable<IInventory>, w: Writer): void {
   if (m.withheld !== undefined)
     for (const item of m.withheld) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeWithheld(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.reached !== undefined)
     for (const item of m.reached) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.losses !== undefined)
     for (const item of m.losses) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writeLoss(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -558,17 +559,17 @@ export const Withheld: Codec<IWithheld> = codec("Withheld", writeWithheld, readW
 
 export function writeWithheld(m: Encodable<IWithheld>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.cause !== undefined && m.cause !== "") {
-    w.uint32(18).string(m.cause);
+    w.string(18, m.cause);
   }
   if (m.home !== undefined && m.home !== "") {
-    w.uint32(26).string(m.home);
+    w.string(26, m.home);
   }
   if (m.residency !== undefined)
     for (const item of m.residency) {
-      w.uint32(34).string(item);
+      w.string(34, item);
     }
 }
 
@@ -615,10 +616,10 @@ export const TracedChange: Codec<ITracedChange> = codec(
 
 export function writeTracedChange(m: Encodable<ITracedChange>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.traceparent !== undefined && m.traceparent !== "") {
-    w.uint32(18).string(m.traceparent);
+    w.string(18, m.traceparent);
   }
 }
 
@@ -663,23 +664,23 @@ export const Opened: Codec<IOpened> = codec("Opened", writeOpened, readOpened);
 
 export function writeOpened(m: Encodable<IOpened>, w: Writer): void {
   if (m.outcome !== undefined && m.outcome !== 0) {
-    writeUint32(w.uint32(8), m.outcome);
+    w.uint32(8, m.outcome);
   }
   if (m.position !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writePosition(m.position, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.fork !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writePosition(m.fork, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.popular !== undefined)
     for (const item of m.popular) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writePartReads(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -744,33 +745,33 @@ export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readB
 
 export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
   if (m.position !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writePosition(m.position, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.echoMs !== undefined && m.echoMs !== 0) {
-    writeUint64(w.uint32(16), m.echoMs);
+    w.uint64(16, m.echoMs);
   }
   if (m.heldMs !== undefined && m.heldMs !== 0) {
-    writeUint32(w.uint32(24), m.heldMs);
+    w.uint32(24, m.heldMs);
   }
   if (m.ages !== undefined)
     for (const item of m.ages) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeOriginAge(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.seen !== undefined)
     for (const item of m.seen) {
-      w.uint32(322).fork();
+      const start = w.begin(322);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.quorumAgeMs !== undefined && m.quorumAgeMs !== 0) {
-    writeUint64(w.uint32(328), m.quorumAgeMs);
+    w.uint64(328, m.quorumAgeMs);
   }
   if (m.zonesSeen !== undefined && m.zonesSeen !== 0) {
-    writeUint64(w.uint32(336), m.zonesSeen);
+    w.uint64(336, m.zonesSeen);
   }
 }
 
@@ -845,19 +846,19 @@ export const OriginAge: Codec<IOriginAge> = codec("OriginAge", writeOriginAge, r
 
 export function writeOriginAge(m: Encodable<IOriginAge>, w: Writer): void {
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(10).string(m.origin);
+    w.string(10, m.origin);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(16), m.index);
+    w.uint64(16, m.index);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(24), m.incarnation);
+    w.uint64(24, m.incarnation);
   }
   if (m.ageMs !== undefined && m.ageMs !== 0) {
-    writeUint64(w.uint32(32), m.ageMs);
+    w.uint64(32, m.ageMs);
   }
   if (m.covers !== undefined && m.covers !== 0) {
-    writeUint64(w.uint32(40), m.covers);
+    w.uint64(40, m.covers);
   }
 }
 

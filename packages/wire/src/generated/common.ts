@@ -1,10 +1,11 @@
 /* oxlint-disable */
 // Generated from protos/meridian/v1/common.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable } from "../codec.ts";
-import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
+import { readUint64 } from "../integers.ts";
 
 /** The consistency that a request asks for, or that a response provides. */
 export const Consistency = {
@@ -20,9 +21,8 @@ export const Consistency = {
   /** The state of the nearest replica, with its staleness reported. */
   EVENTUAL: 3,
   /**
-   * Only in the SDK, which asks a majority of regions and merges their answers. A node asks no
-   * other region: it serves such a request as strict or, in an eventual zone, as regional. Its
-   * response names that level.
+   * The newest state among a majority of regions, for Get, Exists and Children as unary calls. A
+   * session stream serves it as strict, and refuses it in an eventual zone.
    */
   QUORUM: 4,
 } as const;
@@ -156,13 +156,13 @@ export const Position: Codec<IPosition> = codec("Position", writePosition, readP
 
 export function writePosition(m: Encodable<IPosition>, w: Writer): void {
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(10).string(m.cluster);
+    w.string(10, m.cluster);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(24), m.index);
+    w.uint64(24, m.index);
   }
 }
 
@@ -208,16 +208,16 @@ export const Error: Codec<IError> = codec("Error", writeError, readError);
 
 export function writeError(m: Encodable<IError>, w: Writer): void {
   if (m.code !== undefined && m.code !== 0) {
-    writeUint32(w.uint32(8), m.code);
+    w.uint32(8, m.code);
   }
   if (m.message !== undefined && m.message !== "") {
-    w.uint32(18).string(m.message);
+    w.string(18, m.message);
   }
   if (m.retryAfterMs !== undefined && m.retryAfterMs !== 0) {
-    writeUint32(w.uint32(24), m.retryAfterMs);
+    w.uint32(24, m.retryAfterMs);
   }
   if (m.hint !== undefined && m.hint !== "") {
-    w.uint32(34).string(m.hint);
+    w.string(34, m.hint);
   }
 }
 
@@ -292,49 +292,49 @@ export const Stat: Codec<IStat> = codec("Stat", writeStat, readStat);
 
 export function writeStat(m: Encodable<IStat>, w: Writer): void {
   if (m.czxid !== undefined && m.czxid !== 0) {
-    writeUint64(w.uint32(8), m.czxid);
+    w.uint64(8, m.czxid);
   }
   if (m.mzxid !== undefined && m.mzxid !== 0) {
-    writeUint64(w.uint32(16), m.mzxid);
+    w.uint64(16, m.mzxid);
   }
   if (m.pzxid !== undefined && m.pzxid !== 0) {
-    writeUint64(w.uint32(24), m.pzxid);
+    w.uint64(24, m.pzxid);
   }
   if (m.ctimeMs !== undefined && m.ctimeMs !== 0) {
-    writeUint64(w.uint32(32), m.ctimeMs);
+    w.uint64(32, m.ctimeMs);
   }
   if (m.mtimeMs !== undefined && m.mtimeMs !== 0) {
-    writeUint64(w.uint32(40), m.mtimeMs);
+    w.uint64(40, m.mtimeMs);
   }
   if (m.version !== undefined && m.version !== 0) {
-    writeUint32(w.uint32(48), m.version);
+    w.uint32(48, m.version);
   }
   if (m.cversion !== undefined && m.cversion !== 0) {
-    writeUint32(w.uint32(56), m.cversion);
+    w.uint32(56, m.cversion);
   }
   if (m.aversion !== undefined && m.aversion !== 0) {
-    writeUint32(w.uint32(64), m.aversion);
+    w.uint32(64, m.aversion);
   }
   if (m.ephemeralOwner !== undefined && m.ephemeralOwner !== 0) {
-    writeUint64(w.uint32(72), m.ephemeralOwner);
+    w.uint64(72, m.ephemeralOwner);
   }
   if (m.dataLength !== undefined && m.dataLength !== 0) {
-    writeUint32(w.uint32(80), m.dataLength);
+    w.uint32(80, m.dataLength);
   }
   if (m.numChildren !== undefined && m.numChildren !== 0) {
-    writeUint32(w.uint32(88), m.numChildren);
+    w.uint32(88, m.numChildren);
   }
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(98).string(m.origin);
+    w.string(98, m.origin);
   }
   if (m.vector !== undefined)
     for (const item of m.vector) {
-      w.uint32(106).fork();
+      const start = w.begin(106);
       writeVectorEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.fencingToken !== undefined && m.fencingToken !== 0) {
-    writeUint64(w.uint32(112), m.fencingToken);
+    w.uint64(112, m.fencingToken);
   }
 }
 
@@ -435,10 +435,10 @@ export const Jump: Codec<IJump> = codec("Jump", writeJump, readJump);
 
 export function writeJump(m: Encodable<IJump>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.offset !== undefined && m.offset !== 0) {
-    writeUint64(w.uint32(16), m.offset);
+    w.uint64(16, m.offset);
   }
 }
 
@@ -477,10 +477,10 @@ export const VectorEntry: Codec<IVectorEntry> = codec(
 
 export function writeVectorEntry(m: Encodable<IVectorEntry>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.counter !== undefined && m.counter !== 0) {
-    writeUint64(w.uint32(16), m.counter);
+    w.uint64(16, m.counter);
   }
 }
 
@@ -514,9 +514,9 @@ export const AccessList: Codec<IAccessList> = codec("AccessList", writeAccessLis
 export function writeAccessList(m: Encodable<IAccessList>, w: Writer): void {
   if (m.entries !== undefined)
     for (const item of m.entries) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeAccessEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -556,13 +556,13 @@ export const AccessEntry: Codec<IAccessEntry> = codec(
 
 export function writeAccessEntry(m: Encodable<IAccessEntry>, w: Writer): void {
   if (m.permissions !== undefined && m.permissions !== 0) {
-    writeUint32(w.uint32(8), m.permissions);
+    w.uint32(8, m.permissions);
   }
   if (m.scheme !== undefined && m.scheme !== "") {
-    w.uint32(18).string(m.scheme);
+    w.string(18, m.scheme);
   }
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(26).string(m.id);
+    w.string(26, m.id);
   }
 }
 
@@ -610,24 +610,24 @@ export const Node: Codec<INode> = codec("Node", writeNode, readNode);
 
 export function writeNode(m: Encodable<INode>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(18).bytes(m.data);
+    w.bytes(18, m.data);
   }
   if (m.stat !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeStat(m.stat, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.siblings !== undefined)
     for (const item of m.siblings) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeSibling(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.isNull !== undefined && m.isNull !== false) {
-    w.uint32(40).bool(m.isNull);
+    w.bool(40, m.isNull);
   }
 }
 
@@ -682,13 +682,13 @@ export const Sibling: Codec<ISibling> = codec("Sibling", writeSibling, readSibli
 
 export function writeSibling(m: Encodable<ISibling>, w: Writer): void {
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(10).bytes(m.data);
+    w.bytes(10, m.data);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.timeMs !== undefined && m.timeMs !== 0) {
-    writeUint64(w.uint32(24), m.timeMs);
+    w.uint64(24, m.timeMs);
   }
 }
 
@@ -727,10 +727,10 @@ export const ZoneMisfit: Codec<IZoneMisfit> = codec("ZoneMisfit", writeZoneMisfi
 
 export function writeZoneMisfit(m: Encodable<IZoneMisfit>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.reason !== undefined && m.reason !== "") {
-    w.uint32(18).string(m.reason);
+    w.string(18, m.reason);
   }
 }
 
@@ -783,39 +783,39 @@ export const ZoneMove: Codec<IZoneMove> = codec("ZoneMove", writeZoneMove, readZ
 
 export function writeZoneMove(m: Encodable<IZoneMove>, w: Writer): void {
   if (m.prefix !== undefined && m.prefix !== "") {
-    w.uint32(10).string(m.prefix);
+    w.string(10, m.prefix);
   }
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(18).string(m.from);
+    w.string(18, m.from);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(26).string(m.to);
+    w.string(26, m.to);
   }
   if (m.nodes !== undefined && m.nodes !== 0) {
-    writeUint64(w.uint32(32), m.nodes);
+    w.uint64(32, m.nodes);
   }
   if (m.bytes !== undefined && m.bytes !== 0) {
-    writeUint64(w.uint32(40), m.bytes);
+    w.uint64(40, m.bytes);
   }
   if (m.ephemerals !== undefined && m.ephemerals !== 0) {
-    writeUint64(w.uint32(48), m.ephemerals);
+    w.uint64(48, m.ephemerals);
   }
   if (m.step !== undefined && m.step !== "") {
-    w.uint32(58).string(m.step);
+    w.string(58, m.step);
   }
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(66).string(m.id);
+    w.string(66, m.id);
   }
   if (m.pauseMs !== undefined && m.pauseMs !== 0) {
-    writeUint64(w.uint32(72), m.pauseMs);
+    w.uint64(72, m.pauseMs);
   }
   if (m.kept !== undefined) {
-    w.uint32(82).fork();
+    const start = w.begin(82);
     writePosition(m.kept, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.keptAgeMs !== undefined && m.keptAgeMs !== 0) {
-    writeUint64(w.uint32(88), m.keptAgeMs);
+    w.uint64(88, m.keptAgeMs);
   }
 }
 
@@ -909,19 +909,19 @@ export const RegionChange: Codec<IRegionChange> = codec(
 
 export function writeRegionChange(m: Encodable<IRegionChange>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.obstacles !== undefined)
     for (const item of m.obstacles) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
   if (m.silent !== undefined)
     for (const item of m.silent) {
-      w.uint32(26).string(item);
+      w.string(26, item);
     }
   if (m.regions !== undefined)
     for (const item of m.regions) {
-      w.uint32(34).string(item);
+      w.string(34, item);
     }
 }
 
@@ -977,23 +977,20 @@ export const RegionMember: Codec<IRegionMember> = codec(
 
 export function writeRegionMember(m: Encodable<IRegionMember>, w: Writer): void {
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(10).string(m.node);
+    w.string(10, m.node);
   }
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(18).string(m.address);
+    w.string(18, m.address);
   }
   if (m.addressFrom !== undefined)
     for (const [key, value] of Object.entries(m.addressFrom)) {
-      w.uint32(26)
-        .fork()
-        .uint32(10)
-        .string(key)
-        .uint32(18)
-        .string(value ?? "")
-        .ldelim();
+      const start = w.begin(26);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
     }
   if (m.isObserver !== undefined && m.isObserver !== false) {
-    w.uint32(32).bool(m.isObserver);
+    w.bool(32, m.isObserver);
   }
 }
 

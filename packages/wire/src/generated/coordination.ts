@@ -1,10 +1,11 @@
 /* oxlint-disable */
 // Generated from protos/meridian/v1/coordination.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
-import { readUint64, writeSint32, writeUint32, writeUint64 } from "../integers.ts";
+import { readSint64, readUint64 } from "../integers.ts";
 import {
   readAccessList,
   readError,
@@ -37,6 +38,20 @@ import {
   writeZoneMisfit,
   writeZoneMove,
 } from "./common.ts";
+
+/** What a `SessionCall` does. */
+export const SessionStep = {
+  /** Confirms that the session is open. */
+  UNSPECIFIED: 0,
+  /** Opens the session. */
+  OPEN: 1,
+  /** Renews the session. */
+  RENEW: 2,
+  /** Ends the session. */
+  CLOSE: 3,
+} as const;
+/** A value of SessionStep. Decoded fields may contain other values from newer senders. */
+export type SessionStep = (typeof SessionStep)[keyof typeof SessionStep];
 
 /** How a node is created. */
 export const CreateMode = {
@@ -155,26 +170,26 @@ export const ClientFrame: Codec<IClientFrame> = codec(
 
 export function writeClientFrame(m: Encodable<IClientFrame>, w: Writer): void {
   if (m.hello !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeHello(m.hello, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.requests !== undefined)
     for (const item of m.requests) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeRequest(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.acknowledged !== undefined && m.acknowledged !== 0) {
-    writeUint64(w.uint32(24), m.acknowledged);
+    w.uint64(24, m.acknowledged);
   }
   if (m.goodbye !== undefined && m.goodbye !== false) {
-    w.uint32(32).bool(m.goodbye);
+    w.bool(32, m.goodbye);
   }
   if (m.visitor !== undefined) {
-    w.uint32(42).fork();
+    const start = w.begin(42);
     writeVisitor(m.visitor, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -250,36 +265,44 @@ export interface IHello {
    * stream has either been applied or will never be.
    */
   readonly awaitsAttachment: boolean;
+  /**
+   * With `awaits_attachment`, for a client that cannot count its streams: the node raises
+   * `attachment` above that of every earlier stream, so this stream takes the session over.
+   */
+  readonly takesOver: boolean;
 }
 /** Codec of Hello. */
 export const Hello: Codec<IHello> = codec("Hello", writeHello, readHello);
 
 export function writeHello(m: Encodable<IHello>, w: Writer): void {
   if (m.sessionId !== undefined && m.sessionId !== 0) {
-    writeUint64(w.uint32(8), m.sessionId);
+    w.uint64(8, m.sessionId);
   }
   if (m.secret !== undefined && m.secret.length > 0) {
-    w.uint32(18).bytes(m.secret);
+    w.bytes(18, m.secret);
   }
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
-    writeUint32(w.uint32(24), m.timeoutMs);
+    w.uint32(24, m.timeoutMs);
   }
   if (m.create !== undefined && m.create !== false) {
-    w.uint32(32).bool(m.create);
+    w.bool(32, m.create);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(42).string(m.region);
+    w.string(42, m.region);
   }
   if (m.attachment !== undefined && m.attachment !== 0) {
-    writeUint64(w.uint32(48), m.attachment);
+    w.uint64(48, m.attachment);
   }
   if (m.visitor !== undefined) {
-    w.uint32(58).fork();
+    const start = w.begin(58);
     writeVisitor(m.visitor, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.awaitsAttachment !== undefined && m.awaitsAttachment !== false) {
-    w.uint32(64).bool(m.awaitsAttachment);
+    w.bool(64, m.awaitsAttachment);
+  }
+  if (m.takesOver !== undefined && m.takesOver !== false) {
+    w.bool(72, m.takesOver);
   }
 }
 
@@ -292,6 +315,7 @@ export function readHello(r: Reader): IHello {
   let attachmentValue = 0;
   let visitorValue: IVisitor | undefined;
   let awaitsAttachmentValue = false;
+  let takesOverValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -319,6 +343,9 @@ export function readHello(r: Reader): IHello {
       case 64:
         awaitsAttachmentValue = r.uint32() !== 0;
         break;
+      case 72:
+        takesOverValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -332,6 +359,7 @@ export function readHello(r: Reader): IHello {
     attachment: attachmentValue,
     visitor: visitorValue,
     awaitsAttachment: awaitsAttachmentValue,
+    takesOver: takesOverValue,
   };
 }
 
@@ -346,7 +374,7 @@ export const Visitor: Codec<IVisitor> = codec("Visitor", writeVisitor, readVisit
 export function writeVisitor(m: Encodable<IVisitor>, w: Writer): void {
   if (m.identities !== undefined)
     for (const item of m.identities) {
-      w.uint32(10).string(item);
+      w.string(10, item);
     }
 }
 
@@ -460,173 +488,194 @@ export interface IRequest {
    * more reads refuses the request.
    */
   readonly readRate: IReadRate | undefined;
+  /** The step of `Recipes.Add` that the counter's owner carries out. */
+  readonly addition: IAddition | undefined;
+  /** A step of the `Recipes` methods that the owner of `CallOptions.session` carries out. */
+  readonly sessionCall: ISessionCall | undefined;
+  /** Asks a zone's former home for the result of a write. Only for nodes of the platform. */
+  readonly recall: IRecall | undefined;
 }
 /** Codec of Request. */
 export const Request: Codec<IRequest> = codec("Request", writeRequest, readRequest);
 
 export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
   if (m.id !== undefined && m.id !== 0) {
-    writeUint64(w.uint32(8), m.id);
+    w.uint64(8, m.id);
   }
   if (m.sequence !== undefined && m.sequence !== 0) {
-    writeUint64(w.uint32(16), m.sequence);
+    w.uint64(16, m.sequence);
   }
   if (m.deadlineMs !== undefined && m.deadlineMs !== 0) {
-    writeUint32(w.uint32(24), m.deadlineMs);
+    w.uint32(24, m.deadlineMs);
   }
   if (m.consistency !== undefined && m.consistency !== 0) {
-    writeUint32(w.uint32(32), m.consistency);
+    w.uint32(32, m.consistency);
   }
   if (m.maxStalenessMs !== undefined && m.maxStalenessMs !== 0) {
-    writeUint32(w.uint32(40), m.maxStalenessMs);
+    w.uint32(40, m.maxStalenessMs);
   }
   if (m.after !== undefined)
     for (const item of m.after) {
-      w.uint32(50).fork();
+      const start = w.begin(50);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.provisional !== undefined && m.provisional !== false) {
-    w.uint32(56).bool(m.provisional);
+    w.bool(56, m.provisional);
   }
   if (m.ownWork !== undefined && m.ownWork !== false) {
-    w.uint32(64).bool(m.ownWork);
+    w.bool(64, m.ownWork);
   }
   if (m.traceparent !== undefined && m.traceparent !== "") {
-    w.uint32(74).string(m.traceparent);
+    w.string(74, m.traceparent);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(482).string(m.region);
+    w.string(482, m.region);
   }
   if (m.thenWatch !== undefined) {
-    w.uint32(722).fork();
+    const start = w.begin(722);
     writeWatch(m.thenWatch, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.create !== undefined) {
-    w.uint32(82).fork();
+    const start = w.begin(82);
     writeCreate(m.create, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.set !== undefined) {
-    w.uint32(90).fork();
+    const start = w.begin(90);
     writeSetData(m.set, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.delete !== undefined) {
-    w.uint32(98).fork();
+    const start = w.begin(98);
     writeDelete(m.delete, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.multi !== undefined) {
-    w.uint32(106).fork();
+    const start = w.begin(106);
     writeMulti(m.multi, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.get !== undefined) {
-    w.uint32(114).fork();
+    const start = w.begin(114);
     writeGet(m.get, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.exists !== undefined) {
-    w.uint32(122).fork();
+    const start = w.begin(122);
     writeExists(m.exists, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.children !== undefined) {
-    w.uint32(130).fork();
+    const start = w.begin(130);
     writeChildren(m.children, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.sync !== undefined) {
-    w.uint32(138).fork();
+    const start = w.begin(138);
     writeSync(m.sync, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.watch !== undefined) {
-    w.uint32(146).fork();
+    const start = w.begin(146);
     writeWatch(m.watch, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.unwatch !== undefined) {
-    w.uint32(154).fork();
+    const start = w.begin(154);
     writeUnwatch(m.unwatch, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.ping !== undefined) {
-    w.uint32(162).fork();
+    const start = w.begin(162);
     writePing(m.ping, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.losses !== undefined) {
-    w.uint32(322).fork();
+    const start = w.begin(322);
     writeListLosses(m.losses, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.receipts !== undefined) {
-    w.uint32(330).fork();
+    const start = w.begin(330);
     writeListReceipts(m.receipts, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.setAccess !== undefined) {
-    w.uint32(402).fork();
+    const start = w.begin(402);
     writeSetAccess(m.setAccess, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.getAccess !== undefined) {
-    w.uint32(410).fork();
+    const start = w.begin(410);
     writeGetAccess(m.getAccess, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.ephemerals !== undefined) {
-    w.uint32(418).fork();
+    const start = w.begin(418);
     writeEphemerals(m.ephemerals, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.descendants !== undefined) {
-    w.uint32(426).fork();
+    const start = w.begin(426);
     writeDescendants(m.descendants, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.zoneDigest !== undefined) {
-    w.uint32(642).fork();
+    const start = w.begin(642);
     writeDigestZone(m.zoneDigest, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.fitZones !== undefined) {
-    w.uint32(658).fork();
+    const start = w.begin(658);
     writeFitZones(m.fitZones, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.keepSessions !== undefined) {
-    w.uint32(666).fork();
+    const start = w.begin(666);
     writeKeepSessions(m.keepSessions, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.multiRead !== undefined) {
-    w.uint32(730).fork();
+    const start = w.begin(730);
     writeMultiRead(m.multiRead, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.addBranch !== undefined) {
-    w.uint32(738).fork();
+    const start = w.begin(738);
     writeAddBranch(m.addBranch, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.moveZone !== undefined) {
-    w.uint32(746).fork();
+    const start = w.begin(746);
     writeMoveZone(m.moveZone, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.changeRegion !== undefined) {
-    w.uint32(754).fork();
+    const start = w.begin(754);
     writeChangeRegion(m.changeRegion, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.readRate !== undefined) {
-    w.uint32(762).fork();
+    const start = w.begin(762);
     writeReadRate(m.readRate, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.addition !== undefined) {
+    const start = w.begin(770);
+    writeAddition(m.addition, w);
+    w.end(start);
+  }
+  if (m.sessionCall !== undefined) {
+    const start = w.begin(778);
+    writeSessionCall(m.sessionCall, w);
+    w.end(start);
+  }
+  if (m.recall !== undefined) {
+    const start = w.begin(786);
+    writeRecall(m.recall, w);
+    w.end(start);
   }
 }
 
@@ -780,6 +829,18 @@ export function readRequest(r: Reader): IRequest {
         operation = readNested(r, readReadRate);
         operationIs = 95;
         break;
+      case 770:
+        operation = readNested(r, readAddition);
+        operationIs = 96;
+        break;
+      case 778:
+        operation = readNested(r, readSessionCall);
+        operationIs = 97;
+        break;
+      case 786:
+        operation = readNested(r, readRecall);
+        operationIs = 98;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -846,7 +907,143 @@ export function readRequest(r: Reader): IRequest {
     moveZone: operationIs === 93 ? (operation as IMoveZone) : undefined,
     changeRegion: operationIs === 94 ? (operation as IChangeRegion) : undefined,
     readRate: operationIs === 95 ? (operation as IReadRate) : undefined,
+    addition: operationIs === 96 ? (operation as IAddition) : undefined,
+    sessionCall: operationIs === 97 ? (operation as ISessionCall) : undefined,
+    recall: operationIs === 98 ? (operation as IRecall) : undefined,
   };
+}
+
+/**
+ * Adds to a counter. The response's node has the new value as its data. In an eventual zone that
+ * does not merge counters, that node is the serving region's share, with the sum of all shares.
+ */
+export interface IAddition {
+  /** Path of the counter. */
+  readonly path: string;
+  /** The amount. */
+  readonly amount: number;
+}
+/** Codec of Addition. */
+export const Addition: Codec<IAddition> = codec("Addition", writeAddition, readAddition);
+
+export function writeAddition(m: Encodable<IAddition>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.amount !== undefined && m.amount !== 0) {
+    w.sint64(16, m.amount);
+  }
+}
+
+export function readAddition(r: Reader): IAddition {
+  let pathValue = "";
+  let amountValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 16:
+        amountValue = readSint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, amount: amountValue };
+}
+
+/** Acts on the session in `CallOptions.session`. The response's count is the granted timeout. */
+export interface ISessionCall {
+  /** A path in the session's zone. */
+  readonly path: string;
+  /** What to do. */
+  readonly step: number;
+  /** The requested timeout of a new session. */
+  readonly timeoutMs: number;
+}
+/** Codec of SessionCall. */
+export const SessionCall: Codec<ISessionCall> = codec(
+  "SessionCall",
+  writeSessionCall,
+  readSessionCall,
+);
+
+export function writeSessionCall(m: Encodable<ISessionCall>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.step !== undefined && m.step !== 0) {
+    w.uint32(16, m.step);
+  }
+  if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
+    w.uint32(24, m.timeoutMs);
+  }
+}
+
+export function readSessionCall(r: Reader): ISessionCall {
+  let pathValue = "";
+  let stepValue = 0;
+  let timeoutMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 16:
+        stepValue = r.uint32();
+        break;
+      case 24:
+        timeoutMsValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, step: stepValue, timeoutMs: timeoutMsValue };
+}
+
+/**
+ * Asks for the result of a write with a request ID. The response is that of the write, or has a
+ * count of 0 if the ID is not known.
+ */
+export interface IRecall {
+  /** Digest of the caller's identities and its request ID. */
+  readonly key: string;
+  /** Digest of the operation. */
+  readonly fingerprint: string;
+}
+/** Codec of Recall. */
+export const Recall: Codec<IRecall> = codec("Recall", writeRecall, readRecall);
+
+export function writeRecall(m: Encodable<IRecall>, w: Writer): void {
+  if (m.key !== undefined && m.key !== "") {
+    w.string(10, m.key);
+  }
+  if (m.fingerprint !== undefined && m.fingerprint !== "") {
+    w.string(18, m.fingerprint);
+  }
+}
+
+export function readRecall(r: Reader): IRecall {
+  let keyValue = "";
+  let fingerprintValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        keyValue = readString(r);
+        break;
+      case 18:
+        fingerprintValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { key: keyValue, fingerprint: fingerprintValue };
 }
 
 /** Executes several reads against the same state. The results may total at most 3 MiB. */
@@ -860,9 +1057,9 @@ export const MultiRead: Codec<IMultiRead> = codec("MultiRead", writeMultiRead, r
 export function writeMultiRead(m: Encodable<IMultiRead>, w: Writer): void {
   if (m.parts !== undefined)
     for (const item of m.parts) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeReadPart(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -893,10 +1090,10 @@ export const ReadPart: Codec<IReadPart> = codec("ReadPart", writeReadPart, readR
 
 export function writeReadPart(m: Encodable<IReadPart>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.isChildren !== undefined && m.isChildren !== false) {
-    w.uint32(16).bool(m.isChildren);
+    w.bool(16, m.isChildren);
   }
 }
 
@@ -932,7 +1129,7 @@ export const AddBranch: Codec<IAddBranch> = codec("AddBranch", writeAddBranch, r
 
 export function writeAddBranch(m: Encodable<IAddBranch>, w: Writer): void {
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(10).string(m.cluster);
+    w.string(10, m.cluster);
   }
 }
 
@@ -964,11 +1161,11 @@ export const Branches: Codec<IBranches> = codec("Branches", writeBranches, readB
 export function writeBranches(m: Encodable<IBranches>, w: Writer): void {
   if (m.clusters !== undefined)
     for (const item of m.clusters) {
-      w.uint32(10).string(item);
+      w.string(10, item);
     }
   if (m.coming !== undefined)
     for (const item of m.coming) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
 }
 
@@ -1010,18 +1207,18 @@ export const KeepSessions: Codec<IKeepSessions> = codec(
 export function writeKeepSessions(m: Encodable<IKeepSessions>, w: Writer): void {
   if (m.sessions !== undefined)
     for (const item of m.sessions) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeKeptSession(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.open !== undefined && m.open !== false) {
-    w.uint32(16).bool(m.open);
+    w.bool(16, m.open);
   }
   if (m.closed !== undefined)
     for (const item of m.closed) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writeKeptSession(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -1066,13 +1263,13 @@ export const KeptSession: Codec<IKeptSession> = codec(
 
 export function writeKeptSession(m: Encodable<IKeptSession>, w: Writer): void {
   if (m.sessionId !== undefined && m.sessionId !== 0) {
-    writeUint64(w.uint32(8), m.sessionId);
+    w.uint64(8, m.sessionId);
   }
   if (m.secret !== undefined && m.secret.length > 0) {
-    w.uint32(18).bytes(m.secret);
+    w.bytes(18, m.secret);
   }
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
-    writeUint32(w.uint32(24), m.timeoutMs);
+    w.uint32(24, m.timeoutMs);
   }
 }
 
@@ -1114,10 +1311,10 @@ export const FitZones: Codec<IFitZones> = codec("FitZones", writeFitZones, readF
 
 export function writeFitZones(m: Encodable<IFitZones>, w: Writer): void {
   if (m.table !== undefined && m.table.length > 0) {
-    w.uint32(10).bytes(m.table);
+    w.bytes(10, m.table);
   }
   if (m.everywhere !== undefined && m.everywhere !== false) {
-    w.uint32(16).bool(m.everywhere);
+    w.bool(16, m.everywhere);
   }
 }
 
@@ -1150,7 +1347,7 @@ export const DigestZone: Codec<IDigestZone> = codec("DigestZone", writeDigestZon
 
 export function writeDigestZone(m: Encodable<IDigestZone>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
 }
 
@@ -1187,13 +1384,13 @@ export const ListReceipts: Codec<IListReceipts> = codec(
 
 export function writeListReceipts(m: Encodable<IListReceipts>, w: Writer): void {
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(10).string(m.id);
+    w.string(10, m.id);
   }
   if (m.limit !== undefined && m.limit !== 0) {
-    writeUint32(w.uint32(16), m.limit);
+    w.uint32(16, m.limit);
   }
   if (m.after !== undefined && m.after !== "") {
-    w.uint32(26).string(m.after);
+    w.string(26, m.after);
   }
 }
 
@@ -1236,16 +1433,16 @@ export const ListLosses: Codec<IListLosses> = codec("ListLosses", writeListLosse
 
 export function writeListLosses(m: Encodable<IListLosses>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(18).string(m.id);
+    w.string(18, m.id);
   }
   if (m.limit !== undefined && m.limit !== 0) {
-    writeUint32(w.uint32(24), m.limit);
+    w.uint32(24, m.limit);
   }
   if (m.after !== undefined && m.after !== "") {
-    w.uint32(34).string(m.after);
+    w.string(34, m.after);
   }
 }
 
@@ -1306,30 +1503,30 @@ export const Create: Codec<ICreate> = codec("Create", writeCreate, readCreate);
 
 export function writeCreate(m: Encodable<ICreate>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(18).bytes(m.data);
+    w.bytes(18, m.data);
   }
   if (m.mode !== undefined && m.mode !== 0) {
-    writeUint32(w.uint32(24), m.mode);
+    w.uint32(24, m.mode);
   }
   if (m.ttlMs !== undefined && m.ttlMs !== 0) {
-    writeUint64(w.uint32(32), m.ttlMs);
+    w.uint64(32, m.ttlMs);
   }
   if (m.parents !== undefined && m.parents !== false) {
-    w.uint32(40).bool(m.parents);
+    w.bool(40, m.parents);
   }
   if (m.access !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeAccessList(m.access, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.isNull !== undefined && m.isNull !== false) {
-    w.uint32(56).bool(m.isNull);
+    w.bool(56, m.isNull);
   }
   if (m.sequenceStart !== undefined && m.sequenceStart !== 0) {
-    writeUint32(w.uint32(64), m.sequenceStart);
+    w.uint32(64, m.sequenceStart);
   }
 }
 
@@ -1399,15 +1596,15 @@ export const SetAccess: Codec<ISetAccess> = codec("SetAccess", writeSetAccess, r
 
 export function writeSetAccess(m: Encodable<ISetAccess>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.access !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeAccessList(m.access, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.version !== undefined && m.version !== 0) {
-    writeSint32(w.uint32(24), m.version);
+    w.sint32(24, m.version);
   }
 }
 
@@ -1444,7 +1641,7 @@ export const GetAccess: Codec<IGetAccess> = codec("GetAccess", writeGetAccess, r
 
 export function writeGetAccess(m: Encodable<IGetAccess>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
 }
 
@@ -1473,7 +1670,7 @@ export const Ephemerals: Codec<IEphemerals> = codec("Ephemerals", writeEphemeral
 
 export function writeEphemerals(m: Encodable<IEphemerals>, w: Writer): void {
   if (m.prefix !== undefined && m.prefix !== "") {
-    w.uint32(10).string(m.prefix);
+    w.string(10, m.prefix);
   }
 }
 
@@ -1506,7 +1703,7 @@ export const Descendants: Codec<IDescendants> = codec(
 
 export function writeDescendants(m: Encodable<IDescendants>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
 }
 
@@ -1544,16 +1741,16 @@ export const SetData: Codec<ISetData> = codec("SetData", writeSetData, readSetDa
 
 export function writeSetData(m: Encodable<ISetData>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(18).bytes(m.data);
+    w.bytes(18, m.data);
   }
   if (m.version !== undefined && m.version !== 0) {
-    writeSint32(w.uint32(24), m.version);
+    w.sint32(24, m.version);
   }
   if (m.isNull !== undefined && m.isNull !== false) {
-    w.uint32(32).bool(m.isNull);
+    w.bool(32, m.isNull);
   }
 }
 
@@ -1599,10 +1796,10 @@ export const Delete: Codec<IDelete> = codec("Delete", writeDelete, readDelete);
 
 export function writeDelete(m: Encodable<IDelete>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.version !== undefined && m.version !== 0) {
-    writeSint32(w.uint32(16), m.version);
+    w.sint32(16, m.version);
   }
 }
 
@@ -1637,10 +1834,10 @@ export const Check: Codec<ICheck> = codec("Check", writeCheck, readCheck);
 
 export function writeCheck(m: Encodable<ICheck>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.version !== undefined && m.version !== 0) {
-    writeSint32(w.uint32(16), m.version);
+    w.sint32(16, m.version);
   }
 }
 
@@ -1674,9 +1871,9 @@ export const Multi: Codec<IMulti> = codec("Multi", writeMulti, readMulti);
 export function writeMulti(m: Encodable<IMulti>, w: Writer): void {
   if (m.operations !== undefined)
     for (const item of m.operations) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeMultiOperation(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -1725,32 +1922,32 @@ export const MultiOperation: Codec<IMultiOperation> = codec(
 
 export function writeMultiOperation(m: Encodable<IMultiOperation>, w: Writer): void {
   if (m.check !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeCheck(m.check, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.create !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeCreate(m.create, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.set !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeSetData(m.set, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.delete !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeDelete(m.delete, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.writtenMs !== undefined && m.writtenMs !== 0) {
-    writeUint64(w.uint32(40), m.writtenMs);
+    w.uint64(40, m.writtenMs);
   }
   if (m.base !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeBase(m.base, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -1808,7 +2005,7 @@ export const Base: Codec<IBase> = codec("Base", writeBase, readBase);
 
 export function writeBase(m: Encodable<IBase>, w: Writer): void {
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(10).bytes(m.data);
+    w.bytes(10, m.data);
   }
 }
 
@@ -1842,10 +2039,10 @@ export const Get: Codec<IGet> = codec("Get", writeGet, readGet);
 
 export function writeGet(m: Encodable<IGet>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.withState !== undefined && m.withState !== false) {
-    w.uint32(480).bool(m.withState);
+    w.bool(480, m.withState);
   }
 }
 
@@ -1878,7 +2075,7 @@ export const Exists: Codec<IExists> = codec("Exists", writeExists, readExists);
 
 export function writeExists(m: Encodable<IExists>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
 }
 
@@ -1921,22 +2118,22 @@ export const Children: Codec<IChildren> = codec("Children", writeChildren, readC
 
 export function writeChildren(m: Encodable<IChildren>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.withStats !== undefined && m.withStats !== false) {
-    w.uint32(16).bool(m.withStats);
+    w.bool(16, m.withStats);
   }
   if (m.withData !== undefined && m.withData !== false) {
-    w.uint32(24).bool(m.withData);
+    w.bool(24, m.withData);
   }
   if (m.limit !== undefined && m.limit !== 0) {
-    writeUint32(w.uint32(32), m.limit);
+    w.uint32(32, m.limit);
   }
   if (m.after !== undefined && m.after !== "") {
-    w.uint32(42).string(m.after);
+    w.string(42, m.after);
   }
   if (m.isWhole !== undefined && m.isWhole !== false) {
-    w.uint32(48).bool(m.isWhole);
+    w.bool(48, m.isWhole);
   }
 }
 
@@ -1992,7 +2189,7 @@ export const Sync: Codec<ISync> = codec("Sync", writeSync, readSync);
 
 export function writeSync(m: Encodable<ISync>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
 }
 
@@ -2034,25 +2231,25 @@ export const Watch: Codec<IWatch> = codec("Watch", writeWatch, readWatch);
 
 export function writeWatch(m: Encodable<IWatch>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.kind !== undefined && m.kind !== 0) {
-    writeUint32(w.uint32(16), m.kind);
+    w.uint32(16, m.kind);
   }
   if (m.from !== undefined)
     for (const item of m.from) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.withData !== undefined && m.withData !== false) {
-    w.uint32(32).bool(m.withData);
+    w.bool(32, m.withData);
   }
   if (m.hidden !== undefined && m.hidden !== 0) {
-    writeUint32(w.uint32(40), m.hidden);
+    w.uint32(40, m.hidden);
   }
   if (m.isUnresumable !== undefined && m.isUnresumable !== false) {
-    w.uint32(48).bool(m.isUnresumable);
+    w.bool(48, m.isUnresumable);
   }
 }
 
@@ -2108,7 +2305,7 @@ export const Unwatch: Codec<IUnwatch> = codec("Unwatch", writeUnwatch, readUnwat
 
 export function writeUnwatch(m: Encodable<IUnwatch>, w: Writer): void {
   if (m.watch !== undefined && m.watch !== 0) {
-    writeUint64(w.uint32(8), m.watch);
+    w.uint64(8, m.watch);
   }
 }
 
@@ -2137,7 +2334,7 @@ export const Ping: Codec<IPing> = codec("Ping", writePing, readPing);
 
 export function writePing(m: Encodable<IPing>, w: Writer): void {
   if (m.withBranches !== undefined && m.withBranches !== false) {
-    w.uint32(8).bool(m.withBranches);
+    w.bool(8, m.withBranches);
   }
 }
 
@@ -2180,6 +2377,8 @@ export interface IServerFrame {
    * depends on the new jumps. If empty, the jumps are unchanged.
    */
   readonly jumps: readonly IJump[];
+  /** With `farewell`: the log index of the entry that has just ended the session, or 0. */
+  readonly endIndex: number;
 }
 /** Codec of ServerFrame. */
 export const ServerFrame: Codec<IServerFrame> = codec(
@@ -2190,44 +2389,47 @@ export const ServerFrame: Codec<IServerFrame> = codec(
 
 export function writeServerFrame(m: Encodable<IServerFrame>, w: Writer): void {
   if (m.welcome !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeWelcome(m.welcome, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.responses !== undefined)
     for (const item of m.responses) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeResponse(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.events !== undefined)
     for (const item of m.events) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writeWatchEvents(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.farewell !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeError(m.farewell, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
-    writeUint32(w.uint32(40), m.zonesVersion);
+    w.uint32(40, m.zonesVersion);
   }
   if (m.renewal !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeRenewal(m.renewal, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.moveTo !== undefined && m.moveTo !== "") {
-    w.uint32(58).string(m.moveTo);
+    w.string(58, m.moveTo);
   }
   if (m.jumps !== undefined)
     for (const item of m.jumps) {
-      w.uint32(66).fork();
+      const start = w.begin(66);
       writeJump(item, w);
-      w.ldelim();
+      w.end(start);
     }
+  if (m.endIndex !== undefined && m.endIndex !== 0) {
+    w.uint64(72, m.endIndex);
+  }
 }
 
 export function readServerFrame(r: Reader): IServerFrame {
@@ -2239,6 +2441,7 @@ export function readServerFrame(r: Reader): IServerFrame {
   let renewalValue: IRenewal | undefined;
   let moveToValue = "";
   const jumpsValue: IJump[] = [];
+  let endIndexValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2266,6 +2469,9 @@ export function readServerFrame(r: Reader): IServerFrame {
       case 66:
         jumpsValue.push(readNested(r, readJump));
         break;
+      case 72:
+        endIndexValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2279,6 +2485,7 @@ export function readServerFrame(r: Reader): IServerFrame {
     renewal: renewalValue,
     moveTo: moveToValue,
     jumps: jumpsValue,
+    endIndex: endIndexValue,
   };
 }
 
@@ -2303,13 +2510,13 @@ export const Renewal: Codec<IRenewal> = codec("Renewal", writeRenewal, readRenew
 
 export function writeRenewal(m: Encodable<IRenewal>, w: Writer): void {
   if (m.request !== undefined && m.request !== 0) {
-    writeUint64(w.uint32(8), m.request);
+    w.uint64(8, m.request);
   }
   if (m.afterMs !== undefined && m.afterMs !== 0) {
-    writeUint64(w.uint32(16), m.afterMs);
+    w.uint64(16, m.afterMs);
   }
   if (m.atMs !== undefined && m.atMs !== 0) {
-    writeUint64(w.uint32(24), m.atMs);
+    w.uint64(24, m.atMs);
   }
 }
 
@@ -2369,58 +2576,63 @@ export interface IWelcome {
    * ascending order of index.
    */
   readonly jumps: readonly IJump[];
+  /** With `awaits_attachment`: the number of this stream. 0 if the node ignores `takes_over`. */
+  readonly attachment: number;
 }
 /** Codec of Welcome. */
 export const Welcome: Codec<IWelcome> = codec("Welcome", writeWelcome, readWelcome);
 
 export function writeWelcome(m: Encodable<IWelcome>, w: Writer): void {
   if (m.sessionId !== undefined && m.sessionId !== 0) {
-    writeUint64(w.uint32(8), m.sessionId);
+    w.uint64(8, m.sessionId);
   }
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
-    writeUint32(w.uint32(16), m.timeoutMs);
+    w.uint32(16, m.timeoutMs);
   }
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(26).string(m.cluster);
+    w.string(26, m.cluster);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(32), m.incarnation);
+    w.uint64(32, m.incarnation);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(42).string(m.region);
+    w.string(42, m.region);
   }
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(50).string(m.node);
+    w.string(50, m.node);
   }
   if (m.tier !== undefined && m.tier !== 0) {
-    writeUint32(w.uint32(56), m.tier);
+    w.uint32(56, m.tier);
   }
   if (m.leader !== undefined && m.leader !== "") {
-    w.uint32(66).string(m.leader);
+    w.string(66, m.leader);
   }
   if (m.appliedSequence !== undefined && m.appliedSequence !== 0) {
-    writeUint64(w.uint32(72), m.appliedSequence);
+    w.uint64(72, m.appliedSequence);
   }
   if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
-    writeUint32(w.uint32(360), m.zonesVersion);
+    w.uint32(360, m.zonesVersion);
   }
   if (m.hasWholeReads !== undefined && m.hasWholeReads !== false) {
-    w.uint32(720).bool(m.hasWholeReads);
+    w.bool(720, m.hasWholeReads);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(728), m.index);
+    w.uint64(728, m.index);
   }
   if (m.branches !== undefined) {
-    w.uint32(738).fork();
+    const start = w.begin(738);
     writeBranches(m.branches, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.jumps !== undefined)
     for (const item of m.jumps) {
-      w.uint32(746).fork();
+      const start = w.begin(746);
       writeJump(item, w);
-      w.ldelim();
+      w.end(start);
     }
+  if (m.attachment !== undefined && m.attachment !== 0) {
+    w.uint64(752, m.attachment);
+  }
 }
 
 export function readWelcome(r: Reader): IWelcome {
@@ -2438,6 +2650,7 @@ export function readWelcome(r: Reader): IWelcome {
   let indexValue = 0;
   let branchesValue: IBranches | undefined;
   const jumpsValue: IJump[] = [];
+  let attachmentValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2483,6 +2696,9 @@ export function readWelcome(r: Reader): IWelcome {
       case 746:
         jumpsValue.push(readNested(r, readJump));
         break;
+      case 752:
+        attachmentValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2502,6 +2718,7 @@ export function readWelcome(r: Reader): IWelcome {
     index: indexValue,
     branches: branchesValue,
     jumps: jumpsValue,
+    attachment: attachmentValue,
   };
 }
 
@@ -2569,112 +2786,112 @@ export const Response: Codec<IResponse> = codec("Response", writeResponse, readR
 
 export function writeResponse(m: Encodable<IResponse>, w: Writer): void {
   if (m.id !== undefined && m.id !== 0) {
-    writeUint64(w.uint32(8), m.id);
+    w.uint64(8, m.id);
   }
   if (m.error !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeError(m.error, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(24), m.index);
+    w.uint64(24, m.index);
   }
   if (m.positions !== undefined)
     for (const item of m.positions) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.consistency !== undefined && m.consistency !== 0) {
-    writeUint32(w.uint32(40), m.consistency);
+    w.uint32(40, m.consistency);
   }
   if (m.stalenessMs !== undefined && m.stalenessMs !== 0) {
-    writeUint32(w.uint32(48), m.stalenessMs);
+    w.uint32(48, m.stalenessMs);
   }
   if (m.provisional !== undefined && m.provisional !== false) {
-    w.uint32(56).bool(m.provisional);
+    w.bool(56, m.provisional);
   }
   if (m.receiptId !== undefined && m.receiptId !== "") {
-    w.uint32(66).string(m.receiptId);
+    w.string(66, m.receiptId);
   }
   if (m.acks !== undefined && m.acks !== 0) {
-    writeUint32(w.uint32(480), m.acks);
+    w.uint32(480, m.acks);
   }
   if (m.state !== undefined && m.state.length > 0) {
-    w.uint32(490).bytes(m.state);
+    w.bytes(490, m.state);
   }
   if (m.fence !== undefined && m.fence !== 0) {
-    writeUint64(w.uint32(640), m.fence);
+    w.uint64(640, m.fence);
   }
   if (m.node !== undefined) {
-    w.uint32(82).fork();
+    const start = w.begin(82);
     writeNode(m.node, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.exists !== undefined) {
-    w.uint32(90).fork();
+    const start = w.begin(90);
     writeExistsResult(m.exists, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.children !== undefined) {
-    w.uint32(98).fork();
+    const start = w.begin(98);
     writeChildrenResult(m.children, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.multi !== undefined) {
-    w.uint32(106).fork();
+    const start = w.begin(106);
     writeMultiResult(m.multi, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.losses !== undefined) {
-    w.uint32(322).fork();
+    const start = w.begin(322);
     writeLossList(m.losses, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.receipts !== undefined) {
-    w.uint32(330).fork();
+    const start = w.begin(330);
     writeReceiptList(m.receipts, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.access !== undefined) {
-    w.uint32(402).fork();
+    const start = w.begin(402);
     writeAccessResult(m.access, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.paths !== undefined) {
-    w.uint32(418).fork();
+    const start = w.begin(418);
     writePathsResult(m.paths, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.count !== undefined) {
-    w.uint32(426).fork();
+    const start = w.begin(426);
     writeCountResult(m.count, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.zoneDigest !== undefined) {
-    w.uint32(650).fork();
+    const start = w.begin(650);
     writeZoneDigest(m.zoneDigest, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.zoneFit !== undefined) {
-    w.uint32(658).fork();
+    const start = w.begin(658);
     writeZoneFit(m.zoneFit, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.reads !== undefined) {
-    w.uint32(722).fork();
+    const start = w.begin(722);
     writeReadResults(m.reads, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.branches !== undefined) {
-    w.uint32(730).fork();
+    const start = w.begin(730);
     writeBranches(m.branches, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.platform !== undefined) {
-    w.uint32(746).fork();
+    const start = w.begin(746);
     writePlatformResult(m.platform, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -2850,9 +3067,9 @@ export const ReadResults: Codec<IReadResults> = codec(
 export function writeReadResults(m: Encodable<IReadResults>, w: Writer): void {
   if (m.parts !== undefined)
     for (const item of m.parts) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeReadResult(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -2885,19 +3102,19 @@ export const ReadResult: Codec<IReadResult> = codec("ReadResult", writeReadResul
 
 export function writeReadResult(m: Encodable<IReadResult>, w: Writer): void {
   if (m.error !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeError(m.error, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.node !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeNode(m.node, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.children !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeChildrenResult(m.children, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -2941,12 +3158,12 @@ export const ReceiptList: Codec<IReceiptList> = codec(
 export function writeReceiptList(m: Encodable<IReceiptList>, w: Writer): void {
   if (m.receipts !== undefined)
     for (const item of m.receipts) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeWriteReceipt(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.more !== undefined && m.more !== false) {
-    w.uint32(16).bool(m.more);
+    w.bool(16, m.more);
   }
 }
 
@@ -2993,22 +3210,22 @@ export const WriteReceipt: Codec<IWriteReceipt> = codec(
 
 export function writeWriteReceipt(m: Encodable<IWriteReceipt>, w: Writer): void {
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(10).string(m.id);
+    w.string(10, m.id);
   }
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(18).string(m.path);
+    w.string(18, m.path);
   }
   if (m.kind !== undefined && m.kind !== "") {
-    w.uint32(26).string(m.kind);
+    w.string(26, m.kind);
   }
   if (m.state !== undefined && m.state !== "") {
-    w.uint32(34).string(m.state);
+    w.string(34, m.state);
   }
   if (m.detail !== undefined && m.detail !== "") {
-    w.uint32(42).string(m.detail);
+    w.string(42, m.detail);
   }
   if (m.timeMs !== undefined && m.timeMs !== 0) {
-    writeUint64(w.uint32(48), m.timeMs);
+    w.uint64(48, m.timeMs);
   }
 }
 
@@ -3067,12 +3284,12 @@ export const LossList: Codec<ILossList> = codec("LossList", writeLossList, readL
 export function writeLossList(m: Encodable<ILossList>, w: Writer): void {
   if (m.losses !== undefined)
     for (const item of m.losses) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeLostValue(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.more !== undefined && m.more !== false) {
-    w.uint32(16).bool(m.more);
+    w.bool(16, m.more);
   }
 }
 
@@ -3121,31 +3338,31 @@ export const LostValue: Codec<ILostValue> = codec("LostValue", writeLostValue, r
 
 export function writeLostValue(m: Encodable<ILostValue>, w: Writer): void {
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(10).string(m.id);
+    w.string(10, m.id);
   }
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(18).string(m.path);
+    w.string(18, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(26).bytes(m.data);
+    w.bytes(26, m.data);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(34).string(m.region);
+    w.string(34, m.region);
   }
   if (m.timeMs !== undefined && m.timeMs !== 0) {
-    writeUint64(w.uint32(40), m.timeMs);
+    w.uint64(40, m.timeMs);
   }
   if (m.reason !== undefined && m.reason !== "") {
-    w.uint32(50).string(m.reason);
+    w.string(50, m.reason);
   }
   if (m.lostTo !== undefined && m.lostTo !== "") {
-    w.uint32(58).string(m.lostTo);
+    w.string(58, m.lostTo);
   }
   if (m.lostToTimeMs !== undefined && m.lostToTimeMs !== 0) {
-    writeUint64(w.uint32(64), m.lostToTimeMs);
+    w.uint64(64, m.lostToTimeMs);
   }
   if (m.isDeletion !== undefined && m.isDeletion !== false) {
-    w.uint32(72).bool(m.isDeletion);
+    w.bool(72, m.isDeletion);
   }
 }
 
@@ -3222,14 +3439,14 @@ export const AccessResult: Codec<IAccessResult> = codec(
 
 export function writeAccessResult(m: Encodable<IAccessResult>, w: Writer): void {
   if (m.access !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeAccessList(m.access, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.stat !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeStat(m.stat, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -3276,28 +3493,28 @@ export const ZoneDigest: Codec<IZoneDigest> = codec("ZoneDigest", writeZoneDiges
 
 export function writeZoneDigest(m: Encodable<IZoneDigest>, w: Writer): void {
   if (m.digest !== undefined && m.digest !== "") {
-    w.uint32(10).string(m.digest);
+    w.string(10, m.digest);
   }
   if (m.nodes !== undefined && m.nodes !== 0) {
-    writeUint64(w.uint32(16), m.nodes);
+    w.uint64(16, m.nodes);
   }
   if (m.bytes !== undefined && m.bytes !== 0) {
-    writeUint64(w.uint32(24), m.bytes);
+    w.uint64(24, m.bytes);
   }
   if (m.ephemerals !== undefined && m.ephemerals !== 0) {
-    writeUint64(w.uint32(32), m.ephemerals);
+    w.uint64(32, m.ephemerals);
   }
   if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
-    writeUint32(w.uint32(40), m.zonesVersion);
+    w.uint32(40, m.zonesVersion);
   }
   if (m.strangers !== undefined && m.strangers !== 0) {
-    writeUint64(w.uint32(48), m.strangers);
+    w.uint64(48, m.strangers);
   }
   if (m.backend !== undefined && m.backend !== "") {
-    w.uint32(58).string(m.backend);
+    w.string(58, m.backend);
   }
   if (m.isTorn !== undefined && m.isTorn !== false) {
-    w.uint32(64).bool(m.isTorn);
+    w.bool(64, m.isTorn);
   }
 }
 
@@ -3364,9 +3581,9 @@ export const ZoneFit: Codec<IZoneFit> = codec("ZoneFit", writeZoneFit, readZoneF
 export function writeZoneFit(m: Encodable<IZoneFit>, w: Writer): void {
   if (m.misfits !== undefined)
     for (const item of m.misfits) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeZoneMisfit(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -3400,7 +3617,7 @@ export const PathsResult: Codec<IPathsResult> = codec(
 export function writePathsResult(m: Encodable<IPathsResult>, w: Writer): void {
   if (m.paths !== undefined)
     for (const item of m.paths) {
-      w.uint32(10).string(item);
+      w.string(10, item);
     }
 }
 
@@ -3433,7 +3650,7 @@ export const CountResult: Codec<ICountResult> = codec(
 
 export function writeCountResult(m: Encodable<ICountResult>, w: Writer): void {
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(8), m.count);
+    w.uint64(8, m.count);
   }
 }
 
@@ -3466,9 +3683,9 @@ export const ExistsResult: Codec<IExistsResult> = codec(
 
 export function writeExistsResult(m: Encodable<IExistsResult>, w: Writer): void {
   if (m.stat !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeStat(m.stat, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -3514,21 +3731,21 @@ export const ChildrenResult: Codec<IChildrenResult> = codec(
 export function writeChildrenResult(m: Encodable<IChildrenResult>, w: Writer): void {
   if (m.children !== undefined)
     for (const item of m.children) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeNode(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.stat !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeStat(m.stat, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.more !== undefined && m.more !== false) {
-    w.uint32(24).bool(m.more);
+    w.bool(24, m.more);
   }
   if (m.names !== undefined)
     for (const item of m.names) {
-      w.uint32(34).string(item);
+      w.string(34, item);
     }
 }
 
@@ -3577,9 +3794,9 @@ export const MultiResult: Codec<IMultiResult> = codec(
 export function writeMultiResult(m: Encodable<IMultiResult>, w: Writer): void {
   if (m.parts !== undefined)
     for (const item of m.parts) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeMultiPart(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -3612,15 +3829,15 @@ export const MultiPart: Codec<IMultiPart> = codec("MultiPart", writeMultiPart, r
 
 export function writeMultiPart(m: Encodable<IMultiPart>, w: Writer): void {
   if (m.node !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeNode(m.node, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.code !== undefined && m.code !== 0) {
-    writeUint32(w.uint32(16), m.code);
+    w.uint32(16, m.code);
   }
   if (m.outcome !== undefined && m.outcome !== 0) {
-    writeUint32(w.uint32(24), m.outcome);
+    w.uint32(24, m.outcome);
   }
 }
 
@@ -3679,27 +3896,27 @@ export const WatchEvents: Codec<IWatchEvents> = codec(
 
 export function writeWatchEvents(m: Encodable<IWatchEvents>, w: Writer): void {
   if (m.watch !== undefined && m.watch !== 0) {
-    writeUint64(w.uint32(8), m.watch);
+    w.uint64(8, m.watch);
   }
   if (m.events !== undefined)
     for (const item of m.events) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeWatchEvent(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.positions !== undefined)
     for (const item of m.positions) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.error !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeError(m.error, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.laterResponses !== undefined && m.laterResponses !== 0) {
-    writeUint32(w.uint32(40), m.laterResponses);
+    w.uint32(40, m.laterResponses);
   }
 }
 
@@ -3760,26 +3977,26 @@ export const WatchEvent: Codec<IWatchEvent> = codec("WatchEvent", writeWatchEven
 
 export function writeWatchEvent(m: Encodable<IWatchEvent>, w: Writer): void {
   if (m.kind !== undefined && m.kind !== 0) {
-    writeUint32(w.uint32(8), m.kind);
+    w.uint32(8, m.kind);
   }
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(18).string(m.path);
+    w.string(18, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(26).bytes(m.data);
+    w.bytes(26, m.data);
   }
   if (m.stat !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeStat(m.stat, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.position !== undefined) {
-    w.uint32(42).fork();
+    const start = w.begin(42);
     writePosition(m.position, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.place !== undefined && m.place !== 0) {
-    writeUint32(w.uint32(160), m.place);
+    w.uint32(160, m.place);
   }
 }
 
@@ -3831,8 +4048,26 @@ export interface ICallOptions {
   readonly consistency: number;
   /** Fails with STALE if the data is staler than this. 0 means no limit. */
   readonly maxStalenessMs: number;
-  /** The response must reflect at least these positions. */
+  /** The response must reflect at least these positions. `token` is the simpler way to say so. */
   readonly after: readonly IPosition[];
+  /**
+   * The `token` of an earlier response, from any node or from the SDK. A read reflects at least the
+   * state that it covers, and the response's token covers it too. A write to an eventual zone
+   * follows that state; without it, the write goes on, or fails with STALE if it depends on it.
+   */
+  readonly token: string;
+  /** The caller's region, for residency. A region in the caller's certificate takes precedence. */
+  readonly region: string;
+  /**
+   * Writes only: a unique ID of at most 128 bytes that the caller chooses, such as a UUID. A write
+   * that is sent again unchanged, to any node, is applied once and gets the first result.
+   */
+  readonly requestId: string;
+  /**
+   * Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral nodes that the write
+   * creates. The write fails if the session has ended.
+   */
+  readonly session: string;
 }
 /** Codec of CallOptions. */
 export const CallOptions: Codec<ICallOptions> = codec(
@@ -3843,23 +4078,39 @@ export const CallOptions: Codec<ICallOptions> = codec(
 
 export function writeCallOptions(m: Encodable<ICallOptions>, w: Writer): void {
   if (m.consistency !== undefined && m.consistency !== 0) {
-    writeUint32(w.uint32(8), m.consistency);
+    w.uint32(8, m.consistency);
   }
   if (m.maxStalenessMs !== undefined && m.maxStalenessMs !== 0) {
-    writeUint32(w.uint32(16), m.maxStalenessMs);
+    w.uint32(16, m.maxStalenessMs);
   }
   if (m.after !== undefined)
     for (const item of m.after) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
+  if (m.token !== undefined && m.token !== "") {
+    w.string(34, m.token);
+  }
+  if (m.region !== undefined && m.region !== "") {
+    w.string(42, m.region);
+  }
+  if (m.requestId !== undefined && m.requestId !== "") {
+    w.string(50, m.requestId);
+  }
+  if (m.session !== undefined && m.session !== "") {
+    w.string(58, m.session);
+  }
 }
 
 export function readCallOptions(r: Reader): ICallOptions {
   let consistencyValue = 0;
   let maxStalenessMsValue = 0;
   const afterValue: IPosition[] = [];
+  let tokenValue = "";
+  let regionValue = "";
+  let requestIdValue = "";
+  let sessionValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3872,17 +4123,39 @@ export function readCallOptions(r: Reader): ICallOptions {
       case 26:
         afterValue.push(readNested(r, readPosition));
         break;
+      case 34:
+        tokenValue = readString(r);
+        break;
+      case 42:
+        regionValue = readString(r);
+        break;
+      case 50:
+        requestIdValue = readString(r);
+        break;
+      case 58:
+        sessionValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { consistency: consistencyValue, maxStalenessMs: maxStalenessMsValue, after: afterValue };
+  return {
+    consistency: consistencyValue,
+    maxStalenessMs: maxStalenessMsValue,
+    after: afterValue,
+    token: tokenValue,
+    region: regionValue,
+    requestId: requestIdValue,
+    session: sessionValue,
+  };
 }
 
 /** One operation without a session. */
 export interface IExecuteRequest {
   /** The operation; `id` and `sequence` are ignored. */
   readonly request: IRequest | undefined;
+  /** Options of the call. Those that `request` sets too take precedence here. */
+  readonly options: ICallOptions | undefined;
 }
 /** Codec of ExecuteRequest. */
 export const ExecuteRequest: Codec<IExecuteRequest> = codec(
@@ -3893,25 +4166,34 @@ export const ExecuteRequest: Codec<IExecuteRequest> = codec(
 
 export function writeExecuteRequest(m: Encodable<IExecuteRequest>, w: Writer): void {
   if (m.request !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeRequest(m.request, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
   }
 }
 
 export function readExecuteRequest(r: Reader): IExecuteRequest {
   let requestValue: IRequest | undefined;
+  let optionsValue: ICallOptions | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         requestValue = readNested(r, readRequest);
         break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { request: requestValue };
+  return { request: requestValue, options: optionsValue };
 }
 
 /** The response of a unary method. Failures are returned as gRPC errors with details. */
@@ -3920,6 +4202,11 @@ export interface IExecuteResponse {
   readonly response: IResponse | undefined;
   /** The node that served the request. */
   readonly servedBy: IWelcome | undefined;
+  /**
+   * A causal token that covers this response and the request's token. Pass it to later reads to
+   * see this state or a later one, or to `Watch` to get every change after it.
+   */
+  readonly token: string;
 }
 /** Codec of ExecuteResponse. */
 export const ExecuteResponse: Codec<IExecuteResponse> = codec(
@@ -3930,20 +4217,24 @@ export const ExecuteResponse: Codec<IExecuteResponse> = codec(
 
 export function writeExecuteResponse(m: Encodable<IExecuteResponse>, w: Writer): void {
   if (m.response !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeResponse(m.response, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.servedBy !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeWelcome(m.servedBy, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.token !== undefined && m.token !== "") {
+    w.string(26, m.token);
   }
 }
 
 export function readExecuteResponse(r: Reader): IExecuteResponse {
   let responseValue: IResponse | undefined;
   let servedByValue: IWelcome | undefined;
+  let tokenValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3953,17 +4244,22 @@ export function readExecuteResponse(r: Reader): IExecuteResponse {
       case 18:
         servedByValue = readNested(r, readWelcome);
         break;
+      case 26:
+        tokenValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { response: responseValue, servedBy: servedByValue };
+  return { response: responseValue, servedBy: servedByValue, token: tokenValue };
 }
 
 /** Creates a node. */
 export interface ICreateRequest {
   /** The node to create. */
   readonly create: ICreate | undefined;
+  /** Options of the call. */
+  readonly options: ICallOptions | undefined;
 }
 /** Codec of CreateRequest. */
 export const CreateRequest: Codec<ICreateRequest> = codec(
@@ -3974,25 +4270,34 @@ export const CreateRequest: Codec<ICreateRequest> = codec(
 
 export function writeCreateRequest(m: Encodable<ICreateRequest>, w: Writer): void {
   if (m.create !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeCreate(m.create, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
   }
 }
 
 export function readCreateRequest(r: Reader): ICreateRequest {
   let createValue: ICreate | undefined;
+  let optionsValue: ICallOptions | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         createValue = readNested(r, readCreate);
         break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { create: createValue };
+  return { create: createValue, options: optionsValue };
 }
 
 /** Reads a node. */
@@ -4007,14 +4312,14 @@ export const GetRequest: Codec<IGetRequest> = codec("GetRequest", writeGetReques
 
 export function writeGetRequest(m: Encodable<IGetRequest>, w: Writer): void {
   if (m.get !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeGet(m.get, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.options !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeCallOptions(m.options, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -4053,14 +4358,14 @@ export const ExistsRequest: Codec<IExistsRequest> = codec(
 
 export function writeExistsRequest(m: Encodable<IExistsRequest>, w: Writer): void {
   if (m.exists !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeExists(m.exists, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.options !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeCallOptions(m.options, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -4099,14 +4404,14 @@ export const ChildrenRequest: Codec<IChildrenRequest> = codec(
 
 export function writeChildrenRequest(m: Encodable<IChildrenRequest>, w: Writer): void {
   if (m.children !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeChildren(m.children, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.options !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeCallOptions(m.options, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -4133,37 +4438,61 @@ export function readChildrenRequest(r: Reader): IChildrenRequest {
 export interface ISetRequest {
   /** The node and its new data. */
   readonly set: ISetData | undefined;
+  /** Options of the call. */
+  readonly options: ICallOptions | undefined;
+  /** Matches any version of the node, as a `version` of -1 does. */
+  readonly anyVersion: boolean;
 }
 /** Codec of SetRequest. */
 export const SetRequest: Codec<ISetRequest> = codec("SetRequest", writeSetRequest, readSetRequest);
 
 export function writeSetRequest(m: Encodable<ISetRequest>, w: Writer): void {
   if (m.set !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeSetData(m.set, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
+  }
+  if (m.anyVersion !== undefined && m.anyVersion !== false) {
+    w.bool(24, m.anyVersion);
   }
 }
 
 export function readSetRequest(r: Reader): ISetRequest {
   let setValue: ISetData | undefined;
+  let optionsValue: ICallOptions | undefined;
+  let anyVersionValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         setValue = readNested(r, readSetData);
         break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
+      case 24:
+        anyVersionValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { set: setValue };
+  return { set: setValue, options: optionsValue, anyVersion: anyVersionValue };
 }
 
 /** Deletes a node. */
 export interface IDeleteRequest {
   /** The node to delete. */
   readonly delete: IDelete | undefined;
+  /** Options of the call. */
+  readonly options: ICallOptions | undefined;
+  /** Matches any version of the node, as a `version` of -1 does. */
+  readonly anyVersion: boolean;
 }
 /** Codec of DeleteRequest. */
 export const DeleteRequest: Codec<IDeleteRequest> = codec(
@@ -4174,31 +4503,49 @@ export const DeleteRequest: Codec<IDeleteRequest> = codec(
 
 export function writeDeleteRequest(m: Encodable<IDeleteRequest>, w: Writer): void {
   if (m.delete !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeDelete(m.delete, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
+  }
+  if (m.anyVersion !== undefined && m.anyVersion !== false) {
+    w.bool(24, m.anyVersion);
   }
 }
 
 export function readDeleteRequest(r: Reader): IDeleteRequest {
   let deleteValue: IDelete | undefined;
+  let optionsValue: ICallOptions | undefined;
+  let anyVersionValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         deleteValue = readNested(r, readDelete);
         break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
+      case 24:
+        anyVersionValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { delete: deleteValue };
+  return { delete: deleteValue, options: optionsValue, anyVersion: anyVersionValue };
 }
 
 /** Applies several writes atomically. */
 export interface IMultiRequest {
   /** The writes to apply. */
   readonly multi: IMulti | undefined;
+  /** Options of the call. */
+  readonly options: ICallOptions | undefined;
 }
 /** Codec of MultiRequest. */
 export const MultiRequest: Codec<IMultiRequest> = codec(
@@ -4209,31 +4556,42 @@ export const MultiRequest: Codec<IMultiRequest> = codec(
 
 export function writeMultiRequest(m: Encodable<IMultiRequest>, w: Writer): void {
   if (m.multi !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeMulti(m.multi, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
   }
 }
 
 export function readMultiRequest(r: Reader): IMultiRequest {
   let multiValue: IMulti | undefined;
+  let optionsValue: ICallOptions | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         multiValue = readNested(r, readMulti);
         break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { multi: multiValue };
+  return { multi: multiValue, options: optionsValue };
 }
 
 /** Catches up with the leader. */
 export interface ISyncRequest {
   /** The path to sync. */
   readonly sync: ISync | undefined;
+  /** Options of the call. */
+  readonly options: ICallOptions | undefined;
 }
 /** Codec of SyncRequest. */
 export const SyncRequest: Codec<ISyncRequest> = codec(
@@ -4244,31 +4602,45 @@ export const SyncRequest: Codec<ISyncRequest> = codec(
 
 export function writeSyncRequest(m: Encodable<ISyncRequest>, w: Writer): void {
   if (m.sync !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeSync(m.sync, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
   }
 }
 
 export function readSyncRequest(r: Reader): ISyncRequest {
   let syncValue: ISync | undefined;
+  let optionsValue: ICallOptions | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         syncValue = readNested(r, readSync);
         break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { sync: syncValue };
+  return { sync: syncValue, options: optionsValue };
 }
 
 /** Starts a watch. */
 export interface IWatchRequest {
   /** The watch to start. */
   readonly watch: IWatch | undefined;
+  /**
+   * Options of the call. With `token`, the watch starts right after the state that the token
+   * covers. With a strict `consistency`, the cluster that owns the path serves it.
+   */
+  readonly options: ICallOptions | undefined;
 }
 /** Codec of WatchRequest. */
 export const WatchRequest: Codec<IWatchRequest> = codec(
@@ -4279,31 +4651,42 @@ export const WatchRequest: Codec<IWatchRequest> = codec(
 
 export function writeWatchRequest(m: Encodable<IWatchRequest>, w: Writer): void {
   if (m.watch !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeWatch(m.watch, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
   }
 }
 
 export function readWatchRequest(r: Reader): IWatchRequest {
   let watchValue: IWatch | undefined;
+  let optionsValue: ICallOptions | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         watchValue = readNested(r, readWatch);
         break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { watch: watchValue };
+  return { watch: watchValue, options: optionsValue };
 }
 
 /** A batch of watch events. */
 export interface IWatchResponse {
   /** The events. */
   readonly events: IWatchEvents | undefined;
+  /** Resumes the watch after these events, at any node. Messages without events advance it too. */
+  readonly token: string;
 }
 /** Codec of WatchResponse. */
 export const WatchResponse: Codec<IWatchResponse> = codec(
@@ -4314,25 +4697,32 @@ export const WatchResponse: Codec<IWatchResponse> = codec(
 
 export function writeWatchResponse(m: Encodable<IWatchResponse>, w: Writer): void {
   if (m.events !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeWatchEvents(m.events, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.token !== undefined && m.token !== "") {
+    w.string(18, m.token);
   }
 }
 
 export function readWatchResponse(r: Reader): IWatchResponse {
   let eventsValue: IWatchEvents | undefined;
+  let tokenValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         eventsValue = readNested(r, readWatchEvents);
         break;
+      case 18:
+        tokenValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { events: eventsValue };
+  return { events: eventsValue, token: tokenValue };
 }
 
 /**
@@ -4364,22 +4754,22 @@ export const MoveZone: Codec<IMoveZone> = codec("MoveZone", writeMoveZone, readM
 
 export function writeMoveZone(m: Encodable<IMoveZone>, w: Writer): void {
   if (m.prefix !== undefined && m.prefix !== "") {
-    w.uint32(10).string(m.prefix);
+    w.string(10, m.prefix);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(18).string(m.to);
+    w.string(18, m.to);
   }
   if (m.lost !== undefined && m.lost !== false) {
-    w.uint32(24).bool(m.lost);
+    w.bool(24, m.lost);
   }
   if (m.dryRun !== undefined && m.dryRun !== false) {
-    w.uint32(32).bool(m.dryRun);
+    w.bool(32, m.dryRun);
   }
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(42).string(m.id);
+    w.string(42, m.id);
   }
   if (m.step !== undefined && m.step !== "") {
-    w.uint32(50).string(m.step);
+    w.string(50, m.step);
   }
 }
 
@@ -4445,19 +4835,19 @@ export const ChangeRegion: Codec<IChangeRegion> = codec(
 
 export function writeChangeRegion(m: Encodable<IChangeRegion>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.members !== undefined)
     for (const item of m.members) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeRegionMember(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.dryRun !== undefined && m.dryRun !== false) {
-    w.uint32(24).bool(m.dryRun);
+    w.bool(24, m.dryRun);
   }
   if (m.force !== undefined && m.force !== false) {
-    w.uint32(32).bool(m.force);
+    w.bool(32, m.force);
   }
 }
 
@@ -4509,19 +4899,19 @@ export const PlatformResult: Codec<IPlatformResult> = codec(
 
 export function writePlatformResult(m: Encodable<IPlatformResult>, w: Writer): void {
   if (m.failure !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeError(m.failure, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.move !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeZoneMove(m.move, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.region !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeRegionChange(m.region, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -4566,14 +4956,18 @@ export function readReadRate(r: Reader): IReadRate {
   return {};
 }
 
-/** The client API. The session stream is the fast path; the unary methods are for simple tools. */
+/**
+ * The client API. Any node serves the unary methods and `Watch` for any path and level, and
+ * forwards what another cluster must do. The session stream is the SDK's fast path: it serves only
+ * what the node's own cluster can do, and answers MOVED otherwise.
+ */
 export const CoordinationService: {
   /**
    * Opens a session stream, whose frames carry batches of operations in both directions. The first
    * frame carries `hello`.
    */
   readonly session: Method<IClientFrame, IServerFrame>;
-  /** Executes one operation without a session. The server attempts a write at most once. */
+  /** Executes one operation. Without a request ID, a write is attempted at most once. */
   readonly execute: Method<IExecuteRequest, IExecuteResponse>;
   /** Creates a node. */
   readonly create: Method<ICreateRequest, IExecuteResponse>;

@@ -1,10 +1,10 @@
 /* oxlint-disable */
 // Generated from packages/wire/grpc-health.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { codec, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
-import { writeUint32 } from "../integers.ts";
 
 /** Whether a service serves. HealthCheckResponse.ServingStatus in the original. */
 export const ServingStatus = {
@@ -34,7 +34,7 @@ export const HealthCheckRequest: Codec<IHealthCheckRequest> = codec(
 
 export function writeHealthCheckRequest(m: Encodable<IHealthCheckRequest>, w: Writer): void {
   if (m.service !== undefined && m.service !== "") {
-    w.uint32(10).string(m.service);
+    w.string(10, m.service);
   }
 }
 
@@ -67,7 +67,7 @@ export const HealthCheckResponse: Codec<IHealthCheckResponse> = codec(
 
 export function writeHealthCheckResponse(m: Encodable<IHealthCheckResponse>, w: Writer): void {
   if (m.status !== undefined && m.status !== 0) {
-    writeUint32(w.uint32(8), m.status);
+    w.uint32(8, m.status);
   }
 }
 

@@ -1,10 +1,11 @@
 /* oxlint-disable */
 // Generated from packages/wire/grpc-status.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable } from "../codec.ts";
-import { readUint64, writeUint64 } from "../integers.ts";
+import { readUint64 } from "../integers.ts";
 
 /** google.rpc.Status. */
 export interface IRpcStatus {
@@ -20,16 +21,16 @@ export const RpcStatus: Codec<IRpcStatus> = codec("RpcStatus", writeRpcStatus, r
 
 export function writeRpcStatus(m: Encodable<IRpcStatus>, w: Writer): void {
   if (m.code !== undefined && m.code !== 0) {
-    w.uint32(8).int32(m.code);
+    w.int32(8, m.code);
   }
   if (m.message !== undefined && m.message !== "") {
-    w.uint32(18).string(m.message);
+    w.string(18, m.message);
   }
   if (m.details !== undefined)
     for (const item of m.details) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writeRpcAny(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -68,10 +69,10 @@ export const RpcAny: Codec<IRpcAny> = codec("RpcAny", writeRpcAny, readRpcAny);
 
 export function writeRpcAny(m: Encodable<IRpcAny>, w: Writer): void {
   if (m.typeUrl !== undefined && m.typeUrl !== "") {
-    w.uint32(10).string(m.typeUrl);
+    w.string(10, m.typeUrl);
   }
   if (m.value !== undefined && m.value.length > 0) {
-    w.uint32(18).bytes(m.value);
+    w.bytes(18, m.value);
   }
 }
 
@@ -112,20 +113,17 @@ export const RpcErrorInfo: Codec<IRpcErrorInfo> = codec(
 
 export function writeRpcErrorInfo(m: Encodable<IRpcErrorInfo>, w: Writer): void {
   if (m.reason !== undefined && m.reason !== "") {
-    w.uint32(10).string(m.reason);
+    w.string(10, m.reason);
   }
   if (m.domain !== undefined && m.domain !== "") {
-    w.uint32(18).string(m.domain);
+    w.string(18, m.domain);
   }
   if (m.metadata !== undefined)
     for (const [key, value] of Object.entries(m.metadata)) {
-      w.uint32(26)
-        .fork()
-        .uint32(10)
-        .string(key)
-        .uint32(18)
-        .string(value ?? "")
-        .ldelim();
+      const start = w.begin(26);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
     }
 }
 
@@ -166,9 +164,9 @@ export const RpcRetryInfo: Codec<IRpcRetryInfo> = codec(
 
 export function writeRpcRetryInfo(m: Encodable<IRpcRetryInfo>, w: Writer): void {
   if (m.retryDelay !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeRpcDuration(m.retryDelay, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -203,10 +201,10 @@ export const RpcDuration: Codec<IRpcDuration> = codec(
 
 export function writeRpcDuration(m: Encodable<IRpcDuration>, w: Writer): void {
   if (m.seconds !== undefined && m.seconds !== 0) {
-    writeUint64(w.uint32(8), m.seconds);
+    w.uint64(8, m.seconds);
   }
   if (m.nanos !== undefined && m.nanos !== 0) {
-    w.uint32(16).int32(m.nanos);
+    w.int32(16, m.nanos);
   }
 }
 

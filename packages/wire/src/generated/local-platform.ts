@@ -1,10 +1,11 @@
 /* oxlint-disable */
 // Generated from protos/meridian/v1/local_platform.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { codec, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
-import { readUint64, writeUint32, writeUint64 } from "../integers.ts";
+import { readUint64 } from "../integers.ts";
 
 /** Requests the state of the platform. */
 export type IInspectRequest = Readonly<Record<never, never>>;
@@ -45,15 +46,15 @@ export const InspectResponse: Codec<IInspectResponse> = codec(
 export function writeInspectResponse(m: Encodable<IInspectResponse>, w: Writer): void {
   if (m.processes !== undefined)
     for (const item of m.processes) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writePlatformProcess(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.links !== undefined)
     for (const item of m.links) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writePlatformLink(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -96,17 +97,17 @@ export const PlatformProcess: Codec<IPlatformProcess> = codec(
 
 export function writePlatformProcess(m: Encodable<IPlatformProcess>, w: Writer): void {
   if (m.name !== undefined && m.name !== "") {
-    w.uint32(10).string(m.name);
+    w.string(10, m.name);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(18).string(m.region);
+    w.string(18, m.region);
   }
   if (m.nodes !== undefined)
     for (const item of m.nodes) {
-      w.uint32(26).string(item);
+      w.string(26, item);
     }
   if (m.pid !== undefined && m.pid !== 0) {
-    writeUint32(w.uint32(32), m.pid);
+    w.uint32(32, m.pid);
   }
 }
 
@@ -159,19 +160,19 @@ export const PlatformLink: Codec<IPlatformLink> = codec(
 
 export function writePlatformLink(m: Encodable<IPlatformLink>, w: Writer): void {
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(10).string(m.from);
+    w.string(10, m.from);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(18).string(m.to);
+    w.string(18, m.to);
   }
   if (m.delayMs !== undefined && m.delayMs !== 0) {
-    w.uint32(25).double(m.delayMs);
+    w.double(25, m.delayMs);
   }
   if (m.cut !== undefined && m.cut !== false) {
-    w.uint32(32).bool(m.cut);
+    w.bool(32, m.cut);
   }
   if (m.bytes !== undefined && m.bytes !== 0) {
-    writeUint64(w.uint32(40), m.bytes);
+    w.uint64(40, m.bytes);
   }
 }
 
@@ -220,7 +221,7 @@ export const KillRequest: Codec<IKillRequest> = codec(
 
 export function writeKillRequest(m: Encodable<IKillRequest>, w: Writer): void {
   if (m.target !== undefined && m.target !== "") {
-    w.uint32(10).string(m.target);
+    w.string(10, m.target);
   }
 }
 
@@ -253,7 +254,7 @@ export const RestartRequest: Codec<IRestartRequest> = codec(
 
 export function writeRestartRequest(m: Encodable<IRestartRequest>, w: Writer): void {
   if (m.target !== undefined && m.target !== "") {
-    w.uint32(10).string(m.target);
+    w.string(10, m.target);
   }
 }
 
@@ -290,13 +291,13 @@ export const PartitionRequest: Codec<IPartitionRequest> = codec(
 
 export function writePartitionRequest(m: Encodable<IPartitionRequest>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(18).string(m.from);
+    w.string(18, m.from);
   }
   if (m.oneWay !== undefined && m.oneWay !== false) {
-    w.uint32(24).bool(m.oneWay);
+    w.bool(24, m.oneWay);
   }
 }
 
@@ -337,7 +338,7 @@ export const HealRequest: Codec<IHealRequest> = codec(
 
 export function writeHealRequest(m: Encodable<IHealRequest>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
 }
 
@@ -374,13 +375,13 @@ export const DelayRequest: Codec<IDelayRequest> = codec(
 
 export function writeDelayRequest(m: Encodable<IDelayRequest>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(18).string(m.to);
+    w.string(18, m.to);
   }
   if (m.delayMs !== undefined && m.delayMs !== 0) {
-    w.uint32(25).double(m.delayMs);
+    w.double(25, m.delayMs);
   }
 }
 

@@ -1,17 +1,11 @@
 /* oxlint-disable */
 // Generated from protos/meridian/v1/log.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable } from "../codec.ts";
-import {
-  readPackedUint64,
-  readUint64,
-  writePackedUint64,
-  writeSint32,
-  writeUint32,
-  writeUint64,
-} from "../integers.ts";
+import { readPackedUint64, readUint64 } from "../integers.ts";
 import {
   readCreate,
   readDelete,
@@ -93,13 +87,13 @@ export const LogEntry: Codec<ILogEntry> = codec("LogEntry", writeLogEntry, readL
 
 export function writeLogEntry(m: Encodable<ILogEntry>, w: Writer): void {
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(8), m.term);
+    w.uint64(8, m.term);
   }
   if (m.kind !== undefined && m.kind !== 0) {
-    writeUint32(w.uint32(16), m.kind);
+    w.uint32(16, m.kind);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(26).bytes(m.data);
+    w.bytes(26, m.data);
   }
 }
 
@@ -155,42 +149,39 @@ export const Configuration: Codec<IConfiguration> = codec(
 export function writeConfiguration(m: Encodable<IConfiguration>, w: Writer): void {
   if (m.groups !== undefined)
     for (const item of m.groups) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeVoterGroup(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.learners !== undefined)
     for (const item of m.learners) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
   if (m.witnesses !== undefined)
     for (const item of m.witnesses) {
-      w.uint32(26).string(item);
+      w.string(26, item);
     }
   if (m.outgoingGroups !== undefined)
     for (const item of m.outgoingGroups) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeVoterGroup(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.autoLeave !== undefined && m.autoLeave !== false) {
-    w.uint32(40).bool(m.autoLeave);
+    w.bool(40, m.autoLeave);
   }
   if (m.heldBy !== undefined && m.heldBy !== "") {
-    w.uint32(50).string(m.heldBy);
+    w.string(50, m.heldBy);
   }
   if (m.notes !== undefined)
     for (const [key, value] of Object.entries(m.notes)) {
-      w.uint32(58)
-        .fork()
-        .uint32(10)
-        .string(key)
-        .uint32(18)
-        .string(value ?? "")
-        .ldelim();
+      const start = w.begin(58);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
     }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(64), m.incarnation);
+    w.uint64(64, m.incarnation);
   }
 }
 
@@ -260,14 +251,14 @@ export const VoterGroup: Codec<IVoterGroup> = codec("VoterGroup", writeVoterGrou
 
 export function writeVoterGroup(m: Encodable<IVoterGroup>, w: Writer): void {
   if (m.name !== undefined && m.name !== "") {
-    w.uint32(10).string(m.name);
+    w.string(10, m.name);
   }
   if (m.voters !== undefined)
     for (const item of m.voters) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
   if (m.weight !== undefined && m.weight !== 0) {
-    writeUint32(w.uint32(24), m.weight);
+    w.uint32(24, m.weight);
   }
 }
 
@@ -323,6 +314,8 @@ export interface ICommand {
   readonly large: boolean;
   /** Set if a backend committed the command's changes before the command reached the log. */
   readonly decided: IDecided | undefined;
+  /** Set for a plain call that has a request ID or a session, or that adds to a counter. */
+  readonly call: IPlainCall | undefined;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -375,152 +368,157 @@ export const Command: Codec<ICommand> = codec("Command", writeCommand, readComma
 
 export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   if (m.session !== undefined && m.session !== 0) {
-    writeUint64(w.uint32(8), m.session);
+    w.uint64(8, m.session);
   }
   if (m.sequence !== undefined && m.sequence !== 0) {
-    writeUint64(w.uint32(16), m.sequence);
+    w.uint64(16, m.sequence);
   }
   if (m.acknowledged !== undefined && m.acknowledged !== 0) {
-    writeUint64(w.uint32(24), m.acknowledged);
+    w.uint64(24, m.acknowledged);
   }
   if (m.timeMs !== undefined && m.timeMs !== 0) {
-    writeUint64(w.uint32(32), m.timeMs);
+    w.uint64(32, m.timeMs);
   }
   if (m.attachment !== undefined && m.attachment !== 0) {
-    writeUint64(w.uint32(40), m.attachment);
+    w.uint64(40, m.attachment);
   }
   if (m.identities !== undefined)
     for (const item of m.identities) {
-      w.uint32(50).string(item);
+      w.string(50, item);
     }
   if (m.asWhole !== undefined && m.asWhole !== false) {
-    w.uint32(56).bool(m.asWhole);
+    w.bool(56, m.asWhole);
   }
   if (m.tracksConflicts !== undefined && m.tracksConflicts !== false) {
-    w.uint32(64).bool(m.tracksConflicts);
+    w.bool(64, m.tracksConflicts);
   }
   if (m.large !== undefined && m.large !== false) {
-    w.uint32(72).bool(m.large);
+    w.bool(72, m.large);
   }
   if (m.decided !== undefined) {
-    w.uint32(482).fork();
+    const start = w.begin(482);
     writeDecided(m.decided, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.call !== undefined) {
+    const start = w.begin(506);
+    writePlainCall(m.call, w);
+    w.end(start);
   }
   if (m.create !== undefined) {
-    w.uint32(82).fork();
+    const start = w.begin(82);
     writeCreate(m.create, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.set !== undefined) {
-    w.uint32(90).fork();
+    const start = w.begin(90);
     writeSetData(m.set, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.delete !== undefined) {
-    w.uint32(98).fork();
+    const start = w.begin(98);
     writeDelete(m.delete, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.multi !== undefined) {
-    w.uint32(106).fork();
+    const start = w.begin(106);
     writeMulti(m.multi, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.openSession !== undefined) {
-    w.uint32(114).fork();
+    const start = w.begin(114);
     writeOpenSession(m.openSession, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.closeSession !== undefined) {
-    w.uint32(122).fork();
+    const start = w.begin(122);
     writeCloseSession(m.closeSession, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.expireSessions !== undefined) {
-    w.uint32(130).fork();
+    const start = w.begin(130);
     writeExpireSessions(m.expireSessions, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.bootstrap !== undefined) {
-    w.uint32(138).fork();
+    const start = w.begin(138);
     writeBootstrap(m.bootstrap, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.applyRemote !== undefined) {
-    w.uint32(146).fork();
+    const start = w.begin(146);
     writeApplyRemote(m.applyRemote, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.seedRemote !== undefined) {
-    w.uint32(154).fork();
+    const start = w.begin(154);
     writeSeedRemote(m.seedRemote, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.reap !== undefined) {
-    w.uint32(162).fork();
+    const start = w.begin(162);
     writeReap(m.reap, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.attachSession !== undefined) {
-    w.uint32(170).fork();
+    const start = w.begin(170);
     writeAttachSession(m.attachSession, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.writeValues !== undefined) {
-    w.uint32(178).fork();
+    const start = w.begin(178);
     writeWriteValues(m.writeValues, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.checkpointLeases !== undefined) {
-    w.uint32(186).fork();
+    const start = w.begin(186);
     writeCheckpointLeases(m.checkpointLeases, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.refuseGrowth !== undefined) {
-    w.uint32(194).fork();
+    const start = w.begin(194);
     writeRefuseGrowth(m.refuseGrowth, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.provisional !== undefined) {
-    w.uint32(322).fork();
+    const start = w.begin(322);
     writeMultiOperation(m.provisional, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.settle !== undefined) {
-    w.uint32(330).fork();
+    const start = w.begin(330);
     writeSettleWrites(m.settle, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.setAccess !== undefined) {
-    w.uint32(402).fork();
+    const start = w.begin(402);
     writeSetAccess(m.setAccess, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.forget !== undefined) {
-    w.uint32(338).fork();
+    const start = w.begin(338);
     writeForgetDeletions(m.forget, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.provisionalMulti !== undefined) {
-    w.uint32(346).fork();
+    const start = w.begin(346);
     writeMulti(m.provisionalMulti, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.grow !== undefined) {
-    w.uint32(354).fork();
+    const start = w.begin(354);
     writeGrowth(m.grow, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.govern !== undefined) {
-    w.uint32(490).fork();
+    const start = w.begin(490);
     writeRootAuthority(m.govern, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.raiseRevisions !== undefined) {
-    w.uint32(498).fork();
+    const start = w.begin(498);
     writeRevisionRaise(m.raiseRevisions, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -537,6 +535,7 @@ export function readCommand(r: Reader): ICommand {
   let tracksConflictsValue = false;
   let largeValue = false;
   let decidedValue: IDecided | undefined;
+  let callValue: IPlainCall | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -569,6 +568,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 482:
         decidedValue = readNested(r, readDecided);
+        break;
+      case 506:
+        callValue = readNested(r, readPlainCall);
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -678,6 +680,7 @@ export function readCommand(r: Reader): ICommand {
       tracksConflicts: tracksConflictsValue,
       large: largeValue,
       decided: decidedValue,
+      call: callValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -692,6 +695,7 @@ export function readCommand(r: Reader): ICommand {
       tracksConflicts: tracksConflictsValue,
       large: largeValue,
       decided: decidedValue,
+      call: callValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -719,6 +723,7 @@ export function readCommand(r: Reader): ICommand {
     tracksConflicts: tracksConflictsValue,
     large: largeValue,
     decided: decidedValue,
+    call: callValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -745,6 +750,87 @@ export function readCommand(r: Reader): ICommand {
   };
 }
 
+/** What a command of a plain call carries besides its operation. */
+export interface IPlainCall {
+  /** Digest of the caller's identities and its request ID; empty without a request ID. */
+  readonly key: string;
+  /** Digest of the operation. */
+  readonly fingerprint: string;
+  /** Version of the zone table under which the write was accepted. */
+  readonly zonesVersion: number;
+  /** Asks only for the remembered result. */
+  readonly isRecall: boolean;
+  /** Session that owns the ephemeral nodes that the write creates, or 0 if none. */
+  readonly owner: number;
+  /** For `create`: its data is a number that is added to the node, if the node exists. */
+  readonly isAddition: boolean;
+}
+/** Codec of PlainCall. */
+export const PlainCall: Codec<IPlainCall> = codec("PlainCall", writePlainCall, readPlainCall);
+
+export function writePlainCall(m: Encodable<IPlainCall>, w: Writer): void {
+  if (m.key !== undefined && m.key !== "") {
+    w.string(10, m.key);
+  }
+  if (m.fingerprint !== undefined && m.fingerprint !== "") {
+    w.string(18, m.fingerprint);
+  }
+  if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
+    w.uint32(24, m.zonesVersion);
+  }
+  if (m.isRecall !== undefined && m.isRecall !== false) {
+    w.bool(32, m.isRecall);
+  }
+  if (m.owner !== undefined && m.owner !== 0) {
+    w.uint64(40, m.owner);
+  }
+  if (m.isAddition !== undefined && m.isAddition !== false) {
+    w.bool(48, m.isAddition);
+  }
+}
+
+export function readPlainCall(r: Reader): IPlainCall {
+  let keyValue = "";
+  let fingerprintValue = "";
+  let zonesVersionValue = 0;
+  let isRecallValue = false;
+  let ownerValue = 0;
+  let isAdditionValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        keyValue = readString(r);
+        break;
+      case 18:
+        fingerprintValue = readString(r);
+        break;
+      case 24:
+        zonesVersionValue = r.uint32();
+        break;
+      case 32:
+        isRecallValue = r.uint32() !== 0;
+        break;
+      case 40:
+        ownerValue = readUint64(r);
+        break;
+      case 48:
+        isAdditionValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    key: keyValue,
+    fingerprint: fingerprintValue,
+    zonesVersion: zonesVersionValue,
+    isRecall: isRecallValue,
+    owner: ownerValue,
+    isAddition: isAdditionValue,
+  };
+}
+
 /** Makes doors report revisions and zxids above another system's, from this entry on. */
 export interface IRevisionRaise {
   /** The other system's last revision or zxid. */
@@ -759,7 +845,7 @@ export const RevisionRaise: Codec<IRevisionRaise> = codec(
 
 export function writeRevisionRaise(m: Encodable<IRevisionRaise>, w: Writer): void {
   if (m.above !== undefined && m.above !== 0) {
-    writeUint64(w.uint32(8), m.above);
+    w.uint64(8, m.above);
   }
 }
 
@@ -788,25 +874,33 @@ export interface IDecided {
   readonly revision: number;
   /** Sequence counters of the nodes for which the backend has numbered sequential children. */
   readonly sequences: readonly INextSequence[];
+  /** The versions that the backend gave to the nodes that the command writes. */
+  readonly versions: readonly INodeVersion[];
 }
 /** Codec of Decided. */
 export const Decided: Codec<IDecided> = codec("Decided", writeDecided, readDecided);
 
 export function writeDecided(m: Encodable<IDecided>, w: Writer): void {
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(10).string(m.root);
+    w.string(10, m.root);
   }
   if (m.number !== undefined && m.number !== 0) {
-    writeUint64(w.uint32(16), m.number);
+    w.uint64(16, m.number);
   }
   if (m.revision !== undefined && m.revision !== 0) {
-    writeUint64(w.uint32(24), m.revision);
+    w.uint64(24, m.revision);
   }
   if (m.sequences !== undefined)
     for (const item of m.sequences) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeNextSequence(item, w);
-      w.ldelim();
+      w.end(start);
+    }
+  if (m.versions !== undefined)
+    for (const item of m.versions) {
+      const start = w.begin(42);
+      writeNodeVersion(item, w);
+      w.end(start);
     }
 }
 
@@ -815,6 +909,7 @@ export function readDecided(r: Reader): IDecided {
   let numberValue = 0;
   let revisionValue = 0;
   const sequencesValue: INextSequence[] = [];
+  const versionsValue: INodeVersion[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -830,6 +925,9 @@ export function readDecided(r: Reader): IDecided {
       case 34:
         sequencesValue.push(readNested(r, readNextSequence));
         break;
+      case 42:
+        versionsValue.push(readNested(r, readNodeVersion));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -839,7 +937,50 @@ export function readDecided(r: Reader): IDecided {
     number: numberValue,
     revision: revisionValue,
     sequences: sequencesValue,
+    versions: versionsValue,
   };
+}
+
+/** The lowest version that a node may have after a write. */
+export interface INodeVersion {
+  /** Path of the node. */
+  readonly path: string;
+  /** The version, which is 0 after a creation. */
+  readonly version: number;
+}
+/** Codec of NodeVersion. */
+export const NodeVersion: Codec<INodeVersion> = codec(
+  "NodeVersion",
+  writeNodeVersion,
+  readNodeVersion,
+);
+
+export function writeNodeVersion(m: Encodable<INodeVersion>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.version !== undefined && m.version !== 0) {
+    w.uint32(16, m.version);
+  }
+}
+
+export function readNodeVersion(r: Reader): INodeVersion {
+  let pathValue = "";
+  let versionValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 16:
+        versionValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, version: versionValue };
 }
 
 /** The lowest sequence number that a node may assign to its next sequential child. */
@@ -858,10 +999,10 @@ export const NextSequence: Codec<INextSequence> = codec(
 
 export function writeNextSequence(m: Encodable<INextSequence>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.next !== undefined && m.next !== 0) {
-    writeUint64(w.uint32(16), m.next);
+    w.uint64(16, m.next);
   }
 }
 
@@ -906,19 +1047,19 @@ export const RootAuthority: Codec<IRootAuthority> = codec(
 
 export function writeRootAuthority(m: Encodable<IRootAuthority>, w: Writer): void {
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(10).string(m.root);
+    w.string(10, m.root);
   }
   if (m.record !== undefined && m.record !== "") {
-    w.uint32(18).string(m.record);
+    w.string(18, m.record);
   }
   if (m.number !== undefined && m.number !== 0) {
-    writeUint64(w.uint32(24), m.number);
+    w.uint64(24, m.number);
   }
   if (m.revision !== undefined && m.revision !== 0) {
-    writeUint64(w.uint32(32), m.revision);
+    w.uint64(32, m.revision);
   }
   if (m.isNewEpoch !== undefined && m.isNewEpoch !== false) {
-    w.uint32(40).bool(m.isNewEpoch);
+    w.bool(40, m.isNewEpoch);
   }
 }
 
@@ -977,13 +1118,13 @@ export const Growth: Codec<IGrowth> = codec("Growth", writeGrowth, readGrowth);
 export function writeGrowth(m: Encodable<IGrowth>, w: Writer): void {
   if (m.regions !== undefined)
     for (const item of m.regions) {
-      w.uint32(10).string(item);
+      w.string(10, item);
     }
   if (m.zones !== undefined && m.zones.length > 0) {
-    w.uint32(18).bytes(m.zones);
+    w.bytes(18, m.zones);
   }
   if (m.version !== undefined && m.version !== 0) {
-    writeSint32(w.uint32(24), m.version);
+    w.sint32(24, m.version);
   }
 }
 
@@ -1030,13 +1171,13 @@ export const ForgetDeletions: Codec<IForgetDeletions> = codec(
 export function writeForgetDeletions(m: Encodable<IForgetDeletions>, w: Writer): void {
   if (m.seen !== undefined)
     for (const item of m.seen) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writePosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.without !== undefined)
     for (const item of m.without) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
 }
 
@@ -1076,15 +1217,15 @@ export const SettleWrites: Codec<ISettleWrites> = codec(
 export function writeSettleWrites(m: Encodable<ISettleWrites>, w: Writer): void {
   if (m.settlements !== undefined)
     for (const item of m.settlements) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeSettlement(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.losses !== undefined)
     for (const item of m.losses) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeLoss(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -1123,16 +1264,16 @@ export const Settlement: Codec<ISettlement> = codec("Settlement", writeSettlemen
 
 export function writeSettlement(m: Encodable<ISettlement>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.state !== undefined && m.state !== "") {
-    w.uint32(18).string(m.state);
+    w.string(18, m.state);
   }
   if (m.detail !== undefined && m.detail !== "") {
-    w.uint32(26).string(m.detail);
+    w.string(26, m.detail);
   }
   if (m.lostToMs !== undefined && m.lostToMs !== 0) {
-    writeUint64(w.uint32(32), m.lostToMs);
+    w.uint64(32, m.lostToMs);
   }
 }
 
@@ -1199,43 +1340,43 @@ export const ProvisionalWrite: Codec<IProvisionalWrite> = codec(
 
 export function writeProvisionalWrite(m: Encodable<IProvisionalWrite>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(18).string(m.path);
+    w.string(18, m.path);
   }
   if (m.kind !== undefined && m.kind !== "") {
-    w.uint32(26).string(m.kind);
+    w.string(26, m.kind);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(34).bytes(m.data);
+    w.bytes(34, m.data);
   }
   if (m.parents !== undefined && m.parents !== false) {
-    w.uint32(40).bool(m.parents);
+    w.bool(40, m.parents);
   }
   if (m.baseVersion !== undefined && m.baseVersion !== 0) {
-    writeSint32(w.uint32(48), m.baseVersion);
+    w.sint32(48, m.baseVersion);
   }
   if (m.base !== undefined && m.base.length > 0) {
-    w.uint32(58).bytes(m.base);
+    w.bytes(58, m.base);
   }
   if (m.timeMs !== undefined && m.timeMs !== 0) {
-    writeUint64(w.uint32(64), m.timeMs);
+    w.uint64(64, m.timeMs);
   }
   if (m.state !== undefined && m.state !== "") {
-    w.uint32(74).string(m.state);
+    w.string(74, m.state);
   }
   if (m.detail !== undefined && m.detail !== "") {
-    w.uint32(82).string(m.detail);
+    w.string(82, m.detail);
   }
   if (m.others !== undefined)
     for (const item of m.others) {
-      w.uint32(90).fork();
+      const start = w.begin(90);
       writeProvisionalWrite(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.isConditional !== undefined && m.isConditional !== false) {
-    w.uint32(96).bool(m.isConditional);
+    w.bool(96, m.isConditional);
   }
 }
 
@@ -1315,6 +1456,8 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
 export interface IWriteValues {
   /** The operations, in order. */
   readonly operations: readonly IValueOperation[];
+  /** Applies access rules and access control lists to the command's identities. */
+  readonly isForCaller: boolean;
 }
 /** Codec of WriteValues. */
 export const WriteValues: Codec<IWriteValues> = codec(
@@ -1326,25 +1469,32 @@ export const WriteValues: Codec<IWriteValues> = codec(
 export function writeWriteValues(m: Encodable<IWriteValues>, w: Writer): void {
   if (m.operations !== undefined)
     for (const item of m.operations) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeValueOperation(item, w);
-      w.ldelim();
+      w.end(start);
     }
+  if (m.isForCaller !== undefined && m.isForCaller !== false) {
+    w.bool(16, m.isForCaller);
+  }
 }
 
 export function readWriteValues(r: Reader): IWriteValues {
   const operationsValue: IValueOperation[] = [];
+  let isForCallerValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         operationsValue.push(readNested(r, readValueOperation));
         break;
+      case 16:
+        isForCallerValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { operations: operationsValue };
+  return { operations: operationsValue, isForCaller: isForCallerValue };
 }
 
 /** One operation of a key-value write. */
@@ -1360,7 +1510,13 @@ export interface IValueOperation {
   /** Fails if any value in the given spans has changed. */
   readonly expectSpans: IExpectSpans | undefined;
   /** Deletes all keys in a range. */
-  readonly clearKeys: IClearKeys | undefined;
+  readonly clearKeys: IKeyRange | undefined;
+  /** Tests values for the next branch. */
+  readonly compare: ICompareValues | undefined;
+  /** Chooses which of the following operations apply. */
+  readonly branch: IBranchValues | undefined;
+  /** Fails the write. */
+  readonly abort: IAbortValues | undefined;
 }
 /** Codec of ValueOperation. */
 export const ValueOperation: Codec<IValueOperation> = codec(
@@ -1371,34 +1527,49 @@ export const ValueOperation: Codec<IValueOperation> = codec(
 
 export function writeValueOperation(m: Encodable<IValueOperation>, w: Writer): void {
   if (m.put !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writePutValue(m.put, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.clear !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeClearValue(m.clear, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.clearSpans !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeSpans(m.clearSpans, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.expect !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeExpectValue(m.expect, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.expectSpans !== undefined) {
-    w.uint32(42).fork();
+    const start = w.begin(42);
     writeExpectSpans(m.expectSpans, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.clearKeys !== undefined) {
-    w.uint32(50).fork();
-    writeClearKeys(m.clearKeys, w);
-    w.ldelim();
+    const start = w.begin(50);
+    writeKeyRange(m.clearKeys, w);
+    w.end(start);
+  }
+  if (m.compare !== undefined) {
+    const start = w.begin(58);
+    writeCompareValues(m.compare, w);
+    w.end(start);
+  }
+  if (m.branch !== undefined) {
+    const start = w.begin(66);
+    writeBranchValues(m.branch, w);
+    w.end(start);
+  }
+  if (m.abort !== undefined) {
+    const start = w.begin(74);
+    writeAbortValues(m.abort, w);
+    w.end(start);
   }
 }
 
@@ -1429,8 +1600,20 @@ export function readValueOperation(r: Reader): IValueOperation {
         operationIs = 5;
         break;
       case 50:
-        operation = readNested(r, readClearKeys);
+        operation = readNested(r, readKeyRange);
         operationIs = 6;
+        break;
+      case 58:
+        operation = readNested(r, readCompareValues);
+        operationIs = 7;
+        break;
+      case 66:
+        operation = readNested(r, readBranchValues);
+        operationIs = 8;
+        break;
+      case 74:
+        operation = readNested(r, readAbortValues);
+        operationIs = 9;
         break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
@@ -1442,8 +1625,155 @@ export function readValueOperation(r: Reader): IValueOperation {
     clearSpans: operationIs === 3 ? (operation as ISpans) : undefined,
     expect: operationIs === 4 ? (operation as IExpectValue) : undefined,
     expectSpans: operationIs === 5 ? (operation as IExpectSpans) : undefined,
-    clearKeys: operationIs === 6 ? (operation as IClearKeys) : undefined,
+    clearKeys: operationIs === 6 ? (operation as IKeyRange) : undefined,
+    compare: operationIs === 7 ? (operation as ICompareValues) : undefined,
+    branch: operationIs === 8 ? (operation as IBranchValues) : undefined,
+    abort: operationIs === 9 ? (operation as IAbortValues) : undefined,
   };
+}
+
+/** Fails a key-value write. It stands for a branch that is not valid. */
+export type IAbortValues = Readonly<Record<never, never>>;
+/** Codec of AbortValues. */
+export const AbortValues: Codec<IAbortValues> = codec(
+  "AbortValues",
+  writeAbortValues,
+  readAbortValues,
+);
+
+export function writeAbortValues(_m: Encodable<IAbortValues>, _w: Writer): void {}
+
+export function readAbortValues(r: Reader): IAbortValues {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
+}
+
+/** Tests one value, or all values in a range of keys, before any operation of the write applies. */
+export interface ICompareValues {
+  /** Absolute path of the value. Empty if `keys` is set. */
+  readonly path: string;
+  /** The range of keys. */
+  readonly keys: IKeyRange | undefined;
+  /** What is compared: 0 version, 1 create revision, 2 mod revision, 3 data, 4 lease. */
+  readonly target: number;
+  /** Sum of the orders that pass: 1 less than the operand, 2 equal, 4 greater. */
+  readonly orders: number;
+  /** The data, or a signed big-endian integer of 8 bytes. */
+  readonly operand: Uint8Array;
+}
+/** Codec of CompareValues. */
+export const CompareValues: Codec<ICompareValues> = codec(
+  "CompareValues",
+  writeCompareValues,
+  readCompareValues,
+);
+
+export function writeCompareValues(m: Encodable<ICompareValues>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.keys !== undefined) {
+    const start = w.begin(18);
+    writeKeyRange(m.keys, w);
+    w.end(start);
+  }
+  if (m.target !== undefined && m.target !== 0) {
+    w.uint32(24, m.target);
+  }
+  if (m.orders !== undefined && m.orders !== 0) {
+    w.uint32(32, m.orders);
+  }
+  if (m.operand !== undefined && m.operand.length > 0) {
+    w.bytes(42, m.operand);
+  }
+}
+
+export function readCompareValues(r: Reader): ICompareValues {
+  let pathValue = "";
+  let keysValue: IKeyRange | undefined;
+  let targetValue = 0;
+  let ordersValue = 0;
+  let operandValue: Uint8Array = EMPTY;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 18:
+        keysValue = readNested(r, readKeyRange);
+        break;
+      case 24:
+        targetValue = r.uint32();
+        break;
+      case 32:
+        ordersValue = r.uint32();
+        break;
+      case 42:
+        operandValue = r.bytes();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    path: pathValue,
+    keys: keysValue,
+    target: targetValue,
+    orders: ordersValue,
+    operand: operandValue,
+  };
+}
+
+/**
+ * Applies the first group of following operations if all compares since the last branch passed,
+ * and the second group otherwise.
+ */
+export interface IBranchValues {
+  /** Number of operations in the first group. */
+  readonly successSteps: number;
+  /** Number of operations in the second group. */
+  readonly failureSteps: number;
+}
+/** Codec of BranchValues. */
+export const BranchValues: Codec<IBranchValues> = codec(
+  "BranchValues",
+  writeBranchValues,
+  readBranchValues,
+);
+
+export function writeBranchValues(m: Encodable<IBranchValues>, w: Writer): void {
+  if (m.successSteps !== undefined && m.successSteps !== 0) {
+    w.uint32(8, m.successSteps);
+  }
+  if (m.failureSteps !== undefined && m.failureSteps !== 0) {
+    w.uint32(16, m.failureSteps);
+  }
+}
+
+export function readBranchValues(r: Reader): IBranchValues {
+  let successStepsValue = 0;
+  let failureStepsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        successStepsValue = r.uint32();
+        break;
+      case 16:
+        failureStepsValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { successSteps: successStepsValue, failureSteps: failureStepsValue };
 }
 
 /** Writes a value, and creates missing ancestors as containers. */
@@ -1464,19 +1794,19 @@ export const PutValue: Codec<IPutValue> = codec("PutValue", writePutValue, readP
 
 export function writePutValue(m: Encodable<IPutValue>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(18).bytes(m.data);
+    w.bytes(18, m.data);
   }
   if (m.keepData !== undefined && m.keepData !== false) {
-    w.uint32(24).bool(m.keepData);
+    w.bool(24, m.keepData);
   }
   if (m.owner !== undefined && m.owner !== 0) {
-    writeUint64(w.uint32(32), m.owner);
+    w.uint64(32, m.owner);
   }
   if (m.keepOwner !== undefined && m.keepOwner !== false) {
-    w.uint32(40).bool(m.keepOwner);
+    w.bool(40, m.keepOwner);
   }
 }
 
@@ -1527,7 +1857,7 @@ export const ClearValue: Codec<IClearValue> = codec("ClearValue", writeClearValu
 
 export function writeClearValue(m: Encodable<IClearValue>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
 }
 
@@ -1562,10 +1892,10 @@ export const ExpectValue: Codec<IExpectValue> = codec(
 
 export function writeExpectValue(m: Encodable<IExpectValue>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.mzxid !== undefined && m.mzxid !== 0) {
-    writeUint64(w.uint32(16), m.mzxid);
+    w.uint64(16, m.mzxid);
   }
 }
 
@@ -1604,16 +1934,16 @@ export const Span: Codec<ISpan> = codec("Span", writeSpan, readSpan);
 
 export function writeSpan(m: Encodable<ISpan>, w: Writer): void {
   if (m.parent !== undefined && m.parent !== "") {
-    w.uint32(10).string(m.parent);
+    w.string(10, m.parent);
   }
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(18).string(m.from);
+    w.string(18, m.from);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(26).string(m.to);
+    w.string(26, m.to);
   }
   if (m.deep !== undefined && m.deep !== false) {
-    w.uint32(32).bool(m.deep);
+    w.bool(32, m.deep);
   }
 }
 
@@ -1644,8 +1974,8 @@ export function readSpan(r: Reader): ISpan {
   return { parent: parentValue, from: fromValue, to: toValue, deep: deepValue };
 }
 
-/** Deletes the keys of an etcd door in the range `[from, to)`. */
-export interface IClearKeys {
+/** The keys of an etcd door in the range `[from, to)`. */
+export interface IKeyRange {
   /** Root of the door. */
   readonly root: string;
   /** First key. */
@@ -1653,22 +1983,22 @@ export interface IClearKeys {
   /** End of the range, exclusive. If empty, the range is unbounded. */
   readonly to: Uint8Array;
 }
-/** Codec of ClearKeys. */
-export const ClearKeys: Codec<IClearKeys> = codec("ClearKeys", writeClearKeys, readClearKeys);
+/** Codec of KeyRange. */
+export const KeyRange: Codec<IKeyRange> = codec("KeyRange", writeKeyRange, readKeyRange);
 
-export function writeClearKeys(m: Encodable<IClearKeys>, w: Writer): void {
+export function writeKeyRange(m: Encodable<IKeyRange>, w: Writer): void {
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(10).string(m.root);
+    w.string(10, m.root);
   }
   if (m.from !== undefined && m.from.length > 0) {
-    w.uint32(18).bytes(m.from);
+    w.bytes(18, m.from);
   }
   if (m.to !== undefined && m.to.length > 0) {
-    w.uint32(26).bytes(m.to);
+    w.bytes(26, m.to);
   }
 }
 
-export function readClearKeys(r: Reader): IClearKeys {
+export function readKeyRange(r: Reader): IKeyRange {
   let rootValue = "";
   let fromValue: Uint8Array = EMPTY;
   let toValue: Uint8Array = EMPTY;
@@ -1702,9 +2032,9 @@ export const Spans: Codec<ISpans> = codec("Spans", writeSpans, readSpans);
 export function writeSpans(m: Encodable<ISpans>, w: Writer): void {
   if (m.spans !== undefined)
     for (const item of m.spans) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeSpan(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -1742,15 +2072,15 @@ export const ExpectSpans: Codec<IExpectSpans> = codec(
 export function writeExpectSpans(m: Encodable<IExpectSpans>, w: Writer): void {
   if (m.spans !== undefined)
     for (const item of m.spans) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeSpan(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(16), m.count);
+    w.uint64(16, m.count);
   }
   if (m.newest !== undefined && m.newest !== 0) {
-    writeUint64(w.uint32(24), m.newest);
+    w.uint64(24, m.newest);
   }
 }
 
@@ -1795,13 +2125,13 @@ export const OpenSession: Codec<IOpenSession> = codec(
 
 export function writeOpenSession(m: Encodable<IOpenSession>, w: Writer): void {
   if (m.session !== undefined && m.session !== 0) {
-    writeUint64(w.uint32(8), m.session);
+    w.uint64(8, m.session);
   }
   if (m.secret !== undefined && m.secret.length > 0) {
-    w.uint32(18).bytes(m.secret);
+    w.bytes(18, m.secret);
   }
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
-    writeUint32(w.uint32(24), m.timeoutMs);
+    w.uint32(24, m.timeoutMs);
   }
 }
 
@@ -1848,16 +2178,16 @@ export const AttachSession: Codec<IAttachSession> = codec(
 
 export function writeAttachSession(m: Encodable<IAttachSession>, w: Writer): void {
   if (m.session !== undefined && m.session !== 0) {
-    writeUint64(w.uint32(8), m.session);
+    w.uint64(8, m.session);
   }
   if (m.attachment !== undefined && m.attachment !== 0) {
-    writeUint64(w.uint32(16), m.attachment);
+    w.uint64(16, m.attachment);
   }
   if (m.ticket !== undefined && m.ticket !== 0) {
-    writeUint64(w.uint32(24), m.ticket);
+    w.uint64(24, m.ticket);
   }
   if (m.branch !== undefined && m.branch !== "") {
-    w.uint32(34).string(m.branch);
+    w.string(34, m.branch);
   }
 }
 
@@ -1909,10 +2239,10 @@ export const CloseSession: Codec<ICloseSession> = codec(
 
 export function writeCloseSession(m: Encodable<ICloseSession>, w: Writer): void {
   if (m.session !== undefined && m.session !== 0) {
-    writeUint64(w.uint32(8), m.session);
+    w.uint64(8, m.session);
   }
   if (m.isWhole !== undefined && m.isWhole !== false) {
-    w.uint32(16).bool(m.isWhole);
+    w.bool(16, m.isWhole);
   }
 }
 
@@ -1953,14 +2283,13 @@ export const ExpireSessions: Codec<IExpireSessions> = codec(
 
 export function writeExpireSessions(m: Encodable<IExpireSessions>, w: Writer): void {
   if (m.sessions !== undefined && m.sessions.length > 0) {
-    w.uint32(10);
-    writePackedUint64(w, m.sessions);
+    w.packed(10, m.sessions);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(16), m.term);
+    w.uint64(16, m.term);
   }
   if (m.isWhole !== undefined && m.isWhole !== false) {
-    w.uint32(24).bool(m.isWhole);
+    w.bool(24, m.isWhole);
   }
 }
 
@@ -2005,9 +2334,9 @@ export const CheckpointLeases: Codec<ICheckpointLeases> = codec(
 export function writeCheckpointLeases(m: Encodable<ICheckpointLeases>, w: Writer): void {
   if (m.leases !== undefined)
     for (const item of m.leases) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeLeaseCheckpoint(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -2042,10 +2371,10 @@ export const RefuseGrowth: Codec<IRefuseGrowth> = codec(
 
 export function writeRefuseGrowth(m: Encodable<IRefuseGrowth>, w: Writer): void {
   if (m.message !== undefined && m.message !== "") {
-    w.uint32(10).string(m.message);
+    w.string(10, m.message);
   }
   if (m.code !== undefined && m.code !== "") {
-    w.uint32(18).string(m.code);
+    w.string(18, m.code);
   }
 }
 
@@ -2084,10 +2413,10 @@ export const LeaseCheckpoint: Codec<ILeaseCheckpoint> = codec(
 
 export function writeLeaseCheckpoint(m: Encodable<ILeaseCheckpoint>, w: Writer): void {
   if (m.session !== undefined && m.session !== 0) {
-    writeUint64(w.uint32(8), m.session);
+    w.uint64(8, m.session);
   }
   if (m.silentMs !== undefined && m.silentMs !== 0) {
-    writeUint32(w.uint32(16), m.silentMs);
+    w.uint32(16, m.silentMs);
   }
 }
 
@@ -2121,7 +2450,7 @@ export const Reap: Codec<IReap> = codec("Reap", writeReap, readReap);
 export function writeReap(m: Encodable<IReap>, w: Writer): void {
   if (m.paths !== undefined)
     for (const item of m.paths) {
-      w.uint32(10).string(item);
+      w.string(10, item);
     }
 }
 
@@ -2154,14 +2483,14 @@ export const Bootstrap: Codec<IBootstrap> = codec("Bootstrap", writeBootstrap, r
 
 export function writeBootstrap(m: Encodable<IBootstrap>, w: Writer): void {
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(10).string(m.cluster);
+    w.string(10, m.cluster);
   }
   if (m.regions !== undefined)
     for (const item of m.regions) {
-      w.uint32(18).string(item);
+      w.string(18, item);
     }
   if (m.zones !== undefined && m.zones.length > 0) {
-    w.uint32(26).bytes(m.zones);
+    w.bytes(26, m.zones);
   }
 }
 
@@ -2202,13 +2531,13 @@ export const Stamp: Codec<IStamp> = codec("Stamp", writeStamp, readStamp);
 
 export function writeStamp(m: Encodable<IStamp>, w: Writer): void {
   if (m.ms !== undefined && m.ms !== 0) {
-    writeUint64(w.uint32(8), m.ms);
+    w.uint64(8, m.ms);
   }
   if (m.counter !== undefined && m.counter !== 0) {
-    writeUint32(w.uint32(16), m.counter);
+    w.uint32(16, m.counter);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(26).string(m.region);
+    w.string(26, m.region);
   }
 }
 
@@ -2263,42 +2592,42 @@ export const Change: Codec<IChange> = codec("Change", writeChange, readChange);
 
 export function writeChange(m: Encodable<IChange>, w: Writer): void {
   if (m.kind !== undefined && m.kind !== 0) {
-    writeUint32(w.uint32(8), m.kind);
+    w.uint32(8, m.kind);
   }
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(18).string(m.path);
+    w.string(18, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(26).bytes(m.data);
+    w.bytes(26, m.data);
   }
   if (m.stat !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeStat(m.stat, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.stamp !== undefined) {
-    w.uint32(42).fork();
+    const start = w.begin(42);
     writeStamp(m.stamp, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.mode !== undefined && m.mode !== 0) {
-    writeUint32(w.uint32(48), m.mode);
+    w.uint32(48, m.mode);
   }
   if (m.ttlMs !== undefined && m.ttlMs !== 0) {
-    writeUint64(w.uint32(56), m.ttlMs);
+    w.uint64(56, m.ttlMs);
   }
   if (m.merged !== undefined) {
-    w.uint32(66).fork();
+    const start = w.begin(66);
     writeReplicatedValue(m.merged, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.access !== undefined) {
-    w.uint32(162).fork();
+    const start = w.begin(162);
     writeAccessList(m.access, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.isNull !== undefined && m.isNull !== false) {
-    w.uint32(168).bool(m.isNull);
+    w.bool(168, m.isNull);
   }
 }
 
@@ -2389,38 +2718,38 @@ export const ReplicatedValue: Codec<IReplicatedValue> = codec(
 export function writeReplicatedValue(m: Encodable<IReplicatedValue>, w: Writer): void {
   if (m.seen !== undefined)
     for (const item of m.seen) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeVectorEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.latest !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeStamp(m.latest, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.versions !== undefined)
     for (const item of m.versions) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writeVersion(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.tallies !== undefined)
     for (const item of m.tallies) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeTally(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.deletions !== undefined)
     for (const item of m.deletions) {
-      w.uint32(42).fork();
+      const start = w.begin(42);
       writeVersion(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.authors !== undefined)
     for (const item of m.authors) {
-      w.uint32(50).fork();
+      const start = w.begin(50);
       writeAuthor(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -2484,19 +2813,19 @@ export const Author: Codec<IAuthor> = codec("Author", writeAuthor, readAuthor);
 
 export function writeAuthor(m: Encodable<IAuthor>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(16), m.count);
+    w.uint64(16, m.count);
   }
   if (m.writes !== undefined && m.writes !== 0) {
-    writeUint64(w.uint32(24), m.writes);
+    w.uint64(24, m.writes);
   }
   if (m.czxid !== undefined && m.czxid !== 0) {
-    writeUint64(w.uint32(32), m.czxid);
+    w.uint64(32, m.czxid);
   }
   if (m.ctimeMs !== undefined && m.ctimeMs !== 0) {
-    writeUint64(w.uint32(40), m.ctimeMs);
+    w.uint64(40, m.ctimeMs);
   }
 }
 
@@ -2555,21 +2884,21 @@ export const Version: Codec<IVersion> = codec("Version", writeVersion, readVersi
 
 export function writeVersion(m: Encodable<IVersion>, w: Writer): void {
   if (m.stamp !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeStamp(m.stamp, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(16), m.count);
+    w.uint64(16, m.count);
   }
   if (m.key !== undefined && m.key !== "") {
-    w.uint32(26).string(m.key);
+    w.string(26, m.key);
   }
   if (m.text !== undefined && m.text !== "") {
-    w.uint32(34).string(m.text);
+    w.string(34, m.text);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(42).bytes(m.data);
+    w.bytes(42, m.data);
   }
 }
 
@@ -2628,28 +2957,28 @@ export const Tally: Codec<ITally> = codec("Tally", writeTally, readTally);
 
 export function writeTally(m: Encodable<ITally>, w: Writer): void {
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(10).string(m.region);
+    w.string(10, m.region);
   }
   if (m.count !== undefined && m.count !== 0) {
-    writeUint64(w.uint32(16), m.count);
+    w.uint64(16, m.count);
   }
   if (m.plus !== undefined && m.plus !== 0) {
-    writeUint64(w.uint32(24), m.plus);
+    w.uint64(24, m.plus);
   }
   if (m.minus !== undefined && m.minus !== 0) {
-    writeUint64(w.uint32(32), m.minus);
+    w.uint64(32, m.minus);
   }
   if (m.deletedCount !== undefined && m.deletedCount !== 0) {
-    writeUint64(w.uint32(40), m.deletedCount);
+    w.uint64(40, m.deletedCount);
   }
   if (m.deletedPlus !== undefined && m.deletedPlus !== 0) {
-    writeUint64(w.uint32(48), m.deletedPlus);
+    w.uint64(48, m.deletedPlus);
   }
   if (m.deletedMinus !== undefined && m.deletedMinus !== 0) {
-    writeUint64(w.uint32(56), m.deletedMinus);
+    w.uint64(56, m.deletedMinus);
   }
   if (m.since !== undefined && m.since !== 0) {
-    writeUint64(w.uint32(64), m.since);
+    w.uint64(64, m.since);
   }
 }
 
@@ -2727,29 +3056,29 @@ export const Loss: Codec<ILoss> = codec("Loss", writeLoss, readLoss);
 
 export function writeLoss(m: Encodable<ILoss>, w: Writer): void {
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(10).string(m.id);
+    w.string(10, m.id);
   }
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(18).string(m.path);
+    w.string(18, m.path);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(26).bytes(m.data);
+    w.bytes(26, m.data);
   }
   if (m.stamp !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writeStamp(m.stamp, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.reason !== undefined && m.reason !== "") {
-    w.uint32(42).string(m.reason);
+    w.string(42, m.reason);
   }
   if (m.lostTo !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeStamp(m.lostTo, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.isDeletion !== undefined && m.isDeletion !== false) {
-    w.uint32(56).bool(m.isDeletion);
+    w.bool(56, m.isDeletion);
   }
 }
 
@@ -2822,22 +3151,22 @@ export const Transaction: Codec<ITransaction> = codec(
 
 export function writeTransaction(m: Encodable<ITransaction>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(18).string(m.origin);
+    w.string(18, m.origin);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(24), m.incarnation);
+    w.uint64(24, m.incarnation);
   }
   if (m.timeMs !== undefined && m.timeMs !== 0) {
-    writeUint64(w.uint32(32), m.timeMs);
+    w.uint64(32, m.timeMs);
   }
   if (m.changes !== undefined)
     for (const item of m.changes) {
-      w.uint32(42).fork();
+      const start = w.begin(42);
       writeChange(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -2900,22 +3229,22 @@ export const ApplyRemote: Codec<IApplyRemote> = codec(
 
 export function writeApplyRemote(m: Encodable<IApplyRemote>, w: Writer): void {
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(10).string(m.origin);
+    w.string(10, m.origin);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.from !== undefined && m.from !== 0) {
-    writeUint64(w.uint32(24), m.from);
+    w.uint64(24, m.from);
   }
   if (m.to !== undefined && m.to !== 0) {
-    writeUint64(w.uint32(32), m.to);
+    w.uint64(32, m.to);
   }
   if (m.transactions !== undefined)
     for (const item of m.transactions) {
-      w.uint32(42).fork();
+      const start = w.begin(42);
       writeTransaction(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -2994,43 +3323,43 @@ export const SeedRemote: Codec<ISeedRemote> = codec("SeedRemote", writeSeedRemot
 
 export function writeSeedRemote(m: Encodable<ISeedRemote>, w: Writer): void {
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(10).string(m.origin);
+    w.string(10, m.origin);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(24), m.index);
+    w.uint64(24, m.index);
   }
   if (m.afterPath !== undefined && m.afterPath !== "") {
-    w.uint32(34).string(m.afterPath);
+    w.string(34, m.afterPath);
   }
   if (m.toPath !== undefined && m.toPath !== "") {
-    w.uint32(42).string(m.toPath);
+    w.string(42, m.toPath);
   }
   if (m.nodes !== undefined)
     for (const item of m.nodes) {
-      w.uint32(50).fork();
+      const start = w.begin(50);
       writeChange(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.last !== undefined && m.last !== false) {
-    w.uint32(56).bool(m.last);
+    w.bool(56, m.last);
   }
   if (m.zonesSeen !== undefined && m.zonesSeen !== 0) {
-    writeUint32(w.uint32(640), m.zonesSeen);
+    w.uint32(640, m.zonesSeen);
   }
   if (m.replaces !== undefined && m.replaces !== false) {
-    w.uint32(64).bool(m.replaces);
+    w.bool(64, m.replaces);
   }
   if (m.copy !== undefined && m.copy !== "") {
-    w.uint32(74).string(m.copy);
+    w.string(74, m.copy);
   }
   if (m.part !== undefined && m.part !== 0) {
-    writeUint64(w.uint32(80), m.part);
+    w.uint64(80, m.part);
   }
   if (m.heldBytesMax !== undefined && m.heldBytesMax !== 0) {
-    writeUint64(w.uint32(88), m.heldBytesMax);
+    w.uint64(88, m.heldBytesMax);
   }
 }
 
@@ -3130,6 +3459,8 @@ export interface ISnapshotRecord {
   readonly copy: ISnapshotCopy | undefined;
   /** A difference that such a snapshot holds back. */
   readonly difference: ISnapshotDifference | undefined;
+  /** The result of a write with a request ID. */
+  readonly request: ISnapshotRequest | undefined;
 }
 /** Codec of SnapshotRecord. */
 export const SnapshotRecord: Codec<ISnapshotRecord> = codec(
@@ -3140,59 +3471,64 @@ export const SnapshotRecord: Codec<ISnapshotRecord> = codec(
 
 export function writeSnapshotRecord(m: Encodable<ISnapshotRecord>, w: Writer): void {
   if (m.header !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeSnapshotHeader(m.header, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.node !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeSnapshotNode(m.node, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.session !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeSnapshotSession(m.session, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.cursor !== undefined) {
-    w.uint32(34).fork();
+    const start = w.begin(34);
     writePosition(m.cursor, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.tombstone !== undefined) {
-    w.uint32(42).fork();
+    const start = w.begin(42);
     writeChange(m.tombstone, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.transaction !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeTransaction(m.transaction, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.quota !== undefined) {
-    w.uint32(58).fork();
+    const start = w.begin(58);
     writeSnapshotQuota(m.quota, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.loss !== undefined) {
-    w.uint32(66).fork();
+    const start = w.begin(66);
     writeLoss(m.loss, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.provisional !== undefined) {
-    w.uint32(322).fork();
+    const start = w.begin(322);
     writeProvisionalWrite(m.provisional, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.copy !== undefined) {
-    w.uint32(402).fork();
+    const start = w.begin(402);
     writeSnapshotCopy(m.copy, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.difference !== undefined) {
-    w.uint32(410).fork();
+    const start = w.begin(410);
     writeSnapshotDifference(m.difference, w);
-    w.ldelim();
+    w.end(start);
+  }
+  if (m.request !== undefined) {
+    const start = w.begin(418);
+    writeSnapshotRequest(m.request, w);
+    w.end(start);
   }
 }
 
@@ -3246,10 +3582,25 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
         record = readNested(r, readSnapshotDifference);
         recordIs = 51;
         break;
+      case 418:
+        record = readNested(r, readSnapshotRequest);
+        recordIs = 52;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
+  if (recordIs < 40)
+    return {
+      header: recordIs === 1 ? (record as ISnapshotHeader) : undefined,
+      node: recordIs === 2 ? (record as ISnapshotNode) : undefined,
+      session: recordIs === 3 ? (record as ISnapshotSession) : undefined,
+      cursor: recordIs === 4 ? (record as IPosition) : undefined,
+      tombstone: recordIs === 5 ? (record as IChange) : undefined,
+      transaction: recordIs === 6 ? (record as ITransaction) : undefined,
+      quota: recordIs === 7 ? (record as ISnapshotQuota) : undefined,
+      loss: recordIs === 8 ? (record as ILoss) : undefined,
+    } as Partial<ISnapshotRecord> as ISnapshotRecord;
   return {
     header: recordIs === 1 ? (record as ISnapshotHeader) : undefined,
     node: recordIs === 2 ? (record as ISnapshotNode) : undefined,
@@ -3262,7 +3613,151 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
     provisional: recordIs === 40 ? (record as IProvisionalWrite) : undefined,
     copy: recordIs === 50 ? (record as ISnapshotCopy) : undefined,
     difference: recordIs === 51 ? (record as ISnapshotDifference) : undefined,
+    request: recordIs === 52 ? (record as ISnapshotRequest) : undefined,
   };
+}
+
+/** The remembered result of a write with a request ID. */
+export interface ISnapshotRequest {
+  /** See `PlainCall.key`. */
+  readonly key: string;
+  /** See `PlainCall.fingerprint`. */
+  readonly fingerprint: string;
+  /** Log index of the write. */
+  readonly index: number;
+  /** Time of the write, in Unix milliseconds. */
+  readonly timeMs: number;
+  /** The first path that the write named. */
+  readonly path: string;
+  /** The response. */
+  readonly response: IResponse | undefined;
+}
+/** Codec of SnapshotRequest. */
+export const SnapshotRequest: Codec<ISnapshotRequest> = codec(
+  "SnapshotRequest",
+  writeSnapshotRequest,
+  readSnapshotRequest,
+);
+
+export function writeSnapshotRequest(m: Encodable<ISnapshotRequest>, w: Writer): void {
+  if (m.key !== undefined && m.key !== "") {
+    w.string(10, m.key);
+  }
+  if (m.fingerprint !== undefined && m.fingerprint !== "") {
+    w.string(18, m.fingerprint);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(24, m.index);
+  }
+  if (m.timeMs !== undefined && m.timeMs !== 0) {
+    w.uint64(32, m.timeMs);
+  }
+  if (m.path !== undefined && m.path !== "") {
+    w.string(42, m.path);
+  }
+  if (m.response !== undefined) {
+    const start = w.begin(50);
+    writeResponse(m.response, w);
+    w.end(start);
+  }
+}
+
+export function readSnapshotRequest(r: Reader): ISnapshotRequest {
+  let keyValue = "";
+  let fingerprintValue = "";
+  let indexValue = 0;
+  let timeMsValue = 0;
+  let pathValue = "";
+  let responseValue: IResponse | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        keyValue = readString(r);
+        break;
+      case 18:
+        fingerprintValue = readString(r);
+        break;
+      case 24:
+        indexValue = readUint64(r);
+        break;
+      case 32:
+        timeMsValue = readUint64(r);
+        break;
+      case 42:
+        pathValue = readString(r);
+        break;
+      case 50:
+        responseValue = readNested(r, readResponse);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    key: keyValue,
+    fingerprint: fingerprintValue,
+    index: indexValue,
+    timeMs: timeMsValue,
+    path: pathValue,
+    response: responseValue,
+  };
+}
+
+/** A cluster that a zone has recently left. */
+export interface IFormerHome {
+  /** Prefix of the zone. */
+  readonly prefix: string;
+  /** Name of the cluster. */
+  readonly cluster: string;
+  /** Whether the zone was taken over. */
+  readonly isLost: boolean;
+  /** Time from which no write of that cluster may be repeated, in Unix milliseconds. */
+  readonly untilMs: number;
+}
+/** Codec of FormerHome. */
+export const FormerHome: Codec<IFormerHome> = codec("FormerHome", writeFormerHome, readFormerHome);
+
+export function writeFormerHome(m: Encodable<IFormerHome>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(18, m.cluster);
+  }
+  if (m.isLost !== undefined && m.isLost !== false) {
+    w.bool(24, m.isLost);
+  }
+  if (m.untilMs !== undefined && m.untilMs !== 0) {
+    w.uint64(32, m.untilMs);
+  }
+}
+
+export function readFormerHome(r: Reader): IFormerHome {
+  let prefixValue = "";
+  let clusterValue = "";
+  let isLostValue = false;
+  let untilMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        clusterValue = readString(r);
+        break;
+      case 24:
+        isLostValue = r.uint32() !== 0;
+        break;
+      case 32:
+        untilMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { prefix: prefixValue, cluster: clusterValue, isLost: isLostValue, untilMs: untilMsValue };
 }
 
 /** How far a snapshot of another cluster has arrived. */
@@ -3289,25 +3784,25 @@ export const SnapshotCopy: Codec<ISnapshotCopy> = codec(
 
 export function writeSnapshotCopy(m: Encodable<ISnapshotCopy>, w: Writer): void {
   if (m.position !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writePosition(m.position, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.id !== undefined && m.id !== "") {
-    w.uint32(18).string(m.id);
+    w.string(18, m.id);
   }
   if (m.parts !== undefined && m.parts !== 0) {
-    writeUint64(w.uint32(24), m.parts);
+    w.uint64(24, m.parts);
   }
   if (m.nodes !== undefined && m.nodes !== 0) {
-    writeUint64(w.uint32(32), m.nodes);
+    w.uint64(32, m.nodes);
   }
   if (m.replaces !== undefined && m.replaces !== false) {
-    w.uint32(40).bool(m.replaces);
+    w.bool(40, m.replaces);
   }
   if (m.torn !== undefined)
     for (const item of m.torn) {
-      w.uint32(50).string(item);
+      w.string(50, item);
     }
 }
 
@@ -3373,18 +3868,18 @@ export const SnapshotDifference: Codec<ISnapshotDifference> = codec(
 
 export function writeSnapshotDifference(m: Encodable<ISnapshotDifference>, w: Writer): void {
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(10).string(m.origin);
+    w.string(10, m.origin);
   }
   if (m.isMerged !== undefined && m.isMerged !== false) {
-    w.uint32(16).bool(m.isMerged);
+    w.bool(16, m.isMerged);
   }
   if (m.change !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeChange(m.change, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.removed !== undefined && m.removed !== "") {
-    w.uint32(34).string(m.removed);
+    w.string(34, m.removed);
   }
 }
 
@@ -3442,6 +3937,8 @@ export interface ISnapshotHeader {
   readonly authorities: readonly IRootAuthority[];
   /** The jumps in the revisions and zxids that doors report, in ascending order of index. */
   readonly jumps: readonly IJump[];
+  /** The clusters that may remember request IDs of zones that have moved. */
+  readonly formerHomes: readonly IFormerHome[];
 }
 /** Codec of SnapshotHeader. */
 export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
@@ -3452,48 +3949,54 @@ export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
 
 export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.bootstrap !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeBootstrap(m.bootstrap, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.clockMs !== undefined && m.clockMs !== 0) {
-    writeUint64(w.uint32(24), m.clockMs);
+    w.uint64(24, m.clockMs);
   }
   if (m.clockCounter !== undefined && m.clockCounter !== 0) {
-    writeUint32(w.uint32(32), m.clockCounter);
+    w.uint32(32, m.clockCounter);
   }
   if (m.historyFloor !== undefined && m.historyFloor !== 0) {
-    writeUint64(w.uint32(40), m.historyFloor);
+    w.uint64(40, m.historyFloor);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(48), m.incarnation);
+    w.uint64(48, m.incarnation);
   }
   if (m.forgotten !== undefined)
     for (const item of m.forgotten) {
-      w.uint32(58).fork();
+      const start = w.begin(58);
       writeVectorEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.completeAfter !== undefined)
     for (const item of m.completeAfter) {
-      w.uint32(66).fork();
+      const start = w.begin(66);
       writeVectorEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.authorities !== undefined)
     for (const item of m.authorities) {
-      w.uint32(74).fork();
+      const start = w.begin(74);
       writeRootAuthority(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.jumps !== undefined)
     for (const item of m.jumps) {
-      w.uint32(82).fork();
+      const start = w.begin(82);
       writeJump(item, w);
-      w.ldelim();
+      w.end(start);
+    }
+  if (m.formerHomes !== undefined)
+    for (const item of m.formerHomes) {
+      const start = w.begin(90);
+      writeFormerHome(item, w);
+      w.end(start);
     }
 }
 
@@ -3508,6 +4011,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   const completeAfterValue: IVectorEntry[] = [];
   const authoritiesValue: IRootAuthority[] = [];
   const jumpsValue: IJump[] = [];
+  const formerHomesValue: IFormerHome[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3541,6 +4045,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 82:
         jumpsValue.push(readNested(r, readJump));
         break;
+      case 90:
+        formerHomesValue.push(readNested(r, readFormerHome));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3556,6 +4063,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     completeAfter: completeAfterValue,
     authorities: authoritiesValue,
     jumps: jumpsValue,
+    formerHomes: formerHomesValue,
   };
 }
 
@@ -3581,21 +4089,21 @@ export const SnapshotNode: Codec<ISnapshotNode> = codec(
 
 export function writeSnapshotNode(m: Encodable<ISnapshotNode>, w: Writer): void {
   if (m.change !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeChange(m.change, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.nextSequence !== undefined && m.nextSequence !== 0) {
-    writeUint64(w.uint32(16), m.nextSequence);
+    w.uint64(16, m.nextSequence);
   }
   if (m.origin !== undefined && m.origin !== "") {
-    w.uint32(26).string(m.origin);
+    w.string(26, m.origin);
   }
   if (m.createdRevision !== undefined && m.createdRevision !== 0) {
-    writeUint64(w.uint32(32), m.createdRevision);
+    w.uint64(32, m.createdRevision);
   }
   if (m.modifiedRevision !== undefined && m.modifiedRevision !== 0) {
-    writeUint64(w.uint32(40), m.modifiedRevision);
+    w.uint64(40, m.modifiedRevision);
   }
 }
 
@@ -3658,19 +4166,19 @@ export const SnapshotQuota: Codec<ISnapshotQuota> = codec(
 
 export function writeSnapshotQuota(m: Encodable<ISnapshotQuota>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
-    w.uint32(10).string(m.path);
+    w.string(10, m.path);
   }
   if (m.nodesMax !== undefined && m.nodesMax !== 0) {
-    writeUint64(w.uint32(16), m.nodesMax);
+    w.uint64(16, m.nodesMax);
   }
   if (m.bytesMax !== undefined && m.bytesMax !== 0) {
-    writeUint64(w.uint32(24), m.bytesMax);
+    w.uint64(24, m.bytesMax);
   }
   if (m.counting !== undefined && m.counting !== false) {
-    w.uint32(32).bool(m.counting);
+    w.bool(32, m.counting);
   }
   if (m.countedTo !== undefined && m.countedTo !== "") {
-    w.uint32(42).string(m.countedTo);
+    w.string(42, m.countedTo);
   }
 }
 
@@ -3743,38 +4251,38 @@ export const SnapshotSession: Codec<ISnapshotSession> = codec(
 
 export function writeSnapshotSession(m: Encodable<ISnapshotSession>, w: Writer): void {
   if (m.session !== undefined && m.session !== 0) {
-    writeUint64(w.uint32(8), m.session);
+    w.uint64(8, m.session);
   }
   if (m.secret !== undefined && m.secret.length > 0) {
-    w.uint32(18).bytes(m.secret);
+    w.bytes(18, m.secret);
   }
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
-    writeUint32(w.uint32(24), m.timeoutMs);
+    w.uint32(24, m.timeoutMs);
   }
   if (m.appliedSequence !== undefined && m.appliedSequence !== 0) {
-    writeUint64(w.uint32(32), m.appliedSequence);
+    w.uint64(32, m.appliedSequence);
   }
   if (m.answers !== undefined)
     for (const item of m.answers) {
-      w.uint32(42).fork();
+      const start = w.begin(42);
       writeSnapshotAnswer(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.ended !== undefined && m.ended !== false) {
-    w.uint32(48).bool(m.ended);
+    w.bool(48, m.ended);
   }
   if (m.attachment !== undefined && m.attachment !== 0) {
-    writeUint64(w.uint32(56), m.attachment);
+    w.uint64(56, m.attachment);
   }
   if (m.branches !== undefined)
     for (const item of m.branches) {
-      w.uint32(162).string(item);
+      w.string(162, item);
     }
   if (m.silentMs !== undefined && m.silentMs !== 0) {
-    writeUint32(w.uint32(168), m.silentMs);
+    w.uint32(168, m.silentMs);
   }
   if (m.isOusted !== undefined && m.isOusted !== false) {
-    w.uint32(176).bool(m.isOusted);
+    w.bool(176, m.isOusted);
   }
 }
 
@@ -3858,15 +4366,15 @@ export const SnapshotAnswer: Codec<ISnapshotAnswer> = codec(
 
 export function writeSnapshotAnswer(m: Encodable<ISnapshotAnswer>, w: Writer): void {
   if (m.sequence !== undefined && m.sequence !== 0) {
-    writeUint64(w.uint32(8), m.sequence);
+    w.uint64(8, m.sequence);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(16), m.index);
+    w.uint64(16, m.index);
   }
   if (m.response !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeResponse(m.response, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 

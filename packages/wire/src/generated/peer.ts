@@ -1,18 +1,25 @@
 /* oxlint-disable */
 // Generated from protos/meridian/v1/peer.proto by packages/wire/generate.mjs. Do not edit.
 
-import type { Reader, Writer } from "protobufjs/minimal.js";
+import type { Reader } from "protobufjs/minimal.js";
+import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
-import {
-  readPackedUint64,
-  readUint64,
-  writePackedUint64,
-  writeUint32,
-  writeUint64,
-} from "../integers.ts";
+import { readPackedUint64, readUint64 } from "../integers.ts";
 import { readLogEntry, type ILogEntry, writeLogEntry } from "./log.ts";
 import { readOriginAge, type IOriginAge, writeOriginAge } from "./changes.ts";
+import {
+  ExecuteResponse,
+  WatchResponse,
+  readCallOptions,
+  readRequest,
+  type ICallOptions,
+  type IExecuteResponse,
+  type IRequest,
+  type IWatchResponse,
+  writeCallOptions,
+  writeRequest,
+} from "./coordination.ts";
 
 /** Type of a Raft message. */
 export const RaftMessageType = {
@@ -95,43 +102,43 @@ export const PeerFrame: Codec<IPeerFrame> = codec("PeerFrame", writePeerFrame, r
 
 export function writePeerFrame(m: Encodable<IPeerFrame>, w: Writer): void {
   if (m.hello !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writePeerHello(m.hello, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.messages !== undefined)
     for (const item of m.messages) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeRaftMessage(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.forwards !== undefined)
     for (const item of m.forwards) {
-      w.uint32(26).fork();
+      const start = w.begin(26);
       writeForward(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.forwardAnswers !== undefined)
     for (const item of m.forwardAnswers) {
-      w.uint32(34).fork();
+      const start = w.begin(34);
       writeForwardAnswer(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.liveness !== undefined) {
-    w.uint32(42).fork();
+    const start = w.begin(42);
     writeLivenessReport(m.liveness, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.livenessAnswer !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeLivenessAnswer(m.livenessAnswer, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.traces !== undefined)
     for (const item of m.traces) {
-      w.uint32(58).fork();
+      const start = w.begin(58);
       writeTracedEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -200,13 +207,13 @@ export const TracedEntry: Codec<ITracedEntry> = codec(
 
 export function writeTracedEntry(m: Encodable<ITracedEntry>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.traceparent !== undefined && m.traceparent !== "") {
-    w.uint32(18).string(m.traceparent);
+    w.string(18, m.traceparent);
   }
   if (m.arrived !== undefined && m.arrived !== false) {
-    w.uint32(24).bool(m.arrived);
+    w.bool(24, m.arrived);
   }
 }
 
@@ -265,31 +272,31 @@ export const PeerHello: Codec<IPeerHello> = codec("PeerHello", writePeerHello, r
 
 export function writePeerHello(m: Encodable<IPeerHello>, w: Writer): void {
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(10).string(m.cluster);
+    w.string(10, m.cluster);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(26).string(m.from);
+    w.string(26, m.from);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(34).string(m.to);
+    w.string(34, m.to);
   }
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(42).string(m.address);
+    w.string(42, m.address);
   }
   if (m.birth !== undefined && m.birth !== "") {
-    w.uint32(50).string(m.birth);
+    w.string(50, m.birth);
   }
   if (m.handsOn !== undefined && m.handsOn !== false) {
-    w.uint32(56).bool(m.handsOn);
+    w.bool(56, m.handsOn);
   }
   if (m.unpacks !== undefined && m.unpacks !== false) {
-    w.uint32(64).bool(m.unpacks);
+    w.bool(64, m.unpacks);
   }
   if (m.platform !== undefined && m.platform !== "") {
-    w.uint32(74).string(m.platform);
+    w.string(74, m.platform);
   }
 }
 
@@ -438,62 +445,62 @@ export const RaftMessage: Codec<IRaftMessage> = codec(
 
 export function writeRaftMessage(m: Encodable<IRaftMessage>, w: Writer): void {
   if (m.type !== undefined && m.type !== 0) {
-    writeUint32(w.uint32(8), m.type);
+    w.uint32(8, m.type);
   }
   if (m.from !== undefined && m.from !== "") {
-    w.uint32(18).string(m.from);
+    w.string(18, m.from);
   }
   if (m.to !== undefined && m.to !== "") {
-    w.uint32(26).string(m.to);
+    w.string(26, m.to);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(32), m.term);
+    w.uint64(32, m.term);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(40), m.index);
+    w.uint64(40, m.index);
   }
   if (m.logTerm !== undefined && m.logTerm !== 0) {
-    writeUint64(w.uint32(48), m.logTerm);
+    w.uint64(48, m.logTerm);
   }
   if (m.entries !== undefined)
     for (const item of m.entries) {
-      w.uint32(58).fork();
+      const start = w.begin(58);
       writeLogEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.commit !== undefined && m.commit !== 0) {
-    writeUint64(w.uint32(64), m.commit);
+    w.uint64(64, m.commit);
   }
   if (m.reject !== undefined && m.reject !== false) {
-    w.uint32(72).bool(m.reject);
+    w.bool(72, m.reject);
   }
   if (m.hint !== undefined && m.hint !== 0) {
-    writeUint64(w.uint32(80), m.hint);
+    w.uint64(80, m.hint);
   }
   if (m.context !== undefined && m.context !== 0) {
-    writeUint64(w.uint32(88), m.context);
+    w.uint64(88, m.context);
   }
   if (m.transfer !== undefined && m.transfer !== false) {
-    w.uint32(96).bool(m.transfer);
+    w.bool(96, m.transfer);
   }
   if (m.configuration !== undefined && m.configuration.length > 0) {
-    w.uint32(106).bytes(m.configuration);
+    w.bytes(106, m.configuration);
   }
   if (m.nonce !== undefined && m.nonce !== 0) {
-    writeUint64(w.uint32(112), m.nonce);
+    w.uint64(112, m.nonce);
   }
   if (m.sentMs !== undefined && m.sentMs !== 0) {
-    writeUint64(w.uint32(120), m.sentMs);
+    w.uint64(120, m.sentMs);
   }
   if (m.handTo !== undefined)
     for (const item of m.handTo) {
-      w.uint32(130).string(item);
+      w.string(130, item);
     }
   if (m.packedEntries !== undefined && m.packedEntries.length > 0) {
-    w.uint32(138).bytes(m.packedEntries);
+    w.bytes(138, m.packedEntries);
   }
   if (m.quiet !== undefined && m.quiet !== false) {
-    w.uint32(144).bool(m.quiet);
+    w.bool(144, m.quiet);
   }
 }
 
@@ -614,9 +621,9 @@ export const PackedEntries: Codec<IPackedEntries> = codec(
 export function writePackedEntries(m: Encodable<IPackedEntries>, w: Writer): void {
   if (m.entries !== undefined)
     for (const item of m.entries) {
-      w.uint32(10).fork();
+      const start = w.begin(10);
       writeLogEntry(item, w);
-      w.ldelim();
+      w.end(start);
     }
 }
 
@@ -657,18 +664,18 @@ export const Forward: Codec<IForward> = codec("Forward", writeForward, readForwa
 
 export function writeForward(m: Encodable<IForward>, w: Writer): void {
   if (m.epoch !== undefined && m.epoch !== 0) {
-    writeUint64(w.uint32(8), m.epoch);
+    w.uint64(8, m.epoch);
   }
   if (m.number !== undefined && m.number !== 0) {
-    writeUint64(w.uint32(16), m.number);
+    w.uint64(16, m.number);
   }
   if (m.commands !== undefined)
     for (const item of m.commands) {
-      w.uint32(26).bytes(item);
+      w.bytes(26, item);
     }
   if (m.traceparents !== undefined)
     for (const item of m.traceparents) {
-      w.uint32(34).string(item);
+      w.string(34, item);
     }
 }
 
@@ -730,16 +737,16 @@ export const ForwardAnswer: Codec<IForwardAnswer> = codec(
 
 export function writeForwardAnswer(m: Encodable<IForwardAnswer>, w: Writer): void {
   if (m.epoch !== undefined && m.epoch !== 0) {
-    writeUint64(w.uint32(8), m.epoch);
+    w.uint64(8, m.epoch);
   }
   if (m.number !== undefined && m.number !== 0) {
-    writeUint64(w.uint32(16), m.number);
+    w.uint64(16, m.number);
   }
   if (m.accepted !== undefined && m.accepted !== false) {
-    w.uint32(24).bool(m.accepted);
+    w.bool(24, m.accepted);
   }
   if (m.overloaded !== undefined && m.overloaded !== false) {
-    w.uint32(32).bool(m.overloaded);
+    w.bool(32, m.overloaded);
   }
 }
 
@@ -809,32 +816,30 @@ export const LivenessReport: Codec<ILivenessReport> = codec(
 
 export function writeLivenessReport(m: Encodable<ILivenessReport>, w: Writer): void {
   if (m.sessions !== undefined && m.sessions.length > 0) {
-    w.uint32(10);
-    writePackedUint64(w, m.sessions);
+    w.packed(10, m.sessions);
   }
   if (m.sentAtMs !== undefined && m.sentAtMs !== 0) {
-    writeUint64(w.uint32(16), m.sentAtMs);
+    w.uint64(16, m.sentAtMs);
   }
   if (m.applied !== undefined && m.applied !== 0) {
-    writeUint64(w.uint32(24), m.applied);
+    w.uint64(24, m.applied);
   }
   if (m.wallMs !== undefined && m.wallMs !== 0) {
-    writeUint64(w.uint32(32), m.wallMs);
+    w.uint64(32, m.wallMs);
   }
   if (m.abilities !== undefined)
     for (const item of m.abilities) {
-      w.uint32(482).string(item);
+      w.string(482, item);
     }
   if (m.asked !== undefined && m.asked.length > 0) {
-    w.uint32(42);
-    writePackedUint64(w, m.asked);
+    w.packed(42, m.asked);
   }
   if (m.alarms !== undefined)
     for (const item of m.alarms) {
-      w.uint32(50).string(item);
+      w.string(50, item);
     }
   if (m.echoMs !== undefined && m.echoMs !== 0) {
-    writeUint64(w.uint32(160), m.echoMs);
+    w.uint64(160, m.echoMs);
   }
 }
 
@@ -932,40 +937,40 @@ export const LivenessAnswer: Codec<ILivenessAnswer> = codec(
 
 export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): void {
   if (m.sentAtMs !== undefined && m.sentAtMs !== 0) {
-    writeUint64(w.uint32(8), m.sentAtMs);
+    w.uint64(8, m.sentAtMs);
   }
   if (m.ages !== undefined)
     for (const item of m.ages) {
-      w.uint32(18).fork();
+      const start = w.begin(18);
       writeOriginAge(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.partitionState !== undefined && m.partitionState !== 0) {
-    writeUint32(w.uint32(24), m.partitionState);
+    w.uint32(24, m.partitionState);
   }
   if (m.safeIndex !== undefined && m.safeIndex !== 0) {
-    writeUint64(w.uint32(32), m.safeIndex);
+    w.uint64(32, m.safeIndex);
   }
   if (m.wallMs !== undefined && m.wallMs !== 0) {
-    writeUint64(w.uint32(40), m.wallMs);
+    w.uint64(40, m.wallMs);
   }
   if (m.taken !== undefined)
     for (const item of m.taken) {
-      w.uint32(482).fork();
+      const start = w.begin(482);
       writeTakenPosition(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.silences !== undefined)
     for (const item of m.silences) {
-      w.uint32(50).fork();
+      const start = w.begin(50);
       writeSessionSilence(item, w);
-      w.ldelim();
+      w.end(start);
     }
   if (m.growthRefusal !== undefined && m.growthRefusal !== "") {
-    w.uint32(58).string(m.growthRefusal);
+    w.string(58, m.growthRefusal);
   }
   if (m.answeredAtMs !== undefined && m.answeredAtMs !== 0) {
-    writeUint64(w.uint32(160), m.answeredAtMs);
+    w.uint64(160, m.answeredAtMs);
   }
 }
 
@@ -1042,10 +1047,10 @@ export const SessionSilence: Codec<ISessionSilence> = codec(
 
 export function writeSessionSilence(m: Encodable<ISessionSilence>, w: Writer): void {
   if (m.session !== undefined && m.session !== 0) {
-    writeUint64(w.uint32(8), m.session);
+    w.uint64(8, m.session);
   }
   if (m.ms !== undefined && m.ms !== 0) {
-    writeUint64(w.uint32(16), m.ms);
+    w.uint64(16, m.ms);
   }
 }
 
@@ -1088,15 +1093,15 @@ export const RelayFrame: Codec<IRelayFrame> = codec("RelayFrame", writeRelayFram
 
 export function writeRelayFrame(m: Encodable<IRelayFrame>, w: Writer): void {
   if (m.opening !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writeRelayOpening(m.opening, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.data !== undefined && m.data.length > 0) {
-    w.uint32(18).bytes(m.data);
+    w.bytes(18, m.data);
   }
   if (m.takenBytes !== undefined && m.takenBytes !== 0) {
-    writeUint32(w.uint32(24), m.takenBytes);
+    w.uint32(24, m.takenBytes);
   }
 }
 
@@ -1158,36 +1163,36 @@ export const RelayOpening: Codec<IRelayOpening> = codec(
 
 export function writeRelayOpening(m: Encodable<IRelayOpening>, w: Writer): void {
   if (m.root !== undefined && m.root !== "") {
-    w.uint32(10).string(m.root);
+    w.string(10, m.root);
   }
   if (m.progressMs !== undefined && m.progressMs !== 0) {
-    writeUint32(w.uint32(16), m.progressMs);
+    w.uint32(16, m.progressMs);
   }
   if (m.node !== undefined && m.node !== "") {
-    w.uint32(26).string(m.node);
+    w.string(26, m.node);
   }
   if (m.region !== undefined && m.region !== "") {
-    w.uint32(34).string(m.region);
+    w.string(34, m.region);
   }
   if (m.url !== undefined && m.url !== "") {
-    w.uint32(42).string(m.url);
+    w.string(42, m.url);
   }
   if (m.isHttp2 !== undefined && m.isHttp2 !== false) {
-    w.uint32(48).bool(m.isHttp2);
+    w.bool(48, m.isHttp2);
   }
   if (m.address !== undefined && m.address !== "") {
-    w.uint32(58).string(m.address);
+    w.string(58, m.address);
   }
   if (m.certified !== undefined && m.certified !== "") {
-    w.uint32(66).string(m.certified);
+    w.string(66, m.certified);
   }
   if (m.identities !== undefined)
     for (const item of m.identities) {
-      w.uint32(74).string(item);
+      w.string(74, item);
     }
   if (m.departed !== undefined)
     for (const item of m.departed) {
-      w.uint32(82).string(item);
+      w.string(82, item);
     }
 }
 
@@ -1291,37 +1296,37 @@ export const SnapshotChunk: Codec<ISnapshotChunk> = codec(
 
 export function writeSnapshotChunk(m: Encodable<ISnapshotChunk>, w: Writer): void {
   if (m.hello !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writePeerHello(m.hello, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.leaderTerm !== undefined && m.leaderTerm !== 0) {
-    writeUint64(w.uint32(16), m.leaderTerm);
+    w.uint64(16, m.leaderTerm);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(24), m.index);
+    w.uint64(24, m.index);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(32), m.term);
+    w.uint64(32, m.term);
   }
   if (m.configuration !== undefined && m.configuration.length > 0) {
-    w.uint32(42).bytes(m.configuration);
+    w.bytes(42, m.configuration);
   }
   if (m.records !== undefined)
     for (const item of m.records) {
-      w.uint32(50).bytes(item);
+      w.bytes(50, item);
     }
   if (m.digest !== undefined && m.digest.length > 0) {
-    w.uint32(58).bytes(m.digest);
+    w.bytes(58, m.digest);
   }
   if (m.last !== undefined && m.last !== false) {
-    w.uint32(64).bool(m.last);
+    w.bool(64, m.last);
   }
   if (m.resumable !== undefined && m.resumable !== false) {
-    w.uint32(72).bool(m.resumable);
+    w.bool(72, m.resumable);
   }
   if (m.skipped !== undefined && m.skipped !== 0) {
-    writeUint64(w.uint32(80), m.skipped);
+    w.uint64(80, m.skipped);
   }
 }
 
@@ -1405,13 +1410,13 @@ export const SnapshotInstalled: Codec<ISnapshotInstalled> = codec(
 
 export function writeSnapshotInstalled(m: Encodable<ISnapshotInstalled>, w: Writer): void {
   if (m.installed !== undefined && m.installed !== false) {
-    w.uint32(8).bool(m.installed);
+    w.bool(8, m.installed);
   }
   if (m.reason !== undefined && m.reason !== "") {
-    w.uint32(18).string(m.reason);
+    w.string(18, m.reason);
   }
   if (m.received !== undefined && m.received !== 0) {
-    writeUint64(w.uint32(24), m.received);
+    w.uint64(24, m.received);
   }
 }
 
@@ -1454,12 +1459,12 @@ export const MeetRequest: Codec<IMeetRequest> = codec(
 
 export function writeMeetRequest(m: Encodable<IMeetRequest>, w: Writer): void {
   if (m.hello !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writePeerHello(m.hello, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.birth !== undefined && m.birth !== "") {
-    w.uint32(18).string(m.birth);
+    w.string(18, m.birth);
   }
 }
 
@@ -1510,20 +1515,20 @@ export const MeetResponse: Codec<IMeetResponse> = codec(
 
 export function writeMeetResponse(m: Encodable<IMeetResponse>, w: Writer): void {
   if (m.outcome !== undefined && m.outcome !== 0) {
-    writeUint32(w.uint32(8), m.outcome);
+    w.uint32(8, m.outcome);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.configuration !== undefined && m.configuration.length > 0) {
-    w.uint32(26).bytes(m.configuration);
+    w.bytes(26, m.configuration);
   }
   if (m.birth !== undefined && m.birth !== "") {
-    w.uint32(34).string(m.birth);
+    w.string(34, m.birth);
   }
   if (m.removed !== undefined)
     for (const item of m.removed) {
-      w.uint32(42).string(item);
+      w.string(42, item);
     }
 }
 
@@ -1576,10 +1581,10 @@ export const LogPoint: Codec<ILogPoint> = codec("LogPoint", writeLogPoint, readL
 
 export function writeLogPoint(m: Encodable<ILogPoint>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(8), m.index);
+    w.uint64(8, m.index);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(16), m.term);
+    w.uint64(16, m.term);
   }
 }
 
@@ -1632,28 +1637,28 @@ export const RefoundRequest: Codec<IRefoundRequest> = codec(
 
 export function writeRefoundRequest(m: Encodable<IRefoundRequest>, w: Writer): void {
   if (m.hello !== undefined) {
-    w.uint32(10).fork();
+    const start = w.begin(10);
     writePeerHello(m.hello, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.begin !== undefined && m.begin !== false) {
-    w.uint32(16).bool(m.begin);
+    w.bool(16, m.begin);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(24), m.term);
+    w.uint64(24, m.term);
   }
   if (m.configuration !== undefined && m.configuration.length > 0) {
-    w.uint32(34).bytes(m.configuration);
+    w.bytes(34, m.configuration);
   }
   if (m.floor !== undefined) {
-    w.uint32(42).fork();
+    const start = w.begin(42);
     writeLogPoint(m.floor, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.ceiling !== undefined) {
-    w.uint32(50).fork();
+    const start = w.begin(50);
     writeLogPoint(m.ceiling, w);
-    w.ldelim();
+    w.end(start);
   }
 }
 
@@ -1719,20 +1724,20 @@ export const RefoundResponse: Codec<IRefoundResponse> = codec(
 
 export function writeRefoundResponse(m: Encodable<IRefoundResponse>, w: Writer): void {
   if (m.refusal !== undefined && m.refusal !== "") {
-    w.uint32(10).string(m.refusal);
+    w.string(10, m.refusal);
   }
   if (m.last !== undefined) {
-    w.uint32(18).fork();
+    const start = w.begin(18);
     writeLogPoint(m.last, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.snapshot !== undefined) {
-    w.uint32(26).fork();
+    const start = w.begin(26);
     writeLogPoint(m.snapshot, w);
-    w.ldelim();
+    w.end(start);
   }
   if (m.term !== undefined && m.term !== 0) {
-    writeUint64(w.uint32(32), m.term);
+    w.uint64(32, m.term);
   }
 }
 
@@ -1786,16 +1791,16 @@ export const TakenPosition: Codec<ITakenPosition> = codec(
 
 export function writeTakenPosition(m: Encodable<ITakenPosition>, w: Writer): void {
   if (m.cluster !== undefined && m.cluster !== "") {
-    w.uint32(10).string(m.cluster);
+    w.string(10, m.cluster);
   }
   if (m.incarnation !== undefined && m.incarnation !== 0) {
-    writeUint64(w.uint32(16), m.incarnation);
+    w.uint64(16, m.incarnation);
   }
   if (m.index !== undefined && m.index !== 0) {
-    writeUint64(w.uint32(24), m.index);
+    w.uint64(24, m.index);
   }
   if (m.zonesSeen !== undefined && m.zonesSeen !== 0) {
-    writeUint64(w.uint32(32), m.zonesSeen);
+    w.uint64(32, m.zonesSeen);
   }
 }
 
@@ -1831,6 +1836,76 @@ export function readTakenPosition(r: Reader): ITakenPosition {
   };
 }
 
+/** A client's call, as the node that received it passes it on. */
+export interface IForwardedCall {
+  /** The operation, with the consistency and the positions to use. Its `region` is the client's. */
+  readonly request: IRequest | undefined;
+  /** The client's options. */
+  readonly options: ICallOptions | undefined;
+  /** The client's authenticated identities, each as `scheme:id`. */
+  readonly identities: readonly string[];
+  /** The client's host:port. */
+  readonly address: string;
+}
+/** Codec of ForwardedCall. */
+export const ForwardedCall: Codec<IForwardedCall> = codec(
+  "ForwardedCall",
+  writeForwardedCall,
+  readForwardedCall,
+);
+
+export function writeForwardedCall(m: Encodable<IForwardedCall>, w: Writer): void {
+  if (m.request !== undefined) {
+    const start = w.begin(10);
+    writeRequest(m.request, w);
+    w.end(start);
+  }
+  if (m.options !== undefined) {
+    const start = w.begin(18);
+    writeCallOptions(m.options, w);
+    w.end(start);
+  }
+  if (m.identities !== undefined)
+    for (const item of m.identities) {
+      w.string(26, item);
+    }
+  if (m.address !== undefined && m.address !== "") {
+    w.string(34, m.address);
+  }
+}
+
+export function readForwardedCall(r: Reader): IForwardedCall {
+  let requestValue: IRequest | undefined;
+  let optionsValue: ICallOptions | undefined;
+  const identitiesValue: string[] = [];
+  let addressValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        requestValue = readNested(r, readRequest);
+        break;
+      case 18:
+        optionsValue = readNested(r, readCallOptions);
+        break;
+      case 26:
+        identitiesValue.push(readString(r));
+        break;
+      case 34:
+        addressValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    request: requestValue,
+    options: optionsValue,
+    identities: identitiesValue,
+    address: addressValue,
+  };
+}
+
 /** The internal API between the members of a Raft group. Not for clients. */
 export const PeerService: {
   /**
@@ -1854,6 +1929,13 @@ export const PeerService: {
    * strict root.
    */
   readonly relay: Method<IRelayFrame, IRelayFrame>;
+  /**
+   * Carries out a client's unary call that another node received, with the client's rights. The
+   * call is never forwarded again. A refusal is an error in the response.
+   */
+  readonly forward: Method<IForwardedCall, IExecuteResponse>;
+  /** Serves a client's watch that another node received. The only request opens it. */
+  readonly forwardWatch: Method<IForwardedCall, IWatchResponse>;
 } = {
   connect: {
     path: "/meridian.v1.Peer/Connect",
@@ -1894,6 +1976,20 @@ export const PeerService: {
     path: "/meridian.v1.Peer/Relay",
     request: RelayFrame,
     response: RelayFrame,
+    requestStream: true,
+    responseStream: true,
+  },
+  forward: {
+    path: "/meridian.v1.Peer/Forward",
+    request: ForwardedCall,
+    response: ExecuteResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  forwardWatch: {
+    path: "/meridian.v1.Peer/ForwardWatch",
+    request: ForwardedCall,
+    response: WatchResponse,
     requestStream: true,
     responseStream: true,
   },

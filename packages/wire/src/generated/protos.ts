@@ -7,6 +7,11 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
     meridian: {
       nested: {
         v1: {
+          options: {
+            go_package: "meridian/v1;meridianv1",
+            java_multiple_files: true,
+            java_package: "io.meridian.v1",
+          },
           nested: {
             Admin: {
               methods: {
@@ -894,6 +899,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 tracksConflicts: { type: "bool", id: 8, protoName: "tracks_conflicts" },
                 large: { type: "bool", id: 9 },
                 decided: { type: "Decided", id: 60 },
+                call: { type: "PlainCall", id: 63 },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -923,6 +929,16 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 raiseRevisions: { type: "RevisionRaise", id: 62, protoName: "raise_revisions" },
               },
             },
+            PlainCall: {
+              fields: {
+                key: { type: "string", id: 1 },
+                fingerprint: { type: "string", id: 2 },
+                zonesVersion: { type: "uint32", id: 3, protoName: "zones_version" },
+                isRecall: { type: "bool", id: 4, protoName: "is_recall" },
+                owner: { type: "uint64", id: 5 },
+                isAddition: { type: "bool", id: 6, protoName: "is_addition" },
+              },
+            },
             RevisionRaise: { fields: { above: { type: "uint64", id: 1 } } },
             Decided: {
               fields: {
@@ -930,7 +946,11 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 number: { type: "uint64", id: 2 },
                 revision: { type: "uint64", id: 3 },
                 sequences: { rule: "repeated", type: "NextSequence", id: 4 },
+                versions: { rule: "repeated", type: "NodeVersion", id: 5 },
               },
+            },
+            NodeVersion: {
+              fields: { path: { type: "string", id: 1 }, version: { type: "uint32", id: 2 } },
             },
             NextSequence: {
               fields: { path: { type: "string", id: 1 }, next: { type: "uint64", id: 2 } },
@@ -988,12 +1008,25 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             WriteValues: {
-              fields: { operations: { rule: "repeated", type: "ValueOperation", id: 1 } },
+              fields: {
+                operations: { rule: "repeated", type: "ValueOperation", id: 1 },
+                isForCaller: { type: "bool", id: 2, protoName: "is_for_caller" },
+              },
             },
             ValueOperation: {
               oneofs: {
                 operation: {
-                  oneof: ["put", "clear", "clearSpans", "expect", "expectSpans", "clearKeys"],
+                  oneof: [
+                    "put",
+                    "clear",
+                    "clearSpans",
+                    "expect",
+                    "expectSpans",
+                    "clearKeys",
+                    "compare",
+                    "branch",
+                    "abort",
+                  ],
                 },
               },
               fields: {
@@ -1002,7 +1035,26 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 clearSpans: { type: "Spans", id: 3, protoName: "clear_spans" },
                 expect: { type: "ExpectValue", id: 4 },
                 expectSpans: { type: "ExpectSpans", id: 5, protoName: "expect_spans" },
-                clearKeys: { type: "ClearKeys", id: 6, protoName: "clear_keys" },
+                clearKeys: { type: "KeyRange", id: 6, protoName: "clear_keys" },
+                compare: { type: "CompareValues", id: 7 },
+                branch: { type: "BranchValues", id: 8 },
+                abort: { type: "AbortValues", id: 9 },
+              },
+            },
+            AbortValues: { fields: {} },
+            CompareValues: {
+              fields: {
+                path: { type: "string", id: 1 },
+                keys: { type: "KeyRange", id: 2 },
+                target: { type: "uint32", id: 3 },
+                orders: { type: "uint32", id: 4 },
+                operand: { type: "bytes", id: 5 },
+              },
+            },
+            BranchValues: {
+              fields: {
+                successSteps: { type: "uint32", id: 1, protoName: "success_steps" },
+                failureSteps: { type: "uint32", id: 2, protoName: "failure_steps" },
               },
             },
             PutValue: {
@@ -1026,7 +1078,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 deep: { type: "bool", id: 4 },
               },
             },
-            ClearKeys: {
+            KeyRange: {
               fields: {
                 root: { type: "string", id: 1 },
                 from: { type: "bytes", id: 2 },
@@ -1218,6 +1270,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "provisional",
                     "copy",
                     "difference",
+                    "request",
                   ],
                 },
               },
@@ -1233,6 +1286,25 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 provisional: { type: "ProvisionalWrite", id: 40 },
                 copy: { type: "SnapshotCopy", id: 50 },
                 difference: { type: "SnapshotDifference", id: 51 },
+                request: { type: "SnapshotRequest", id: 52 },
+              },
+            },
+            SnapshotRequest: {
+              fields: {
+                key: { type: "string", id: 1 },
+                fingerprint: { type: "string", id: 2 },
+                index: { type: "uint64", id: 3 },
+                timeMs: { type: "uint64", id: 4, protoName: "time_ms" },
+                path: { type: "string", id: 5 },
+                response: { type: "Response", id: 6 },
+              },
+            },
+            FormerHome: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                cluster: { type: "string", id: 2 },
+                isLost: { type: "bool", id: 3, protoName: "is_lost" },
+                untilMs: { type: "uint64", id: 4, protoName: "until_ms" },
               },
             },
             SnapshotCopy: {
@@ -1270,6 +1342,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
                 authorities: { rule: "repeated", type: "RootAuthority", id: 9 },
                 jumps: { rule: "repeated", type: "Jump", id: 10 },
+                formerHomes: {
+                  rule: "repeated",
+                  type: "FormerHome",
+                  id: 11,
+                  protoName: "former_homes",
+                },
               },
             },
             SnapshotNode: {
@@ -1354,6 +1432,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 attachment: { type: "uint64", id: 6 },
                 visitor: { type: "Visitor", id: 7 },
                 awaitsAttachment: { type: "bool", id: 8, protoName: "awaits_attachment" },
+                takesOver: { type: "bool", id: 9, protoName: "takes_over" },
               },
             },
             Visitor: { fields: { identities: { rule: "repeated", type: "string", id: 1 } } },
@@ -1386,6 +1465,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "moveZone",
                     "changeRegion",
                     "readRate",
+                    "addition",
+                    "sessionCall",
+                    "recall",
                   ],
                 },
               },
@@ -1426,7 +1508,31 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 moveZone: { type: "MoveZone", id: 93, protoName: "move_zone" },
                 changeRegion: { type: "ChangeRegion", id: 94, protoName: "change_region" },
                 readRate: { type: "ReadRate", id: 95, protoName: "read_rate" },
+                addition: { type: "Addition", id: 96 },
+                sessionCall: { type: "SessionCall", id: 97, protoName: "session_call" },
+                recall: { type: "Recall", id: 98 },
               },
+            },
+            Addition: {
+              fields: { path: { type: "string", id: 1 }, amount: { type: "sint64", id: 2 } },
+            },
+            SessionStep: {
+              values: {
+                SESSION_STEP_UNSPECIFIED: 0,
+                SESSION_STEP_OPEN: 1,
+                SESSION_STEP_RENEW: 2,
+                SESSION_STEP_CLOSE: 3,
+              },
+            },
+            SessionCall: {
+              fields: {
+                path: { type: "string", id: 1 },
+                step: { type: "SessionStep", id: 2 },
+                timeoutMs: { type: "uint32", id: 3, protoName: "timeout_ms" },
+              },
+            },
+            Recall: {
+              fields: { key: { type: "string", id: 1 }, fingerprint: { type: "string", id: 2 } },
             },
             MultiRead: { fields: { parts: { rule: "repeated", type: "ReadPart", id: 1 } } },
             ReadPart: {
@@ -1590,6 +1696,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 renewal: { type: "Renewal", id: 6 },
                 moveTo: { type: "string", id: 7, protoName: "move_to" },
                 jumps: { rule: "repeated", type: "Jump", id: 8 },
+                endIndex: { type: "uint64", id: 9, protoName: "end_index" },
               },
             },
             Renewal: {
@@ -1615,6 +1722,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 index: { type: "uint64", id: 91 },
                 branches: { type: "Branches", id: 92 },
                 jumps: { rule: "repeated", type: "Jump", id: 93 },
+                attachment: { type: "uint64", id: 94 },
               },
             },
             Response: {
@@ -1786,16 +1894,31 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 consistency: { type: "Consistency", id: 1 },
                 maxStalenessMs: { type: "uint32", id: 2, protoName: "max_staleness_ms" },
                 after: { rule: "repeated", type: "Position", id: 3 },
+                token: { type: "string", id: 4 },
+                region: { type: "string", id: 5 },
+                requestId: { type: "string", id: 6, protoName: "request_id" },
+                session: { type: "string", id: 7 },
               },
             },
-            ExecuteRequest: { fields: { request: { type: "Request", id: 1 } } },
+            ExecuteRequest: {
+              fields: {
+                request: { type: "Request", id: 1 },
+                options: { type: "CallOptions", id: 2 },
+              },
+            },
             ExecuteResponse: {
               fields: {
                 response: { type: "Response", id: 1 },
                 servedBy: { type: "Welcome", id: 2, protoName: "served_by" },
+                token: { type: "string", id: 3 },
               },
             },
-            CreateRequest: { fields: { create: { type: "Create", id: 1 } } },
+            CreateRequest: {
+              fields: {
+                create: { type: "Create", id: 1 },
+                options: { type: "CallOptions", id: 2 },
+              },
+            },
             GetRequest: {
               fields: { get: { type: "Get", id: 1 }, options: { type: "CallOptions", id: 2 } },
             },
@@ -1811,12 +1934,32 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 options: { type: "CallOptions", id: 2 },
               },
             },
-            SetRequest: { fields: { set: { type: "SetData", id: 1 } } },
-            DeleteRequest: { fields: { delete: { type: "Delete", id: 1 } } },
-            MultiRequest: { fields: { multi: { type: "Multi", id: 1 } } },
-            SyncRequest: { fields: { sync: { type: "Sync", id: 1 } } },
-            WatchRequest: { fields: { watch: { type: "Watch", id: 1 } } },
-            WatchResponse: { fields: { events: { type: "WatchEvents", id: 1 } } },
+            SetRequest: {
+              fields: {
+                set: { type: "SetData", id: 1 },
+                options: { type: "CallOptions", id: 2 },
+                anyVersion: { type: "bool", id: 3, protoName: "any_version" },
+              },
+            },
+            DeleteRequest: {
+              fields: {
+                delete: { type: "Delete", id: 1 },
+                options: { type: "CallOptions", id: 2 },
+                anyVersion: { type: "bool", id: 3, protoName: "any_version" },
+              },
+            },
+            MultiRequest: {
+              fields: { multi: { type: "Multi", id: 1 }, options: { type: "CallOptions", id: 2 } },
+            },
+            SyncRequest: {
+              fields: { sync: { type: "Sync", id: 1 }, options: { type: "CallOptions", id: 2 } },
+            },
+            WatchRequest: {
+              fields: { watch: { type: "Watch", id: 1 }, options: { type: "CallOptions", id: 2 } },
+            },
+            WatchResponse: {
+              fields: { events: { type: "WatchEvents", id: 1 }, token: { type: "string", id: 2 } },
+            },
             MoveZone: {
               fields: {
                 prefix: { type: "string", id: 1 },
@@ -1917,6 +2060,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   requestType: "RelayFrame",
                   requestStream: true,
                   responseType: "RelayFrame",
+                  responseStream: true,
+                },
+                Forward: { requestType: "ForwardedCall", responseType: "ExecuteResponse" },
+                ForwardWatch: {
+                  requestType: "ForwardedCall",
+                  requestStream: true,
+                  responseType: "WatchResponse",
                   responseStream: true,
                 },
               },
@@ -2134,6 +2284,121 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 index: { type: "uint64", id: 3 },
                 zonesSeen: { type: "uint64", id: 4, protoName: "zones_seen" },
               },
+            },
+            ForwardedCall: {
+              fields: {
+                request: { type: "Request", id: 1 },
+                options: { type: "CallOptions", id: 2 },
+                identities: { rule: "repeated", type: "string", id: 3 },
+                address: { type: "string", id: 4 },
+              },
+            },
+            Recipes: {
+              methods: {
+                OpenSession: {
+                  requestType: "OpenSessionRequest",
+                  responseType: "OpenSessionResponse",
+                },
+                KeepAlive: { requestType: "KeepAliveRequest", responseType: "KeepAliveResponse" },
+                CloseSession: {
+                  requestType: "CloseSessionRequest",
+                  responseType: "ReleaseResponse",
+                },
+                Lock: { requestType: "LockRequest", responseType: "LockResponse" },
+                Unlock: { requestType: "UnlockRequest", responseType: "ReleaseResponse" },
+                Campaign: { requestType: "LockRequest", responseType: "LockResponse" },
+                Resign: { requestType: "UnlockRequest", responseType: "ReleaseResponse" },
+                Leader: { requestType: "LeaderRequest", responseType: "LeaderResponse" },
+                Add: { requestType: "AddRequest", responseType: "CounterResponse" },
+                GetCounter: { requestType: "GetCounterRequest", responseType: "CounterResponse" },
+              },
+            },
+            OpenSessionRequest: {
+              fields: {
+                path: { type: "string", id: 1 },
+                timeoutMs: { type: "uint32", id: 2, protoName: "timeout_ms" },
+                options: { type: "CallOptions", id: 3 },
+              },
+            },
+            OpenSessionResponse: {
+              fields: {
+                session: { type: "string", id: 1 },
+                timeoutMs: { type: "uint32", id: 2, protoName: "timeout_ms" },
+                token: { type: "string", id: 3 },
+              },
+            },
+            KeepAliveRequest: {
+              fields: {
+                session: { type: "string", id: 1 },
+                options: { type: "CallOptions", id: 2 },
+              },
+            },
+            KeepAliveResponse: {
+              fields: {
+                timeoutMs: { type: "uint32", id: 1, protoName: "timeout_ms" },
+                token: { type: "string", id: 2 },
+              },
+            },
+            CloseSessionRequest: {
+              fields: {
+                session: { type: "string", id: 1 },
+                options: { type: "CallOptions", id: 2 },
+              },
+            },
+            ReleaseResponse: { fields: { token: { type: "string", id: 1 } } },
+            LockRequest: {
+              fields: {
+                path: { type: "string", id: 1 },
+                session: { type: "string", id: 2 },
+                data: { type: "bytes", id: 3 },
+                tryOnly: { type: "bool", id: 4, protoName: "try_only" },
+                options: { type: "CallOptions", id: 5 },
+              },
+            },
+            LockResponse: {
+              fields: {
+                held: { type: "bool", id: 1 },
+                node: { type: "string", id: 2 },
+                fencingToken: { type: "uint64", id: 3, protoName: "fencing_token" },
+                token: { type: "string", id: 4 },
+              },
+            },
+            UnlockRequest: {
+              fields: {
+                path: { type: "string", id: 1 },
+                session: { type: "string", id: 2 },
+                fencingToken: { type: "uint64", id: 3, protoName: "fencing_token" },
+                options: { type: "CallOptions", id: 4 },
+              },
+            },
+            LeaderRequest: {
+              fields: {
+                path: { type: "string", id: 1 },
+                wait: { type: "bool", id: 2 },
+                knownFencingToken: { type: "uint64", id: 3, protoName: "known_fencing_token" },
+                options: { type: "CallOptions", id: 4 },
+              },
+            },
+            LeaderResponse: {
+              fields: {
+                node: { type: "string", id: 1 },
+                data: { type: "bytes", id: 2 },
+                fencingToken: { type: "uint64", id: 3, protoName: "fencing_token" },
+                token: { type: "string", id: 4 },
+              },
+            },
+            AddRequest: {
+              fields: {
+                path: { type: "string", id: 1 },
+                amount: { type: "sint64", id: 2 },
+                options: { type: "CallOptions", id: 3 },
+              },
+            },
+            GetCounterRequest: {
+              fields: { path: { type: "string", id: 1 }, options: { type: "CallOptions", id: 2 } },
+            },
+            CounterResponse: {
+              fields: { value: { type: "sint64", id: 1 }, token: { type: "string", id: 2 } },
             },
           },
         },

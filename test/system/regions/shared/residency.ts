@@ -10,6 +10,7 @@ import { errorCodeName } from "@meridian/wire";
 import { expect, test } from "vitest";
 
 import { until } from "../../support/condition.ts";
+import { GenericClient } from "../generic-client.ts";
 import { pythonWith, succeeds } from "../../support/installed.ts";
 import { platform } from "./platform.ts";
 
@@ -56,6 +57,12 @@ test("no way in takes restricted data elsewhere, whatever its client believes", 
     expect([cluster, codes]).toEqual([cluster, ["MOVED", "MOVED", "MOVED"]]);
   }
   await stale.create(`/clinic/${mark}`, mark);
+  for (const [, address] of addressesOutside()) {
+    using generic = new GenericClient(address);
+    const calls = [generic.set(`/clinic/${mark}`, mark), generic.get(`/clinic/${mark}`)];
+    // A node that has not learned of the zone yet passes the call on, and must keep nothing of it.
+    await Promise.allSettled(calls);
+  }
   const { etcd, zookeeper } = platform().doorsOf("apac");
   succeeds("etcdctl", "--endpoints", etcd, "put", `/closed/${mark}-etcd`, mark);
   succeeds("etcdctl", "--endpoints", etcd, "del", "--prefix", `/closed/${mark}-etcd`);

@@ -1,5 +1,5 @@
+import { parseCounter } from "@meridian/merge";
 import { MeridianError } from "@meridian/wire";
-import { withoutMark } from "../../operations/text.ts";
 
 /** A record of one client's last write. */
 interface Mark {
@@ -10,8 +10,6 @@ interface Mark {
 
 /** Maximum number of clients whose last write is stored. */
 const marksMax = 64;
-const numberPattern = /^-?\d{1,16}$/;
-const markPattern = /^([0-9a-f]{16}) (\d{1,16}) (\d{1,10})$/;
 
 /**
  * The content of a counter's node: the value, and the last write of each recent client. A write
@@ -32,18 +30,15 @@ export class CounterState {
    * @throws {MeridianError} BAD_ARGUMENTS for text that is not a counter.
    */
   static decode(path: string, text: string): CounterState {
-    const [first = "", ...lines] = withoutMark(text).trimEnd().split("\n");
-    const value = first === "" ? 0 : Number(first);
-    const isNumber = first === "" || numberPattern.test(first);
-    const marks = new Map<string, Mark>();
-    for (const line of lines) {
-      const [, writer = "", operation, version] = markPattern.exec(line) ?? [];
-      marks.set(writer, { operation: Number(operation), version: Number(version) });
+    const parsed = parseCounter(text);
+    if (parsed === undefined) {
+      throw new MeridianError("BAD_ARGUMENTS", `${path} does not contain a counter`);
     }
-    if (isNumber && Number.isSafeInteger(value) && !marks.has("")) {
-      return new CounterState(value, marks);
-    }
-    throw new MeridianError("BAD_ARGUMENTS", `${path} does not contain a counter`);
+    const marks = parsed.marks.map((line) => {
+      const [writer = "", operation, version] = line.split(" ");
+      return [writer, { operation: Number(operation), version: Number(version) }] as const;
+    });
+    return new CounterState(parsed.value, new Map(marks));
   }
 
   encode(): string {

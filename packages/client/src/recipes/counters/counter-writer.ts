@@ -18,8 +18,16 @@ export interface Stepped {
   readonly after: number | undefined;
 }
 
+/** The node that this client counts in. */
+interface Place {
+  readonly path: string;
+  /** In an eventual zone, the region that reads and writes the node. */
+  readonly pinned: string | undefined;
+}
+
 /** The state of the node when it was read. */
 interface Base {
+  readonly place: Place;
   readonly state: CounterState;
   /** The node's version, or -1 if it does not exist. */
   readonly version: number;
@@ -29,6 +37,7 @@ interface Base {
 
 /** A write attempt, which either produced this version or had no effect. */
 interface Attempt {
+  readonly place: Place;
   readonly version: number;
   readonly czxid: number;
   readonly outcomes: readonly Outcome[];
@@ -73,6 +82,13 @@ export class CounterWriter {
   get #isPlain(): boolean {
     const { consistency, conflict } = this.#renewing.context.router.policyOf(this.#path);
     return consistency === "eventual" && conflict === "counter";
+  }
+
+  /** Unless an eventual zone merges counts, each region has a node that no other one writes. */
+  get #place(): Place {
+    const pinned = this.#renewing.context.router.pinOf(this.#path);
+    const isOwn = pinned !== undefined && !this.#isPlain;
+    return { path: isOwn ? `${this.#path}/${pinned}` : this.#path, pinned };
   }
 
   /** Whether the writer is unused and can be dropped. */
@@ -133,8 +149,11 @@ export class CounterWriter {
     while (requests.some(({ pending }) => !pending.isSettled)) {
       const { length } = attempts;
       try {
-        if (base === undefined) {
-          base = await this.#read();
+        const place = this.#place;
+        // Another region cannot tell whether an attempt was counted, nor keep it from counting.
+        if (attempts.some((each) => !isSame(each.place, place))) break;
+        if (base === undefined || !isSame(base.place, place)) {
+          base = await this.#read(place);
           isFresh = true;
         }
         const done = this.#settled(attempts, base, operation);
@@ -148,7 +167,7 @@ export class CounterWriter {
           continue;
         }
         const { version, czxid } = base;
-        attempts.push({ version: version + 1, czxid, outcomes });
+        attempts.push({ place, version: version + 1, czxid, outcomes });
         this.#base = await this.#write(base, value, operation);
         return outcomes;
       } catch (error) {
@@ -162,7 +181,7 @@ export class CounterWriter {
       }
     }
     throw unknownFate(
-      "all callers canceled the update, or too many other clients have updated the counter since",
+      "its region is lost, all callers canceled it, or too many others have counted since",
     );
   }
 
@@ -182,26 +201,28 @@ export class CounterWriter {
     return attempts.find(({ version }) => version === fate)?.outcomes ?? "untellable";
   }
 
-  async #read(): Promise<Base> {
+  async #read(place: Place): Promise<Base> {
     try {
-      const { text, stat } = await readOwnNode(this.#renewing.context, this.#path);
-      const state = CounterState.decode(this.#path, text);
-      return { state, version: stat.version, czxid: stat.czxid };
+      const { path, pinned } = place;
+      const { text, stat } = await readOwnNode(this.#renewing.context, path, { pinned });
+      const state = CounterState.decode(path, text);
+      return { place, state, version: stat.version, czxid: stat.czxid };
     } catch (error) {
       if (!hasCode(error, "NO_NODE")) throw error;
-      return { state: new CounterState(0), version: -1, czxid: 0 };
+      return { place, state: new CounterState(0), version: -1, czxid: 0 };
     }
   }
 
-  async #write({ state, version }: Base, value: number, operation: number): Promise<Base> {
+  async #write({ place, state, version }: Base, value: number, operation: number): Promise<Base> {
     const { client } = this.#renewing.context;
+    const { path, pinned } = place;
     const next = state.after(value, this.#writer, operation, version + 1);
     const text = this.#isPlain ? String(value) : next.encode();
     const { stat } =
       version === -1
-        ? await client.create(this.#path, text, { parents: true })
-        : await client.set(this.#path, text, { version });
-    return { state: next, version: stat.version, czxid: stat.czxid };
+        ? await client.create(path, text, { parents: true, pinned })
+        : await client.set(path, text, { version, pinned });
+    return { place, state: next, version: stat.version, czxid: stat.czxid };
   }
 }
 
@@ -226,4 +247,8 @@ function walk(
 
 function tooLarge(value: number): MeridianError {
   return new MeridianError("TOO_LARGE", `the counter would lose precision beyond ${value}`);
+}
+
+function isSame(a: Place, b: Place): boolean {
+  return a.path === b.path && a.pinned === b.pinned;
 }

@@ -1,6 +1,7 @@
 import { MeridianError } from "@meridian/wire";
 import { textOf } from "../../operations/text.ts";
 import type { ReadOptions } from "../../options.ts";
+import type { Pinned } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Recipe } from "../recipe.ts";
@@ -71,7 +72,7 @@ export class Counter extends Recipe<WriterContext> {
 
   /**
    * Adds an integer and returns the new value. In an eventual zone, this is the value known to the
-   * caller's region.
+   * region that took the update.
    * @throws {MeridianError} UNKNOWN when the update may have been applied; any other code means
    * that it was not. DEADLINE after `deadlineMs`; TOO_LARGE when the number would overflow.
    */
@@ -86,7 +87,8 @@ export class Counter extends Recipe<WriterContext> {
     const { after } = await this.#take((value) => value + amount, options);
     if (!this.#isShared) return after ?? 0;
     try {
-      return await this.#sum({ ...next(), consistency: "regional" });
+      const pinned = this.context.router.pinOf(this.path);
+      return await this.#sum({ ...next(), consistency: "regional", pinned });
     } catch (cause) {
       const message = `${amount} was added to ${this.path}, but the new value cannot be read`;
       throw new MeridianError("UNKNOWN", message, { cause });
@@ -161,15 +163,15 @@ export class Counter extends Recipe<WriterContext> {
 
   async #takeOnce(step: CounterStep, options: WaitOptions): Promise<Stepped> {
     const { router, runtime, deadlineMs: usualMs } = this.context;
-    const owner = router.ownerOf(this.path);
-    const path = this.#isShared ? `${this.path}/${owner}` : this.path;
+    const { path } = this;
+    router.ownerOf(path);
     const line = this.context.writers.counter(path);
     const { signal, deadlineMs = deadlineFactor * usualMs } = options;
     using limit = new WaitLimit(runtime, path, { signal, deadlineMs });
     return await line.take(step, limit.signal);
   }
 
-  async #sum(options: ReadOptions): Promise<number> {
+  async #sum(options: ReadOptions & Pinned): Promise<number> {
     try {
       const list = await this.client.children(this.path, { ...options, withData: true });
       return list.children.reduce((sum, { name, data }) => {

@@ -3,7 +3,14 @@ import { Backoff } from "../waiting/backoff.ts";
 import { untilChanged } from "../waiting/node-change.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
-import { inOrder, isKazoos, isUnnumbered, kazooMark, type Place } from "./contestants.ts";
+import {
+  inOrder,
+  isMisnamed,
+  isUnnumbered,
+  kazooMark,
+  type Place,
+  unnumberedBefore,
+} from "./contestants.ts";
 import { HeldNode, type MadeNode } from "./held-node.ts";
 
 /** Options for waiting in a queue of contenders. */
@@ -221,9 +228,9 @@ export class Contender {
     const { places, others } = await this.#places(signal, own);
     const place = places.findIndex(({ name }) => own.path === `${this.#queue}/${name}`);
     const before = places.slice(0, Math.max(place, 0));
-    const isMisnamed = before.some(isKazoos) && !isKazoos({ name: own.path });
-    if (place < 0 || isMisnamed) {
-      this.#isAmongKazoos ||= isMisnamed;
+    const isAmongKazoos = isMisnamed({ name: own.path }, before);
+    if (place < 0 || isAmongKazoos) {
+      this.#isAmongKazoos ||= isAmongKazoos;
       this.#isMissing.add(own);
       throw own.gone();
     }
@@ -249,13 +256,8 @@ export class Contender {
   ): Promise<{ readonly places: readonly Place[]; readonly others: readonly Place[] }> {
     const options = { consistency: "strict", withStats, signal } as const;
     const { children } = await this.#client.children(this.#queue, options);
-    const unnumbered = children.filter(isUnnumbered);
-    if (unnumbered.length > 0 && !withStats) return await this.#places(signal, own, true);
+    if (!withStats && children.some(isUnnumbered)) return await this.#places(signal, own, true);
     const mine = children.find(({ name }) => own?.path === `${this.#queue}/${name}`);
-    const others = unnumbered
-      .filter(({ stat }) => stat !== undefined && stat.ephemeralOwner !== 0)
-      .map(({ name, stat }) => ({ name, stat, number: stat?.czxid ?? 0 }))
-      .filter(({ number }) => number < (mine?.stat?.czxid ?? Infinity));
-    return { places: inOrder(children), others: others.sort((a, b) => a.number - b.number) };
+    return { places: inOrder(children), others: unnumberedBefore(children, mine?.stat) };
   }
 }

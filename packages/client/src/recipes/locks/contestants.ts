@@ -53,6 +53,23 @@ export function inOrder(
     .sort((a, b) => a.number - b.number);
 }
 
+/** The live contenders of other recipes that arrived before a node, in order of arrival. */
+export function unnumberedBefore(
+  children: readonly { readonly name: string; readonly stat?: Stat | undefined }[],
+  own: Stat | undefined,
+): readonly Place[] {
+  return children
+    .filter((it) => isUnnumbered(it) && it.stat !== undefined && it.stat.ephemeralOwner !== 0)
+    .map(({ name, stat }) => ({ name, stat, number: stat?.czxid ?? 0 }))
+    .filter(({ number }) => number < (own?.czxid ?? Infinity))
+    .sort((a, b) => a.number - b.number);
+}
+
+/** Whether kazoo contenders ahead of a node would wait for it, because its name has a dash. */
+export function isMisnamed(own: Pick<Place, "name">, before: readonly Place[]): boolean {
+  return before.some(isKazoos) && !isKazoos(own);
+}
+
 /** Lists the contenders in a queue in order of arrival, with their queue entries. */
 export async function contestants(
   client: RecipeClient,

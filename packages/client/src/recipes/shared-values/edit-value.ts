@@ -69,21 +69,28 @@ async function editOnce(
   edit: Edit,
   signal: AbortSignal,
 ): Promise<void> {
-  const { client } = context;
-  const { text, version } = await ownNode(context, path);
+  const { client, router } = context;
+  const pinned = router.pinOf(path);
+  const { text, version } = await ownNode(context, path, pinned);
   const isRewritten = version !== undefined && needsAcks(context, path);
   const next = edit(text) ?? (isRewritten ? text : undefined);
-  if (next === undefined) return;
-  if (version === undefined) await client.create(path, next, { parents: true, signal });
-  else await client.set(path, next, { version, signal });
+  if (next === undefined) {
+    // The edit may undo an earlier one of this client that only a lost region has.
+    if (pinned === undefined || !router.hasLostRegion) return;
+    if ((await ownNode(context, path, undefined)).text === text) return;
+    throw new MeridianError("BAD_VERSION", `${path} has changed`);
+  }
+  if (version === undefined) await client.create(path, next, { parents: true, signal, pinned });
+  else await client.set(path, next, { version, signal, pinned });
 }
 
 async function ownNode(
   context: RecipeContext,
   path: string,
+  pinned: string | undefined,
 ): Promise<{ readonly text: string; readonly version: number | undefined }> {
   try {
-    const { text, stat } = await readOwnNode(context, path);
+    const { text, stat } = await readOwnNode(context, path, { pinned });
     return { text, version: stat.version };
   } catch (error) {
     if (!hasCode(error, "NO_NODE")) throw error;

@@ -5,7 +5,7 @@ import { editValue } from "../../../src/recipes/shared-values/edit-value.ts";
 
 test("an edit that may have been made ends with UNKNOWN, also when its time is over", async () => {
   const caller = new AbortController();
-  const node = { text: "1", stat: { version: 0 }, receipt: { servedBy: { region: "a" } } };
+  const node = { text: "1", stat: { version: 0 } };
   const context = {
     client: {
       get: () => Promise.resolve(node),
@@ -15,7 +15,7 @@ test("an edit that may have been made ends with UNKNOWN, also when its time is o
       },
     },
     runtime: { after: () => () => undefined, random: () => 0 },
-    router: { policyOf: () => ({ consistency: "eventual" }), region: "a" },
+    router: { policyOf: () => ({ consistency: "eventual" }), pinOf: () => "a" },
     deadlineMs: 1_000,
   } as unknown as RecipeContext;
   const edited = editValue(context, "/a", () => "2", { signal: caller.signal });

@@ -1,4 +1,4 @@
-import type { Applied } from "@meridian/tree";
+import { joinPath } from "@meridian/tree";
 import { refusal } from "../protocol/status.ts";
 import { refuse, type Store } from "../store/store.ts";
 
@@ -23,7 +23,7 @@ export interface User {
 /** The users and roles under a door's root, replicated to every node that serves the door. */
 export interface Accounts {
   readonly enabled: boolean;
-  /** Incremented on every change. */
+  /** Incremented on every change, except when authentication is enabled. */
   readonly revision: number;
   /** The key that signs users' tokens, in base64. */
   readonly secret: string;
@@ -33,16 +33,18 @@ export interface Accounts {
 
 /** Name of the znode that stores the accounts. No etcd key maps to it. */
 const accountsName = "%!accounts";
-const none: Accounts = { enabled: false, revision: 1, secret: "", users: {}, roles: {} };
+const none = withoutPrototypes({ enabled: false, revision: 1, secret: "", users: {}, roles: {} });
 const triesMax = 100;
 
 /** Reads and changes the users and roles. */
 export class AccountBook {
   readonly #store: Store;
+  readonly #path: string;
   #known: { readonly mzxid: number; readonly accounts: Accounts } = { mzxid: 0, accounts: none };
 
   constructor(store: Store) {
     this.#store = store;
+    this.#path = joinPath(store.root, accountsName);
   }
 
   /** The accounts in this node's local state. */
@@ -52,17 +54,22 @@ export class AccountBook {
     const { mzxid } = value.stat;
     if (mzxid !== this.#known.mzxid) {
       const accounts = JSON.parse(Buffer.from(value.data).toString()) as Accounts;
-      this.#known = { mzxid, accounts };
+      this.#known = { mzxid, accounts: withoutPrototypes(accounts) };
     }
     return this.#known.accounts;
   }
 
-  /** Updates the accounts by compare-and-set. `edit` throws to reject the change. */
-  async change(edit: (accounts: Accounts) => Partial<Accounts>): Promise<Applied> {
+  /**
+   * Updates the accounts by compare-and-set, and returns the index of the change. `edit` throws to
+   * reject the change, and returns undefined if there is nothing to change.
+   */
+  async change(edit: (accounts: Accounts) => Partial<Accounts> | undefined): Promise<number> {
     await this.#store.catchUp();
     for (let tries = 0; tries < triesMax; tries += 1) {
       const before = this.present;
-      const after = { ...before, ...edit(before), revision: before.revision + 1 };
+      const edited = edit(before);
+      if (edited === undefined) return this.#store.revision;
+      const after = { ...before, revision: before.revision + 1, ...edited };
       const path = this.#path;
       const mzxid = this.#store.tree.values.get(path)?.stat.mzxid ?? 0;
       const data = Buffer.from(JSON.stringify(after));
@@ -73,12 +80,14 @@ export class AccountBook {
       ]);
       if (applied.result.kind === "failed" && applied.result.code === "BAD_VERSION") continue;
       refuse(applied);
-      return applied;
+      return applied.index;
     }
     throw refusal("tooManyRequests");
   }
+}
 
-  get #path(): string {
-    return `${this.#store.root === "/" ? "" : this.#store.root}/${accountsName}`;
-  }
+/** Makes names such as `constructor` ordinary keys of the tables. */
+function withoutPrototypes({ users, roles, ...rest }: Accounts): Accounts {
+  const bare = <T extends object>(table: T): T => Object.assign(Object.create(null) as T, table);
+  return { ...rest, users: bare(users), roles: bare(roles) };
 }

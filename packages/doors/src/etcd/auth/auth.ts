@@ -1,13 +1,15 @@
 import { randomBytes } from "node:crypto";
-import type { Applied } from "@meridian/tree";
-import type { Header } from "../protocol/messages.ts";
-import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import type { EtcdCall } from "../calls/meaning.ts";
+import { keyOf } from "../protocol/key-bytes.ts";
+import { EtcdError, refusal, StatusCode, unsupported } from "../protocol/status.ts";
 import type { Store } from "../store/store.ts";
 import type { AccountBook, Accounts, Grant, User } from "./accounts.ts";
-import { rootRole } from "./guard.ts";
-import { hashPassword, isPassword, makeToken, unmatchableHash } from "./password.ts";
+import { type Guard, rootRole } from "./guard.ts";
+import { hashPassword, isPassword, unmatchableHash } from "./password.ts";
+import { makeToken } from "./tokens.ts";
 
-const tokenMs = 60 * 60_000;
+/** What etcd shows for the root role, whatever has been granted to it. */
+const rootGrant: Grant = { permType: 2, key: "", range_end: base64(Buffer.of(0)) };
 const rootUser = "root";
 
 interface Named {
@@ -26,67 +28,80 @@ interface Permission {
   readonly range_end: Uint8Array;
 }
 
-/** etcd's `Auth` service. Users and roles are stored alongside the keys. */
+interface OfRole {
+  readonly role: string;
+}
+
+/**
+ * etcd's `Auth` service. Users and roles are stored alongside the keys. Every method catches up
+ * with the leader, and then checks its caller again.
+ */
 export class AuthService {
   readonly #store: Store;
   readonly #book: AccountBook;
+  readonly #guard: Guard;
   readonly #wallMs: () => number;
 
-  constructor(store: Store, book: AccountBook, wallMs: () => number) {
+  constructor(store: Store, book: AccountBook, guard: Guard, wallMs: () => number) {
     this.#store = store;
     this.#book = book;
+    this.#guard = guard;
     this.#wallMs = wallMs;
   }
 
-  enable(): Promise<object> {
-    return this.#change(({ users, secret }) => {
+  /** Enables authentication with a new key, so that tokens from an earlier period stay invalid. */
+  enable(_request: object, call: EtcdCall): Promise<object> {
+    return this.#change(call, ({ enabled, users, revision }) => {
+      if (enabled) return undefined;
       const root = users[rootUser];
       if (root === undefined) throw refusal("rootUserMissing");
       if (!root.roles.includes(rootRole)) throw refusal("rootRoleMissing");
-      return { enabled: true, secret: secret || randomBytes(32).toString("base64") };
+      return { enabled: true, revision, secret: randomBytes(32).toString("base64") };
     });
   }
 
-  disable(): Promise<object> {
-    return this.#change(() => ({ enabled: false }));
+  disable(_request: object, call: EtcdCall): Promise<object> {
+    return this.#change(call, ({ enabled }) => (enabled ? { enabled: false } : undefined));
   }
 
-  status(): object {
-    const { enabled, revision } = this.#book.present;
-    return { header: this.#header(), enabled, authRevision: revision };
+  status(_request: object, call: EtcdCall): Promise<object> {
+    return this.#read(call, ({ enabled, revision }) => ({ enabled, authRevision: revision }));
   }
 
-  async authenticate({ name, password }: WithPassword): Promise<object> {
-    const accounts = this.#book.present;
-    const { enabled, users } = accounts;
-    if (!enabled) throw refusal("authNotEnabled");
-    const user = users[name];
-    if (user === undefined || !(await isPassword(password, user.password))) {
-      throw refusal("authFailed");
-    }
-    return { header: this.#header(), token: makeToken(name, this.#wallMs() + tokenMs, accounts) };
+  authenticate({ name, password }: WithPassword, call: EtcdCall): Promise<object> {
+    return this.#read(call, async (accounts) => {
+      if (!accounts.enabled) throw refusal("authNotEnabled");
+      const hashed = accounts.users[name]?.password;
+      if (hashed === "") {
+        const message = "auth: authentication failed, password was given for no password user";
+        throw new EtcdError(StatusCode.UNKNOWN, message, { meridianCode: "UNAUTHENTICATED" });
+      }
+      if (!(await isPassword(password, hashed ?? ""))) throw refusal("authFailed");
+      return { token: makeToken(name, this.#wallMs(), accounts) };
+    });
   }
 
-  async addUser({ name, password, hashedPassword, options }: WithPassword): Promise<object> {
+  async addUser(request: WithPassword, call: EtcdCall): Promise<object> {
+    const { name, password, options } = request;
     if (name === "") throw refusal("userEmpty");
-    if (password === "" && hashedPassword) throw hashRefused();
+    refuseHash(request);
     const hashed = options?.no_password === true ? "" : await hashPassword(password);
-    return this.#change(({ users }) => {
-      if (Object.hasOwn(users, name)) throw refusal("userExists");
+    return this.#change(call, ({ users }) => {
+      if (name in users) throw refusal("userExists");
       return { users: { ...users, [name]: { password: hashed, roles: [] } } };
     });
   }
 
-  user({ name }: Named): object {
-    return { header: this.#header(), roles: userOf(this.#book.present, name).roles };
+  user({ name }: Named, call: EtcdCall): Promise<object> {
+    return this.#read(call, (accounts) => ({ roles: userOf(accounts, name).roles }));
   }
 
-  users(): object {
-    return { header: this.#header(), users: Object.keys(this.#book.present.users).toSorted() };
+  users(_request: object, call: EtcdCall): Promise<object> {
+    return this.#read(call, ({ users }) => ({ users: Object.keys(users).toSorted() }));
   }
 
-  deleteUser({ name }: Named): Promise<object> {
-    return this.#change((accounts) => {
+  deleteUser({ name }: Named, call: EtcdCall): Promise<object> {
+    return this.#change(call, (accounts) => {
       if (accounts.enabled && name === rootUser) throw refusal("invalidManagement");
       userOf(accounts, name);
       return { users: without(accounts.users, name) };
@@ -94,58 +109,57 @@ export class AuthService {
   }
 
   /** As in etcd, an empty password locks a user out, and a `no_password` user gets none. */
-  async changePassword({ name, password, hashedPassword }: WithPassword): Promise<object> {
-    if (hashedPassword) throw hashRefused();
+  async changePassword(request: WithPassword, call: EtcdCall): Promise<object> {
+    const { name, password } = request;
+    refuseHash(request);
     const hashed = password === "" ? unmatchableHash() : await hashPassword(password);
-    return this.#changeUser(name, (user) =>
+    return this.#changeUser(call, name, (user) =>
       user.password === "" ? user : { ...user, password: hashed },
     );
   }
 
-  grantRole({
-    user: name,
-    role,
-  }: {
-    readonly user: string;
-    readonly role: string;
-  }): Promise<object> {
-    return this.#changeUser(name, (user, { roles }) => {
-      if (role !== rootRole && !Object.hasOwn(roles, role)) throw refusal("roleNotFound");
-      return { ...user, roles: [...new Set([...user.roles, role])].toSorted() };
+  grantRole(request: OfRole & { readonly user: string }, call: EtcdCall): Promise<object> {
+    const { user: name, role } = request;
+    return this.#changeUser(call, name, (user, { roles }) => {
+      if (role !== rootRole) grantsOf(roles, role);
+      if (user.roles.includes(role)) return undefined;
+      return { ...user, roles: [...user.roles, role].toSorted() };
     });
   }
 
-  revokeRole({ name, role }: Named & { readonly role: string }): Promise<object> {
-    return this.#changeUser(name, (user, { enabled }) => {
+  revokeRole({ name, role }: Named & OfRole, call: EtcdCall): Promise<object> {
+    return this.#changeUser(call, name, (user, { enabled }) => {
       if (enabled && name === rootUser && role === rootRole) throw refusal("invalidManagement");
       if (!user.roles.includes(role)) throw refusal("roleNotGranted");
       return { ...user, roles: user.roles.filter((one) => one !== role) };
     });
   }
 
-  addRole({ name }: Named): Promise<object> {
+  addRole({ name }: Named, call: EtcdCall): Promise<object> {
     if (name === "") throw refusal("roleEmpty");
-    return this.#change(({ roles }) => {
-      if (Object.hasOwn(roles, name)) throw refusal("roleExists");
+    return this.#change(call, ({ roles }) => {
+      if (name in roles) throw refusal("roleExists");
       return { roles: { ...roles, [name]: [] } };
     });
   }
 
-  role({ role }: { readonly role: string }): object {
-    const perm = grantsOf(this.#book.present.roles, role).map(
-      ({ permType, key, range_end: end }) => {
-        return { permType, key: Buffer.from(key, "base64"), range_end: Buffer.from(end, "base64") };
-      },
-    );
-    return { header: this.#header(), perm };
+  role({ role }: OfRole, call: EtcdCall): Promise<object> {
+    return this.#read(call, ({ roles }) => {
+      const grants = grantsOf(roles, role);
+      const perm = (role === rootRole ? [rootGrant] : grants).map((grant) => {
+        const [key, end] = [grant.key, grant.range_end].map((text) => Buffer.from(text, "base64"));
+        return { permType: grant.permType, key: key as Buffer, range_end: end };
+      });
+      return { perm: perm.toSorted((a, b) => Buffer.compare(a.key, b.key)) };
+    });
   }
 
-  roles(): object {
-    return { header: this.#header(), roles: Object.keys(this.#book.present.roles).toSorted() };
+  roles(_request: object, call: EtcdCall): Promise<object> {
+    return this.#read(call, ({ roles }) => ({ roles: Object.keys(roles).toSorted() }));
   }
 
-  deleteRole({ role }: { readonly role: string }): Promise<object> {
-    return this.#change(({ enabled, roles, users }) => {
+  deleteRole({ role }: OfRole, call: EtcdCall): Promise<object> {
+    return this.#change(call, ({ enabled, roles, users }) => {
       if (enabled && role === rootRole) throw refusal("invalidManagement");
       grantsOf(roles, role);
       const left = Object.entries(users).map(([name, user]): [string, User] => {
@@ -155,26 +169,28 @@ export class AuthService {
     });
   }
 
-  grantPermission(request: {
-    readonly name: string;
-    readonly perm?: Permission | null;
-  }): Promise<object> {
-    const { name, perm } = request;
+  grantPermission(
+    { name, perm }: Named & { readonly perm?: Permission | null },
+    call: EtcdCall,
+  ): Promise<object> {
     if (!perm) throw refusal("permissionNotGiven");
+    const [from, to] = [keyOf(perm.key), keyOf(perm.range_end)];
+    const hasKeys = to === "" || to === "\0" || from < to;
+    if (from === "" || !hasKeys) throw refusal("invalidManagement");
     const { permType = 0 } = perm;
     const [key, range_end] = [base64(perm.key), base64(perm.range_end)];
-    return this.#change(({ roles }) => {
-      const others = grantsOf(roles, name).filter((one) => !isSame(one, key, range_end));
-      return { roles: { ...roles, [name]: [...others, { permType, key, range_end }] } };
+    return this.#change(call, ({ roles }) => {
+      const grants = [...grantsOf(roles, name)];
+      const known = grants.findIndex((one) => isSame(one, key, range_end));
+      grants[known === -1 ? grants.length : known] = { permType, key, range_end };
+      return { roles: { ...roles, [name]: grants } };
     });
   }
 
-  revokePermission(
-    request: Omit<Permission, "permType"> & { readonly role: string },
-  ): Promise<object> {
+  revokePermission(request: Permission & OfRole, call: EtcdCall): Promise<object> {
     const { role } = request;
     const [key, end] = [base64(request.key), base64(request.range_end)];
-    return this.#change(({ roles }) => {
+    return this.#change(call, ({ roles }) => {
       const grants = grantsOf(roles, role);
       const left = grants.filter((one) => !isSame(one, key, end));
       if (left.length === grants.length) throw refusal("permissionNotGranted");
@@ -182,36 +198,49 @@ export class AuthService {
     });
   }
 
-  #changeUser(name: string, edit: (user: User, accounts: Accounts) => User): Promise<object> {
-    return this.#change((accounts) => {
+  #changeUser(
+    call: EtcdCall,
+    name: string,
+    edit: (user: User, accounts: Accounts) => User | undefined,
+  ): Promise<object> {
+    return this.#change(call, (accounts) => {
       const user = edit(userOf(accounts, name), accounts);
-      return { users: { ...accounts.users, [name]: user } };
+      return user && { users: { ...accounts.users, [name]: user } };
     });
   }
 
-  async #change(edit: (accounts: Accounts) => Partial<Accounts>): Promise<object> {
-    const { index }: Applied = await this.#book.change(edit);
+  async #change(call: EtcdCall, edit: Parameters<AccountBook["change"]>[0]): Promise<object> {
+    const index = await this.#book.change((accounts) => {
+      this.#guard.confirm(call.request);
+      return edit(accounts);
+    });
     return { header: this.#store.header(index) };
   }
 
-  #header(): Header {
-    return this.#store.header();
+  async #read(
+    call: EtcdCall,
+    read: (accounts: Accounts) => object | Promise<object>,
+  ): Promise<object> {
+    await this.#store.catchUp();
+    this.#guard.confirm(call.request);
+    return { header: this.#store.header(), ...(await read(this.#book.present)) };
   }
 }
 
-function hashRefused(): EtcdError {
-  const message = "meridian: hashedPassword is not supported; send the password itself";
-  return new EtcdError(StatusCode.UNIMPLEMENTED, message);
+/** As in etcd, a password takes precedence over a hash. */
+function refuseHash({ password, hashedPassword }: WithPassword): void {
+  if (password === "" && hashedPassword)
+    throw unsupported("hashedPassword", "send the password itself");
 }
 
 function userOf({ users }: Accounts, name: string): User {
-  const user = Object.hasOwn(users, name) ? users[name] : undefined;
+  const user = users[name];
   if (user === undefined) throw refusal("userNotFound");
   return user;
 }
 
 function grantsOf(roles: Accounts["roles"], role: string): readonly Grant[] {
-  const grants = Object.hasOwn(roles, role) ? roles[role] : undefined;
+  const grants = roles[role];
   if (grants === undefined) throw refusal("roleNotFound");
   return grants;
 }

@@ -1,4 +1,5 @@
 import type { AccessRules } from "@meridian/tree";
+import type { EtcdRequest } from "../calls/meaning.ts";
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type {
   DeleteRangeRequest,
@@ -10,9 +11,9 @@ import { refusal } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
 import type { AccountBook, Accounts, Grant } from "./accounts.ts";
 import { DeniedKeys } from "./denied-keys.ts";
-import { userOfToken } from "./password.ts";
 import type { WithheldKeys } from "../moved/withheld-keys.ts";
 import type { Keys, KeyUse, RuleGuard } from "./rule-guard.ts";
+import { Tokens } from "./tokens.ts";
 
 /** A caller's authenticated identity. */
 export interface Login {
@@ -20,8 +21,12 @@ export interface Login {
   readonly user: string;
   /** The identities as `scheme:id`, with the etcd user first. */
   readonly identities: readonly string[];
+  /** The accounts by which the caller was identified. */
+  readonly accounts: Accounts;
+  /** Whether `Guard.check` has just allowed the caller's request. */
+  readonly isChecked?: true;
   /** The reason why authentication failed. Some methods do not require authentication. */
-  readonly error?: Error;
+  readonly fault?: "invalidToken" | "userEmpty";
 }
 
 /** The `permType` that each kind of access requires. */
@@ -39,13 +44,13 @@ export class Guard {
   readonly #book: AccountBook;
   readonly #rules: RuleGuard;
   readonly #withheld: WithheldKeys;
-  readonly #wallMs: () => number;
+  readonly #tokens: Tokens;
 
   constructor(book: AccountBook, rules: RuleGuard, withheld: WithheldKeys, wallMs: () => number) {
     this.#withheld = withheld;
     this.#book = book;
     this.#rules = rules;
-    this.#wallMs = wallMs;
+    this.#tokens = new Tokens(wallMs);
   }
 
   /** The platform's current access rules. */
@@ -63,39 +68,45 @@ export class Guard {
     return this.#book.present;
   }
 
-  /** Verifies a caller's token. Expiry is checked as of `atMs`, which defaults to now. */
-  authenticate(caller: Caller, atMs?: number): Login {
+  /** Identifies a caller by its token or, without one, by its certificate's common name. */
+  authenticate(caller: Caller): Login {
     const { identities } = caller;
-    if (!this.#book.present.enabled) return { user: "", identities };
-    try {
-      const user = this.#userOf(caller, atMs);
-      return { user, identities: [`etcd:${user}`, ...identities] };
-    } catch (error) {
-      return { user: "", identities, error: error as Error };
-    }
+    const accounts = this.#book.present;
+    if (!accounts.enabled) return { user: "", identities, accounts };
+    const { token, certified } = caller;
+    const user = token === "" ? certified : this.#tokens.userOf(caller, accounts);
+    if (user === undefined) return { user: "", identities, accounts, fault: "invalidToken" };
+    if (user === "") return { user, identities, accounts, fault: "userEmpty" };
+    if (accounts.users[user] === undefined) return { user, identities, accounts };
+    return { user, identities: [`etcd:${user}`, ...identities], accounts };
   }
 
   /**
    * Rejects a request if the caller lacks permission.
    * @throws {EtcdError}
    */
-  check(name: string, request: unknown, { user, identities, error }: Login): void {
-    if (open.has(name)) return;
-    if (error !== undefined) throw error;
-    const roles = this.#book.present.users[user]?.roles ?? [];
-    const isRoot = this.#isRoot(user);
+  check(name: string, request: unknown, login: Login): void {
+    const { identities, fault } = login;
+    if (open.has(name) || (name === "Auth/AuthStatus" && fault !== "invalidToken")) return;
+    if (fault !== undefined) throw refusal(fault);
     const test = tests[name];
-    if (test === undefined) {
-      if (!isRoot || !this.#rules.mayManage(identities)) throw refusal("permissionDenied");
-      return;
-    }
+    if (test === undefined) return this.#checkAdmin(name, request, login);
+    const isRoot = hasRoot(login);
     test(request as never, (use, keys) => {
-      const isGranted = isRoot || this.#allows(roles, use, keys);
+      const isGranted = isRoot || this.#allows(login, use, keys);
       if (!isGranted || !this.#rules.mayUse(identities, use, keys)) throw new DeniedKeys(use, keys);
       if (!this.#withheld.isAny) return;
       const range = spanOf(keyOf(keys.key), keys.range_end ? keyOf(keys.range_end) : "");
       this.#withheld.check(range, use === "read" || use === "watch");
     });
+  }
+
+  /**
+   * Checks a request against the accounts and rules as they are now.
+   * @throws {EtcdError}
+   */
+  confirm({ name, message, caller }: EtcdRequest): void {
+    this.check(name, message, this.authenticate(caller));
   }
 
   /** Whether etcd roles or access rules are in force. */
@@ -118,34 +129,40 @@ export class Guard {
 
   /** Whether both etcd's roles and the access rules allow a caller to administer the door. */
   mayManage(caller: Caller): boolean {
-    const { user, identities } = this.authenticate(caller);
-    return this.#isRoot(user) && this.#rules.mayManage(identities);
+    const login = this.authenticate(caller);
+    return hasRoot(login) && this.#rules.mayManage(login.identities);
   }
 
-  #isRoot(user: string): boolean {
-    const { enabled, users } = this.#book.present;
-    return !enabled || users[user]?.roles.includes(rootRole) === true;
+  #checkAdmin(name: string, request: unknown, login: Login): void {
+    const { user, identities } = login;
+    const { enabled, users } = login.accounts;
+    if (forAnyUser[name]?.(request as never, user, users[user]?.roles ?? []) === true) return;
+    if (enabled && users[user] === undefined) throw refusal("userNotFound");
+    if (!hasRoot(login) || !this.#rules.mayManage(identities)) throw refusal("permissionDenied");
   }
 
-  #userOf({ token, certified }: Caller, atMs?: number): string {
-    const accounts = this.#book.present;
-    const { users } = accounts;
-    if (token === "" && users[certified] !== undefined) return certified;
-    if (token === "") throw refusal("userEmpty");
-    const user = userOfToken(token, atMs ?? this.#wallMs(), accounts);
-    if (user === undefined || users[user] === undefined) throw refusal("invalidToken");
-    return user;
-  }
-
-  #allows(roles: readonly string[], use: KeyUse, { key, range_end: end }: Keys): boolean {
+  /** Whether the grants of a user's roles, taken together, cover the keys. */
+  #allows({ user, accounts }: Login, use: KeyUse, { key, range_end: end }: Keys): boolean {
     const wanted = spanOf(keyOf(key), end === undefined ? "" : keyOf(end));
-    const grants = roles.flatMap((role) => this.#book.present.roles[role] ?? []);
-    return grants.some((grant) => {
-      const { from, to } = spanOfGrant(grant);
-      const isKind = grant.permType === both || grant.permType === permitted[use];
-      return isKind && from <= wanted.from && (to === undefined || (wanted.to ?? "\u0100") <= to);
-    });
+    const spans = (accounts.users[user]?.roles ?? [])
+      .flatMap((role) => accounts.roles[role] ?? [])
+      .filter(({ permType }) => permType === both || permType === permitted[use])
+      .map(spanOfGrant)
+      .sort((a, b) => (a.from < b.from ? -1 : 1));
+    let uncovered = wanted.from;
+    for (const { from, to } of spans) {
+      if (from > uncovered) return false;
+      if (to === undefined) return true;
+      if (to <= uncovered) continue;
+      if (wanted.to !== undefined && wanted.to <= to) return true;
+      uncovered = to;
+    }
+    return false;
   }
+}
+
+function hasRoot({ user, accounts: { enabled, users } }: Login): boolean {
+  return !enabled || users[user]?.roles.includes(rootRole) === true;
 }
 
 /**
@@ -154,13 +171,23 @@ export class Guard {
  */
 type Demand = (use: KeyUse, keys: Keys) => void;
 
-/** Methods that need no authentication. */
-const open = new Set(["Auth/Authenticate", "Auth/AuthStatus", "Maintenance/Status"]);
+/** Methods that need no authentication. A watch stream checks each of its watches. */
+const open = new Set(["Auth/Authenticate", "Watch/Watch", "grpc.health.v1.Health/Check"]);
+
+/** The requests of administrative methods that any user may make. */
+const forAnyUser: Readonly<
+  Record<string, (request: never, user: string, roles: readonly string[]) => boolean>
+> = {
+  "Auth/UserGet": ({ name }: { name: string }, user) => user !== "" && name === user,
+  "Auth/RoleGet": ({ role }: { role: string }, _user, roles) => roles.includes(role),
+  // Action 0 lists the alarms, which is part of `etcdctl endpoint health`.
+  "Maintenance/Alarm": ({ action }: { action: number }) => action === 0,
+};
 
 const signedIn = (): void => undefined;
 
-function checkPut({ key, prev_kv }: PutRequest, demand: Demand): void {
-  demand("write", { key });
+function checkPut({ key, lease, prev_kv }: PutRequest, demand: Demand): void {
+  demand("write", { key, lease });
   if (prev_kv) demand("read", { key });
 }
 
@@ -180,13 +207,26 @@ function checkTxn({ compare, success, failure }: TxnRequest, demand: Demand): vo
   }
 }
 
+/** A contender for a lock or an election learns from the queue when its turn has come. */
+function checkTurn({ name }: Named, demand: Demand): void {
+  demand("write", queueOf(name));
+  demand("read", queueOf(name));
+}
+
+/** A leader's key is compared before it is changed. */
+function checkLeader(use: KeyUse, { leader }: Led, demand: Demand): void {
+  demand(use, leader ?? noKey);
+  demand("read", leader ?? noKey);
+}
+
 /** Methods that non-root users may call, each with its key permission check. */
 const tests: Readonly<Record<string, (request: never, demand: Demand) => void>> = {
   "KV/Range": (request: RangeRequest, demand) => demand("read", request),
   "KV/Put": checkPut,
   "KV/DeleteRange": checkDelete,
   "KV/Txn": checkTxn,
-  "Watch/Watch": signedIn,
+  // Each page of the stream is checked as a `Range`.
+  "KV/RangeStream": signedIn,
   "Watch/Create": (request: Keys, demand) => demand("watch", request),
   // Lease requests name no keys, so `LeaseService` looks them up and calls `checkKeys`.
   "Lease/Keys": ({ use, keys }: LeaseKeys, demand) => keys.forEach((key) => demand(use, { key })),
@@ -196,15 +236,16 @@ const tests: Readonly<Record<string, (request: never, demand: Demand) => void>> 
   "Lease/LeaseTimeToLive": signedIn,
   "Lease/LeaseLeases": signedIn,
   "Cluster/MemberList": signedIn,
-  "v3lockpb.Lock/Lock": ({ name }: Named, demand) => demand("write", queueOf(name)),
+  "Maintenance/Status": signedIn,
+  "v3lockpb.Lock/Lock": checkTurn,
   "v3lockpb.Lock/Unlock": ({ key }: Keys, demand) => demand("erase", { key }),
-  "v3electionpb.Election/Campaign": ({ name }: Named, demand) => demand("write", queueOf(name)),
+  "v3electionpb.Election/Campaign": checkTurn,
   "v3electionpb.Election/Leader": ({ name }: Named, demand) => demand("read", queueOf(name)),
   // The stream opens before its request arrives, so `ElectionService` checks again later.
   "v3electionpb.Election/Observe": (request: Named | undefined, demand) =>
     request && demand("read", queueOf(request.name)),
-  "v3electionpb.Election/Proclaim": ({ leader }: Led, demand) => demand("write", leader ?? noKey),
-  "v3electionpb.Election/Resign": ({ leader }: Led, demand) => demand("erase", leader ?? noKey),
+  "v3electionpb.Election/Proclaim": (request: Led, demand) => checkLeader("write", request, demand),
+  "v3electionpb.Election/Resign": (request: Led, demand) => checkLeader("erase", request, demand),
 };
 
 interface LeaseKeys {

@@ -9,6 +9,7 @@ import {
   type EtcdOutcome,
   etcdProtocol,
   type EtcdRequest,
+  isRead,
 } from "./meaning.ts";
 
 /** The permission for an open watch or stream. The caller may lose it while the stream is open. */
@@ -26,16 +27,14 @@ export class EtcdCalls {
   readonly #node: ClusterView;
   readonly #guard: Guard;
   readonly #protocol: Protocol<EtcdRequest, EtcdOutcome>;
-  readonly #wallMs: () => number;
   #authority: readonly unknown[] = [];
 
-  constructor(store: Store, guard: Guard, wallMs: () => number) {
+  constructor(store: Store, guard: Guard) {
     this.#pipeline = store.pipeline;
     this.#node = store.node;
     this.#guard = guard;
     const indexOf = (revision: number): number => store.revisions.upTo(revision);
     this.#protocol = etcdProtocol(store.root, (key) => store.pathOf(key), indexOf);
-    this.#wallMs = wallMs;
   }
 
   /** Identifies a caller. */
@@ -44,7 +43,8 @@ export class EtcdCalls {
   }
 
   /**
-   * Executes a request if the caller is currently allowed to make it.
+   * Executes a request if the caller is currently allowed to make it. A read may catch up with
+   * newer accounts, so it is checked again if they have changed when it has its answer.
    * @throws {EtcdError}
    */
   serve<T>(
@@ -52,9 +52,9 @@ export class EtcdCalls {
     message: object | undefined,
     caller: Caller,
     run: (call: EtcdCall) => T,
+    login: Login = this.#guard.authenticate(caller),
   ): T {
     const request = { name, message, caller };
-    const login = this.#guard.authenticate(caller);
     const principal = this.identify(caller, login);
     const call = this.#pipeline.begin(this.#protocol, principal, request, caller.traceparent);
     let result: T;
@@ -65,16 +65,30 @@ export class EtcdCalls {
       if (!isLed && caller.requiresLeader && name !== "Watch/Create") throw refusal("noLeader");
       // Keys, users and access rules all come from the tree.
       if (!this.#node.isReadable && name !== "Maintenance/Status") throw unreadable(this.#node);
-      this.#guard.check(name, message, login);
+      if (login.isChecked !== true) this.#guard.check(name, message, login);
       result = run(call);
     } catch (error) {
       call.end({ error });
       throw error;
     }
-    const succeed = (answer: unknown): void => call.end({ answer: answer as Answer | undefined });
-    if (result instanceof Promise) result.then(succeed, (error: unknown) => call.end({ error }));
-    else succeed(result);
-    return result;
+    if (!(result instanceof Promise)) {
+      call.end({ answer: result as Answer | undefined });
+      return result;
+    }
+    const fail = (error: unknown): never => {
+      call.end({ error });
+      throw error;
+    };
+    return result.then((answer: Answer | undefined) => {
+      try {
+        if (this.#guard.accounts !== login.accounts && isRead(request))
+          this.#guard.confirm(request);
+      } catch (error) {
+        fail(error);
+      }
+      call.end({ answer });
+      return answer;
+    }, fail) as T;
   }
 
   /** A version that changes whenever an open permit may have been revoked. */
@@ -91,13 +105,11 @@ export class EtcdCalls {
 
   /** The permit for a long-lived call. As in etcd, it remains valid after the token expires. */
   permitOf({ caller: principal, request }: EtcdCall): Permit {
-    const sinceMs = this.#wallMs();
     const confirm = (): void => {
       try {
         const outdated = this.#pipeline.refuseOutdated(principal);
         if (outdated !== undefined) throw errorOfRefusal(outdated);
-        const login = this.#guard.authenticate(request.caller, sinceMs);
-        this.#guard.check(request.name, request.message, login);
+        this.#guard.confirm(request);
       } catch (error) {
         const { audit } = this.#pipeline;
         if (audit !== undefined) this.#protocol.report(audit, principal, request, { error });

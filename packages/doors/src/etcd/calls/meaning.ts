@@ -52,7 +52,7 @@ const actions: Readonly<Record<KeyUse, string>> = {
 };
 
 /** Matches heartbeats and health checks, which are exempt from limits. */
-const free = /^Lease\/LeaseKeepAlive|^Maintenance\/Status$/;
+const free = /^Lease\/LeaseKeepAlive|^Maintenance\/Status$|Health\/Check$/;
 /** Matches changes to etcd's own access rules, which are always audited. */
 const ruleChanges = /^Auth\/.*(?:able|Add|Delete|Password|Role|Permission)$/;
 
@@ -85,6 +85,18 @@ export function etcdProtocol(
       audit.refuse(caller, action, key === undefined ? root : pathOf(keyOf(key)));
     },
   };
+}
+
+/** Whether a request only reads keys. */
+export function isRead({ name, message }: EtcdRequest): boolean {
+  if (name === "KV/Txn") return onlyReads(message as TxnRequest);
+  return name === "KV/Range" || name === "v3electionpb.Election/Leader";
+}
+
+function onlyReads({ success, failure }: TxnRequest): boolean {
+  return [...success, ...failure].every(({ request_range: range, request_txn: txn }) =>
+    txn ? onlyReads(txn) : range,
+  );
 }
 
 /** The cost of a transaction is that of its larger branch, since only one branch runs. */

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { bigintOf, bitsOf, type Int64, numberOf } from "../protocol/integers.ts";
-import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import { EtcdError, refusal, StatusCode, unsupported } from "../protocol/status.ts";
 import type { StreamCall } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import { identifierOf } from "../store/identifier.ts";
@@ -12,6 +12,15 @@ import { clusterVersion, serverVersion } from "./version.ts";
 
 /** etcd's `AlarmType.NOSPACE`. */
 const noSpace = 1;
+/** etcd's `AlarmAction`. */
+const [list, activate] = [0, 1];
+
+interface AlarmRequest {
+  readonly action?: number;
+  readonly memberID?: Int64;
+  /** The type of alarm; 0 lists all types. */
+  readonly alarm?: number;
+}
 
 /** The parts of etcd's `Maintenance` service that apply to Meridian. */
 export class MaintenanceService {
@@ -44,14 +53,31 @@ export class MaintenanceService {
     };
   }
 
-  /**
-   * Reports NOSPACE while writes that add data are rejected. The alarm clears automatically, so
-   * disarming has no effect.
-   */
-  alarm(): object {
+  /** gRPC's health check. A member that has data is serving, even without a leader. */
+  health({ service }: { readonly service: string }): object {
+    if (service !== "") throw new EtcdError(StatusCode.NOT_FOUND, "unknown service");
+    return { status: 1 };
+  }
+
+  /** Reports NOSPACE while writes that add data are rejected. The alarm ends by itself. */
+  alarm({ action = list, memberID, alarm = 0 }: AlarmRequest): object {
     const header = this.#store.header();
     const isFull = this.#store.node.growthRefusal !== undefined;
-    return { header, alarms: isFull ? [{ memberID: header.member_id, alarm: noSpace }] : [] };
+    if (action === list) {
+      const isListed = isFull && (alarm === 0 || alarm === noSpace);
+      return { header, alarms: isListed ? [{ memberID: header.member_id, alarm: noSpace }] : [] };
+    }
+    if (action === activate && alarm !== 0) {
+      throw unsupported("raising an alarm", "a node raises its own");
+    }
+    if (isFull && alarm === noSpace && bigintOf(memberID) === bigintOf(header.member_id)) {
+      throw unsupported("disarming an alarm", "it ends when the node has space again");
+    }
+    return { header };
+  }
+
+  downgrade(): never {
+    throw unsupported("downgrade", "use `meridian fleet upgrade`");
   }
 
   /** Does nothing, because storage is compacted automatically. */
@@ -72,11 +98,11 @@ export class MaintenanceService {
     await this.#store.catchUp();
     const [at, { revisions }] = [numberOf(wanted), this.#store];
     revisions.check(at);
-    const hashed = at === 0 ? revisions.shown(revisions.current) : at;
+    const hashed = at <= 0 ? revisions.shown(revisions.current) : at;
     return {
       header: this.#store.header(),
       hash: await inTurns(call.request.caller, this.#hashAt(revisions.upTo(hashed))),
-      compact_revision: revisions.shown(revisions.compacted) || -1,
+      compact_revision: revisions.shown(revisions.compactedBefore(revisions.upTo(at))) || -1,
       hash_revision: hashed,
     };
   }
@@ -85,6 +111,7 @@ export class MaintenanceService {
     const { node } = this.#store;
     if (node.leader !== node.place.node) throw refusal("notLeader");
     const target = this.#members.nameOf(bigintOf(request.targetID));
+    if (target === node.leader) return { header: this.#store.header() };
     if (target === undefined || !node.transferLeadership(target)) {
       throw refusal("badTransferee");
     }
@@ -97,8 +124,7 @@ export class MaintenanceService {
    * have.
    */
   snapshot(call: StreamCall<object, object>): void {
-    const message = "meridian: snapshot is not supported; use `meridian backup create`";
-    call.end(new EtcdError(StatusCode.UNIMPLEMENTED, message));
+    call.end(unsupported("snapshot", "use `meridian backup create`"));
   }
 
   *#hashAt(revision: number): Steps<number> {

@@ -18,16 +18,17 @@ import { meridianCodeOf, refusal } from "../protocol/status.ts";
 import { admitted } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import { readNow } from "../store/present-keys.ts";
-import { refuse, type Store } from "../store/store.ts";
+import { ownIdentities, refuse, type Store, type WriteCall } from "../store/store.ts";
 import { changesBy, deletionOf } from "./deletion.ts";
 import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./range.ts";
 import { leasesOf, putOf } from "./request.ts";
-import { isSerializable, rangesOf, TxnDraft } from "./txn.ts";
-import { TxnAnswer } from "./txn-answer.ts";
+import { branchOf, isSerializable, rangesOf, TxnDraft } from "./txn.ts";
+import { TxnAnswer, type TxnOutcome } from "./txn-answer.ts";
 import { checkDelete, checkPut, checkTxn } from "./txn-check.ts";
 import { TxnQueues } from "./txn-queues.ts";
+import { loggedSteps } from "./txn-steps.ts";
 
-/** Maximum attempts at a transaction whose reads conflict with concurrent writes. */
+/** Maximum attempts at a draft whose reads conflict with concurrent writes. */
 const triesMax = 200;
 
 /** etcd's `KV` service. */
@@ -93,18 +94,19 @@ export class KeyValueService {
     return joined(parts, this.#store.header());
   }
 
-  async txn(request: TxnRequest, call: EtcdCall): Promise<TxnResponse> {
+  async txn(request: TxnRequest, call: WriteCall): Promise<TxnResponse> {
     checkTxn(request);
     const leases = leasesOf(request);
     if (leases.length > 0) await this.#leases.check(leases, call.request.caller);
     return await this.#txn(request, call);
   }
 
-  async #txn(request: TxnRequest, call: EtcdCall): Promise<TxnResponse> {
+  async #txn(request: TxnRequest, call: WriteCall): Promise<TxnResponse> {
     // Local state may be stale. Writes are validated when applied; reads must catch up first.
     let isCurrent = isSerializable(request);
     const { caller } = call.request;
-    const attempt = () => this.#attempt(request, isCurrent, call);
+    let mayLog = true;
+    const attempt = () => this.#attempt(request, { isCurrent, mayLog }, call);
     const retry = () => admitted(caller, 0, attempt);
     const queued = () => (caller.signal.aborted ? Promise.reject(refusal("timeout")) : retry());
     let isContended = this.#queues.isContended(request);
@@ -114,6 +116,7 @@ export class KeyValueService {
       const outcome = await (isContended ? this.#queues.run(request, queued) : alone());
       if (typeof outcome === "object") return outcome;
       isContended = outcome === "overtaken";
+      mayLog &&= !isContended;
       if (isContended) continue;
       // oxlint-disable-next-line no-await-in-loop -- as above
       await this.#store.catchUpWith(() => rangesOf(request));
@@ -130,10 +133,10 @@ export class KeyValueService {
     await store.catchUp();
     const revision = store.revisions.upTo(numberOf(request.revision));
     for (let tries = 0; tries < triesMax; tries += 1) {
-      if (revision <= store.revisions.compacted) throw refusal("compacted");
+      if (store.revisions.isCompacted(revision)) throw refusal("compacted");
       if (revision > store.revision) throw refusal("futureRevision");
       // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
-      const applied = await store.write(store.revisions.compaction(revision), call);
+      const applied = await store.write(store.revisions.compaction(revision), call, ownIdentities);
       if (isOvertaken(applied)) continue;
       refuse(applied);
       return { header: store.header() };
@@ -143,30 +146,29 @@ export class KeyValueService {
 
   /**
    * Attempts a transaction once. `stale` means that the local state may be too old to serve it;
-   * `overtaken` means that a compare was evaluated against outdated state.
+   * `overtaken` means that the log could not decide the compares, or that a draft evaluated them
+   * against outdated state.
    */
   async #attempt(
     request: TxnRequest,
-    isCurrent: boolean,
-    call: EtcdCall,
+    { isCurrent, mayLog }: { readonly isCurrent: boolean; readonly mayLog: boolean },
+    call: WriteCall,
   ): Promise<TxnResponse | "stale" | "overtaken"> {
     const [store, { caller }] = [this.#store, call.request];
     const draft = this.#draft(request, isCurrent);
     if (draft === undefined || (draft.isRead && !isCurrent)) return "stale";
-    const { seen, branch, isPinned } = draft;
+    const { seen } = draft;
     if (draft.isRead) {
       const outcome = { before: seen, after: seen, changes: [] };
-      return await inTurns(caller, new TxnAnswer(store, outcome).build(branch));
+      return await inTurns(caller, new TxnAnswer(store, outcome).build(draft.branch));
     }
-    const applied = await store.write(draft.operations, call);
+    const logged = mayLog ? loggedSteps(store, request) : undefined;
+    const applied = await store.write(logged ?? draft.operations, call);
     if (isOvertaken(applied)) return "overtaken";
     refuse(applied);
-    const { index: after } = applied;
-    const outcome = {
-      before: isPinned ? seen : after - 1,
-      after,
-      changes: applied.transactions.length > 0 ? changesBy(store, applied) : draft.foreseen,
-    };
+    const passed = applied.result.kind === "done" ? applied.result.passed : undefined;
+    const branch = passed ? branchOf(request, passed.values()) : draft.branch;
+    const outcome = outcomeOf(store, applied, passed ? undefined : draft);
     try {
       return await inTurns(caller, new TxnAnswer(store, outcome).build(branch));
     } catch (error) {
@@ -233,6 +235,15 @@ export class KeyValueService {
       header,
     );
   }
+}
+
+/** The outcome of a transaction that wrote. `draft` is undefined if the log chose the branch. */
+function outcomeOf(store: Store, applied: Applied, draft: TxnDraft | undefined): TxnOutcome {
+  const { index: after, transactions } = applied;
+  const changes = changesBy(store, applied);
+  if (draft?.isPinned !== true)
+    return { before: after - Math.sign(changes.length), after, changes };
+  return { before: draft.seen, after, changes: transactions.length > 0 ? changes : draft.foreseen };
 }
 
 function joined(parts: readonly DeleteRangeResponse[], header: Header): DeleteRangeResponse {

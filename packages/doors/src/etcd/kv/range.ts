@@ -75,8 +75,8 @@ const [byCreation, byModification] = [2, 3];
  * @throws {EtcdError}
  */
 export function checkOrder(store: Store, request: RangeRequest, isAlone: boolean = false): void {
-  if (store.moved.zones.isEmpty) return;
   const { sort_target: target, min_mod_revision, max_mod_revision, revision } = request;
+  if (store.moved.zones.isEmpty && target !== byCreation) return;
   if (target !== byCreation && target !== byModification && testsOf(store, request).length === 0)
     return;
   const isByCreation =
@@ -94,6 +94,21 @@ export function checkRange({ key, sort_order = 0, sort_target = 0 }: RangeReques
   if (key.byteLength === 0) throw refusal("emptyKey");
   const isKnown = sort_order >= 0 && sort_order <= 2 && sort_target >= 0 && sort_target <= 4;
   if (!isKnown) throw refusal("invalidSort");
+}
+
+/**
+ * Validates a request for a streamed range as etcd does.
+ * @throws {EtcdError}
+ */
+export function checkStreamedRange(request: RangeRequest): void {
+  checkRange(request);
+  const { sort_order: order = 0, sort_target: target = 0 } = request;
+  const lacks = (what: string): EtcdError =>
+    new EtcdError(StatusCode.UNIMPLEMENTED, `RangeStream does not support ${what}`);
+  if (order === 2 || (order === 1 && target !== 0)) throw lacks("custom sort orders");
+  const { min_mod_revision, max_mod_revision, min_create_revision, max_create_revision } = request;
+  const bounds = [min_mod_revision, max_mod_revision, min_create_revision, max_create_revision];
+  if (bounds.some((bound) => numberOf(bound) !== 0)) throw lacks("revision filters");
 }
 
 /** Reads a range and applies the request's filters, sort order and limit. @throws {EtcdError} */

@@ -10,7 +10,10 @@ import { refusal } from "../protocol/status.ts";
 import { numberOf } from "../protocol/integers.ts";
 import { checkRange, onlyKey } from "./range.ts";
 
-/** Maximum number of compares per transaction, and of operations per branch. */
+/**
+ * Maximum number of compares per transaction, and of operations per branch. A nested
+ * transaction has what those around it leave.
+ */
 const operationsMax = 128;
 /** Maximum size of a put: etcd's default for `--max-request-bytes`. */
 const putBytesMax = 1536 * 1024;
@@ -37,21 +40,21 @@ export function checkDelete({ key }: DeleteRangeRequest): void {
 
 /** Checks that a transaction writes each key at most once. @throws {EtcdError} */
 export function checkTxn(request: TxnRequest): void {
-  checkOperations(request);
+  checkOperations(request, operationsMax);
   checkWrites(request.success);
   checkWrites(request.failure);
 }
 
-function checkOperations({ compare, success, failure }: TxnRequest): void {
+function checkOperations({ compare, success, failure }: TxnRequest, left: number): void {
   const most = Math.max(compare.length, success.length, failure.length);
-  if (most > operationsMax) throw refusal("tooManyOperations");
+  if (most > left) throw refusal("tooManyOperations");
   for (const { key } of compare) if (key.byteLength === 0) throw refusal("emptyKey");
   for (const operation of [...success, ...failure]) {
     const { request_range: range, request_put: put, request_delete_range: remove } = operation;
     if (range) checkRange(range);
     else if (put) checkPut(put);
     else if (remove) checkDelete(remove);
-    else if (operation.request_txn) checkOperations(operation.request_txn);
+    else if (operation.request_txn) checkOperations(operation.request_txn, left - most);
     else throw refusal("keyNotFound");
   }
 }

@@ -2,9 +2,9 @@ import { keyOf } from "../protocol/key-bytes.ts";
 import type { TxnRequest } from "../protocol/messages.ts";
 
 /**
- * Runs contending transactions one at a time. A draft commits only if the keys that it compared are
- * unchanged. Of n concurrent drafts that compare and write one key, one commits and the others are
- * drafted again, so without a queue they would consume n²/2 log entries.
+ * Runs contending transactions that the log cannot decide one at a time. A draft commits only if
+ * the keys that it compared are unchanged. Of n concurrent drafts that compare and write one key,
+ * one commits and the others are drafted again, so without a queue they would consume n²/2 entries.
  */
 export class TxnQueues {
   /** The completion of the last attempt in each queue, indexed by the compared keys. */

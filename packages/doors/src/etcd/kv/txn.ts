@@ -1,4 +1,11 @@
-import { hasKey, type Key, type KeyRange, type ValueOperation } from "@meridian/tree";
+import {
+  hasKey,
+  isOfRevision,
+  type Key,
+  type KeyRange,
+  passes,
+  type ValueOperation,
+} from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { Compare, PutRequest, RequestOperation, TxnRequest } from "../protocol/messages.ts";
@@ -6,7 +13,7 @@ import { refusal } from "../protocol/status.ts";
 import type { KeyVersions } from "../store/key-changes.ts";
 import { readNow } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
-import { holds, isOrdered } from "./compare.ts";
+import { isOrdered, testOf } from "./compare.ts";
 import { deletionOf, expectationsOf } from "./deletion.ts";
 import { checkOrder, onlyKey, rangeOfRequest } from "./range.ts";
 import { putOf } from "./request.ts";
@@ -22,7 +29,8 @@ export interface Branch {
 }
 
 /**
- * A transaction whose compares are evaluated against local state. `operations` starts with checks
+ * A transaction whose compares are evaluated against local state. It serves branches that only
+ * read, and writes that the log cannot decide; see `loggedSteps`. `operations` starts with checks
  * on the keys that the compares read, so the writes commit only if those keys are unchanged. Range
  * reads need no checks: they run afterwards, at the revision before the commit.
  */
@@ -53,7 +61,10 @@ export class TxnDraft {
     // As in etcd, choose and validate all branches before running any operation.
     this.branch = this.#choose(request);
     const steps = stepsOf(this.branch);
-    for (const { request_put: put } of steps) if (put) this.#checkPut(put);
+    for (const { request_put: put, request_range: read } of steps) {
+      if (put) this.#checkPut(put);
+      else if (read) store.revisions.check(numberOf(read.revision));
+    }
     for (const step of steps) this.#add(step);
   }
 
@@ -78,20 +89,21 @@ export class TxnDraft {
   }
 
   #checkPut(put: PutRequest): void {
+    putOf(this.#store, put);
     const isKept = put.ignore_value === true || put.ignore_lease === true;
     const known = this.#store.tree.values.get(this.#store.pathOf(keyOf(put.key)));
     if (isKept && known === undefined) throw refusal("keyNotFound");
-    putOf(this.#store, put);
   }
 
   #holds(compare: Compare): boolean {
     const range = rangeOfRequest(compare);
-    if (isOrdered(compare)) this.#store.moved.zones.refuseOrder(range);
+    const test = testOf(compare);
+    if (isOfRevision(test) && isOrdered(test)) this.#store.moved.zones.refuseOrder(range);
     this.#pin(range);
     const entries = readNow(this.#store, range);
-    const { revisions } = this.#store;
-    if (entries.length === 0) return holds(compare, undefined, revisions);
-    return entries.every(({ value }) => holds(compare, value, revisions));
+    const { jumps } = this.#store.tree;
+    if (entries.length === 0) return passes(test, undefined, jumps);
+    return entries.every(({ value }) => passes(test, value, jumps, value.stat.revisions));
   }
 
   #add({ request_range: read, request_put: put, request_delete_range: remove }: RequestOperation) {
@@ -102,7 +114,6 @@ export class TxnDraft {
       this.#writes.push([putOf(store, put)]);
     } else if (remove) this.#remove(rangeOfRequest(remove));
     else if (read) {
-      store.revisions.check(numberOf(read.revision));
       checkOrder(store, read);
       if (this.isPinned) this.#pin(rangeOfRequest(read));
     }
@@ -142,6 +153,16 @@ export class TxnDraft {
   #pin(range: KeyRange): void {
     this.#read.set(`${range.from}\u0100${range.to ?? ""}`, range);
   }
+}
+
+/** The branch that the log took. Consumes `passed`, the outcomes of the compares it reached. */
+export function branchOf({ success, failure }: TxnRequest, passed: Iterator<boolean>): Branch {
+  const succeeded = passed.next().value === true;
+  const operations = (succeeded ? success : failure).map((operation) => {
+    const { request_txn: txn } = operation;
+    return { operation, branch: txn ? branchOf(txn, passed) : undefined };
+  });
+  return { succeeded, operations };
 }
 
 /** The operations of a branch and of its nested branches, in order. */

@@ -1,4 +1,5 @@
 import { checkpointIntervalMs, type Session } from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import type { Caller, StreamCall } from "../server/call.ts";
@@ -92,28 +93,21 @@ export class LeaseService {
 
   /**
    * Renews a lease on each request, and responds with its TTL, or 0 if the lease does not exist.
+   * Renewals run concurrently, and are answered in the order of their requests.
    */
   keepAlive(call: StreamCall<LeaseRequest, object>): void {
-    let open = 0;
-    let isEnded = false;
-    const settle = (): void => {
-      if (isEnded && open === 0) call.end();
+    let answered: Promise<unknown> = Promise.resolve();
+    const inOrder = (respond: () => unknown): void => {
+      answered = answered.then(respond).catch((error: unknown) => call.end(error as Error));
     };
     call.listen({
       onMessage: (request) => {
-        open += 1;
-        this.#renew(bigintOf(request.ID), call.caller)
-          .then((answer) => {
-            call.send(answer);
-            open -= 1;
-            settle();
-          })
-          .catch((error: unknown) => call.end(error as Error));
+        const renewal = this.#renew(bigintOf(request.ID), call.caller);
+        // A failure ends the stream in its turn.
+        renewal.catch(() => undefined);
+        inOrder(async () => call.send(await renewal));
       },
-      onEnd: () => {
-        isEnded = true;
-        settle();
-      },
+      onEnd: () => inOrder(() => call.end()),
       onClose: () => undefined,
     });
   }
@@ -142,9 +136,15 @@ export class LeaseService {
     };
   }
 
-  async leases(): Promise<object> {
+  /** Lists all leases. As in etcd, a user needs permission to read all of their keys. */
+  async leases(_request: object, { request: { caller } }: EtcdCall): Promise<object> {
     await this.#store.catchUp();
-    const ids = [...this.#store.tree.sessions()].flatMap((session) => leaseOf(session)?.id ?? []);
+    const sessions = [...this.#store.tree.sessions()].filter((session) => leaseOf(session));
+    if (this.#guard.accounts.enabled && !this.#guard.mayManage(caller)) {
+      const keys = sessions.flatMap((session) => this.#access.keysOf(session));
+      this.#guard.checkKeys("read", keys, caller);
+    }
+    const ids = sessions.flatMap((session) => leaseOf(session)?.id ?? []);
     return { header: this.#store.header(), leases: ids.map((id) => ({ ID: bitsOf(id) })) };
   }
 
@@ -154,11 +154,17 @@ export class LeaseService {
    */
   async #renew(id: bigint, caller: Caller): Promise<object> {
     const { node } = this.#store;
+    // A leader whose process was paused finds out whether it still leads.
+    if (!node.vouches && node.leader === node.place.node) {
+      await this.#store.catchUp(renewalMs).catch(() => undefined);
+    }
     // A node that cannot reach its leader must not confirm a renewal.
     if (!node.vouches) throw refusal("leaderFailed");
     await this.#access.check([id], caller, renewalMs)?.catch((error: unknown) => {
-      throw meridianCodeOf(error) === "PERMISSION_DENIED" ? error : refusal("leaderFailed");
+      const isDenied = ["PERMISSION_DENIED", "UNAUTHENTICATED"].includes(meridianCodeOf(error));
+      throw isDenied ? error : refusal("leaderFailed");
     });
+    if (!this.#store.moved.zones.isEmpty) await this.#renewAbroad(id);
     if (!node.vouches) throw refusal("leaderFailed");
     const found = this.#store.lease(id);
     if (found !== undefined) {
@@ -171,6 +177,20 @@ export class LeaseService {
     }
     const TTL = this.#store.lease(id)?.lease.ttlSeconds ?? 0;
     return { header: this.#store.header(), ID: bitsOf(id), TTL };
+  }
+
+  /**
+   * Renews a lease at the homes of its keys. A home that has heard nothing for the lease's TTL
+   * deletes the keys, so a lease that is overdue here is left to expire too.
+   */
+  async #renewAbroad(id: bigint): Promise<void> {
+    const { session } = this.#store.lease(id) ?? {};
+    if (session === undefined) return;
+    await this.#store.moved.renew(session).catch((error: unknown) => {
+      throw error instanceof MeridianError ? refusal("leaderFailed") : error;
+    });
+    const silenceMs = await this.#store.silenceMs(session.id, renewalMs);
+    if (silenceMs === undefined || silenceMs >= session.timeoutMs) throw refusal("leaderFailed");
   }
 
   /**

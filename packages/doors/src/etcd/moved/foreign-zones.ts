@@ -67,13 +67,30 @@ export class ForeignZones {
 
   /**
    * Rejects ordering by create revision, but only if moved keys share one. This lets clients that
-   * queued for a lock before a move still acquire it.
+   * queued for a lock before a move still acquire it. Ties outlast the return of their zone; there,
+   * only those between different leases count, since one transaction may create several keys.
    * @throws {EtcdError} if two keys in the range have the same create revision.
    */
   refuseTies(range: KeyRange): void {
-    if (this.meeting(range).length === 0) return;
+    if (this.meeting(range).length === 0) return this.#refuseTiedLeases(range);
     const created = readNow(this.#place, range).map(({ value }) => revisionsOf(value.stat).created);
     if (new Set(created).size < created.length) this.refuseOrder(range);
+  }
+
+  #refuseTiedLeases(range: KeyRange): void {
+    if (!this.hasForeignIndexes) return;
+    const owners = new Map<number, number>();
+    for (const { value } of readNow(this.#place, range)) {
+      const [{ created }, { ephemeralOwner }] = [revisionsOf(value.stat), value.stat];
+      if (ephemeralOwner === 0) continue;
+      if ((owners.get(created) ?? ephemeralOwner) !== ephemeralOwner) {
+        const message =
+          "meridian: keys of different leases share a create revision since their zone moved, " +
+          "so they have no order: delete your key and create it again";
+        throw new EtcdError(StatusCode.FAILED_PRECONDITION, message);
+      }
+      owners.set(created, ephemeralOwner);
+    }
   }
 
   #all(): readonly ForeignKeys[] {

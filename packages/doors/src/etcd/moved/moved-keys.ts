@@ -1,19 +1,24 @@
-import type { ClusterView } from "@meridian/serving";
+import { type ClusterView, keptAbroad } from "@meridian/serving";
 import {
   type Applied,
   type HistoryEntry,
   type KeyRange,
   mayHold,
-  secretAbroad,
   type Session,
   type ValueOperation,
 } from "@meridian/tree";
-import { CreateMode, MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import {
+  CreateMode,
+  type Encodable,
+  type IRequest,
+  MeridianError,
+  type MeridianErrorCode,
+} from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Conditions } from "../store/conditions.ts";
 import type { KeyPlace } from "../store/present-keys.ts";
 import { type ForeignKeys, ForeignZones } from "./foreign-zones.ts";
-import type { HomeAnswer, HomeCalls } from "./home-calls.ts";
+import { type HomeAnswer, homeMs, LeaseWrites } from "./lease-writes.ts";
 import { type NodePlan, planOf } from "./node-plan.ts";
 
 /** The door's view of its local node. */
@@ -44,12 +49,12 @@ const unclear: ReadonlySet<MeridianErrorCode> = new Set(["UNKNOWN", "DEADLINE"])
 export class MovedKeys {
   readonly zones: ForeignZones;
   readonly #own: OwnCopy;
-  readonly #calls: HomeCalls;
+  readonly #leased: LeaseWrites;
   #open = 0;
 
-  constructor(own: OwnCopy, calls: HomeCalls) {
+  constructor(own: OwnCopy) {
     this.#own = own;
-    this.#calls = calls;
+    this.#leased = new LeaseWrites(own.node);
     this.zones = new ForeignZones(own);
   }
 
@@ -90,22 +95,32 @@ export class MovedKeys {
   }
 
   /**
+   * Renews a session in the other clusters that hold its keys.
+   * @throws {MeridianError} if one of them does not confirm it.
+   */
+  async renew(session: Session): Promise<void> {
+    const { clusters } = this.#own.tree.branchesOf(session.id, true);
+    const keepSessions = { sessions: [keptAbroad(session)] };
+    await Promise.all(clusters.map((cluster) => this.#execute(cluster, { keepSessions })));
+  }
+
+  /**
    * Closes a session in the clusters that own moved keys. If that fails, the session expires later.
    */
   async end(session: Session): Promise<void> {
-    const { id: sessionId, timeoutMs } = session;
-    const closed = [{ sessionId, timeoutMs, secret: Buffer.from(secretAbroad(session)) }];
+    const closed = [keptAbroad(session)];
     const all = this.zones.meeting({ from: "", to: undefined });
     const clusters = [...new Set(all.map(({ cluster }) => cluster))];
     const ends = clusters.map(async (cluster) => {
-      await this.#calls.execute(cluster, { keepSessions: { closed } });
+      await this.#execute(cluster, { keepSessions: { closed } });
       await this.#catchUp(cluster);
     });
     await Promise.allSettled(ends);
   }
 
-  close(): void {
-    this.#calls.close();
+  async #execute(cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
+    const { response, servedBy } = await this.#own.node.others.execute(cluster, request, homeMs);
+    return { response, incarnation: servedBy?.incarnation ?? 0 } as HomeAnswer;
   }
 
   async #write(cluster: string, operations: readonly ValueOperation[]): Promise<Applied> {
@@ -120,8 +135,8 @@ export class MovedKeys {
     const request = { multi: { operations: plan.operations } };
     try {
       const answer = await (session === undefined
-        ? this.#calls.execute(cluster, request)
-        : this.#calls.executeAs(session, cluster, request));
+        ? this.#execute(cluster, request)
+        : this.#leased.write(session, cluster, request));
       const index = writtenAt(answer, plan.operations);
       await this.#copied(cluster, answer, index);
       refuseLost(this.#own.tree, cluster, operations);
@@ -147,11 +162,11 @@ export class MovedKeys {
   async #catchUp(cluster: string): Promise<void> {
     const first = this.#mirrored({ from: "", to: undefined }).find((it) => it.cluster === cluster);
     if (first === undefined) return;
-    const answer = await this.#calls
-      .execute(cluster, { sync: { path: first.path } })
-      .catch((error: unknown) => {
+    const answer = await this.#execute(cluster, { sync: { path: first.path } }).catch(
+      (error: unknown) => {
         throw awayFrom(cluster, error);
-      });
+      },
+    );
     await this.#copied(cluster, answer, answer.response.index);
   }
 

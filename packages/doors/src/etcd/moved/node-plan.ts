@@ -62,6 +62,10 @@ class Planner {
       case "clear":
         this.#clear(operation.path);
         return true;
+      case "compare":
+      case "compare-keys":
+      case "branch":
+      case "abort":
       case "expect-spans":
       case "clear-keys":
       case "clear-spans":

@@ -1,5 +1,5 @@
-import { PartsWriter } from "@meridian/wire";
 import protobuf from "protobufjs";
+import { PartsWriter } from "./parts-writer.ts";
 
 /**
  * Writes 64-bit integers that fit in 32 bits without allocating an object for each. Nearly all

@@ -13,7 +13,7 @@ export interface Method {
   readonly isResponseStream: boolean;
 }
 
-const files = ["mvcc", "permission", "kv", "cluster", "auth", "lock", "election"];
+const files = ["mvcc", "permission", "kv", "cluster", "auth", "lock", "election", "health"];
 const directory = new URL("../../../protos/etcd/", import.meta.url);
 const noBytes = Buffer.alloc(0);
 const httpOption = "(google.api.http).post";

@@ -155,6 +155,11 @@ export function refusal(reason: RefusalReason): EtcdError {
   return new EtcdError(code, `etcdserver: ${text}`, { meridianCode });
 }
 
+/** The error for a request that etcd serves and the door does not. */
+export function unsupported(what: string, remedy: string): EtcdError {
+  return new EtcdError(StatusCode.UNIMPLEMENTED, `meridian: ${what} is not supported; ${remedy}`);
+}
+
 /** Converts a node's refusal to an error, using etcd's equivalent if there is one. */
 export function errorOfRefusal({ code, message }: Pick<Refusal, "code" | "message">): EtcdError {
   const [, reason] = reasons.find(([known]) => known === code) ?? [];

@@ -1,8 +1,8 @@
+import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import type { LeaseService } from "../lease/lease.ts";
 import { type Int64, numberOf } from "../protocol/integers.ts";
-import { refusal } from "../protocol/status.ts";
 import type { Store } from "../store/store.ts";
 import { TurnQueue } from "./turn-queue.ts";
 
@@ -19,8 +19,10 @@ export class LockService {
   readonly #store: Store;
   readonly #kv: KeyValueService;
   readonly #leases: LeaseService;
+  readonly #guard: Guard;
 
-  constructor(store: Store, kv: KeyValueService, leases: LeaseService) {
+  constructor(store: Store, kv: KeyValueService, leases: LeaseService, guard: Guard) {
+    this.#guard = guard;
     this.#store = store;
     this.#kv = kv;
     this.#leases = leases;
@@ -29,13 +31,8 @@ export class LockService {
   async lock(request: LockRequest, call: EtcdCall): Promise<object> {
     const queue = new TurnQueue(this.#store, this.#kv, request.name, call);
     const lease = await leaseFor(this.#leases, request.lease, call);
-    const created = await queue.enter(lease, new Uint8Array(0));
-    await queue.turn(lease, created);
-    const key = queue.keyFor(lease);
-    // The lease may have expired during the wait.
-    const { count } = await this.#kv.range({ key, range_end: new Uint8Array(0) }, call);
-    if (count === 0) throw refusal("leaseNotFound");
-    return { header: this.#store.header(), key };
+    await queue.takeTurn(lease, new Uint8Array(0), this.#guard);
+    return { header: this.#store.header(), key: queue.keyFor(lease) };
   }
 
   async unlock({ key }: { readonly key: Uint8Array }, call: EtcdCall): Promise<object> {

@@ -1,5 +1,6 @@
+import { setMaxListeners } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
-import { addressFor } from "@meridian/serving";
+import type { Attempt } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
 import { globalCluster } from "@meridian/tree";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
@@ -21,6 +22,8 @@ export interface RelayOptions
    * Called when no member accepts a connection. Not called again until a member has accepted one.
    */
   readonly onFailure?: ((reason: Error) => void) | undefined;
+  /** Called instead whenever the global tier runs a release without the relay. */
+  readonly onUnsupported?: () => void;
 }
 
 /** Timeout for a member to accept a connection. */
@@ -29,8 +32,6 @@ const acceptMs = 2_000;
  * How long a connection that no member accepted receives errors before its client must reconnect.
  */
 const refusedMs = 1_000;
-/** How long other members are preferred after a member fails. */
-const failedMs = 30_000;
 /** Maximum connections per channel. A node accepts 1,000 streams per channel. */
 const streamsMax = 500;
 
@@ -41,16 +42,16 @@ const streamsMax = 500;
 export class Relay {
   readonly #options: RelayOptions;
   readonly #channels = new Map<string, { readonly channel: RelayChannel; open: number }[]>();
-  /** When each member last failed. Members that have failed are tried last. */
-  readonly #failedAtMs = new Map<string, number>();
   readonly #refusing: Protocols;
   /** The reason and time of the last failure to relay a connection to any member. */
   #failure: { readonly reason: Error; readonly atMs: number } | undefined;
-  #isClosed = false;
+  #hasRelayed = false;
+  readonly #closed = new AbortController();
 
   constructor(options: RelayOptions) {
     const { input, pipeline } = options;
     this.#options = options;
+    setMaxListeners(0, this.#closed.signal);
     const reason = (): Error => errorOf(this.#failure?.reason);
     this.#refusing = refusing(reason, { input, admission: pipeline.admission });
     void this.#announce([]);
@@ -78,14 +79,14 @@ export class Relay {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#closed.abort();
     this.#refusing.close();
     for (const { channel } of [...this.#channels.values()].flat()) channel.close();
   }
 
   /** Connects once to register the door. Clients discover doors from the member list. */
   async #announce(departed: readonly string[]): Promise<void> {
-    while (!this.#isClosed) {
+    while (!this.#closed.signal.aborted) {
       // oxlint-disable-next-line no-await-in-loop -- retries until it succeeds
       const bytes = await this.#open({ departed });
       if (bytes !== undefined) return void bytes.destroy();
@@ -95,43 +96,39 @@ export class Relay {
   }
 
   async #open(client: Encodable<IRelayOpening>): Promise<RelayedBytes | undefined> {
-    const { node, root, progressMs, url, clock, onFailure } = this.#options;
+    const { node, root, progressMs, url, clock, onFailure, onUnsupported } = this.#options;
     if (clock.nowMs() - (this.#failure?.atMs ?? -Infinity) < refusedMs) return undefined;
     const { node: name, region } = node.place;
     const opening = { ...client, root, progressMs, url, node: name, region };
-    let reason: Error = new MeridianError("GLOBAL_UNAVAILABLE", "no global voter is configured");
-    for (const address of this.#members()) {
-      if (this.#isClosed) return undefined;
-      try {
-        // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
-        const bytes = await this.#ask(address, opening);
-        this.#failure = undefined;
-        return bytes;
-      } catch (error) {
-        this.#failedAtMs.set(address, clock.nowMs());
-        reason = error as Error;
-      }
-    }
-    if (this.#failure === undefined) onFailure?.(reason);
-    this.#failure = { reason, atMs: clock.nowMs() };
-    return undefined;
-  }
-
-  /** Member addresses in order of preference: this region first, recently failed members last. */
-  #members(): readonly string[] {
-    const { node, clock } = this.#options;
-    const { region } = node.place;
-    const ranked = node.topology
-      .filter(({ cluster, role }) => cluster === globalCluster && role === "global-voter")
-      .map((member) => {
-        const address = addressFor(member, region);
-        const agoMs = clock.nowMs() - (this.#failedAtMs.get(address) ?? -Infinity);
-        return { address, rank: 2 * Number(agoMs < failedMs) + Number(member.region !== region) };
+    let reason: Error | undefined;
+    const attempt: Attempt<RelayedBytes> = ({ address }, { signal }) =>
+      this.#ask(address, opening, signal).catch((error: Error) => {
+        reason = error;
+        // Whatever the reason, another member may accept the connection.
+        throw new MeridianError("NOT_LEADER", error.message);
       });
-    return ranked.toSorted((a, b) => a.rank - b.rank).map(({ address }) => address);
+    try {
+      const options = { deadlineAtMs: Infinity, isRepeatable: true, signal: this.#closed.signal };
+      const bytes = await node.others.call(globalCluster, attempt, options);
+      this.#failure = undefined;
+      this.#hasRelayed = true;
+      return bytes;
+    } catch (error) {
+      if (this.#closed.signal.aborted) return undefined;
+      reason ??= error as Error;
+      const isOlder = reason instanceof MeridianError && reason.code === "UNSUPPORTED";
+      if (isOlder && !this.#hasRelayed) onUnsupported?.();
+      else if (this.#failure === undefined) onFailure?.(reason);
+      this.#failure = { reason, atMs: clock.nowMs() };
+      return undefined;
+    }
   }
 
-  #ask(address: string, opening: Encodable<IRelayOpening>): Promise<RelayedBytes> {
+  #ask(
+    address: string,
+    opening: Encodable<IRelayOpening>,
+    signal: AbortSignal,
+  ): Promise<RelayedBytes> {
     const line = this.#lineTo(address);
     line.open += 1;
     return new Promise((resolve, reject) => {
@@ -147,11 +144,11 @@ export class Relay {
           line.open -= 1;
           clearTimeout(timer);
           if (bytes === undefined) return reject(error ?? late(address));
-          if (error !== undefined) this.#failedAtMs.set(address, this.#options.clock.nowMs());
           bytes.lose(error);
         },
       });
       const timer = setTimeout(() => frames.close(late(address)), acceptMs);
+      signal.addEventListener("abort", () => frames.close(late(address)));
       frames.send({ opening });
     });
   }
@@ -176,9 +173,7 @@ function late(address: string): MeridianError {
  * action.
  */
 function errorOf(reason: Error | undefined): Error {
-  if (!(reason instanceof MeridianError)) return refusal("noLeader");
-  const { code, description: message } = reason;
-  if (code === "RESIDENCY_DENIED") return errorOfRefusal({ code, message });
-  if (code !== "UNSUPPORTED") return refusal("noLeader");
-  return errorOfRefusal({ code, message: "the global tier cannot serve this door: upgrade it" });
+  if (!(reason instanceof MeridianError && reason.code === "RESIDENCY_DENIED"))
+    return refusal("noLeader");
+  return errorOfRefusal({ code: reason.code, message: reason.description });
 }

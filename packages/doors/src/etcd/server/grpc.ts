@@ -29,6 +29,11 @@ const unsentBytesMax = 4 * 1024 * 1024;
  * The size charged per key in a response, so that a response with a thousand keys counts as large.
  */
 const keyBytes = 16;
+/**
+ * The cancelled calls that end a connection: at once, and per second. Go's client cancels a stream
+ * whenever its last watch ends. Node.js before 22.10 ignores these, and allows 1,000 and 33.
+ */
+const resetsMax = { streamResetBurst: 10_000, streamResetRate: 1_000 };
 /** Unary methods that may block until another client acts. */
 const waitingMethods: ReadonlySet<string> = new Set([
   "/v3lockpb.Lock/Lock",
@@ -79,6 +84,7 @@ export class GrpcServer {
     this.#server = http2.createServer({
       settings: { maxConcurrentStreams: streamsAtFirst },
       maxSessionMemory: 1_000,
+      ...resetsMax,
     });
     this.#server.on("stream", (stream, head) => this.#accept(stream, head));
   }

@@ -1,4 +1,4 @@
-import { EtcdError, refusal } from "../protocol/status.ts";
+import { refusal } from "../protocol/status.ts";
 
 interface Waiting {
   readonly holds: () => boolean;
@@ -40,14 +40,8 @@ export class Conditions {
   /** Re-evaluates the conditions, because the node's state may have changed. */
   onTurnEnd(): void {
     for (const waiting of this.#waiting) {
-      try {
-        if (!waiting.holds()) continue;
-        waiting.resolve();
-      } catch (error) {
-        // The keys that a condition reads may have become unreadable.
-        if (!(error instanceof EtcdError)) throw error;
-        waiting.reject(error);
-      }
+      if (!waiting.holds()) continue;
+      waiting.resolve();
       this.#waiting.delete(waiting);
     }
   }

@@ -1,4 +1,4 @@
-import { guestMarks, type Session, type Value } from "@meridian/tree";
+import { guestMarks, type Session } from "@meridian/tree";
 
 /**
  * The prefix of a session's secret that marks the session as a lease. The lease's id and TTL follow
@@ -40,11 +40,4 @@ export function leaseOf({ secret }: Pick<Session, "secret">): Lease | undefined 
   const bytes = Buffer.from(secret.buffer, secret.byteOffset, secret.byteLength);
   if (bytes.byteLength !== 16 || !bytes.subarray(0, 4).equals(mark)) return undefined;
   return { id: bytes.readBigInt64BE(4), ttlSeconds: bytes.readUInt32BE(12) };
-}
-
-/**
- * The id of the lease that a value is attached to. For a non-etcd session, this is the session id.
- */
-export function leaseIdOf({ stat, secret }: Value): bigint {
-  return (secret && leaseOf({ secret })?.id) ?? BigInt(stat.ephemeralOwner);
 }

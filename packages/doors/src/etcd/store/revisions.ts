@@ -1,4 +1,5 @@
 import {
+  compactionMark,
   hasKey,
   indexUpTo,
   joinPath,
@@ -21,14 +22,14 @@ export class Revisions {
   readonly #place: KeyPlace;
   /** Path of the znode that stores the last compacted revision. No key maps to it. */
   readonly #compactedPath: string;
-  /** Path of the znode that stores the index and revision observed by the last compaction. */
+  /** Path of the znode with the index, revision and compaction that the last compaction found. */
   readonly #foundPath: string;
   /** Ranges cached for their next page, least recently used first. */
   #paged: PastKeys[] = [];
 
   constructor(place: KeyPlace) {
     this.#place = place;
-    this.#compactedPath = joinPath(place.root, "%!compacted");
+    this.#compactedPath = joinPath(place.root, compactionMark);
     this.#foundPath = joinPath(place.root, "%!compacted-at");
   }
 
@@ -36,7 +37,8 @@ export class Revisions {
   get current(): number {
     const { appliedIndex, values } = this.#place.tree;
     const found = values.get(this.#foundPath);
-    if (found?.stat.mzxid !== appliedIndex) return appliedIndex;
+    // The zxids of a mirrored znode are indexes of another log.
+    if (found?.stat.mzxid !== appliedIndex || found.stat.revisions) return appliedIndex;
     const [index, revision = 0] = textOf(found.data).split(" ").map(Number);
     return index === appliedIndex - 1 ? revision : appliedIndex - 1;
   }
@@ -45,6 +47,19 @@ export class Revisions {
   get compacted(): number {
     const value = this.#place.tree.values.get(this.#compactedPath);
     return value === undefined ? 0 : Number(textOf(value.data));
+  }
+
+  /** Revision of the last compaction that ended before a readable revision; 0 if there is none. */
+  compactedBefore(revision: number): number {
+    if (revision !== this.compacted) return this.compacted;
+    const found = this.#place.tree.values.get(this.#foundPath);
+    return found === undefined ? 0 : Number(textOf(found.data).split(" ")[2] ?? 0);
+  }
+
+  /** Whether a compaction has reached a revision. The first one may be at revision 0. */
+  isCompacted(revision: number): boolean {
+    if (revision === 0) return this.#place.tree.values.get(this.#compactedPath) !== undefined;
+    return revision <= this.compacted;
   }
 
   /** The oldest revision that can still be read. */
@@ -78,7 +93,8 @@ export class Revisions {
    */
   compaction(revision: number): readonly ValueOperation[] {
     const { appliedIndex, values } = this.#place.tree;
-    const [path, found] = [this.#compactedPath, `${appliedIndex} ${this.current}`];
+    const path = this.#compactedPath;
+    const found = `${appliedIndex} ${this.current} ${this.compacted}`;
     return [
       { kind: "expect", path, mzxid: values.get(path)?.stat.mzxid ?? 0 },
       { kind: "put", path, data: Buffer.from(String(revision)), owner: 0 },

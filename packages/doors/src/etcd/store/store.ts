@@ -1,11 +1,11 @@
 import type { Clock, ClusterView, Pipeline, UnnumberedOutcome } from "@meridian/serving";
-import { openChannel } from "@meridian/transport";
 import {
   type Applied,
   directoryOf,
   type Key,
   keyAt,
   type KeyRange,
+  leaseIdOf,
   type Operation,
   pathOf,
   type Refused,
@@ -27,12 +27,12 @@ import {
   refusal,
   StatusCode,
 } from "../protocol/status.ts";
-import { type ConnectNode, HomeCalls } from "../moved/home-calls.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
 import { Conditions } from "./conditions.ts";
 import { identifierOf } from "./identifier.ts";
 import type { KeyVersions } from "./key-changes.ts";
-import { type Lease, leaseIdOf, leaseOf, sessionOf } from "./lease-id.ts";
+import { KeyWaits } from "./key-waits.ts";
+import { type Lease, leaseOf, sessionOf } from "./lease-id.ts";
 import { Revisions } from "./revisions.ts";
 
 /** The door's dependencies other than the node. */
@@ -42,22 +42,37 @@ export interface StoreOptions {
   /** The path under which clients' keys are stored. */
   readonly root: string;
   readonly clock: Pick<Clock, "nowMs">;
-  /** Connects to a node of another cluster, to which keys may move. Defaults to plaintext. */
-  readonly connect?: ConnectNode | undefined;
 }
+
+/** The parts of a call that its writes need. */
+export type WriteCall = Pick<EtcdCall, "caller" | "request" | "traceparent">;
+
+/** A write, and the call on whose behalf it is made. */
+interface Write {
+  readonly operation: Operation;
+  readonly identities: readonly string[];
+  readonly call: WriteCall | undefined;
+}
+
+/** The identities with which the node keeps the door's own records. */
+export const ownIdentities: readonly string[] = ["super:node"];
 
 /** Request timeout. etcd clients usually time out after five seconds. */
 const deadlineMs = 7_000;
 /** Delay before retrying a write while its zone is moving. */
 const movingMs = 50;
+/** Maximum number of writes that wait for a leader. Each holds a request of up to 2 MiB. */
+const leaderlessWritesMax = 64;
 
 /** The node's tree as etcd clients see it: keys with `Revisions` derived from the node's log. */
 export class Store {
   readonly root: string;
   readonly node: ClusterView;
   readonly pipeline: Pipeline;
-  /** Calls that are waiting for a state change. */
+  /** Calls that are waiting for a change of the node's state. Each is polled in every turn. */
   readonly conditions: Conditions = new Conditions();
+  /** Calls that are waiting for a change of keys. */
+  readonly waits: KeyWaits = new KeyWaits(this);
   /** Keys that other clusters own. */
   readonly moved: MovedKeys;
   readonly revisions: Revisions;
@@ -67,6 +82,8 @@ export class Store {
   #platform = "";
   readonly #memberId: LongBits;
   #tree: Tree;
+  /** Number of writes that are waiting for a leader. */
+  #leaderless = 0;
 
   constructor(options: StoreOptions) {
     const { node, pipeline, root } = options;
@@ -76,7 +93,7 @@ export class Store {
     this.root = root;
     this.#clusterId = bitsOf(identifierOf(`${node.place.cluster} ${root}`));
     this.#memberId = bitsOf(identifierOf(node.place.node));
-    this.moved = new MovedKeys(this, new HomeCalls(node, options.connect ?? openChannel));
+    this.moved = new MovedKeys(this);
     this.#tree = node.tree;
     this.#tree.values.keepVersions(root);
     this.revisions = new Revisions(this);
@@ -181,22 +198,35 @@ export class Store {
 
   /**
    * Writes values atomically at their home cluster. The result may be a refusal; BAD_VERSION means
-   * that a precondition failed. Without `call`, the door writes on its own behalf.
+   * that a precondition failed. The tree judges the write for `identities`, which are the caller's
+   * or, without `call`, the node's.
    */
-  write(operations: readonly ValueOperation[], call?: EtcdCall): Promise<Applied> {
-    return this.#audited(this.#write(operations, call), operations, call);
+  write(
+    operations: readonly ValueOperation[],
+    call?: WriteCall,
+    identities: readonly string[] = call?.caller.identities ?? ownIdentities,
+  ): Promise<Applied> {
+    // The tree of an earlier release cannot judge a caller, and relies on the guard's check.
+    const isForCaller = !this.node.lacking.has("transactions");
+    const write = {
+      operation: { kind: "values", operations, isForCaller } as const,
+      identities: isForCaller ? identities : ownIdentities,
+      call,
+    };
+    return this.#audited(this.#write(write), operations, call);
   }
 
   /** Opens or closes the session of a lease. The result may be a refusal. */
   submit(operation: Operation, call?: EtcdCall): Promise<Applied> {
-    return this.#audited(this.#propose(operation, call), [], call);
+    const identities = call?.caller.identities ?? ownIdentities;
+    return this.#audited(this.#propose({ operation, identities, call }), [], call);
   }
 
   /** Reports to the audit log which keys a write has changed, or may have changed. */
   async #audited(
     written: Promise<Applied>,
     operations: readonly ValueOperation[],
-    call: EtcdCall | undefined,
+    call: WriteCall | undefined,
   ): Promise<Applied> {
     const { audit } = this.pipeline;
     if (audit === undefined || call === undefined) return await written;
@@ -219,18 +249,24 @@ export class Store {
     }
   }
 
-  async #write(operations: readonly ValueOperation[], call?: EtcdCall): Promise<Applied> {
-    const isExpecting = operations.some(({ kind }) => kind.startsWith("expect"));
+  async #write(write: Write & { readonly operation: { kind: "values" } }): Promise<Applied> {
+    const { operations } = write.operation;
+    const hasBranches = operations.some(({ kind }) => kind === "branch");
+    const isExpecting = hasBranches || operations.some(({ kind }) => kind.startsWith("expect"));
     const untilMs = this.#deadline();
     for (;;) {
-      const home = this.moved.homeOf(operations);
+      const home = hasBranches ? undefined : this.moved.homeOf(operations);
       // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
       const applied = await (home === undefined
-        ? this.#propose({ kind: "values", operations }, call)
+        ? this.#propose(write)
         : this.moved.write(home, operations));
       const code = applied.result.kind === "failed" ? applied.result.code : undefined;
       const isOvertaken = code === "BAD_VERSION" && !isExpecting;
       if (code !== "MOVED" && !isOvertaken) return applied;
+      // A draft forwards the one branch that is taken.
+      if (hasBranches && applied.result.kind === "failed") {
+        return { ...applied, result: { ...applied.result, code: "BAD_VERSION" } };
+      }
       if (this.#options.clock.nowMs() >= untilMs) throw refusal("timeout");
       const isElsewhere = (): boolean => this.moved.homeOf(operations) !== home;
       // oxlint-disable-next-line no-await-in-loop -- as above
@@ -238,11 +274,23 @@ export class Store {
     }
   }
 
-  #propose(operation: Operation, call: EtcdCall | undefined): Promise<Applied> {
+  /** As in etcd, a client's write waits for a leader, unless the client requires one. */
+  #propose(write: Write): Promise<Applied> {
+    const [untilMs, caller] = [this.#deadline(), write.call?.request.caller];
+    const mayWait = !this.node.serving && this.#leaderless < leaderlessWritesMax;
+    if (!mayWait || caller?.requiresLeader !== false) return this.#enter(write, untilMs);
+    this.#leaderless += 1;
+    return this.conditions
+      .until(() => this.node.serving || this.#options.clock.nowMs() >= untilMs, caller.signal)
+      .finally(() => (this.#leaderless -= 1))
+      .then(() => this.#enter(write, untilMs));
+  }
+
+  #enter({ operation, identities, call }: Write, untilMs: number): Promise<Applied> {
     const { region } = this.node.place;
-    const write = { operation, identities: decided, region, traceparent: call?.traceparent };
+    const write = { operation, identities, region, traceparent: call?.traceparent };
     return new Promise((resolve, reject) => {
-      this.pipeline.writes.propose(write, this.#deadline(), (outcome) => {
+      this.pipeline.writes.propose(write, untilMs, (outcome) => {
         const applied = appliedOf(outcome, this.revision);
         if (applied instanceof Error) reject(applied);
         else resolve(applied);
@@ -256,11 +304,6 @@ export class Store {
 }
 
 const nothing = new Uint8Array(0);
-/**
- * The superuser identity for writes. The guard has already authorized them, and the tree cannot
- * check a span of keys because it has no single path.
- */
-const decided = ["super:etcd"];
 
 const actions = { created: "create", changed: "set", deleted: "delete" } as const;
 

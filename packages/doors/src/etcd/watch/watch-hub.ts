@@ -1,4 +1,12 @@
-import { coverOf, directoryOf, isOneKey, type Key, revisionsOf } from "@meridian/tree";
+import {
+  coverOf,
+  directoryOf,
+  type Gap,
+  isOneKey,
+  type Key,
+  lastGap,
+  revisionsOf,
+} from "@meridian/tree";
 import type { EtcdCalls } from "../calls/calls.ts";
 import type { WatchRequest, WatchResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
@@ -18,6 +26,8 @@ type Read =
 
 /** Maximum events delivered in one catch-up step, unless the first watch needs more. */
 const stepEvents = 1_000;
+/** Maximum parts of the history in one catch-up step. A part is a page or one large transaction. */
+const stepParts = 16;
 
 /**
  * etcd's `Watch` service. At the end of each of the node's turns, watches receive their events from
@@ -31,7 +41,12 @@ export class WatchHub implements WatchFeed {
   readonly #streams = new Set<WatchStream>();
   /** Streams that are waiting for the end of a turn. */
   readonly #held = new Set<WatchStream>();
+  /** Streams whose progress request may still be unanswered. */
+  readonly #owed = new Set<WatchStream>();
+  /** The last stream that was sent several parts of the history in one step. */
+  #batched: WatchStream | undefined;
   #next: number;
+  #gaps: readonly Gap[] = [];
   /**
    * Set when the first stream opens. `#authority` is the version at which watches were last
    * checked.
@@ -74,9 +89,15 @@ export class WatchHub implements WatchFeed {
     this.#held.add(stream);
   }
 
+  owe(stream: WatchStream): void {
+    this.#owed.add(stream);
+  }
+
   forget(stream: WatchStream): void {
+    this.#owed.delete(stream);
     this.#streams.delete(stream);
     this.#held.delete(stream);
+    if (this.#batched === stream) this.#batched = undefined;
   }
 
   /** Sends the events of newly applied entries. */
@@ -87,13 +108,18 @@ export class WatchHub implements WatchFeed {
     const { revision } = this.#store;
     if (revision < this.#next) return;
     const first = this.#next;
-    const concerned = this.#concerned(first, revision);
+    const { gaps } = this.#store.tree.authorities;
+    // After a new gap, `catchUp` decides which watches go on.
+    const isGap = gaps !== this.#gaps && gaps.length > 0;
+    this.#gaps = gaps;
+    const concerned = isGap ? undefined : this.#concerned(first, revision);
     this.#next = revision + 1;
     if (this.#hidden.size > 0) this.#endHidden();
     for (const [watch, events] of concerned ?? []) watch.stream.tellLive(watch, events, first);
-    for (const stream of this.#streams) {
-      if (concerned === undefined) stream.fallBehind(first);
+    if (concerned === undefined) for (const stream of this.#streams) stream.fallBehind(first);
+    for (const stream of this.#owed) {
       stream.settle();
+      if (!stream.isOwed) this.#owed.delete(stream);
     }
   }
 
@@ -144,8 +170,12 @@ export class WatchHub implements WatchFeed {
     const { stream, next, from, to } = first;
     const { compacted } = this.#store.revisions;
     if (next < compacted) return stream.compact(first, compacted);
+    const directory = directoryOf(this.#store.root, first);
+    const isOne = isOneKey(first);
+    const gap = lastGap(this.#store.tree, isOne ? this.#store.pathOf(from) : directory, !isOne);
+    if (next - 1 <= gap) return stream.compact(first, Math.max(compacted, gap + 2));
     const last = this.#next - 1;
-    const read = this.#read(next - 1, last, directoryOf(this.#store.root, first));
+    const read = this.#readMissed(first, next - 1, directory);
     if ("floor" in read) {
       if (this.#isQuiet(first)) return stream.tell(first, [], last);
       return stream.compact(first, Math.max(compacted, read.floor + 1));
@@ -155,6 +185,7 @@ export class WatchHub implements WatchFeed {
     let left = stepEvents;
     for (const watch of behind) {
       if (watch.next !== next || watch.from !== from || watch.to !== to) return;
+      if (first.wantsFragments && !watch.wantsFragments) return;
       stream.tell(watch, read.events, read.through);
       left -= read.events.length + 1;
       if (left <= 0 || stream.isBlocked) return;
@@ -165,6 +196,7 @@ export class WatchHub implements WatchFeed {
     for (const stream of this.#streams) stream.close(error);
     this.#streams.clear();
     this.#held.clear();
+    this.#owed.clear();
   }
 
   /**
@@ -182,6 +214,26 @@ export class WatchHub implements WatchFeed {
     // A deletion in another cluster leaves only an index from that cluster's log.
     if (moved.zones.hasForeignIndexes) return false;
     return tree.values.lastChange(coverOf(root, watch)) < watch.next;
+  }
+
+  /**
+   * The next events that a watch has missed. As in etcd, a fragmented response takes many
+   * revisions, even with large values. A whole one does not, since gRPC clients take only 4 MiB by
+   * default. Until its client has read such a response, other streams get one part in each, so that
+   * clients that stop reading hold one large response between them.
+   */
+  #readMissed({ stream, wantsFragments }: OpenWatch, after: number, within: string): Read {
+    const last = this.#next - 1;
+    let read = this.#read(after, last, within);
+    if ("floor" in read || !wantsFragments || this.#batched?.isBlocked === true) return read;
+    for (let parts = 1; parts < stepParts; parts += 1) {
+      if (read.through >= last || read.events.length >= stepEvents) break;
+      const more = this.#read(read.through, last, within);
+      if ("floor" in more) break;
+      read = { events: [...read.events, ...more.events], through: more.through };
+      this.#batched = stream;
+    }
+    return read;
   }
 
   /** The first events at or below a path in `(after, last]`. */

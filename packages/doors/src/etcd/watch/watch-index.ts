@@ -1,39 +1,32 @@
-import { hasKey, type Key, type KeyRange, prefixOf } from "@meridian/tree";
+import { hasKey, isOneKey, type Key, type KeyRange, prefixOf } from "@meridian/tree";
 
-/** Indexes watches by the prefix of their range, to find a key's watches without a full scan. */
+/** Watches by key or prefix. Most have one watch, and a set for each would double the memory. */
+type Buckets<W> = Map<Key, W | Set<W>>;
+
+/** Indexes watches by their key or the prefix of their range, to find those of a key directly. */
 export class WatchIndex<W extends KeyRange> {
-  /**
-   * Watches by prefix. Most prefixes have one watch, and a set for each would double the memory.
-   */
-  readonly #byPrefix = new Map<Key, W | Set<W>>();
+  readonly #byKey: Buckets<W> = new Map();
+  readonly #byPrefix: Buckets<W> = new Map();
   /** Number of prefixes of each length. */
   readonly #lengths = new Map<number, number>();
 
   add(watch: W): void {
+    if (isOneKey(watch)) return void addTo(this.#byKey, watch.from, watch);
     const prefix = prefixOf(watch);
-    const known = this.#byPrefix.get(prefix);
-    if (known instanceof Set) known.add(watch);
-    else this.#byPrefix.set(prefix, known === undefined ? watch : new Set([known, watch]));
-    if (known === undefined) this.#countLength(prefix, 1);
+    if (addTo(this.#byPrefix, prefix, watch)) this.#countLength(prefix, 1);
   }
 
   delete(watch: W): void {
+    if (isOneKey(watch)) return void deleteFrom(this.#byKey, watch.from, watch);
     const prefix = prefixOf(watch);
-    const known = this.#byPrefix.get(prefix);
-    const isLast = known instanceof Set ? known.delete(watch) && known.size === 0 : known === watch;
-    if (!isLast) return;
-    this.#byPrefix.delete(prefix);
-    this.#countLength(prefix, -1);
+    if (deleteFrom(this.#byPrefix, prefix, watch)) this.#countLength(prefix, -1);
   }
 
   /** Visits the watches whose range contains a key. */
   visit(key: Key, visit: (watch: W) => void): void {
+    visitIn(this.#byKey.get(key), key, visit);
     for (const length of this.#lengths.keys()) {
-      const known = length > key.length ? undefined : this.#byPrefix.get(key.slice(0, length));
-      if (known === undefined) continue;
-      for (const watch of known instanceof Set ? known : [known]) {
-        if (hasKey(watch, key)) visit(watch);
-      }
+      if (length <= key.length) visitIn(this.#byPrefix.get(key.slice(0, length)), key, visit);
     }
   }
 
@@ -41,5 +34,31 @@ export class WatchIndex<W extends KeyRange> {
     const count = (this.#lengths.get(length) ?? 0) + step;
     if (count === 0) this.#lengths.delete(length);
     else this.#lengths.set(length, count);
+  }
+}
+
+/** Returns whether the watch is the first of its bucket. */
+function addTo<W>(buckets: Buckets<W>, name: Key, watch: W): boolean {
+  const known = buckets.get(name);
+  if (known instanceof Set) known.add(watch);
+  else buckets.set(name, known === undefined ? watch : new Set([known, watch]));
+  return known === undefined;
+}
+
+/** Returns whether the watch was the last of its bucket. */
+function deleteFrom<W>(buckets: Buckets<W>, name: Key, watch: W): boolean {
+  const known = buckets.get(name);
+  const isLast = known instanceof Set ? known.delete(watch) && known.size === 0 : known === watch;
+  return isLast && buckets.delete(name);
+}
+
+function visitIn<W extends KeyRange>(
+  bucket: W | Set<W> | undefined,
+  key: Key,
+  visit: (watch: W) => void,
+): void {
+  if (bucket === undefined) return;
+  for (const watch of bucket instanceof Set ? bucket : [bucket]) {
+    if (hasKey(watch, key)) visit(watch);
   }
 }

@@ -19,10 +19,17 @@ import type { WatchIndex } from "./watch-index.ts";
 const fragmentBytesMax = 1_500_000;
 /** Maximum number of watches on one stream. */
 const watchesMax = 1_000_000;
+/** Maximum number of ended watches whose cancel requests a stream still answers. */
+const endedMax = 10_000;
 /** Number of watches removed, or sent a progress notification, per step. */
 const stepWatches = 1_000;
 
-const denied = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
+/** The gRPC names of the codes with which etcd refuses a watch to its caller. */
+const codeNames = new Map<number, string>([
+  [StatusCode.INVALID_ARGUMENT, "InvalidArgument"],
+  [StatusCode.PERMISSION_DENIED, "PermissionDenied"],
+  [StatusCode.UNAUTHENTICATED, "Unauthenticated"],
+]);
 
 /** A watch with its stream. */
 export type OpenWatch = Watch<WatchStream>;
@@ -42,6 +49,8 @@ export interface WatchFeed {
   catchUp(first: OpenWatch, behind: Iterable<OpenWatch>): void;
   /** Registers a stream whose client is throttled. The hub polls its `goOn` method periodically. */
   hold(stream: WatchStream): void;
+  /** Registers a stream whose client has requested progress. The hub calls its `settle` method. */
+  owe(stream: WatchStream): void;
   forget(stream: WatchStream): void;
 }
 
@@ -59,11 +68,10 @@ export class WatchStream implements CallerStream {
   readonly #behind = new Set<OpenWatch>();
   #isCatchingUp = false;
   #isClosed = false;
-  /**
-   * The highest start revision of any watch, as clients see it. Reporting progress below it would
-   * rewind that watch's client.
-   */
-  #latestStart = 0;
+  /** Watches that start in the future. Reporting progress would rewind their clients. */
+  readonly #ahead = new Set<OpenWatch>();
+  /** Ids of watches that the door has ended and the client has not cancelled, oldest first. */
+  readonly #ended = new Set<bigint>();
   #lastId = -1n;
   #isBlocked = false;
   /** Whether the client is throttled because it has reached its data limit. */
@@ -102,6 +110,11 @@ export class WatchStream implements CallerStream {
   /** The client's host:port. */
   get address(): string {
     return this.#call.caller.address;
+  }
+
+  /** Whether a progress request is still unanswered. */
+  get isOwed(): boolean {
+    return this.#wantsProgress;
   }
 
   get watchCount(): number {
@@ -155,30 +168,26 @@ export class WatchStream implements CallerStream {
 
   /** Cancels a watch whose next revision has been compacted. */
   compact(watch: OpenWatch, revision: number): void {
-    this.#drop(watch);
-    const { id: watch_id } = watch;
-    this.#send({
-      watch_id,
-      canceled: true,
-      compact_revision: this.#store.revisions.shown(revision),
-    });
+    this.#end(watch, { compact_revision: this.#store.revisions.shown(revision) });
   }
 
   /** Responds to a pending progress request once the client has received all events. */
   settle(): void {
     if (!this.#wantsProgress || this.#behind.size > 0 || this.isBlocked) return;
-    if (this.#store.revisions.shown(this.#feed.next) < this.#latestStart) return;
+    for (const watch of this.#ahead) {
+      if (!this.#hasBegun(watch)) return;
+      this.#ahead.delete(watch);
+    }
     this.#wantsProgress = false;
-    this.#send({ watch_id: -1n }, this.#feed.next - 1);
+    // As in etcd, only a stream with watches has progress. Its caller may not even be signed in.
+    if (this.watches.size > 0) this.#send({ watch_id: -1n }, this.#feed.next - 1);
   }
 
   /** Sends progress notifications to the watches that requested them. */
   progress(): void {
     this.#inSteps((watch) => {
-      const { next } = this.#feed;
-      const hasBegun = this.#startOf(watch) <= this.#store.revisions.shown(next);
-      const isLevel = !this.isBlocked && !this.#behind.has(watch) && hasBegun;
-      if (watch.wantsProgress && isLevel) this.#send({ watch_id: watch.id }, next - 1);
+      const isLevel = !this.isBlocked && !this.#behind.has(watch) && this.#hasBegun(watch);
+      if (watch.wantsProgress && isLevel) this.#send({ watch_id: watch.id });
     });
   }
 
@@ -187,8 +196,7 @@ export class WatchStream implements CallerStream {
     try {
       watch.permit?.confirm();
     } catch (error) {
-      this.#drop(watch);
-      this.#send({ watch_id: watch.id, canceled: true, cancel_reason: reasonOf(error) });
+      this.#end(watch, { cancel_reason: reasonOf(error) });
     }
   }
 
@@ -203,6 +211,7 @@ export class WatchStream implements CallerStream {
     if (cancel) return this.#cancel(bigintOf(cancel.watch_id));
     if (!request.progress_request) return;
     this.#wantsProgress = true;
+    this.#feed.owe(this);
     this.settle();
   }
 
@@ -216,6 +225,7 @@ export class WatchStream implements CallerStream {
     const before = start > 0 ? Math.min(revisions.upTo(start - 1), revision) : revision;
     const watch = new Watch<WatchStream>(this, id ?? -1n, request, before + 1);
     try {
+      if (start < 0) throw refusal("compacted");
       this.#calls.serve("Watch/Create", request, this.#call.caller, (call) => {
         if (id === undefined) throw unfit("duplicate watch ID provided on the WatchStream");
         if (watch.isEmpty) throw unfit("watcher range is empty");
@@ -227,32 +237,41 @@ export class WatchStream implements CallerStream {
       const refused = { created: true, canceled: true, cancel_reason: reasonOf(error) };
       return this.#send({ watch_id: -1n, ...refused }, now - 1);
     }
+    this.#ended.delete(watch.id);
     this.watches.set(watch.id, watch);
     this.#feed.index.add(watch);
-    this.#latestStart = Math.max(this.#latestStart, this.#startOf(watch));
+    if (!this.#hasBegun(watch)) this.#ahead.add(watch);
     this.#send({ watch_id: watch.id, created: true }, now - 1);
     this.#leaveBehind(watch, watch.next);
     this.#resume();
   }
 
-  /** The first revision that a watch still accepts, as clients see it. */
-  #startOf({ start, next }: OpenWatch): number {
-    return Math.max(start, this.#store.revisions.shown(next));
+  /** Whether all revisions before the first one that a watch accepts have been handled. */
+  #hasBegun({ start, next }: OpenWatch): boolean {
+    return next <= this.#feed.next && start <= this.#store.revisions.shown(this.#feed.next);
   }
 
   #cancel(id: bigint): void {
     const watch = this.watches.get(id);
-    if (watch === undefined) return;
-    this.#drop(watch);
+    if (watch !== undefined) this.#drop(watch);
+    else if (!this.#ended.delete(id)) return;
     this.#send({ watch_id: id, canceled: true });
     this.settle();
+  }
+
+  /** Ends a watch that the client has not cancelled. */
+  #end(watch: OpenWatch, why: Pick<Reply, "compact_revision" | "cancel_reason">): void {
+    this.#drop(watch);
+    const [oldest] = this.#ended.add(watch.id).size > endedMax ? this.#ended : [];
+    if (oldest !== undefined) this.#ended.delete(oldest);
+    this.#send({ watch_id: watch.id, canceled: true, ...why });
   }
 
   #drop(watch: OpenWatch): void {
     this.watches.delete(watch.id);
     this.#behind.delete(watch);
     this.#feed.index.delete(watch);
-    if (this.watches.size === 0) this.#latestStart = 0;
+    this.#ahead.delete(watch);
   }
 
   #leaveBehind(watch: OpenWatch, first: number): void {
@@ -351,8 +370,9 @@ function unfit(why: string): EtcdError {
  */
 function reasonOf(error: unknown): string {
   if (!(error instanceof EtcdError)) throw error;
-  const { meridianCode: code, message } = error;
-  return code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED" ? denied : message;
+  const { meridianCode, code, message } = error;
+  if (meridianCode !== "PERMISSION_DENIED" && meridianCode !== "UNAUTHENTICATED") return message;
+  return `rpc error: code = ${codeNames.get(code)} desc = ${message}`;
 }
 
 function sizeOf({ kv, prev_kv: before }: WatchEvent): number {

@@ -18,14 +18,13 @@ export class JuteWriter {
 
   int(value: number): void {
     const at = this.#take(4);
-    this.#bytes.writeInt32BE(value | 0, at);
+    for (let byte = 0; byte < 4; byte += 1) this.#bytes[at + byte] = value >> (24 - 8 * byte);
   }
 
   /** Writes a safe integer as a signed 64-bit number. */
   long(value: number): void {
-    const at = this.#take(8);
-    this.#bytes.writeInt32BE(Math.floor(value / 2 ** 32) | 0, at);
-    this.#bytes.writeUInt32BE(value >>> 0, at + 4);
+    this.int(Math.floor(value / 2 ** 32));
+    this.int(value);
   }
 
   bool(value: boolean): void {

@@ -1,4 +1,4 @@
-/** The request opcodes of ZooKeeper 3.8. */
+/** The request opcodes of ZooKeeper 3.9. */
 export const opcode = {
   create: 1,
   delete: 2,
@@ -46,6 +46,11 @@ export const writes: ReadonlySet<number> = new Set([
   opcode.createContainer,
   opcode.createTtl,
 ]);
+
+/** Whether a request, which begins with its header, closes the session. */
+export function isClose(request: Buffer): boolean {
+  return request.byteLength >= 8 && request.readInt32BE(4) === opcode.closeSession;
+}
 
 /** Reserved xids for packets outside the normal request sequence. */
 export const xid = { event: -1, ping: -2, auth: -4, setWatches: -8 } as const;

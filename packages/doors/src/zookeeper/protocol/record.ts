@@ -11,7 +11,7 @@ import {
   vector,
 } from "../jute/shape.ts";
 
-// Fields are listed in wire order: see zookeeper.jute in ZooKeeper 3.8.
+// Fields are listed in wire order: see zookeeper.jute in ZooKeeper 3.9.
 
 interface RequestHeader {
   readonly xid: number;

@@ -49,10 +49,12 @@ export function getAcl(from: JuteReader, { paths }: Translator): Plan {
 }
 
 /** Translates `setACL`. */
-export function setAcl(from: JuteReader, { paths, identities }: Translator): Plan {
+export function setAcl(from: JuteReader, { paths, system, identities }: Translator): Plan {
   const { path, acl, version } = setAclRequest.read(from);
   const list = identities.listOf(acl);
   if (list === undefined) return answered({ error: errorCode.invalidAcl });
+  const refusal = system.refuse(paths.toNode(path), "other");
+  if (refusal !== 0) return answered({ error: refusal });
   return {
     requests: [{ setAccess: { path: paths.toNode(path), access: sparing(list), version } }],
     reply: ([answer]) => {

@@ -18,7 +18,6 @@ import {
   pathOnly,
   pathVersion,
   pathWatch,
-  setDataRequest,
   statOnly,
 } from "../protocol/record.ts";
 import {
@@ -32,16 +31,27 @@ import {
   type Translator,
 } from "./plan.ts";
 import { replyData } from "./read.ts";
-import { isTooLarge, readCreate, readCreateTtl, replyCreated } from "./write.ts";
+import {
+  readContainer,
+  readCreate,
+  readCreateTtl,
+  readDelete,
+  readSet,
+  replyCreated,
+} from "./write.ts";
 
 /** One operation of a multi, and the encoder of its result. */
 interface Part {
   readonly type: number;
-  /** The operation, or ZooKeeper's error code if it is invalid. */
+  /** The operation, or ZooKeeper's error code if the door decides it: 0 if it has passed. */
   readonly operation: Encodable<IMultiOperation> | number;
   readonly reply: (node: INode | undefined) => Reply;
 }
 
+const createReaders: Readonly<Record<number, typeof readCreate>> = {
+  [opcode.createContainer]: readContainer,
+  [opcode.createTtl]: readCreateTtl,
+};
 const lastPart = { type: opcode.error, isLast: true, error: -1 };
 
 /** Translates `multi`, which applies all of its operations or none. */
@@ -52,12 +62,16 @@ export function multi(from: JuteReader, translator: Translator): Plan {
     if (part === undefined) return answered({ error: errorCode.marshallingError });
     parts.push(part);
   }
-  const wrong = parts.findIndex(({ operation }) => typeof operation === "number");
+  const wrong = parts.findIndex(
+    ({ operation }) => typeof operation === "number" && operation !== 0,
+  );
   if (wrong !== -1) return answered(failedAt(parts, wrong, Number(parts[wrong]?.operation)));
-  if (parts.length === 0) return answered(replyAll([]));
   const operations = parts.flatMap(({ operation }) =>
     typeof operation === "number" ? [] : [operation],
   );
+  if (operations.length === 0) {
+    return answered(replyAll(parts.map(({ type }) => ({ type, reply: { error: 0 } }))));
+  }
   return {
     requests: [{ multi: { operations } }],
     reply: ([answer]) => replyMulti(parts, answer),
@@ -101,8 +115,7 @@ function readPart(type: number, from: JuteReader, translator: Translator): Part 
     case opcode.create2:
     case opcode.createContainer:
     case opcode.createTtl: {
-      const isTtl = type === opcode.createTtl;
-      const wanted = isTtl ? readCreateTtl(from, translator) : readCreate(from, translator);
+      const wanted = (createReaders[type] ?? readCreate)(from, translator);
       const operation = typeof wanted === "number" ? wanted : { create: wanted };
       if (type === opcode.create) {
         const reply = (node: INode | undefined): Reply =>
@@ -113,22 +126,20 @@ function readPart(type: number, from: JuteReader, translator: Translator): Part 
       return { type: opcode.create2, operation, reply: (node) => replyCreated(node, translator) };
     }
     case opcode.delete: {
-      const { path, version } = pathVersion.read(from);
-      const removal = { delete: { path: paths.toNode(path), version } };
-      const operation = path === "/" ? errorCode.badArguments : removal;
+      const removal = readDelete(from, translator);
+      const operation = typeof removal === "number" ? removal : { delete: removal };
       return { type, operation, reply: () => ({ error: 0 }) };
     }
     case opcode.setData: {
-      const { path, data, version } = setDataRequest.read(from);
+      const set = readSet(from, translator);
       const reply = (node: INode | undefined): Reply =>
         done(statOnly, { stat: statOf(node?.stat) });
-      if (isTooLarge(data)) return { type, operation: errorCode.marshallingError, reply };
-      const set = { path: paths.toNode(path), data, isNull: data === undefined, version };
-      return { type, operation: { set }, reply };
+      return { type, operation: typeof set === "number" ? set : { set }, reply };
     }
     case opcode.check: {
       const { path, version } = pathVersion.read(from);
-      const operation = { check: { path: paths.toNode(path), version } };
+      const check = { path: paths.toNode(path), version };
+      const operation = translator.system.check(check.path, version) ?? { check };
       return { type, operation, reply: () => ({ error: 0 }) };
     }
     default:
@@ -137,8 +148,9 @@ function readPart(type: number, from: JuteReader, translator: Translator): Part 
 }
 
 function replyMulti(parts: readonly Part[], answer: IResponse | undefined): Reply {
-  const results = answer?.multi?.parts ?? [];
-  const failed = results.findIndex(({ outcome }) => outcome === MultiOutcome.FAILED);
+  const given = (answer?.multi?.parts ?? []).values();
+  const results = parts.map(({ operation }) => (operation === 0 ? undefined : given.next().value));
+  const failed = results.findIndex((result) => result?.outcome === MultiOutcome.FAILED);
   if (failed !== -1) {
     const code = errorCodeOf(results[failed]?.code ?? 0) ?? codeOf(answer);
     return failedAt(parts, failed, code);

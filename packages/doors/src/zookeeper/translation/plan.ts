@@ -10,6 +10,7 @@ import type { JuteWriter } from "../jute/writer.ts";
 import { errorCode, errorCodeOf } from "../protocol/error-code.ts";
 import type { ClientIdentities } from "../client-identities.ts";
 import type { RootedPaths } from "../rooted-paths.ts";
+import type { SystemNodes } from "../system-nodes.ts";
 import type { ClientEvent, WatchBook } from "../watch-book.ts";
 
 /** The response to a client's request, without the header. */
@@ -50,6 +51,7 @@ export interface Plan {
 /** The session state available to a translation. */
 export interface Translator {
   readonly paths: RootedPaths;
+  readonly system: SystemNodes;
   readonly watches: WatchBook;
   readonly identities: ClientIdentities;
   /** See `PlatformView.arrivalOf`. */

@@ -14,7 +14,7 @@ import { multi, multiRead } from "./multi.ts";
 import { answered, type Plan, type Translator } from "./plan.ts";
 import { exists, getChildren, getChildren2, getData, sync } from "./read.ts";
 import { addWatch, checkWatches, removeWatches, setWatches, setWatches2 } from "./watch.ts";
-import { create, create2, createTtl, remove, setData } from "./write.ts";
+import { create, create2, createContainer, createTtl, remove, setData } from "./write.ts";
 
 /** Decodes a request's arguments and plans its execution. */
 export type Translation = (from: JuteReader, translator: Translator) => Plan;
@@ -38,7 +38,7 @@ export const translations: ReadonlyMap<number, Translation> = new Map<number, Tr
   [opcode.reconfig, () => answered({ error: errorCode.reconfigDisabled })],
   [opcode.checkWatches, checkWatches],
   [opcode.removeWatches, removeWatches],
-  [opcode.createContainer, create2],
+  [opcode.createContainer, createContainer],
   [opcode.createTtl, createTtl],
   [opcode.multiRead, multiRead],
   [opcode.auth, auth],

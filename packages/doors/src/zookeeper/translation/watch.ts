@@ -14,11 +14,13 @@ import { answered, codeOf, codeOfLimit, done, type Plan, type Translator } from 
 
 /** ZooKeeper's `AddWatchMode`. */
 const addModes: readonly WatchSort[] = ["persistent", "recursive"];
-/** The watches that each `WatcherType` matches. Persistent ones match both data and child types. */
+/** The watches that each `WatcherType` matches. */
 const watcherTypes: Readonly<Record<number, readonly WatchSort[]>> = {
-  1: ["child", "persistent", "recursive"],
-  2: ["data", "persistent", "recursive"],
+  1: ["child"],
+  2: ["data"],
   3: ["data", "child", "persistent", "recursive"],
+  4: ["persistent"],
+  5: ["recursive"],
 };
 const eventTypes = { created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const;
 

@@ -1,4 +1,11 @@
-import { CreateMode, type Encodable, type ICreate, type INode } from "@meridian/wire";
+import {
+  CreateMode,
+  type Encodable,
+  type ICreate,
+  type IDelete,
+  type INode,
+  type ISetData,
+} from "@meridian/wire";
 import type { JuteReader } from "../jute/reader.ts";
 import { errorCode } from "../protocol/error-code.ts";
 import {
@@ -34,12 +41,13 @@ const modes: readonly CreateMode[] = [
   CreateMode.TTL,
   CreateMode.TTL_SEQUENTIAL,
 ];
+const containerFlag = 4;
 const firstTtlFlag = 5;
 /** ZooKeeper stores a TTL in 40 bits. */
 const ttlMsMax = 2 ** 40 - 1;
 
 /** Whether data exceeds ZooKeeper's size limit, in which case clients could not read it back. */
-export function isTooLarge(data: Uint8Array | undefined): boolean {
+function isTooLarge(data: Uint8Array | undefined): boolean {
   return (data?.byteLength ?? 0) > 1024 * 1024;
 }
 
@@ -50,7 +58,12 @@ export function create(from: JuteReader, translator: Translator): Plan {
   );
 }
 
-/** Translates `create2` and `createContainer`, which also return the Stat. */
+/** Translates `createContainer`, which also returns the Stat. */
+export function createContainer(from: JuteReader, translator: Translator): Plan {
+  return planCreate(readContainer(from, translator), (node) => replyCreated(node, translator));
+}
+
+/** Translates `create2`, which also returns the Stat. */
 export function create2(from: JuteReader, translator: Translator): Plan {
   return planCreate(readCreate(from, translator), (node) => replyCreated(node, translator));
 }
@@ -61,11 +74,11 @@ export function createTtl(from: JuteReader, translator: Translator): Plan {
 }
 
 /** Translates `setData`. */
-export function setData(from: JuteReader, { paths }: Translator): Plan {
-  const { path, data, version } = setDataRequest.read(from);
-  if (isTooLarge(data)) return answered({ error: errorCode.marshallingError });
+export function setData(from: JuteReader, translator: Translator): Plan {
+  const set = readSet(from, translator);
+  if (typeof set === "number") return answered({ error: set });
   return {
-    requests: [{ set: { path: paths.toNode(path), data, isNull: data === undefined, version } }],
+    requests: [{ set }],
     reply: ([answer]) => {
       const error = codeOfNode(answer);
       return error === 0 ? done(statOnly, { stat: statOf(answer?.node?.stat) }) : { error };
@@ -73,12 +86,12 @@ export function setData(from: JuteReader, { paths }: Translator): Plan {
   };
 }
 
-/** Translates `delete`. Clients cannot delete the door's root. */
-export function remove(from: JuteReader, { paths }: Translator): Plan {
-  const { path, version } = pathVersion.read(from);
-  if (path === "/") return answered({ error: errorCode.badArguments });
+/** Translates `delete`. */
+export function remove(from: JuteReader, translator: Translator): Plan {
+  const removal = readDelete(from, translator);
+  if (typeof removal === "number") return answered({ error: removal });
   return {
-    requests: [{ delete: { path: paths.toNode(path), version } }],
+    requests: [{ delete: removal }],
     reply: ([answer]) => {
       const error = codeOfNode(answer);
       return error === 0 ? done(nothing, {}) : { error };
@@ -86,14 +99,44 @@ export function remove(from: JuteReader, { paths }: Translator): Plan {
   };
 }
 
+/** Decodes the arguments of `setData`, or returns ZooKeeper's error code if they are invalid. */
+export function readSet(
+  from: JuteReader,
+  { paths, system }: Translator,
+): Encodable<ISetData> | number {
+  const { path: own, data, version } = setDataRequest.read(from);
+  if (isTooLarge(data)) return errorCode.marshallingError;
+  const path = paths.toNode(own);
+  return system.refuse(path, "other") || { path, data, isNull: data === undefined, version };
+}
+
+/** Decodes the arguments of `delete`, or returns ZooKeeper's error code. The root stays. */
+export function readDelete(
+  from: JuteReader,
+  { paths, system }: Translator,
+): Encodable<IDelete> | number {
+  const { path: own, version } = pathVersion.read(from);
+  const path = paths.toNode(own);
+  if (path === paths.root) return errorCode.badArguments;
+  return system.refuse(path, "delete") || { path, version };
+}
+
 /** A decoded create request, or ZooKeeper's error code if it is invalid. */
 export type Wanted = Encodable<ICreate> | number;
 
-/** Decodes the arguments of `create`, `create2` and `createContainer`. */
+/** Decodes the arguments of `createContainer`. */
+export function readContainer(from: JuteReader, translator: Translator): Wanted {
+  const { path, data, acl, flags } = createRequest.read(from);
+  if (flags !== 0 && flags !== containerFlag) return errorCode.badArguments;
+  return wantedOf({ path, data, acl, flags: containerFlag, ttlMs: 0 }, translator);
+}
+
+/** Decodes the arguments of `create` and `create2`, which in ZooKeeper never make a container. */
 export function readCreate(from: JuteReader, translator: Translator): Wanted {
   const { path, data, acl, flags } = createRequest.read(from);
   if (flags >= firstTtlFlag) return errorCode.badArguments;
-  return wantedOf({ path, data, acl, flags, ttlMs: 0 }, translator);
+  const plain = flags === containerFlag ? 0 : flags;
+  return wantedOf({ path, data, acl, flags: plain, ttlMs: 0 }, translator);
 }
 
 /** Decodes the arguments of `createTTL`. */
@@ -121,15 +164,24 @@ interface CreateArguments {
 
 function wantedOf(
   { path, data, acl, flags, ttlMs }: CreateArguments,
-  { paths, identities }: Translator,
+  { paths, system, identities }: Translator,
 ): Wanted {
   const mode = modes[flags];
   if (mode === undefined) return errorCode.badArguments;
   if (isTooLarge(data)) return errorCode.marshallingError;
   const list = identities.listOf(acl);
   if (list === undefined) return errorCode.invalidAcl;
-  const isNull = data === undefined;
-  return { path: paths.toNode(path), data, isNull, mode, ttlMs, access: sparing(list) };
+  const [node, isNull] = [paths.toNode(path), data === undefined];
+  return (
+    system.refuse(node, "create") || {
+      path: node,
+      data,
+      isNull,
+      mode,
+      ttlMs,
+      access: sparing(list),
+    }
+  );
 }
 
 function planCreate(wanted: Wanted, reply: (node: INode | undefined) => Reply): Plan {

@@ -25,9 +25,12 @@ export class RawClient {
   readonly #session: http2.ClientHttp2Session;
   readonly #metadata: object;
 
-  constructor(address: string, metadata: object = {}) {
+  constructor(address: string, metadata: object = {}, tls?: http2.SecureClientSessionOptions) {
     this.#metadata = metadata;
-    this.#session = http2.connect(`http://${address}`, { maxSessionMemory: 100 });
+    this.#session = http2.connect(`${tls ? "https" : "http"}://${address}`, {
+      maxSessionMemory: 100,
+      ...tls,
+    });
     this.#session.on("error", () => undefined);
   }
 
@@ -61,6 +64,10 @@ export class RawClient {
       "trailers",
       (trailers) => (ending = decodeURIComponent(String(trailers["grpc-message"] ?? ""))),
     );
+    // A server may end a stream with its first headers.
+    stream.on("response", (head) => {
+      if (head["grpc-status"]) ending = decodeURIComponent(String(head["grpc-message"]));
+    });
     stream.on("close", () => (ending ??= ""));
     return {
       messages,
@@ -77,7 +84,7 @@ export class RawClient {
   }
 
   #open(name: string, token: string): { method: Method; stream: http2.ClientHttp2Stream } {
-    const method = methods.get(name.startsWith("v3") ? `/${name}` : `/etcdserverpb.${name}`);
+    const method = methods.get(name.includes(".") ? `/${name}` : `/etcdserverpb.${name}`);
     if (method === undefined) throw new Error(`there is no method ${name}`);
     const credentials = token === "" ? {} : { token };
     const head = {

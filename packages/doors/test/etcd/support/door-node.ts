@@ -15,7 +15,7 @@ export function nodeOf(member: GroupMember) {
 /** Creates the object that routes a store's requests through the pipeline. */
 export function callsOf(store: Store): EtcdCalls {
   const guard = new Guard(new AccountBook(store), new RuleGuard(store), Date.now);
-  return new EtcdCalls(store, guard, Date.now);
+  return new EtcdCalls(store, guard);
 }
 
 /** Creates a caller without credentials. Aborting `gone` cancels its calls. */

@@ -17,6 +17,8 @@ export interface LiveDoors {
   start(node: string): Promise<{ readonly member: GroupMember; readonly door: EtcdDoor }>;
   /** Asks the leader to change the membership. */
   change(request: Encodable<IChangeMembersRequest>): Promise<void>;
+  /** Moves the wall clock of the doors ahead. */
+  moveWallClock(byMs: number): void;
   close(): Promise<void>;
 }
 
@@ -32,6 +34,7 @@ export async function openDoors(
   await group.led();
   let isOpen = true;
   const running = run(scene, () => isOpen);
+  let aheadMs = 0;
   const open = (member: GroupMember): Promise<EtcdDoor> => {
     const { clock } = group.life(member.place.node);
     const place = { host: "127.0.0.1", port: 0 };
@@ -41,7 +44,7 @@ export async function openDoors(
       ...place,
       security,
       random: Math.random,
-      clock,
+      clock: { nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs() + aheadMs },
     });
   };
   const doors = await Promise.all(group.members.map(open));
@@ -65,6 +68,7 @@ export async function openDoors(
       // A newly elected leader rejects membership changes.
       await vi.waitFor(() => channel.changeMembers(request), { timeout: 60_000 });
     },
+    moveWallClock: (byMs) => void (aheadMs += byMs),
     async close() {
       await Promise.all(doors.map((door) => door.close()));
       isOpen = false;

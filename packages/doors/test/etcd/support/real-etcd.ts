@@ -35,8 +35,14 @@ export interface RealEtcd {
   close(): Promise<void>;
 }
 
-/** Starts a single etcd member on free ports, with an empty data directory. */
-export async function startEtcd(program = "etcd"): Promise<RealEtcd> {
+/**
+ * Starts a single etcd member on free ports, with an empty data directory. `more` returns further
+ * settings, given the client URL.
+ */
+export async function startEtcd(
+  program = "etcd",
+  more = (_url: string): Record<string, string> => ({}),
+): Promise<RealEtcd> {
   const directory = mkdtempSync(join(tmpdir(), "etcd-"));
   const [client, peer] = [await freePort(), await freePort()];
   const urls = { client: `http://127.0.0.1:${client}`, peer: `http://127.0.0.1:${peer}` };
@@ -48,8 +54,9 @@ export async function startEtcd(program = "etcd"): Promise<RealEtcd> {
     "initial-advertise-peer-urls": urls.peer,
     "initial-cluster": `default=${urls.peer}`,
     "log-level": "error",
+    ...more(urls.client),
   };
-  const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
+  const args = Object.entries(settings).map(([name, value]) => `--${name}=${value}`);
   const server = spawn(program, args, { stdio: "ignore" });
   const address = `127.0.0.1:${client}`;
   for (let tries = 0; tries < 600 && !(await isHealthy(address)); tries += 1) await pause(50);

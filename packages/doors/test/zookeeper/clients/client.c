@@ -36,7 +36,7 @@ int main(int count, char **arguments) {
   for (int tries = 0; tries < 30000 && !changed; tries++) usleep(10000);
   works("the event", changed);
   struct String_vector names;
-  works("children", zoo_get_children(zh, "/", 0, &names) == ZOK && names.count == 1);
+  works("children", zoo_get_children(zh, "/", 0, &names) == ZOK && names.count == 2);
   works("delete", zoo_delete(zh, "/c", 1) == ZOK && zoo_exists(zh, "/c", 0, &stat) == ZNONODE);
   works("close", zookeeper_close(zh) == ZOK);
   return 0;

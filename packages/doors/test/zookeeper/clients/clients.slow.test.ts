@@ -94,7 +94,7 @@ test("zkCli works", { timeout }, async (context) => {
     );
     await once(shell, "exit");
     const told = (await output).split("\n");
-    expect(told).toEqual(expect.arrayContaining(["hello", "/z", "'world,'anyone", "1"]));
+    expect(told).toEqual(expect.arrayContaining(["hello", "/z", "'world,'anyone", "4"]));
     expect(told.join("\n")).toMatch(/ip +127\.0\.0\.1|ip: 127\.0\.0\.1/);
   } finally {
     await live.close();

@@ -9,8 +9,12 @@ import type { RegionLog } from "../region-log.ts";
  * backend.
  */
 const marginMs = 2_000;
-/** Minimum time without a renewal before any backend expires one of the leader's leases. */
-const unrenewedMsMin = 2_000;
+/** Time that a leader has for a renewal before it ends sessions as a precaution. */
+const patienceMs = 2_000;
+/** The least time that is assumed to have passed since an earlier leader's last renewal. */
+const electionMs = 2_000;
+/** Interval between the records of renewals, and the prefix of their names in the log. */
+const [recordMs, mark] = [5_000, "renewed:"];
 
 /** A lease or session that belongs to a backend's native client, with one of its nodes. */
 export interface Holder {
@@ -28,6 +32,8 @@ export class LeaseKeeper {
   readonly #gate: Gate;
   /** For each owner whose nodes outlive it, the time when a backend last confirmed that owner. */
   #silentSinceMs: ReadonlyMap<number, number> = new Map();
+  /** The monotonic time of the last renewal that this leader has recorded. */
+  #recordedAtMs = -Infinity;
 
   constructor(root: string, log: RegionLog, gate: Gate) {
     this.#root = root;
@@ -65,21 +71,73 @@ export class LeaseKeeper {
    * Ends the sessions whose nodes the authority may soon delete, because their leases are not being
    * renewed.
    */
-  endUnrenewed({ backend, health }: BackendLink): readonly number[] {
-    if (health.unrenewedMs <= unrenewedMsMin + marginMs) return [];
+  endUnrenewed(link: BackendLink, epoch: number): readonly number[] {
+    const { backend, health } = link;
+    const log = this.#log;
+    const { clock, term } = log.member;
+    const { renewedAtMs } = health;
+    const ownMs = renewedAtMs === undefined ? undefined : clock.nowMs() - renewedAtMs;
+    if (ownMs !== undefined && ownMs <= patienceMs) return [];
     const isDue = (session: Session): boolean => {
       const leaseMs = backend.leaseMs(session.timeoutMs);
       // A client that is also partitioned needs its full timeout to notice.
-      const safeMs = Math.max(leaseMs - session.timeoutMs, leaseMs / 2) - marginMs;
-      if (health.unrenewedMs < safeMs || proxyOf(session) !== undefined) return false;
-      return [...session.ephemerals].some((path) => backend.holds(path));
+      const safeMs = Math.max(leaseMs - session.timeoutMs, leaseMs / 2);
+      // A new or paused leader first tries to renew, unless the lease may be over.
+      const dueMs = health.unrenewedMs > patienceMs ? safeMs : leaseMs;
+      const ageMs = ownMs ?? this.#inheritedMs(link, epoch, session);
+      return ageMs + marginMs >= dueMs;
     };
-    const log = this.#log;
-    const sessions = [...log.tree.sessions()].filter(isDue).map(({ id }) => id);
-    const { term } = log.member;
+    const due = this.#leased(link).filter(isDue);
+    const sessions = due.map(({ id }) => id);
     const command = log.commandOf({ kind: "expire-sessions", sessions, term, isWhole: true });
     if (sessions.length === 0 || !this.#gate.permits(command)) return [];
     return log.member.propose([log.encode(command)]) === undefined ? [] : sessions;
+  }
+
+  /**
+   * Tells later leaders when the authority last renewed the leases, while these own nodes. Returns
+   * the sessions that are longer than their lease.
+   */
+  recordRenewal(link: BackendLink, epoch: number): readonly Session[] {
+    const log = this.#log;
+    const { clock, lacking } = log.member;
+    const { renewedAtMs } = link.health;
+    if (renewedAtMs === undefined || renewedAtMs - this.#recordedAtMs < recordMs) return [];
+    const sessions = this.#leased(link);
+    if (sessions.length === 0) return [];
+    this.#recordedAtMs = renewedAtMs;
+    const record = `${epoch} ${Math.floor(clock.wallMs() - clock.nowMs() + renewedAtMs)}`;
+    const operation = {
+      kind: "govern",
+      root: mark + this.#root,
+      record,
+      isNewEpoch: false,
+    } as const;
+    // Without this entry, a later leader overestimates the leases' age, which is safe.
+    if (!lacking().has("authorities")) log.member.propose([log.encode(log.commandOf(operation))]);
+    return sessions.filter(({ timeoutMs }) => timeoutMs > link.backend.leaseMs(timeoutMs));
+  }
+
+  /** The age of a lease that this leader has never renewed. */
+  #inheritedMs({ backend, health }: BackendLink, epoch: number, session: Session): number {
+    const { tree, member } = this.#log;
+    const leastMs = health.unrenewedMs + electionMs;
+    const [recorded, atMs] = tree.authorities.get(mark + this.#root)?.record.split(" ") ?? [];
+    if (recorded !== `${epoch}`) return leastMs;
+    // A write also shows that the leader of the time had its connection.
+    let knownAtMs = Number(atMs);
+    for (const path of session.ephemerals) {
+      if (backend.holds(path)) knownAtMs = Math.max(knownAtMs, tree.stat(path)?.mtimeMs ?? 0);
+    }
+    return Math.max(leastMs, member.clock.wallMs() - knownAtMs);
+  }
+
+  /** The sessions whose nodes belong to the leader's leases in a backend. */
+  #leased({ backend }: BackendLink): readonly Session[] {
+    return [...this.#log.tree.sessions()].filter((session) => {
+      if (session.ephemerals.size === 0 || proxyOf(session) !== undefined) return false;
+      return [...session.ephemerals].some((path) => backend.holds(path));
+    });
   }
 
   /** Removes a session's nodes. A failed removal is retried after another timeout. */

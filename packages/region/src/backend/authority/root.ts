@@ -1,4 +1,4 @@
-import type { Log } from "@meridian/serving";
+import { type Log, sleep } from "@meridian/serving";
 import type { Applied, Zone } from "@meridian/tree";
 import { type Encodable, type IBackendStatus, MeridianError } from "@meridian/wire";
 import { BackendLink } from "../backend-link.ts";
@@ -9,7 +9,7 @@ import { type FailoverPolicy, overlap, ownStore, type RootPlan } from "../root-p
 import type { LinkedRoot } from "../sync/link-context.ts";
 import { type AuthorityRecord, nextEpoch, RecordReader, recording } from "./authority-record.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
-import { incidentOf, lagOf, silence, successorOf } from "./succession.ts";
+import { answers, flawOf, incidentOf, lagOf, silence, successorOf } from "./succession.ts";
 
 /** Options for `Root`. */
 export interface RootOptions {
@@ -23,9 +23,11 @@ export interface RootOptions {
 
 /**
  * Time without a response after which a connection is closed, unless the latency budget is longer.
+ * If the backend has another server to try, the latency budget alone applies.
  */
 const silentMsMax = 10_000;
 const leasesMs = 1_000;
+const catchUpPollMs = 5;
 /** Maximum number of holders listed in a message. */
 const namedMax = 5;
 
@@ -46,7 +48,8 @@ export class Root implements LinkedRoot {
   #obstacle = "";
   /** The failover most recently reported in dry-run mode. */
   #reported = "";
-  #sinceLeasesMs = 0;
+  #sinceLeasesMs = leasesMs;
+  #hasWarnedOfTimeout = false;
   #zones: readonly Zone[] | undefined;
 
   constructor(options: RootOptions) {
@@ -56,12 +59,12 @@ export class Root implements LinkedRoot {
     this.#reader = new RecordReader(plan);
     this.#leases = new LeaseKeeper(plan.name, regionLog, gate);
     const links = plan.backends.map((backend) => {
-      // Standbys wait for the first import; otherwise they would offer the same nodes.
-      const isDue = (): boolean => this.isRecorded || this.#authority?.isInOffice === true;
+      // The others wait for the first import; otherwise they would offer the same nodes.
+      const isDue = (): boolean => this.isRecorded || this.#hasImported;
       const mayConnect = (): boolean => {
-        const { authority, isAbroad } = this.record;
+        const { isAbroad } = this.record;
         if (this.isChanging || (isAbroad === true && this.#isHome)) return false;
-        return authority === backend.name || isDue();
+        return backend === plan.backends[0] || isDue();
       };
       return new BackendLink({ ...options, backend, root: this, mayConnect });
     });
@@ -119,7 +122,8 @@ export class Root implements LinkedRoot {
     for (const link of this.#links.values()) {
       const { health } = link;
       health.tick(ms, policy.dwellMs);
-      const isHung = health.isUp && health.silentMs >= Math.max(silentMsMax, policy.latencyMs);
+      const patienceMs = Math.max(health.hasOtherServer ? 0 : silentMsMax, policy.latencyMs);
+      const isHung = health.isUp && health.silentMs >= patienceMs;
       if (isHung) void link.interrupt(silence(health.silentMs));
     }
     this.#keepLeases(ms);
@@ -132,18 +136,18 @@ export class Root implements LinkedRoot {
 
   /**
    * Records an operator's request to change the authority or to suspend failover.
-   * @throws {MeridianError} if the change would separate nodes from their owners, or is not
-   * possible now.
+   * @throws {MeridianError} if the change would separate nodes from their owners, would leave a
+   * store that is not faithful, or is not possible now.
    */
   async ask(to: string | undefined, isHeld: boolean | undefined): Promise<void> {
     const { record } = this;
     const isChange = to !== undefined && to !== record.authority;
     if (!this.isRecorded || this.#isBusy) {
-      const why = this.#isBusy ? "is changing" : `has not imported ${record.authority} yet`;
+      const why = this.#isBusy ? "is changing" : "is still importing its first backend";
       throw new MeridianError("OVERLOADED", `the authority for ${this.plan.name} ${why}`);
     }
-    const holders = isChange ? this.#holders() : undefined;
-    if (holders !== undefined) throw new MeridianError("NOT_EMPTY", holders);
+    const tie = isChange ? this.#tie() : undefined;
+    if (tie !== undefined) throw new MeridianError("NOT_EMPTY", tie);
     // Reconnecting makes the next authority prove that it has every node.
     if (isChange) void this.#links.get(to)?.interrupt();
     const preferred = to === this.plan.order[0] ? undefined : to;
@@ -159,6 +163,12 @@ export class Root implements LinkedRoot {
   /** The link to the authority, or undefined if the region's own log is the authority. */
   get #authority(): BackendLink | undefined {
     return this.#links.get(this.record.authority);
+  }
+
+  /** Whether the tree has the nodes of the first backend. */
+  get #hasImported(): boolean {
+    const [first] = this.#links.values();
+    return first?.state === "connected" && this.#authority?.isInOffice !== false;
   }
 
   get #wanted(): string {
@@ -189,10 +199,24 @@ export class Root implements LinkedRoot {
     this.#sinceLeasesMs = 0;
     const authority = this.#authority;
     this.#leases.touch([...this.#links.values()], authority);
-    const sessions = authority === undefined ? [] : this.#leases.endUnrenewed(authority);
+    if (authority === undefined) return;
+    const [outlasting] = this.#leases.recordRenewal(authority, this.record.epoch);
+    if (outlasting !== undefined) this.#warnOfTimeout(authority, outlasting.timeoutMs);
+    const sessions = this.#leases.endUnrenewed(authority, this.record.epoch);
     if (sessions.length === 0) return;
     const error = `${this.record.authority} is unreachable and will delete their ephemeral nodes`;
     this.#options.log.warn({ root: this.plan.name, error }, `expiring ${sessions.length} sessions`);
+  }
+
+  #warnOfTimeout({ backend }: BackendLink, timeoutMs: number): void {
+    if (this.#hasWarnedOfTimeout) return;
+    this.#hasWarnedOfTimeout = true;
+    const leaseMs = backend.leaseMs(timeoutMs);
+    this.#options.log.warn(
+      { root: this.plan.name, timeoutMs },
+      `a session would outlast its nodes in ${backend.name} if this region were lost: ` +
+        `set timeouts.sessionMaxMs, and the TTL of leases, to at most ${leaseMs} ms`,
+    );
   }
 
   #steer(incident: string | undefined): void {
@@ -203,7 +227,7 @@ export class Root implements LinkedRoot {
     this.#reported = "";
     if (!mayRecord) return;
     if (!this.isRecorded) {
-      if (this.#authority?.isInOffice !== false) this.#begin(() => this.#write(record));
+      if (this.#hasImported) this.#begin(() => this.#write(record));
     } else if (!this.#isListed(record.authority)) {
       this.#handOver(this.#wanted, "the backend is no longer in the configuration");
     } else if (this.#wanted !== record.authority) {
@@ -268,8 +292,7 @@ export class Root implements LinkedRoot {
     if (delay !== undefined) return delay;
     if (this.#authority?.isInOffice === false)
       return `${authority} is still being compared with the tree`;
-    const [kept] = [...(target?.kept.listed ?? []), ...(this.#authority?.kept.listed ?? [])];
-    return lagOf(target) ?? (kept && `${kept.path} ${kept.reason}`) ?? this.#holders();
+    return lagOf(target) ?? flawOf(target) ?? this.#tie();
   }
 
   /** The condition that delays the automatic return to the preferred store. */
@@ -283,13 +306,13 @@ export class Root implements LinkedRoot {
   }
 
   /**
-   * Describes the authority's native clients that own nodes, or returns undefined if there are
-   * none.
+   * Describes what a planned change would leave behind in the authority: nodes of its native
+   * clients, or nodes that differ. Returns undefined if there is nothing.
    */
-  #holders(): string | undefined {
+  #tie(): string | undefined {
     const authority = this.#authority;
     const holders = authority === undefined ? [] : this.#leases.holdersAt(authority);
-    if (holders.length === 0) return undefined;
+    if (holders.length === 0) return authority?.isInOffice ? flawOf(authority) : undefined;
     const named = holders.slice(0, namedMax).map(({ id, path }) => `${id} owns ${path}`);
     const more = holders.length > namedMax ? `, and ${holders.length - namedMax} more` : "";
     const who = `clients of ${this.record.authority} hold leases or sessions there`;
@@ -308,7 +331,7 @@ export class Root implements LinkedRoot {
     this.#begin(async () => {
       try {
         await (cause === undefined ? from?.drain() : from?.interrupt(cause));
-        this.#obstacle = (cause === undefined ? this.#holders() : undefined) ?? "";
+        this.#obstacle = (cause === undefined ? await this.#lastObstacle(target) : undefined) ?? "";
         if (this.#obstacle !== "") return;
         await regionLog.settled();
         const { authority: before } = this.record;
@@ -324,6 +347,18 @@ export class Root implements LinkedRoot {
         for (const link of this.#links.values()) link.wake();
       }
     });
+  }
+
+  /** Waits until the next authority has the last writes, since it may refuse one of them. */
+  async #lastObstacle(target: BackendLink | undefined): Promise<string | undefined> {
+    const { regionLog } = this.#options;
+    await regionLog.settled();
+    if (target === undefined) return this.#tie();
+    // An offer of the target would wait for this change.
+    while (target.waiting > 0 && answers(target) && !target.memory.isOffering) {
+      await sleep(regionLog.member.clock, catchUpPollMs);
+    }
+    return lagOf(target, 0) ?? flawOf(target) ?? this.#tie();
   }
 
   async #write(record: AuthorityRecord, isNewEpoch = false): Promise<void> {

@@ -29,29 +29,40 @@ export function silence(ms: number): string {
 
 /**
  * Returns the store to fail over to: the first of `names` that is up to date, or else the first
- * that responds.
+ * that responds. A store that is known not to be faithful is passed by.
  */
 export function successorOf(
   names: readonly string[],
   links: ReadonlyMap<string, BackendLink>,
 ): string | undefined {
-  const answering = names.filter((name) => name === ownStore || answers(links.get(name)));
-  const isCurrent = (name: string): boolean => name === ownStore || !lagOf(links.get(name));
-  return answering.find(isCurrent) ?? answering[0];
+  const fit = names.filter((name) => {
+    return name === ownStore || (answers(links.get(name)) && !flawOf(links.get(name)));
+  });
+  return fit.find((name) => lagOf(links.get(name)) === undefined) ?? fit[0];
+}
+
+/** Names a node that keeps a backend from being faithful, or returns undefined if there is none. */
+export function flawOf(link: BackendLink | undefined): string | undefined {
+  const [node] = link?.kept.listed ?? [];
+  return node && `${link?.backend.name} is not faithful: ${node.path} ${node.reason}`;
 }
 
 /**
  * The condition that a planned change to a backend must wait for, or undefined if there is none.
  */
-export function lagOf(link: BackendLink | undefined): string | undefined {
+export function lagOf(
+  link: BackendLink | undefined,
+  lagMax: number = waitingMax,
+): string | undefined {
   if (link === undefined) return undefined;
   const { backend, state, reason, waiting, health } = link;
   if (state === "away") return `${backend.name} is unreachable: ${reason}`;
   if (state !== "connected") return `${backend.name} is still being compared with the tree`;
   if (!answers(link)) return `${backend.name}: ${silence(health.silentMs)}`;
-  return waiting > waitingMax ? `${backend.name} is missing ${waiting} nodes` : undefined;
+  return waiting > lagMax ? `${backend.name} is missing ${waiting} nodes` : undefined;
 }
 
-function answers(link: BackendLink | undefined): boolean {
+/** Whether a backend is connected and responds promptly. */
+export function answers(link: BackendLink | undefined): boolean {
   return link !== undefined && link.health.isUp && link.health.silentMs <= silentMsMax;
 }

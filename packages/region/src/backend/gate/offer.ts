@@ -43,13 +43,13 @@ export interface Rejection {
 export function offerOf(command: Command, bytes: Uint8Array, tree: Tree): Offer {
   const { operation } = command;
   const isOfSession = operation.kind === "close-session" || operation.kind === "attach-session";
-  const session = isOfSession ? operation.session : command.session;
+  const session = isOfSession ? operation.session : (command.owner ?? command.session);
   const paths =
     operation.kind === "close-session"
       ? [...(tree.session(session)?.ephemerals ?? [])]
       : writtenPaths(operation);
   const ranges = (operation.kind === "values" ? operation.operations : []).flatMap((step) => {
-    if (step.kind === "clear-keys") return [directoryOf(step.root, step.range)];
+    if ("range" in step) return [directoryOf(step.root, step.range)];
     return "spans" in step ? step.spans.map(({ parent }) => parent) : [];
   });
   const state = { isClaimed: false, isResolved: false, sentIn: 0, conflicts: 0 };

@@ -23,6 +23,8 @@ export class Batch {
    * wait.
    */
   readonly #last = new Map<number, Command | undefined>();
+  /** The keys of the request ids in the batch. */
+  readonly #requests = new Set<string>();
   #nodes = 0;
   #bytes = 0;
 
@@ -37,6 +39,8 @@ export class Batch {
    */
   isNext({ session, command }: Offer): boolean {
     const [isFirst, earlier] = [!this.#last.has(session), this.#last.get(session)];
+    // The tree would answer the second copy of a write with the result of the first.
+    if (command.request !== undefined && this.#requests.has(command.request.key)) return false;
     if (session === 0) return true;
     this.#last.set(session, undefined);
     if (earlier === undefined) return isFirst;
@@ -62,6 +66,7 @@ export class Batch {
     if (isOver && this.proposals.length > 0) return false;
     for (const place of this.#placesOf(writes)) this.#written.add(place);
     this.#last.set(offer.session, offer.command);
+    if (offer.command.request !== undefined) this.#requests.add(offer.command.request.key);
     // A session's end is not visible in the tree until it is applied.
     const isEnd = offer.command.operation.kind === "close-session";
     return this.proposals.push(proposed) < this.#offersMax && !isEnd;

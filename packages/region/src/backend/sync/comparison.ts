@@ -32,7 +32,7 @@ export class Comparison {
     const { path } = node;
     const own = this.#own.at(path);
     const owner = this.#own.ownerOf(own);
-    if (this.#own.isSame(path, node)) return this.#isRecreated(node) ? "anew" : "same";
+    if (this.#own.isSame(path, node)) return this.#verdictOnEqual(own, node);
     // The node has outlived its session.
     if (node.owner === "meridian" && owner !== "meridian") return "ours";
     const { rule, revision, written, hasNoOwners } = this.#base;
@@ -59,20 +59,21 @@ export class Comparison {
     return own.stat.mzxid > index || this.#backlog.has(path) ? "conflict" : "theirs";
   }
 
-  /**
-   * Whether a node was recreated. A lock contender that has queued again must not keep its earlier
-   * position.
-   */
-  #isRecreated({ owner, created }: BackendNode): boolean {
-    const { rule, revision, isRecorded } = this.#base;
-    const isQueued = typeof owner === "object" && !this.#own.backend.isTree;
-    return rule === "decides" && isQueued && isRecorded && created > revision;
+  /** Decides about a node with an equal value, which the authority's clients may have rewritten. */
+  #verdictOnEqual(own: OwnNode | undefined, node: BackendNode): Verdict {
+    const { rule, revision, written, isRecorded } = this.#base;
+    if (rule === "merge" || node.revision <= revision) return "same";
+    // A lock contender that has queued again must not keep its earlier position.
+    const isQueued = typeof node.owner === "object" && !this.#own.backend.isTree;
+    if (rule === "decides" && isQueued && isRecorded && node.created > revision) return "anew";
+    const isAhead = node.revision !== written && (node.version ?? 0) > (own?.stat.version ?? 0);
+    return isAhead ? "theirs" : "same";
   }
 
-  #hasChanged(own: OwnNode | undefined, { path, created }: BackendNode): boolean {
-    const base = this.#base;
+  #hasChanged(own: OwnNode | undefined, node: BackendNode): boolean {
+    const [base, { path, created }] = [this.#base, node];
     if (this.#isAhead(path)) return true;
-    if (own === undefined) return created <= base.revision || base.mayHaveHad(path);
+    if (own === undefined) return created <= base.revision || base.mayHaveHad(node);
     return own.stat.mzxid > base.index || this.#own.ownerOf(own) === "meridian";
   }
 
@@ -82,8 +83,9 @@ export class Comparison {
   }
 
   #isRefused(path: string): boolean {
-    const { refused } = this.#base;
+    const { refused, hasNoOwners } = this.#base;
     if (refused.size > 0 && refused.has(pathFingerprint(path))) return true;
-    return oversize(this.#own.backend, this.#own.writeOf(path)) !== undefined;
+    // The notes of an earlier release list no refusals.
+    return hasNoOwners && oversize(this.#own.backend, this.#own.writeOf(path)) !== undefined;
   }
 }

@@ -1,6 +1,7 @@
 import { type Applied, type Decided, hasValueIn, parentOf } from "@meridian/tree";
 import { type Committed, RefusedNodesError } from "../backend.ts";
 import type { Offer } from "../gate/offer.ts";
+import { pathFingerprint } from "../kept-nodes.ts";
 import type { Proposed } from "./batch.ts";
 import { absorb, type ConnectedBackend } from "./connected-backend.ts";
 import { decisionOf, idleOf, transactionOf, withNumbers } from "./decision.ts";
@@ -70,7 +71,7 @@ export class Decider {
   }
 
   async #commit(batch: readonly Proposed[]): Promise<void> {
-    const { fenced, context } = this.#connected;
+    const { fenced, context, own } = this.#connected;
     const { gate, memory, backend } = context;
     const offers = batch.map(({ offer }) => offer);
     const number = memory.number + 1;
@@ -79,7 +80,12 @@ export class Decider {
     for (const offer of offers) offer.sentIn = number;
     try {
       const pending = encodePending(batch);
-      committed = await fenced.commit(transactionOf(batch), 0, { number, pending });
+      const transaction = transactionOf(batch);
+      const paths = transaction.writes
+        .filter((it) => it.kind === "delete" || typeof it.owner !== "object")
+        .map(({ path }) => path);
+      const released = paths.filter((path) => own.isLeased(path)).map(pathFingerprint);
+      committed = await fenced.commit(transaction, 0, { number, pending, released });
     } catch (error) {
       if (!(error instanceof RefusedNodesError)) throw error;
       for (const offer of offers) offer.sentIn = 0;

@@ -101,10 +101,16 @@ function proposedOf(own: OwnNodes, offer: Offer, tried: Rehearsed): Proposed {
     parts.flatMap((part, place) => (isSequential(part) ? [[named[place], part.path]] : [])),
   );
   const isBlind = isBlindWrite(operation);
+  const deleted = new Set(tried.changes.flatMap((it) => (it.kind === "deleted" ? it.path : [])));
   const writes = [...changed].map((path): BackendWrite => {
     const write = own.writeOf(path);
     if (write.kind !== "put") return write;
-    return { ...write, isBlind, unnumbered: backend.isTree ? unnumbered.get(path) : undefined };
+    return {
+      ...write,
+      isBlind,
+      isRecreated: deleted.has(path),
+      unnumbered: backend.isTree ? unnumbered.get(path) : undefined,
+    };
   });
   const pathsOf = (kind: NodeOperation["kind"]): readonly string[] => {
     return named.filter((_, place) => parts[place]?.kind === kind);

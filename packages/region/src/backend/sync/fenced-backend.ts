@@ -1,3 +1,4 @@
+import { type AccessList, isNullDataMark, isSameAccess } from "@meridian/tree";
 import {
   type BackendChange,
   type BackendConnection,
@@ -8,6 +9,7 @@ import {
   SupersededError,
 } from "../backend.ts";
 import type { KeptNodes } from "../kept-nodes.ts";
+import { sealed } from "../own-nodes.ts";
 import type { LinkContext } from "./link-context.ts";
 
 /** The state that a leader found when it claimed a backend. */
@@ -38,6 +40,7 @@ export async function claim(context: LinkContext, connection: BackendConnection)
     revision: 0,
     written: 0,
     ...(known && { revision: noted, written: noted, ...known }),
+    ...(found !== known && { isInherited: true }),
     cluster,
     incarnation,
     term,
@@ -62,12 +65,15 @@ export class FencedBackend {
   readonly #connection: BackendConnection;
   readonly #kept: KeptNodes;
   readonly #store: string;
+  /** The refusals of earlier connections. They stand until the backlog has been tried again. */
+  #refusedBefore: readonly string[];
 
   constructor(context: LinkContext, connection: BackendConnection, kept: KeptNodes, found: Claim) {
     this.#context = context;
     this.#connection = connection;
     this.#kept = kept;
     this.#store = found.note.store;
+    this.#refusedBefore = found.note.refused ?? [];
     this.index = found.note.index;
   }
 
@@ -84,28 +90,62 @@ export class FencedBackend {
     const pages = this.#connection.readAll()[Symbol.asyncIterator]();
     for (;;) {
       const page = await this.#context.guard(pages.next());
-      if (page.done === true) return undefined;
+      if (page.done === true) break;
+      this.#observe([{ gone: [], nodes: page.value }]);
       yield page.value;
     }
+    const { incomplete } = this.#connection;
+    if (incomplete !== undefined)
+      this.#kept.doubt(this.#context.backend.top, `is in doubt: ${incomplete}`);
+    return undefined;
   }
 
-  take(): Promise<readonly BackendChange[]> {
-    return this.#context.guard(this.#connection.take());
+  /** See `BackendConnection`. */
+  get changedAt(): number {
+    return this.#connection.changedAt ?? Infinity;
   }
 
-  sync(): Promise<readonly BackendChange[]> {
-    return this.#context.timed(this.#connection.sync(this.#note(0)));
+  async replay(after: number): Promise<readonly BackendChange[] | undefined> {
+    const changes = this.#connection.replay?.(after);
+    return changes && (await this.#context.guard(changes));
+  }
+
+  async compact(index: number): Promise<void> {
+    const { backend, log, guard } = this.#context;
+    const compacted = this.#connection.compact?.(index);
+    const error = compacted && (await guard(compacted));
+    if (error === undefined) return;
+    log.warn({ error }, `cannot compact ${backend.name}: it needs automatic compaction`);
+  }
+
+  async take(): Promise<readonly BackendChange[]> {
+    return this.#observe(await this.#context.guard(this.#connection.take()));
+  }
+
+  async sync(): Promise<readonly BackendChange[]> {
+    return this.#observe(await this.#context.timed(this.#connection.sync(this.#note(0))));
+  }
+
+  renew(): Promise<void> {
+    return this.#context.timed(this.#connection.renew());
   }
 
   /** Commits a transaction. `copied` is the number of its writes that come from the backlog. */
   async commit(
     transaction: BackendTransaction,
     copied: number,
-    decided: Pick<BackendNote, "number" | "pending"> = {},
+    decided: Pick<BackendNote, "number" | "pending" | "released"> = {},
   ): Promise<Committed | undefined> {
     const note = { ...this.#note(copied), ...decided };
     const committed = await this.#context.timed(this.#connection.commit(transaction, note));
     if (committed === undefined) return undefined;
+    this.#observe(committed.before);
+    for (const write of transaction.writes) {
+      // A write does not reveal an ACL that the backend masks.
+      if (write.kind === "delete") this.#kept.doubt(write.path, undefined);
+      else if (!this.#context.backend.isTree) this.#kept.doubt(write.path, unstored(write.access));
+    }
+    if (note.index !== this.index) this.#refusedBefore = [];
     this.index = note.index;
     if (this.epoch === undefined || decided.number !== undefined) this.isNoteOld = false;
     return committed;
@@ -121,11 +161,26 @@ export class FencedBackend {
     if (confirmed !== undefined) await this.#context.guard(confirmed);
   }
 
+  /** Records the delivered nodes whose ACLs the backend masks or lacks. */
+  #observe<Change extends Pick<BackendChange, "gone" | "nodes">>(
+    changes: readonly Change[],
+  ): readonly Change[] {
+    const { backend, regionLog } = this.#context;
+    for (const { gone, nodes } of changes) {
+      for (const path of gone) this.#kept.doubt(path, undefined);
+      for (const { path, refusal } of nodes.filter((node) => backend.holds(node.path))) {
+        this.#kept.doubt(path, backend.isTree ? refusal : unstored(regionLog.tree.accessOf(path)));
+      }
+    }
+    return changes;
+  }
+
   #note(copied: number): BackendNote {
     const { regionLog, backlog, memory } = this.#context;
     const { cluster, incarnation, term } = regionLog.member;
     const index = backlog.size === copied ? regionLog.tree.appliedIndex : this.index;
-    const { refused } = this.#kept;
+    const before = backlog.size === copied ? [] : this.#refusedBefore;
+    const refused = [...new Set([...before, ...this.#kept.refused])];
     return {
       cluster,
       incarnation,
@@ -137,6 +192,12 @@ export class FencedBackend {
       ...(refused.length > 0 && { refused }),
     };
   }
+}
+
+function unstored(access: AccessList | undefined): string | undefined {
+  const isOpen =
+    access === undefined || access.every(isNullDataMark) || isSameAccess(access, sealed);
+  return isOpen ? undefined : "has an ACL, which the backend cannot store";
 }
 
 function refuseOthers(

@@ -1,5 +1,7 @@
 import {
-  comparePaths,
+  batchesOf,
+  type Difference,
+  differences,
   type NodeOperation,
   type Operation,
   type ValueOperation,
@@ -7,12 +9,16 @@ import {
 import type { BackendNode, NativeOwner } from "../backend.ts";
 import type { OwnNodes } from "../own-nodes.ts";
 
-/**
- * A backend node to import into the tree. If `node` is absent, the path is deleted from the tree.
- */
-export interface Imported {
-  readonly path: string;
-  readonly node?: BackendNode | undefined;
+/** A backend node to import into the tree, or a path to delete from it. */
+export type Imported = Difference<BackendNode>;
+
+/** How `portionsOf` splits a change. */
+export interface Portioning {
+  readonly nodesMax?: number;
+  /** Whether the tree needs no write for an item. */
+  readonly isSame?: (item: Imported) => boolean;
+  /** Whether an unowned node keeps its place in the order of creation, as owned nodes do. */
+  readonly isOrdered?: (node: BackendNode) => boolean;
 }
 
 /** The commands that import a batch of nodes. */
@@ -32,37 +38,27 @@ const bytesMax = 1024 * 1024;
 const nodeBytes = 32;
 
 /**
- * Sorts a change and splits it into commands. Deletions come first, starting from the leaves. Owned
- * nodes come last, with each creation in its own command, since lock queues depend on creation
- * order.
+ * Sorts a change and splits it into commands. Ordered nodes come last, with each creation in its
+ * own command, so that doors show the backend's order. Lock queues depend on it.
  */
 export function portionsOf(
-  gone: readonly string[],
-  nodes: readonly BackendNode[],
-  nodesMax: number = Infinity,
+  change: { readonly gone: readonly string[]; readonly nodes: readonly BackendNode[] },
+  { nodesMax = Infinity, isSame = () => false, isOrdered }: Portioning,
 ): Imported[][] {
-  const lasting = nodes.filter((node) => nativeOf(node) === undefined);
-  const owned = nodes.filter((node) => nativeOf(node) !== undefined);
-  const ordered: Imported[] = [
-    ...gone.toSorted((a, b) => comparePaths(b, a)).map((path) => ({ path })),
-    ...lasting.sort((a, b) => comparePaths(a.path, b.path)).map(importOf),
-    ...owned.sort((a, b) => a.created - b.created).map(importOf),
-  ];
-  const portions: Imported[][] = [];
-  let bytes = 0;
-  for (const item of ordered) {
-    const size = nodeBytes + Buffer.byteLength(item.path) + (item.node?.data.byteLength ?? 0);
-    const last = portions.at(-1);
-    const isFull = last === undefined || last.length >= nodesMax || bytes + size > bytesMax;
-    if (isFull || isApart(last.at(-1)?.node, item.node)) {
-      portions.push([item]);
-      bytes = size;
-    } else {
-      last.push(item);
-      bytes += size;
-    }
-  }
-  return portions;
+  const rankOf = (node: BackendNode | undefined): number => {
+    if (node === undefined || !(nativeOf(node) ?? isOrdered?.(node))) return -1;
+    // A node whose Stat is hidden must not precede its parent.
+    return node.unreadable !== undefined && node.created === 0 ? Number.MAX_VALUE : node.created;
+  };
+  return batchesOf(differences(change, isSame, rankOf), {
+    countMax: nodesMax,
+    bytesMax,
+    bytesOf: ({ path, node }) => nodeBytes + Buffer.byteLength(path) + (node?.data.length ?? 0),
+    isApart: ({ node: earlier }, { node: later }) => {
+      if (rankOf(earlier) < 0) return false;
+      return nativeOf(earlier)?.id !== nativeOf(later)?.id || rankOf(earlier) !== rankOf(later);
+    },
+  });
 }
 
 /**
@@ -122,16 +118,6 @@ function partsOf(
   return [...(stays ? deletion : []), { ...creation, ...(access && { acl: access }) }];
 }
 
-function importOf(node: BackendNode): Imported {
-  return { path: node.path, node };
-}
-
 function nativeOf(node: BackendNode | undefined): NativeOwner | undefined {
   return typeof node?.owner === "object" ? node.owner : undefined;
-}
-
-function isApart(earlier: BackendNode | undefined, later: BackendNode | undefined): boolean {
-  const owner = nativeOf(earlier);
-  if (owner === undefined) return false;
-  return owner.id !== nativeOf(later)?.id || earlier?.created !== later?.created;
 }

@@ -3,12 +3,14 @@ import type { BackendChange, BackendNode } from "../backend.ts";
 import type { KeptNodes } from "../kept-nodes.ts";
 import { type OwnNodes, sealed } from "../own-nodes.ts";
 import { commandsOf, type Imported, portionsOf } from "./import-commands.ts";
+import type { LeaseLoss } from "./lease-loss.ts";
 import type { LinkContext } from "./link-context.ts";
 
 /** Maximum number, and approximate size, of unapplied commands in the log. */
 const windowMax = 200;
 const windowBytesMax = 2 * 1024 * 1024;
 const sequencesMax = 500;
+const versionMax = 2 ** 31 - 1;
 /**
  * Maximum number of nodes that a standby may delete at once, provided that at least one node
  * remains.
@@ -27,8 +29,10 @@ export class Importer {
   readonly #context: LinkContext;
   readonly #own: OwnNodes;
   readonly #kept: KeptNodes;
+  readonly #leases: LeaseLoss;
 
-  constructor(context: LinkContext, own: OwnNodes, kept: KeptNodes) {
+  constructor(context: LinkContext, own: OwnNodes, kept: KeptNodes, leases: LeaseLoss) {
+    this.#leases = leases;
     this.#context = context;
     this.#own = own;
     this.#kept = kept;
@@ -36,18 +40,20 @@ export class Importer {
 
   /**
    * Applies the authority's changes in order. Nodes that the tree refuses are recorded in
-   * `KeptNodes`.
+   * `KeptNodes`. A change with revision 0 is the result of a comparison, not one transaction.
    */
   async follow(changes: readonly BackendChange[]): Promise<void> {
+    await this.#leases.precede(changes);
     let window: Step[] = [];
     let bytes = 0;
     for (const change of changes) {
       for (const step of this.#stepsOf(change)) {
         window.push(step);
         for (const { node } of step.portion) bytes += node?.data.byteLength ?? 0;
-        // For a tree-structured backend, the commands depend on which nodes exist.
         const isFull = window.length >= windowMax || bytes >= windowBytesMax;
-        if (!isFull && !this.#own.backend.isTree) continue;
+        // For a tree-structured backend, the commands depend on which nodes exist.
+        const mayRecur = change.revision > 0 || step.portion[0]?.node === undefined;
+        if (!isFull && !(this.#own.backend.isTree && mayRecur)) continue;
         await this.#append(window);
         [window, bytes] = [[], 0];
       }
@@ -62,16 +68,18 @@ export class Importer {
    */
   async adopt(change: BackendChange, untouched: number): Promise<void> {
     const { backlog } = this.#context;
-    const gone = change.gone.filter((path) => this.#isNews(path));
+    const gone = change.gone.filter((path) => !this.#isSame({ path }));
     const nodes = change.nodes.filter((node) => {
       if (node.unreadable !== undefined) this.#kept.keep(node.path, node.unreadable, true);
-      return node.unreadable === undefined && this.#isNews(node.path, node);
+      return node.unreadable === undefined;
     });
     // A standby that loses most of its nodes at once is being wiped, so its deletions are not
     // imported.
     const isCleared = gone.length > (untouched === 0 ? 1 : Math.max(untouched, deletionsMax));
     const wins = (item: Imported): boolean => this.#isAdoptable(item, isCleared);
-    for (const portion of portionsOf(gone, nodes, this.#own.backend.nodesMax / 4)) {
+    const isSame = (item: Imported): boolean => this.#isSame(item);
+    const nodesMax = this.#own.backend.nodesMax / 4;
+    for (const portion of portionsOf({ gone, nodes }, { nodesMax, isSame })) {
       const [winners, losers] = [portion.filter(wins), portion.filter((item) => !wins(item))];
       losers.push(...(await this.#offer(winners)));
       await this.lose(losers, change.revision);
@@ -88,7 +96,7 @@ export class Importer {
       const own = this.#own.at(path);
       // No client made this change: the leader's lease has expired in the backend, or has outlived
       // its session in the tree.
-      const isOfLease = this.#own.ownerOf(own) === "meridian" && node === undefined;
+      const isOfLease = this.#own.isLeased(path) && node === undefined;
       if (isOfLease || (node?.owner === "meridian" && own === undefined)) return [];
       // Revisions repeat across backends, and across restores of one backend.
       const id = lossId(`${path} ${random()}`, region, node?.revision ?? revision);
@@ -128,13 +136,13 @@ export class Importer {
       node.unreadable ? this.#sealed(node, node.unreadable) : node,
     );
     const wanted = shown.filter(({ path, owner }) => {
-      const isLeftOver =
-        owner === "meridian" && this.#own.ownerOf(this.#own.at(path)) !== "meridian";
+      const isLeftOver = owner === "meridian" && !this.#own.isLeased(path);
       if (isLeftOver) backlog.add(path);
       else backlog.delete(path);
       return !isLeftOver;
     });
-    const portions = portionsOf(gone, wanted);
+    const isOrdered = ({ path }: BackendNode): boolean => revision === 0 && !this.#own.at(path);
+    const portions = portionsOf({ gone, nodes: wanted }, { isOrdered });
     if (portions.length === 0 && sequences.length > 0) portions.push([]);
     return portions.map((portion, place) => {
       const isLast = place === portions.length - 1;
@@ -198,15 +206,18 @@ export class Importer {
     const { opening, write, access } = commandsOf(this.#own, portion, isGuarded);
     if (opening !== undefined) regionLog.member.touch(opening.session);
     const session = (write.kind === "multi" ? opening?.session : undefined) ?? 0;
+    const versions = portion.flatMap(({ path, node: { version = 0 } = {} }) => {
+      return version > 0 && version <= versionMax ? [{ path, version }] : [];
+    });
     return [
       ...(opening === undefined ? [] : [regionLog.commandOf(opening)]),
-      { ...regionLog.commandOf(write), session, decided },
+      { ...regionLog.commandOf(write), session, decided: decided && { ...decided, versions } },
       ...access.map((operation) => regionLog.commandOf(operation)),
     ];
   }
 
-  #isNews(path: string, node?: BackendNode): boolean {
-    return this.#own.backend.holds(path) && !this.#own.isSame(path, node);
+  #isSame({ path, node }: Imported): boolean {
+    return !this.#own.backend.holds(path) || this.#own.isSame(path, node);
   }
 
   #isAdoptable({ path, node }: Imported, isCleared: boolean): boolean {

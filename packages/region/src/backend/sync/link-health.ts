@@ -3,11 +3,10 @@
  * process is not blamed on the backend.
  */
 export class LinkHealth {
-  /**
-   * Time since the backend last renewed the leader's leases. Includes time spent under an earlier
-   * leader.
-   */
-  unrenewedMs = 2_000;
+  /** How long this leader has been trying to renew its leases. */
+  unrenewedMs = 0;
+  /** The monotonic time at which this leader sent its last successful renewal. */
+  renewedAtMs: number | undefined;
   /** How long the current connection has been up. */
   upMs = 0;
   /** How long the backend has been disconnected, or undefined while it is connected. */
@@ -16,6 +15,20 @@ export class LinkHealth {
   readonly #requests = new Set<{ ageMs: number }>();
   /** Age of each failure of an established connection, oldest first. */
   #failures: number[] = [];
+  readonly #excusedMax: number;
+
+  /**
+   * The first `excusedMax` recent failures are blamed on one server. After each, the backend's
+   * other servers have the whole latency budget to respond.
+   */
+  constructor(excusedMax: number) {
+    this.#excusedMax = excusedMax;
+  }
+
+  /** Whether the next failure would be blamed on one server. */
+  get hasOtherServer(): boolean {
+    return this.#failures.length < this.#excusedMax;
+  }
 
   /** How long the backend has been unresponsive. */
   get silentMs(): number {
@@ -27,9 +40,9 @@ export class LinkHealth {
     return this.#downMs === undefined;
   }
 
-  /** Number of connection failures within the `keptMs` passed to `tick`. */
+  /** Number of the backend's own failures within the `keptMs` passed to `tick`. */
   get failures(): number {
-    return this.#failures.length;
+    return Math.max(0, this.#failures.length - this.#excusedMax);
   }
 
   /** Advances time. Failures expire after `keptMs`. */
@@ -61,6 +74,8 @@ export class LinkHealth {
    */
   onDown(isFailure: boolean): void {
     if (this.#downMs !== undefined) return;
+    const isExcused = isFailure && this.hasOtherServer;
+    if (isExcused) this.#requests.clear();
     this.#downMs = this.silentMs;
     this.upMs = 0;
     if (isFailure) this.#failures.push(0);

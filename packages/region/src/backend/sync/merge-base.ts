@@ -1,6 +1,6 @@
 import type { Tree } from "@meridian/tree";
 import type { EpochEnd } from "../authority/authority-record.ts";
-import type { Backend, BackendNote } from "../backend.ts";
+import type { Backend, BackendNode, BackendNote } from "../backend.ts";
 import type { Claim } from "./fenced-backend.ts";
 import type { LinkContext } from "./link-context.ts";
 
@@ -27,7 +27,7 @@ export interface MergeBase {
    * Whether the tree may at some point have contained a node that the backend created after
    * `revision`.
    */
-  mayHaveHad(path: string): boolean;
+  mayHaveHad(node: BackendNode): boolean;
 }
 
 /** Finds the last shared state from the note that a leader has just claimed. */
@@ -48,9 +48,9 @@ function notedBase(context: LinkContext, { note, isEarlier, revision }: Claim): 
     revision: note.revision,
     written: note.written,
     refused: new Set(note.refused),
-    isRecorded: root.isRecorded,
+    isRecorded: tree.authorities.get(plan.name) !== undefined,
     hasNoOwners: isEarlier,
-    mayHaveHad: () => false,
+    mayHaveHad: historySince(tree, backend, note.index),
   };
   const last = lastShared(context, note, isInOffice);
   // A backend that was restored from a backup lacks changes that the tree has already imported from
@@ -59,12 +59,37 @@ function notedBase(context: LinkContext, { note, isEarlier, revision }: Claim): 
     const shared = { index: last.index, revision: Math.max(last.revision, noted.revision) };
     return { ...noted, ...shared, rule: isInOffice ? "decides" : "merge" };
   }
-  if (isAuthority && !root.isRecorded && note.index === 0) return { ...noted, rule: "first" };
+  if (note.index === 0) return { ...noted, ...withoutBase(context, note) };
   // An earlier release acknowledged a write only after its sole backend had it.
   if (isEarlier && isAuthority && plan.order.length === 1) return { ...noted, rule: "decides" };
-  if (note.epoch === undefined) return { ...noted, rule: "merge" };
-  const changed = changedSince(tree, backend, note.index);
-  return { ...noted, rule: "merge", mayHaveHad: (path) => changed?.has(path) ?? true };
+  return { ...noted, rule: "merge" };
+}
+
+/**
+ * Decides about a backend that shares no known state with the tree. Its nodes are news only if the
+ * tree has no past that they could undo, or has lost a part of it. Otherwise they may come from a
+ * backup of any age, so the backend is overwritten.
+ */
+function withoutBase(
+  { root, backend }: LinkContext,
+  note: BackendNote,
+): Pick<MergeBase, "rule" | "mayHaveHad"> {
+  const isAuthority = root.record.authority === backend.name;
+  const isFirst = !root.isRecorded && backend === root.plan.backends[0];
+  const isNews = isFirst || note.isInherited === true;
+  // Deleting a lock that the authority has granted would give it a second holder.
+  const isGranted = ({ owner }: BackendNode): boolean => isAuthority && typeof owner === "object";
+  const rule = isFirst && isAuthority ? "first" : "merge";
+  return { rule, mayHaveHad: (node) => !isNews && !isGranted(node) };
+}
+
+/** Whether a node may have changed in the tree after an index. Reads the history on first use. */
+function historySince(tree: Tree, backend: Backend, index: number): MergeBase["mayHaveHad"] {
+  let read: { readonly paths: ReadonlySet<string> | undefined } | undefined;
+  return ({ path, owner }) => {
+    read ??= { paths: changedSince(tree, backend, index) };
+    return read.paths?.has(path) ?? typeof owner !== "object";
+  };
 }
 
 /** Returns the log's record of the epoch named in a note, or undefined for a standby's note. */

@@ -1,5 +1,5 @@
 import { decodeCommand, encodeCommand } from "@meridian/serving";
-import { type Command, lackingFor } from "@meridian/tree";
+import { type Command, lackingFor, requestWaitMs, requestWindowMs } from "@meridian/tree";
 import type { BackendNote } from "../backend.ts";
 import type { Rejection } from "../gate/offer.ts";
 import type { RegionLog } from "../region-log.ts";
@@ -18,17 +18,18 @@ export const answerLost: Rejection = {
 };
 
 /**
- * Encodes session writes for the note. A client retries such a write on the next leader, which must
- * not execute it twice. Commands that are large, refer to nodes outside the backend, or take a
- * sequence number from the backend are recorded with an unknown outcome, and their effects are
- * imported instead.
+ * Encodes the writes that have a session or a request id for the note. A client retries such a
+ * write on the next leader, which must not execute it twice.
+ *
+ * Commands that are large, refer to nodes outside the backend, or take a sequence number from the
+ * backend are recorded with an unknown outcome, and their effects are imported instead.
  */
 export function encodePending(batch: readonly Proposed[]): readonly string[] {
   let bytes = 0;
   return batch.flatMap((proposed) => {
     // Omit the attachment, since the session may move to another stream before the replay.
     const command = { ...withNumbers(proposed), attachment: 0 };
-    if (command.session === 0 || command.sequence === 0) return [];
+    if (!isRecognized(command)) return [];
     const size = proposed.offer.bytes.byteLength;
     const isNumbered = proposed.writes.some((it) => it.kind === "put" && it.unnumbered);
     const isWhole = !isNumbered && !proposed.isWider && bytes + size <= bytesMax;
@@ -40,15 +41,25 @@ export function encodePending(batch: readonly Proposed[]): readonly string[] {
   });
 }
 
+/** Whether the tree recognizes a second copy of a write. */
+export function isRecognized({ session, sequence, request }: Command): boolean {
+  return request !== undefined || (session !== 0 && sequence !== 0);
+}
+
 /** Returns the commands in a note that the tree has not applied. */
 export function missingCommands(
   { tree, member }: RegionLog,
   { pending = [] }: BackendNote,
 ): readonly Command[] {
+  // The tree may have forgotten an older request id, which no caller may repeat any more.
+  const oldestMs = member.clock.wallMs() - requestWindowMs - requestWaitMs;
   return pending
     .map((text) => decodeCommand(Buffer.from(text, "base64")))
-    .filter(({ session, sequence, operation }) => {
-      const isNew = sequence > (tree.session(session)?.appliedSequence ?? Infinity);
+    .filter(({ session, sequence, operation, request, timeMs }) => {
+      const isNew =
+        request === undefined
+          ? sequence > (tree.session(session)?.appliedSequence ?? Infinity)
+          : timeMs > oldestMs && tree.requests.get(request.key) === undefined;
       return isNew && lackingFor(operation, member.lacking()) === undefined;
     });
 }

@@ -1,10 +1,12 @@
 import { inTurn } from "@meridian/serving";
-import type { BackendChange, BackendNode } from "../backend.ts";
+import type { BackendNode } from "../backend.ts";
 import { type MergeBase, mergeBase } from "./merge-base.ts";
 import { Comparison } from "./comparison.ts";
 import type { ConnectedBackend } from "./connected-backend.ts";
 import type { Claim } from "./fenced-backend.ts";
-import { answerLost, missingCommands } from "./pending-commands.ts";
+import { replayMissed, reportGap } from "./missed-changes.ts";
+import { doubtOutside } from "./outside-nodes.ts";
+import { answerLost, isRecognized, missingCommands } from "./pending-commands.ts";
 
 /** Maximum number of paths scanned before yielding to the event loop. */
 const sliceMax = 1_000;
@@ -17,16 +19,18 @@ const sliceMax = 1_000;
 export async function reconcile(connected: ConnectedBackend, found: Claim): Promise<number> {
   const { context, fenced, importer } = connected;
   const { root, memory } = context;
-  const decides = mergeBase(context, found).rule === "decides";
-  if (decides) {
-    memory.number = found.note.number ?? 0;
-    await finishLastTransaction(connected, found);
-  }
+  const shared = mergeBase(context, found);
+  const decides = shared.rule === "decides";
+  if (decides) memory.number = found.note.number ?? 0;
+  const finishLast = (): Promise<void> => finishLastTransaction(connected, found);
+  const hasGap = decides && !(await replayMissed(connected, shared, finishLast));
   const base = mergeBase(context, found);
   fenced.index = base.index;
   const run = new Reconciliation(connected, base);
   for await (const nodes of fenced.readAll()) await run.compare(nodes);
   await run.finish();
+  await run.findOutside();
+  if (hasGap) await reportGap(connected, shared);
   if (decides) fenced.epoch = root.record.epoch;
   if (run.sequences.length > 0 && base.rule !== "merge")
     await importer.mark(fenced.position, run.sequences);
@@ -41,10 +45,7 @@ async function finishLastTransaction(
   const { gate, root, regionLog } = context;
   const { number = 0, written } = note;
   const sent = gate.waitingFor(root, Infinity).filter(({ sentIn }) => sentIn > 0);
-  // Retries can be deduplicated only for writes with a session.
-  const lost = sent.filter(({ sentIn, command }) => {
-    return sentIn <= number && (command.session === 0 || command.sequence === 0);
-  });
+  const lost = sent.filter(({ sentIn, command }) => sentIn <= number && !isRecognized(command));
   for (const offer of sent) offer.sentIn = 0;
   await gate.reject(lost, answerLost);
   const commands = missingCommands(regionLog, note);
@@ -66,7 +67,7 @@ class Reconciliation {
   readonly #comparison: Comparison;
   readonly #compared = new Set<string>();
   /** Nodes to import last, so that they enter the tree in creation order. */
-  readonly #owned: BackendNode[] = [];
+  readonly #theirs: BackendNode[] = [];
   readonly #gone: string[] = [];
   /** Nodes to delete in the backend, parents first. */
   readonly #deleted: string[] = [];
@@ -74,6 +75,7 @@ class Reconciliation {
   readonly #queued: string[] = [];
   /** Number of backend nodes that its native clients have not modified. */
   #untouched = 0;
+  #scanned = 0;
   readonly #sequences: { readonly path: string; readonly next: number }[] = [];
 
   constructor(connected: ConnectedBackend, base: MergeBase) {
@@ -96,7 +98,6 @@ class Reconciliation {
   /** Compares a batch of the backend's nodes. */
   async compare(nodes: readonly BackendNode[]): Promise<void> {
     const { own, kept, importer } = this.#connected;
-    const theirs: BackendNode[] = [];
     const lost: BackendNode[] = [];
     for (const node of nodes) {
       const { path, nextSequence: next = 0, unreadable } = node;
@@ -108,27 +109,21 @@ class Reconciliation {
       if (verdict === "same" || verdict === "ours") this.#untouched += 1;
       if (verdict === "anew") this.#gone.push(path);
       if (verdict === "conflict") lost.push(node);
-      if (verdict === "theirs" || verdict === "anew") {
-        (typeof node.owner === "object" ? this.#owned : theirs).push(node);
-      } else if (verdict !== "same") this.#writeBack(path);
+      if (verdict === "theirs" || verdict === "anew") this.#theirs.push(node);
+      else if (verdict !== "same") this.#writeBack(path);
     }
     const losses = lost.map((node) => ({ path: node.path, node }));
     await importer.lose(losses, 0);
-    await this.#import({ revision: 0, gone: [], nodes: theirs });
   }
 
   /** Resolves the nodes that only the tree has, and imports the remaining nodes. */
   async finish(): Promise<void> {
     const { own, importer, context, fenced } = this.#connected;
-    const { backlog, regionLog } = context;
+    const { backlog } = context;
     const lost: { readonly path: string }[] = [];
-    let scanned = 0;
     for (const path of this.#deleted.toReversed()) backlog.add(path);
     for (const path of own.paths()) {
-      scanned += 1;
-      if (scanned % sliceMax === 0) {
-        await new Promise<void>((resolve) => inTurn(regionLog.member.clock, resolve));
-      }
+      if (this.#isSliceOver()) await this.#yield();
       const verdict = this.#compared.has(path) ? "same" : this.#comparison.absent(path);
       if (verdict === "conflict") lost.push({ path });
       if (verdict === "theirs") this.#gone.push(path);
@@ -138,7 +133,39 @@ class Reconciliation {
     for (const path of this.#queued.sort((a, b) => createdAt(a) - createdAt(b))) backlog.add(path);
     await fenced.confirmGone(this.#gone.filter((path) => !this.#compared.has(path)));
     await importer.lose(lost, fenced.position);
-    await this.#import({ revision: 0, gone: this.#gone, nodes: this.#owned });
+    const change = { revision: 0, gone: this.#gone, nodes: this.#theirs };
+    if (this.#base.rule === "merge") return await importer.adopt(change, this.#untouched);
+    await this.#raiseRevisions();
+    await importer.follow([change]);
+  }
+
+  /** Finds the nodes of the root's first backend for which this one has no key. */
+  async findOutside(): Promise<void> {
+    const { own, context, kept } = this.#connected;
+    const [first] = context.root.plan.backends;
+    if (first === own.backend) return;
+    for (const path of own.paths(first)) {
+      if (this.#isSliceOver()) await this.#yield();
+      if (!own.backend.holds(path)) doubtOutside(context, kept, path);
+    }
+  }
+
+  #isSliceOver(): boolean {
+    this.#scanned += 1;
+    return this.#scanned % sliceMax === 0;
+  }
+
+  #yield(): Promise<void> {
+    const { clock } = this.#connected.context.regionLog.member;
+    return new Promise((resolve) => inTurn(clock, resolve));
+  }
+
+  /** Makes doors show the imported nodes at revisions above those that the backend has shown. */
+  async #raiseRevisions(): Promise<void> {
+    const { regionLog } = this.#connected.context;
+    if (this.#theirs.length === 0 || regionLog.member.lacking().has("authorities")) return;
+    const above = this.#theirs.reduce((max, { revision }) => Math.max(max, revision), 0);
+    await regionLog.append([regionLog.commandOf({ kind: "raise-revisions", above })]);
   }
 
   #writeBack(path: string): void {
@@ -147,11 +174,5 @@ class Reconciliation {
     if (node === undefined) this.#deleted.push(path);
     else if (own.ownerOf(node) === "meridian") this.#queued.push(path);
     else context.backlog.add(path);
-  }
-
-  async #import(change: BackendChange): Promise<void> {
-    const { importer } = this.#connected;
-    if (this.#base.rule === "merge") await importer.adopt(change, this.#untouched);
-    else await importer.follow([change]);
   }
 }

@@ -1,0 +1,48 @@
+import type { PositionMap } from "../causality/position.ts";
+import type { ConnectionLimits } from "../connection/pipeline-context.ts";
+import type { Pipelines } from "../connection/pipelines.ts";
+import type { RegionHealth } from "../connection/region-health.ts";
+import type { Runtime } from "../runtime.ts";
+import type { Directory } from "./directory.ts";
+
+/** Options common to all operations. */
+export interface OperationOptions {
+  /**
+   * Deadline for the operation. The default is 10 s per request, or 15 s in strict zones, extended
+   * by up to a minute for writes while large writes are being transferred over a slow link. Zone
+   * changes, moves and fenced nodes apply an explicit deadline per request as well.
+   */
+  readonly deadlineMs?: number | undefined;
+  /** Cancels the operation when aborted. A write that was already sent then fails with UNKNOWN. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Ties the read and the write of a recipe's step in an eventual zone to one region. */
+export interface Pinned {
+  /**
+   * The cluster that takes the path's writes; see `Router.pinOf`. Once another one does, a read
+   * fails with REGION_UNAVAILABLE and a write with BAD_VERSION. A read does not wait for what only
+   * lost regions have.
+   */
+  readonly pinned?: string | undefined;
+}
+
+/** The parts of the client that the router depends on. */
+export interface RouterContext {
+  readonly runtime: Runtime;
+  readonly pipelines: Pipelines;
+  readonly health: RegionHealth;
+  /** Positions that the client has seen. */
+  readonly token: PositionMap;
+  readonly limits: ConnectionLimits;
+  readonly deadlineMs: number;
+  readonly strictDeadlineMs: number;
+  /** Whether the caller set the default deadlines, in which case they are never extended. */
+  readonly isDeadlineChosen: boolean;
+  /** Default hedging delay for eventual reads. */
+  readonly hedgeMs: number | "auto" | undefined;
+  directory(): Directory;
+  refreshTopology(): Promise<void>;
+  /** Calls `listener` after each refresh, until the returned function is called. */
+  listen(listener: () => void): () => void;
+}

@@ -1,0 +1,215 @@
+import { MeridianError } from "@meridian/wire";
+import type { Settle } from "../connection/pending-request.ts";
+import { type DraftRequest, requestBytes } from "../operations/request.ts";
+import { type Answer, multiError } from "../operations/result.ts";
+import type { EventualWrite, Failover } from "./failover.ts";
+import type { Attempted } from "./held-writes.ts";
+import { writeEither } from "./provisional-write.ts";
+import { mayBeIn } from "./residency.ts";
+import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
+import { GLOBAL } from "./route.ts";
+import type { RouterContext } from "./router-context.ts";
+import { submitUntil } from "./submission.ts";
+import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
+import type { ZonePolicy } from "./zone-table.ts";
+
+/** A write as its caller has asked for it. */
+interface AskedWrite extends Pick<EventualWrite, "path" | "options" | "deadlineAtMs"> {
+  readonly request: DraftRequest;
+  readonly resolve: (answer: Answer) => void;
+  readonly reject: (error: Error) => void;
+}
+
+interface Write extends AskedWrite, ZonedWrite, Pick<EventualWrite, "basis"> {
+  /** Called instead of queuing the write when no cluster accepts writes for the path. */
+  readonly onUnowned: ((cause: MeridianError) => void) | undefined;
+}
+
+/** See `Router`. */
+interface Owners {
+  policyOf(path: string): ZonePolicy;
+  ownerOf(path: string): string;
+}
+
+/** Maximum extension of a write's default deadline while large requests are being transferred. */
+const extensionMsMax = 60_000;
+/** Maximum number of redirects to another owner that a request follows. */
+export const redirectsMax: number = 3;
+
+/** Sends each write to the cluster that takes it. The writes to one zone stay in order. */
+export class WriteRouter {
+  readonly #context: RouterContext;
+  readonly #router: Owners;
+  readonly #failover: Failover;
+  readonly #lines: ZoneLines<Write>;
+  /** Number of writes so far. */
+  #writes = 0;
+
+  constructor(context: RouterContext, router: Owners, failover: Failover) {
+    this.#context = context;
+    this.#router = router;
+    this.#failover = failover;
+    const { runtime, limits } = context;
+    this.#lines = new ZoneLines<Write>({
+      runtime,
+      limits,
+      prefixOf: (path) => this.#zoneOf(path).prefix,
+      refreshTopology: () => void context.refreshTopology(),
+      attempt: (write, owner, isAlone, settle) => this.#attempt(write, owner, isAlone, settle),
+    });
+  }
+
+  /** Sends a write, or queues it behind the earlier ones of its zone. */
+  send(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
+    const isEventual = policy.consistency === "eventual";
+    const cluster = isEventual ? this.#failover.clusterOf(policy, asked.request) : owner;
+    const isTakenHere = policy.isProvisional && mayBeIn(policy, this.#context.directory().region);
+    if (isTakenHere && cluster === GLOBAL) return this.#sendToEither(policy, asked);
+    const write = this.#newWrite(policy, asked);
+    if (this.#lines.take(write, policy.prefix, cluster)) return;
+    if (!isEventual || this.#failover.isReady(policy, write, cluster)) {
+      this.#writeAt(cluster, policy, write, redirectsMax);
+    } else this.#lines.hold(write, notReady(cluster), cluster);
+  }
+
+  /** Retries the writes that are waiting for an owner. */
+  retry(): void {
+    this.#lines.retry();
+  }
+
+  /** Unlike `Router.policyOf`, does not throw if the zone was closed after the write began. */
+  #zoneOf(path: string): ZonePolicy {
+    return this.#context.directory().zones.policyOf(path);
+  }
+
+  #sendToEither(policy: ZonePolicy, asked: AskedWrite): void {
+    const writeAtOwner = (options: AskedWrite["options"]): Promise<Answer> => {
+      return new Promise((resolve, reject) => {
+        const own = { ...asked, request: { ...asked.request }, options, resolve, reject };
+        this.#writeAt(GLOBAL, policy, this.#newWrite(policy, own), redirectsMax);
+      });
+    };
+    const either = { ...asked, policy, writeAtOwner };
+    writeEither(this.#context, either).then(asked.resolve, asked.reject);
+  }
+
+  #newWrite(policy: ZonePolicy, asked: AskedWrite): Write {
+    const { path, request, options, reject } = asked;
+    const bytes = requestBytes(request);
+    const { signal } = options;
+    this.#writes += 1;
+    const giveUp = (cause: MeridianError): void => {
+      const isMoved = cause.code === "MOVED";
+      reject(reasonOf(isMoved ? unowned(this.#context.directory(), path, cause) : cause, signal));
+    };
+    const isEventual = policy.consistency === "eventual";
+    const basis = isEventual ? this.#failover.basisOf(policy, request) : undefined;
+    return { ...asked, order: this.#writes, bytes, signal, giveUp, basis, onUnowned: undefined };
+  }
+
+  #writeAt(owner: string, policy: ZonePolicy, write: Write, redirects: number): void {
+    const { path, request, options, deadlineAtMs } = write;
+    const settle: Settle = (error, response, stream) => {
+      this.#lines.answered(write);
+      if (error === undefined && response !== undefined && stream !== undefined) {
+        write.resolve({ response, stream, owner });
+      } else if (error?.code === "MOVED") this.#redirect(owner, write, error, redirects);
+      else this.#fail(owner, write, multiError(error ?? unanswered(), response));
+    };
+    const isEventual = policy.consistency === "eventual";
+    if (isEventual) this.#failover.watch(policy, owner);
+    this.#lines.sent(write);
+    const isExact = options.deadlineMs !== undefined || this.#context.isDeadlineChosen;
+    submitUntil(options.signal, this.#context.pipelines.session(owner), {
+      request,
+      isWrite: true,
+      deadlineAtMs,
+      extensionMs: isExact ? 0 : extensionMsMax,
+      isFinal: true,
+      origins: [],
+      ownedPath: path,
+      isWithdrawable: isEventual,
+      settle,
+    });
+  }
+
+  #redirect(owner: string, write: Write, error: MeridianError, redirects: number): void {
+    const context = this.#context;
+    void context.refreshTopology();
+    const isKnown = error.hint !== owner && context.directory().has(error.hint);
+    const next = isKnown ? error.hint : undefined;
+    if (write.onUnowned === undefined) this.#lines.hold(write, error, next);
+    else if (next === undefined || redirects === 0) write.onUnowned(error);
+    else {
+      // Copy the request, because the original is owned by the stream that it was sent on.
+      const again = { ...write, request: { ...write.request } };
+      this.#writeAt(next, this.#zoneOf(write.path), again, redirects - 1);
+    }
+  }
+
+  /** Queues a failed write if it had no effect and may succeed soon. Otherwise rejects it. */
+  #fail(owner: string, write: Write, error: MeridianError): void {
+    const { signal, deadlineAtMs } = write;
+    const policy = this.#zoneOf(write.path);
+    const isEventual = policy.consistency === "eventual";
+    const isLost = isUnavailable(error) || ["UNKNOWN", "SESSION_EXPIRED"].includes(error.code);
+    const hasSpare = isEventual && isLost && this.#failover.doubt(policy, owner, write.request);
+    const isOpen = signal?.aborted !== true && this.#context.runtime.nowMs() < deadlineAtMs;
+    const canWait =
+      error.code === "OVERLOADED"
+        ? this.#lines.canWait(write)
+        : hasSpare && isOpen && isUnavailable(error);
+    if (canWait && write.onUnowned !== undefined) write.onUnowned(error);
+    else if (canWait) this.#lines.hold(write, error, undefined);
+    else if (isEventual && this.#context.health.hasLost) {
+      void this.#failover
+        .explain(policy, write, owner, error)
+        .then((told) => write.reject(reasonOf(told, signal)));
+    } else write.reject(reasonOf(error, signal));
+  }
+
+  /** Sends a held write, and reports whether it must be held again. */
+  #attempt(
+    held: Write,
+    known: string | undefined,
+    isAlone: boolean,
+    settle: (outcome: Attempted) => void,
+  ): void {
+    const hold = (cause: MeridianError): void => settle({ kind: "held", cause });
+    const write: Write = {
+      ...held,
+      request: { ...held.request },
+      resolve: (answer) => {
+        held.resolve(answer);
+        settle({ kind: "sent", owner: answer.owner });
+      },
+      reject: (error) => {
+        held.reject(error);
+        settle({ kind: "sent", owner: undefined });
+      },
+      onUnowned: hold,
+    };
+    const policy = this.#zoneOf(write.path);
+    const send = (to: string): void => this.#writeAt(to, policy, write, isAlone ? redirectsMax : 0);
+    try {
+      if (policy.consistency !== "eventual") return send(known ?? this.#router.ownerOf(write.path));
+      const cluster = this.#failover.clusterOf(this.#router.policyOf(write.path), write.request);
+      if (this.#failover.isReady(policy, write, cluster)) return send(cluster);
+      const again = (): void => {
+        hold(notReady(cluster));
+        this.retry();
+      };
+      if (!isAlone) return again();
+      this.#failover
+        .prepare(policy, write, cluster)
+        .then((isReady) => (isReady ? send(cluster) : again()), write.reject);
+    } catch (error) {
+      write.reject(error as Error);
+    }
+  }
+}
+
+function notReady(cluster: string): MeridianError {
+  const message = `timed out waiting for ${cluster} to catch up with this client`;
+  return new MeridianError("REGION_UNAVAILABLE", message);
+}

@@ -1,0 +1,32 @@
+// The pure rules that the SDK and the servers' router share. Nothing here opens a connection.
+export { type Position, PositionMap } from "./causality/position.ts";
+export { decodeToken, encodeToken } from "./causality/token.ts";
+export { textOf } from "./operations/text.ts";
+export { CounterState } from "./recipes/counters/counter-state.ts";
+export { tokenOf } from "./recipes/fencing/fencing-token.ts";
+export {
+  inOrder,
+  isKazoos,
+  isMisnamed,
+  kazooMark,
+  type Place,
+  unnumberedBefore,
+} from "./recipes/locks/contestants.ts";
+export { Directory } from "./routing/directory.ts";
+export { readQuorum } from "./routing/quorum-query.ts";
+export type { Outcome } from "./routing/quorum-read.ts";
+export { mayBeIn } from "./routing/residency.ts";
+export {
+  GLOBAL,
+  needsRegion,
+  originsOf,
+  ownerOf,
+  quorumOf,
+  type ReadConsistency,
+  readSteps,
+  type Step,
+  watchSteps,
+  writeClusters,
+} from "./routing/route.ts";
+export { passedOn, worse } from "./routing/route-errors.ts";
+export type { ZonePolicy } from "./routing/zone-table.ts";

@@ -1,0 +1,38 @@
+import type { EtcdRequest } from "../calls/meaning.ts";
+import type { RangeRequest } from "../protocol/messages.ts";
+import { admitted } from "../server/call.ts";
+import type { Store } from "../store/store.ts";
+import type { Guard, Login } from "./guard.ts";
+
+/**
+ * Keeps a member that lags from judging by old accounts. Suppose root changes ann's roles at member
+ * 1, and ann's next request reaches member 2 before that change does. If member 2 would refuse the
+ * request, it catches up first.
+ */
+export class CurrentAccounts {
+  readonly #store: Store;
+  readonly #guard: Guard;
+
+  constructor(store: Store, guard: Guard) {
+    this.#store = store;
+    this.#guard = guard;
+  }
+
+  /** Calls `serve`, which executes or refuses a unary request. @throws {EtcdError} */
+  judge<T>(
+    request: EtcdRequest,
+    login: Login,
+    serve: (login?: Login) => T,
+  ): T | Promise<Awaited<T>> {
+    const isLocal = (request.message as RangeRequest).serializable === true;
+    if (isLocal || this.#store.node.leader === undefined) return serve(login);
+    try {
+      this.#guard.check(request.name, request.message, login);
+    } catch {
+      const again = () => admitted(request.caller, 0, () => serve());
+      // A member that cannot catch up refuses the request by the accounts that it has.
+      return this.#store.catchUp().then(again, again) as Promise<Awaited<T>>;
+    }
+    return serve({ ...login, isChecked: true });
+  }
+}

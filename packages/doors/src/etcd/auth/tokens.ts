@@ -1,0 +1,76 @@
+import { createHmac, timingSafeEqual } from "node:crypto";
+import type { Caller } from "../server/call.ts";
+import type { Accounts } from "./accounts.ts";
+
+/** How long a token lasts after it was issued, or after its last use at a door. */
+const lifeMs = 60 * 60_000;
+/** Maximum number of tokens whose last use a door remembers. */
+const usedMax = 50_000;
+
+/** Signs a token that every door accepts, until the user's password is set again. */
+export function makeToken(user: string, nowMs: number, accounts: Accounts): string {
+  const claim = Buffer.from(JSON.stringify([user, nowMs + lifeMs])).toString("base64url");
+  return `${claim}.${signatureOf(claim, user, accounts)}`;
+}
+
+/**
+ * Verifies tokens at one door. As in etcd, each use renews a token. A call that began with a valid
+ * token keeps it however long it lasts, because a client cannot replace the token of a stream.
+ */
+export class Tokens {
+  readonly #wallMs: () => number;
+  /** The time at which each used token ends, by signature, earliest first. */
+  readonly #renewed = new Map<string, number>();
+  readonly #admitted = new WeakSet<Caller>();
+
+  constructor(wallMs: () => number) {
+    this.#wallMs = wallMs;
+  }
+
+  /** The user of a caller's token, or undefined if the token is invalid or has expired. */
+  userOf(caller: Caller, accounts: Accounts): string | undefined {
+    const [claim = "", given = ""] = caller.token.replace(/^Bearer /, "").split(".");
+    const [user, untilMs] = fieldsOf(claim);
+    if (typeof user !== "string" || typeof untilMs !== "number") return undefined;
+    const signature = signatureOf(claim, user, accounts);
+    if (accounts.users[user] === undefined || !isSame(given, signature)) return undefined;
+    const nowMs = this.#wallMs();
+    if (Math.max(untilMs, this.#renewed.get(signature) ?? 0) > nowMs) {
+      this.#renew(signature, nowMs);
+      this.#admitted.add(caller);
+    }
+    return this.#admitted.has(caller) ? user : undefined;
+  }
+
+  #renew(signature: string, nowMs: number): void {
+    // Once a second is enough, and spares a busy client the reordering.
+    if ((this.#renewed.get(signature) ?? 0) > nowMs + lifeMs - 1_000) return;
+    this.#renewed.delete(signature);
+    this.#renewed.set(signature, nowMs + lifeMs);
+    for (const [oldest, untilMs] of this.#renewed) {
+      if (untilMs > nowMs && this.#renewed.size <= usedMax) return;
+      this.#renewed.delete(oldest);
+    }
+  }
+}
+
+function isSame(one: string, other: string): boolean {
+  const [given, right] = [Buffer.from(one), Buffer.from(other)];
+  return given.byteLength === right.byteLength && timingSafeEqual(given, right);
+}
+
+/** The fields of an unverified claim; empty if the claim is malformed. */
+function fieldsOf(claim: string): readonly unknown[] {
+  try {
+    const fields: unknown = JSON.parse(Buffer.from(claim, "base64url").toString());
+    return Array.isArray(fields) ? fields : [];
+  } catch {
+    return [];
+  }
+}
+
+/** Signs a claim with the user's salted hash, which changes even if a password is reused. */
+function signatureOf(claim: string, user: string, { secret, users }: Accounts): string {
+  const signed = `${claim}.${users[user]?.password ?? ""}`;
+  return createHmac("sha256", Buffer.from(secret, "base64")).update(signed).digest("base64url");
+}

@@ -1,0 +1,84 @@
+import { type ClusterView, keptAbroad } from "@meridian/serving";
+import type { Session } from "@meridian/tree";
+import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
+import { ClusterStream, isFinal } from "../../node/cluster-stream.ts";
+import { wayTo } from "../../node/clusters.ts";
+
+/** A response from another cluster. */
+export interface HomeAnswer {
+  readonly response: IResponse;
+  /** The incarnation of the responding cluster. */
+  readonly incarnation: number;
+}
+
+/** Deadline of a call to a home. etcd clients usually time out after five seconds. */
+export const homeMs = 4_000;
+/** The writes are the node's own work, because the door's guard has already authorized them. */
+const visitor = { address: "", identities: ["super:node"] };
+
+/** Creates keys with a lease in another cluster, where a copy of the lease's session owns them. */
+export class LeaseWrites {
+  readonly #node: ClusterView;
+  /** Each session's latest write. A new stream closes the previous one, so writes take turns. */
+  readonly #turns = new Map<number, Promise<unknown>>();
+
+  constructor(node: ClusterView) {
+    this.#node = node;
+  }
+
+  /**
+   * Executes a write at most once, opening the session's copy if needed.
+   * @throws {MeridianError} if the cluster rejects the request or the call fails.
+   */
+  async write(
+    session: Session,
+    cluster: string,
+    request: Encodable<IRequest>,
+  ): Promise<HomeAnswer> {
+    const write = (): Promise<HomeAnswer> => this.#write(session, cluster, request);
+    const turn = this.#turns.get(session.id)?.then(write, write) ?? write();
+    this.#turns.set(session.id, turn);
+    try {
+      return await turn;
+    } finally {
+      if (this.#turns.get(session.id) === turn) this.#turns.delete(session.id);
+    }
+  }
+
+  #write(session: Session, cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
+    const way = wayTo(this.#node.others, cluster, this.#node.place.region);
+    const hello = { ...keptAbroad(session), create: true };
+    let lastId = 0;
+    const nextId = (): number => (lastId += 1);
+    const options = { way, visitor, hello, nextId, responseTimeoutMs: undefined };
+    return new Promise((resolve, reject) => {
+      const end = (error: unknown): void => {
+        clearTimeout(timer);
+        link.close();
+        reject(error as Error);
+      };
+      const lose = (): void => {
+        const code = link.welcome === undefined ? "REGION_UNAVAILABLE" : "UNKNOWN";
+        end(new MeridianError(code, `${cluster} is not responding`));
+      };
+      const timer = setTimeout(lose, homeMs);
+      const link = new ClusterStream(options, {
+        welcome: ({ incarnation }) => {
+          link.submit(request, (response) => {
+            if (response.error !== undefined) return end(MeridianError.fromWire(response.error));
+            resolve({ response, incarnation });
+            end(undefined);
+          });
+          link.flush();
+        },
+        events: () => undefined,
+        ended: (reason) => {
+          const isRefused = link.welcome === undefined && reason !== undefined && isFinal(reason);
+          if (isRefused) end(MeridianError.fromWire(reason));
+          else lose();
+        },
+        failed: end,
+      });
+    });
+  }
+}

@@ -1,0 +1,112 @@
+import {
+  type Encodable,
+  errorCodeName,
+  type IRequest,
+  type IResponse,
+  type IStat,
+  Response,
+} from "@meridian/wire";
+import { errorCode } from "./protocol/error-code.ts";
+import type { RootedPaths } from "./rooted-paths.ts";
+
+const topName = "zookeeper";
+const readOnly = { entries: [{ permissions: 1, scheme: "world", id: "anyone" }] };
+
+/**
+ * The nodes that every ZooKeeper has: `/zookeeper` with its children `config` and `quota`. The door
+ * adds them to its answers, empty and read-only, and the tree does not store them. If the tree has
+ * a node of that name, clients see that node instead.
+ */
+export class SystemNodes {
+  readonly #root: string;
+  readonly #top: string;
+  readonly #children: ReadonlyMap<string, readonly string[]>;
+  readonly #isStored: (path: string) => boolean;
+
+  /** `isStored` tells whether the tree has a node. */
+  constructor(paths: RootedPaths, isStored: (path: string) => boolean) {
+    this.#root = paths.root;
+    this.#top = paths.toNode(`/${topName}`);
+    this.#isStored = isStored;
+    const names = ["config", "quota"];
+    const leaves = names.map((name) => [`${this.#top}/${name}`, []] as const);
+    this.#children = new Map<string, readonly string[]>([[this.#top, names], ...leaves]);
+  }
+
+  /** ZooKeeper's error code for a write to a path of the tree; 0 if the node decides. */
+  refuse(path: string, write: "create" | "delete" | "other"): number {
+    const isInside = path.startsWith(this.#top) && (path[this.#top.length] ?? "/") === "/";
+    if (!isInside || this.#isStored(this.#top)) return 0;
+    if (!this.#children.has(path)) return write === "create" ? errorCode.noAuth : 0;
+    if (write === "other") return errorCode.noAuth;
+    return write === "create" ? errorCode.nodeExists : errorCode.badArguments;
+  }
+
+  /** ZooKeeper's error code for a check of a version, or 0; undefined if the node decides. */
+  check(path: string, version: number): number | undefined {
+    if (!this.#children.has(path) || this.#isStored(this.#top)) return undefined;
+    return version === -1 || version === 0 ? 0 : errorCode.badVersion;
+  }
+
+  /** Adds the system nodes to the node's response to a request. */
+  addTo(request: Encodable<IRequest>, answer: IResponse): IResponse {
+    const { get, exists, children, getAccess, descendants, set, setAccess } = request;
+    const path = (get ?? exists ?? children ?? getAccess ?? descendants ?? set ?? setAccess)?.path;
+    if (path !== undefined) return this.#at(path, answer);
+    const { reads, multi } = answer;
+    if (reads !== undefined) {
+      const pathAt = (at: number): string => request.multiRead?.parts?.[at]?.path ?? "";
+      const parts = reads.parts.map((part, at) => this.#at(pathAt(at), part));
+      return { ...answer, reads: { ...reads, parts } };
+    }
+    if (multi?.parts.some(({ node }) => node?.path === this.#root) !== true) return answer;
+    const parts = multi.parts.map((part) => this.#at(part.node?.path ?? "", part));
+    return { ...answer, multi: { ...multi, parts } };
+  }
+
+  #at<Result extends Partial<IResponse>>(path: string, result: Result): Result {
+    const names = this.#children.get(path);
+    if ((names === undefined && path !== this.#root) || this.#isStored(this.#top)) return result;
+    if (names === undefined) return { ...result, ...this.#withTop(result) };
+    const { error, exists } = result;
+    const isMissing = error ? errorCodeName(error.code) === "NO_NODE" : exists && !exists.stat;
+    return isMissing === true ? { ...result, ...resultsOf(names) } : result;
+  }
+
+  /** The results for the root, which has one more child than in the tree. */
+  #withTop({ node, exists, children, access, count }: Partial<IResponse>): Partial<IResponse> {
+    const names = children?.more === false ? [...children.names, topName] : children?.names;
+    return {
+      node: counted(node),
+      exists: counted(exists),
+      children: counted(children && { ...children, names: [...new Set(names)] }),
+      access: counted(access),
+      count: count && { ...count, count: count.count + this.#children.size },
+    };
+  }
+}
+
+/** The result of every kind of read of a system node with the given children. */
+function resultsOf(names: readonly string[]): Partial<IResponse> {
+  const stat = { numChildren: names.length };
+  return {
+    error: undefined,
+    node: filled({ node: { stat } }).node,
+    exists: filled({ exists: { stat } }).exists,
+    children: filled({ children: { names, stat } }).children,
+    access: filled({ access: { access: readOnly, stat } }).access,
+    count: filled({ count: { count: names.length } }).count,
+  };
+}
+
+/** Encoding fills in the omitted fields. */
+function filled(response: Encodable<IResponse>): IResponse {
+  return Response.decode(Response.encode(response));
+}
+
+function counted<Result extends { readonly stat?: IStat | undefined }>(
+  result: Result | undefined,
+): Result | undefined {
+  if (result?.stat === undefined) return result;
+  return { ...result, stat: { ...result.stat, numChildren: result.stat.numChildren + 1 } };
+}

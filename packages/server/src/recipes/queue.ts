@@ -1,0 +1,104 @@
+import {
+  inOrder,
+  isKazoos,
+  isMisnamed,
+  kazooMark,
+  type Place,
+  tokenOf,
+  unnumberedBefore,
+} from "@meridian/client/rules";
+import { joinPath } from "@meridian/tree";
+import { type INode, type IPosition, MeridianError } from "@meridian/wire";
+import { listChildren } from "./listing.ts";
+import type { Answer, RecipeCall } from "./recipe-call.ts";
+
+/** A session's node in a queue. */
+export interface PlaceNode {
+  readonly path: string;
+  readonly stat: Place["stat"];
+}
+
+/** The contenders for a lock or a leadership, as its owner had them at one moment. */
+export class Queue {
+  /** The numbered contenders, in order of arrival. */
+  readonly places: readonly Place[];
+  readonly #path: string;
+  readonly #children: readonly Omit<Place, "number">[];
+  readonly #answer: Answer;
+
+  private constructor(path: string, children: readonly INode[], answer: Answer) {
+    this.#path = path;
+    this.#children = children.map(({ path: name, stat }) => ({ name, stat }));
+    this.#answer = answer;
+    this.places = inOrder(this.#children);
+  }
+
+  /** Reads the queue at a path. */
+  static async read(call: RecipeCall, path: string): Promise<Queue> {
+    for (;;) {
+      // oxlint-disable-next-line no-await-in-loop -- the node was created between two reads
+      const { children, first } = await listChildren((it) => call.read(it), {
+        path,
+        withStats: true,
+      });
+      // The refusal for a missing node has no position, from which a watch could start.
+      // oxlint-disable-next-line no-await-in-loop -- as above
+      const answer = first ?? (await call.read({ exists: { path } }));
+      if (answer.response.exists?.stat === undefined) return new Queue(path, children, answer);
+    }
+  }
+
+  /** The state that the queue reflects. */
+  get position(): IPosition {
+    return this.#answer.position;
+  }
+
+  /** The places of a session. It has several only if two of its calls have raced. */
+  placesOf(session: number): readonly Place[] {
+    return this.places.filter(({ name, stat }) => {
+      return stat?.ephemeralOwner === session && name.startsWith(nameOf(session));
+    });
+  }
+
+  /** The nodes of a session's places. */
+  nodesOf(session: number): readonly PlaceNode[] {
+    return this.placesOf(session).map((place) => ({ path: this.pathOf(place), stat: place.stat }));
+  }
+
+  /** The path of a session's new node, without its number. */
+  newPathFor(session: number): string {
+    const dash = this.places.some(isKazoos) ? "" : "-";
+    return this.pathOf({ name: `${nameOf(session)}${dash}` });
+  }
+
+  /** The contender that a place, or else a newcomer, must wait for. */
+  blockerOf(place: Place | undefined): Place | undefined {
+    return this.#before(place).at(-1) ?? unnumberedBefore(this.#children, place?.stat).at(-1);
+  }
+
+  /** Whether a place must be taken anew, under a name that kazoo's contenders understand. */
+  isMisnamed(place: Place): boolean {
+    return isMisnamed(place, this.#before(place));
+  }
+
+  pathOf({ name }: Pick<Place, "name">): string {
+    return joinPath(this.#path, name);
+  }
+
+  /** The fencing token that a contender has, or will have, as the holder. */
+  tokenOf({ stat }: Place): number {
+    if (stat === undefined) {
+      throw new MeridianError("CORRUPT", `a contender at ${this.#path} is listed without its stat`);
+    }
+    return tokenOf(stat, { position: this.position, fence: this.#answer.response.fence });
+  }
+
+  #before(place: Place | undefined): readonly Place[] {
+    return place === undefined ? this.places : this.places.slice(0, this.places.indexOf(place));
+  }
+}
+
+/** The name of the SDK's contenders, with the session in place of the random part. */
+function nameOf(session: number): string {
+  return `${session.toString(16).padStart(32, "0")}${kazooMark}`;
+}

@@ -1,0 +1,180 @@
+import { type Clock, sleep } from "@meridian/serving";
+import { answerCall, type Caller, type CoordinationHandlers } from "@meridian/transport";
+import {
+  CallOptions,
+  Consistency,
+  type Encodable,
+  ExecuteResponse,
+  type ICallOptions,
+  type IPosition,
+  type IRequest,
+  type IResponse,
+  MeridianError,
+  type MeridianErrorCode,
+  Request,
+  Watch,
+  WatchKind,
+} from "@meridian/wire";
+import { silentHint } from "../router/forwarder.ts";
+
+/** The answer to one step, and the state of the answering cluster that it reflects. */
+export interface Answer {
+  readonly response: IResponse;
+  readonly position: IPosition;
+}
+
+/** Deadline of one step of a call that may wait for long. */
+const stepMs = 10_000;
+/** How long steps may keep failing before the caller is sent to another node. */
+const patienceMs = 5_000;
+const pauseMs = 200;
+/** A watch at a node that is cut off stays silent, so a waiting call also looks this often. */
+const lookMs = 10_000;
+const noOptions = CallOptions.decode(new Uint8Array(0));
+
+/**
+ * One call of the Recipes service, as a series of routed operations. Each has the rights of the
+ * caller and counts against its limits.
+ */
+export class RecipeCall {
+  /** Covers the caller's token and every step so far. */
+  token: string;
+  readonly caller: Caller;
+  readonly #handlers: CoordinationHandlers;
+  readonly #options: ICallOptions;
+  readonly #clock: Clock;
+
+  constructor(handlers: CoordinationHandlers, clock: Clock, caller: Caller, given?: ICallOptions) {
+    this.#handlers = handlers;
+    this.#clock = clock;
+    this.caller = caller;
+    this.#options = given ?? noOptions;
+    this.token = this.#options.token;
+  }
+
+  /** Executes an operation with the caller's own options and deadline. */
+  execute(operation: Encodable<IRequest>): Promise<Answer> {
+    return this.#answer(operation, this.#options, this.caller);
+  }
+
+  /** Executes an operation at its owner. It ends with the call. */
+  read(operation: Encodable<IRequest>, session = ""): Promise<Answer> {
+    const deadlineMs = Math.min(stepMs, this.caller.deadlineMs ?? stepMs);
+    const options = { ...this.#strict, session };
+    return this.#answer(
+      operation,
+      options,
+      withBounds(this.caller, this.caller.signal, deadlineMs),
+    );
+  }
+
+  /** Like `read`, but outlives the call, so that what it has done can be undone. */
+  write(operation: Encodable<IRequest>, session: string, requestId = ""): Promise<Answer> {
+    const caller = withBounds(this.caller, new AbortController().signal, stepMs);
+    return this.#answer(operation, { ...this.#strict, session, requestId }, caller);
+  }
+
+  /** The same caller's call that goes on after the caller has left. */
+  aftermath(): RecipeCall {
+    const caller = withBounds(this.caller, new AbortController().signal, undefined);
+    return new RecipeCall(this.#handlers, this.#clock, caller, this.#options);
+  }
+
+  /**
+   * Repeats a step until it has a result. A failure that may pass is retried for a few seconds.
+   * @throws {MeridianError} the step's error; DEADLINE when the caller has left.
+   */
+  async repeat<T>(step: () => Promise<T | undefined>): Promise<T> {
+    let failingSinceMs: number | undefined;
+    for (;;) {
+      this.caller.signal.throwIfAborted();
+      try {
+        // oxlint-disable-next-line no-await-in-loop -- each step acts on the outcome of the last
+        const result = await step();
+        if (result !== undefined) return result;
+        failingSinceMs = undefined;
+      } catch (error) {
+        failingSinceMs ??= this.#clock.nowMs();
+        if (!mayPass(error) || this.#clock.nowMs() - failingSinceMs >= patienceMs) throw error;
+        // oxlint-disable-next-line no-await-in-loop -- as above
+        await sleep(this.#clock, Math.max(pauseMs, error.retryAfterMs));
+      }
+    }
+  }
+
+  /** Resolves when one of the nodes, or its set of children, may have changed since a position. */
+  async changed(paths: readonly string[], since: IPosition): Promise<void> {
+    const { signal } = this.caller;
+    signal.throwIfAborted();
+    const ends: (() => void)[] = [];
+    const failure = await new Promise<Error | undefined>((resolve) => {
+      const wake = (): void => resolve(undefined);
+      signal.addEventListener("abort", wake);
+      ends.push(this.#clock.after(lookMs, wake), () => signal.removeEventListener("abort", wake));
+      for (const path of paths) ends.push(this.#watch(path, since, resolve));
+    }).finally(() => ends.forEach((end) => end()));
+    if (failure === undefined) return;
+    if (!mayPass(failure) && !hasCode(failure, "COMPACTED", "FORKED", "MOVED")) throw failure;
+    await sleep(this.#clock, Math.max(pauseMs, failure.retryAfterMs));
+  }
+
+  /** Opens a watch that calls `wake` on an event, or with why it has ended. Returns its end. */
+  #watch(path: string, since: IPosition, wake: (failure: Error | undefined) => void): () => void {
+    const watch = Watch.decode(Watch.encode({ path, kind: WatchKind.PERSISTENT, from: [since] }));
+    const handler = this.#handlers.watch(
+      watch,
+      {
+        bufferedBytes: 0,
+        send({ events: { events = [], error } = {} }) {
+          if (error !== undefined) wake(MeridianError.fromWire(error));
+          else if (events.length > 0) wake(undefined);
+        },
+        close: (error) => wake(error ?? new MeridianError("NOT_LEADER", "the watch has ended")),
+      },
+      this.caller,
+      this.#strict,
+    );
+    return () => handler.onClose(undefined);
+  }
+
+  get #strict(): ICallOptions {
+    return { ...noOptions, region: this.#options.region, consistency: Consistency.STRICT };
+  }
+
+  async #answer(
+    operation: Encodable<IRequest>,
+    options: ICallOptions,
+    caller: Caller,
+  ): Promise<Answer> {
+    const request = Request.decode(Request.encode(operation));
+    const given = await answerCall(
+      this.#handlers,
+      request,
+      { ...options, token: this.token },
+      caller,
+    );
+    const { response, servedBy, token } = ExecuteResponse.decode(ExecuteResponse.encode(given));
+    if (response === undefined) throw new MeridianError("UNKNOWN", "the answer has no response");
+    this.token = token;
+    const { cluster = "", incarnation = 0 } = servedBy ?? {};
+    return { response, position: { cluster, incarnation, index: response.index } };
+  }
+}
+
+/** Whether an error is a refusal with one of the codes. */
+export function hasCode(error: unknown, ...codes: MeridianErrorCode[]): error is MeridianError {
+  return error instanceof MeridianError && codes.includes(error.code);
+}
+
+/** The router has already followed a MOVED as far as it leads, and waited for a silent cluster. */
+function mayPass(error: unknown): error is MeridianError {
+  if (!(error instanceof MeridianError) || error.code === "MOVED") return false;
+  if (error.hint === silentHint) return false;
+  return error.retryable || error.code === "UNKNOWN" || error.code === "DEADLINE";
+}
+
+/** A caller's fields are getters on its call, which a spread would not copy. */
+function withBounds(caller: Caller, signal: AbortSignal, deadlineMs: number | undefined): Caller {
+  const { address, identity, identities = [], isEncrypted = false, traceparent = "" } = caller;
+  return { address, identity, identities, isEncrypted, traceparent, signal, deadlineMs };
+}

@@ -1,0 +1,188 @@
+import {
+  type Clock,
+  type Log,
+  notAdmitted,
+  notASession,
+  refuseEventual,
+  type ServingNode,
+  type SessionName,
+  sessionNamed,
+  sessionNonceBytes,
+  sessionString,
+} from "@meridian/serving";
+import type { Caller, RecipeHandlers, Services } from "@meridian/transport";
+import { validatePath } from "@meridian/tree";
+import {
+  type Encodable,
+  type ICallOptions,
+  type ILeaderRequest,
+  type ILeaderResponse,
+  type ILockRequest,
+  type ILockResponse,
+  type IUnlockRequest,
+  MeridianError,
+  SessionStep,
+} from "@meridian/wire";
+import { Contender } from "./contender.ts";
+import { add, getCounter } from "./counters.ts";
+import { Queue } from "./queue.ts";
+import { hasCode, RecipeCall } from "./recipe-call.ts";
+import { withdraw } from "./withdrawal.ts";
+
+/** What the Recipes service needs besides the routed handlers. */
+export interface RecipeMeans {
+  readonly node: ServingNode | undefined;
+  readonly clock: Clock;
+  /** Returns bytes that cannot be guessed. */
+  readonly randomBytes: (count: number) => Uint8Array;
+  readonly log: Pick<Log, "warn">;
+}
+
+/** Adds the Recipes service to services that route. It keeps no state of its own. */
+export function withRecipes(services: Services, means: RecipeMeans): Services {
+  const [{ coordination }, { node, clock, randomBytes, log }] = [services, means];
+  if (coordination === undefined || node === undefined) return services;
+  const served = <In extends { readonly options: ICallOptions | undefined }, Out>(
+    handle: (call: RecipeCall, request: In) => Promise<Out>,
+  ) => {
+    return async (request: In, caller: Caller) => {
+      const call = new RecipeCall(coordination, clock, caller, request.options);
+      return { ...(await handle(call, request)), token: call.token };
+    };
+  };
+  const queued = <In extends ILeaderRequest | IUnlockRequest | ILockRequest, Out>(
+    handle: (call: RecipeCall, request: In) => Promise<Out>,
+  ) => {
+    return served((call, request: In) => {
+      const refusal = refuseEventual(node.tree, request.path);
+      if (refusal !== undefined) throw new MeridianError(refusal.code, refusal.message);
+      return handle(call, request);
+    });
+  };
+  const locking = queued((call, request: ILockRequest) => lock(call, request, log));
+  const unlocking = queued((call, request: IUnlockRequest) => unlock(call, request, log));
+  const recipes: RecipeHandlers = {
+    openSession: served(async (call, { path, timeoutMs }) => {
+      const fault = validatePath(path);
+      if (fault !== undefined) throw new MeridianError("BAD_PATH", fault);
+      const session = sessionString(randomBytes(sessionNonceBytes), path);
+      return { session, timeoutMs: await step(call, session, SessionStep.OPEN, timeoutMs) };
+    }),
+    keepAlive: served(async (call, { session }) => {
+      return { timeoutMs: await step(call, session, SessionStep.RENEW) };
+    }),
+    closeSession: served(async (call, { session }) => {
+      await step(call, session, SessionStep.CLOSE);
+      return {};
+    }),
+    lock: locking,
+    campaign: locking,
+    unlock: unlocking,
+    resign: unlocking,
+    leader: queued(leader),
+    add: served(async (call, request) => ({ value: await add(call, request) })),
+    getCounter: served(async (call, { path }) => {
+      const { takesPart, tree } = node;
+      if (takesPart && tree.cluster !== "") {
+        return { value: await getCounter(call, path, tree.ownership(path).zone) };
+      }
+      const { code, message } = notAdmitted(node);
+      throw new MeridianError(code, message);
+    }),
+  };
+  return { ...services, recipes };
+}
+
+/** Has a session's owner act on it, and returns its timeout. Every step may be repeated. */
+function step(
+  call: RecipeCall,
+  session: string,
+  what: SessionStep,
+  timeoutMs = 0,
+): Promise<number> {
+  const sessionCall = { path: nameOf(session).path, step: what, timeoutMs };
+  return call.repeat(async () => (await call.read({ sessionCall }, session)).response.count?.count);
+}
+
+async function lock(
+  call: RecipeCall,
+  request: ILockRequest,
+  log: RecipeMeans["log"],
+): Promise<Encodable<ILockResponse>> {
+  const contender = new Contender(call, request, nameOf(request.session).id);
+  try {
+    return await contender.contend();
+  } catch (error) {
+    // After any other failure the caller gets an answer, and its retry keeps the place.
+    if (!call.caller.signal.aborted) throw error;
+    await contender.giveUp().catch((failure: unknown) => {
+      if (hasCode(failure, "SESSION_EXPIRED")) return;
+      const code = failure instanceof MeridianError ? failure.code : String(failure);
+      log.warn({ code }, "a cancelled Lock call keeps its place until Unlock or its session's end");
+    });
+    throw error;
+  }
+}
+
+function unlock(
+  call: RecipeCall,
+  { path, session, fencingToken }: IUnlockRequest,
+  log: RecipeMeans["log"],
+): Promise<object> {
+  const { id } = nameOf(session);
+  return call.repeat(async () => {
+    const queue = await Queue.read(call, path);
+    const places = queue.placesOf(id);
+    if (!places.some((place) => fencingToken === 0 || queue.tokenOf(place) === fencingToken)) {
+      await call.read({ sessionCall: { path } }, session);
+      return {};
+    }
+    const nodes = queue.nodesOf(id);
+    // No call waits at a place that only one call has written, if that call has returned a token.
+    const isAnswered = fencingToken !== 0 && nodes.length === 1 && nodes[0]?.stat?.version === 0;
+    const waitedAt = isAnswered ? [] : nodes;
+    await Promise.all(waitedAt.map((it) => withdraw(call, it, session))).catch((error: unknown) => {
+      // A release must not depend on request ids, which may be unavailable for a while.
+      if (!hasCode(error, "UNKNOWN", "OVERLOADED")) throw error;
+      log.warn({ code: error.code }, "Unlock cannot end the waiting Lock calls of its session");
+    });
+    const operations = nodes.map((it) => ({ delete: { path: it.path, version: -1 } }));
+    try {
+      await call.write({ multi: { operations } }, session);
+      return {};
+    } catch (error) {
+      if (hasCode(error, "NO_NODE")) return undefined;
+      throw error;
+    }
+  });
+}
+
+function leader(call: RecipeCall, request: ILeaderRequest): Promise<Encodable<ILeaderResponse>> {
+  const { path, wait, knownFencingToken } = request;
+  return call.repeat(async () => {
+    const queue = await Queue.read(call, path);
+    const [first] = queue.places;
+    const fencingToken = first === undefined ? 0 : queue.tokenOf(first);
+    const node = first === undefined ? path : queue.pathOf(first);
+    if (wait && fencingToken === knownFencingToken) {
+      // Watching only the leader's node, the call does not wake for other candidates.
+      await call.changed([node], queue.position);
+      return undefined;
+    }
+    if (first === undefined) return {};
+    try {
+      const { response } = await call.read({ get: { path: node } });
+      return { node, data: response.node?.data, fencingToken };
+    } catch (error) {
+      if (hasCode(error, "NO_NODE")) return undefined;
+      throw error;
+    }
+  });
+}
+
+/** The id and the zone of a session. Its owner checks whose it is. */
+function nameOf(session: string): Pick<SessionName, "id" | "path"> {
+  const name = sessionNamed(session, []);
+  if (name === undefined) throw new MeridianError(notASession.code, notASession.message);
+  return name;
+}

@@ -1,0 +1,195 @@
+import { ownerOf } from "@meridian/client/rules";
+import {
+  type ClusterMember,
+  encodeRefusal,
+  inStep,
+  type LoneWatch,
+  type Principal,
+  type Refusal,
+  refuseOutside,
+} from "@meridian/serving";
+import type { WatchStream } from "@meridian/transport";
+import { type IWatch, type IWatchResponse, MeridianError } from "@meridian/wire";
+import {
+  forwardedCall,
+  isUnavailable,
+  isUnimplemented,
+  olderMember,
+  type RouterWays,
+} from "./forwarder.ts";
+import type { NodeView } from "./node-view.ts";
+
+/** A caller's watch, and the clusters that can serve it. */
+export interface WatchRoute {
+  readonly path: string;
+  readonly clusters: readonly string[];
+  readonly principal: Principal;
+  readonly stream: WatchStream;
+  /** Runs once, when the watch has ended. */
+  readonly onEnd: () => void;
+}
+
+/** Time allowed for a cluster to open the watch. */
+const openingMs = 10_000;
+/** Maximum bytes of events that the caller may leave unread. */
+const bufferedBytesMax = 8 * 1024 * 1024;
+/** Interval at which the serving member's health is looked up. */
+const lookMs = 1_000;
+/** Number of looks in a row at a silent, suspected member after which the watch ends. */
+const silentLooksMax = 3;
+
+/**
+ * A watch that a member of another cluster serves. If that member is lost, the watch ends as it
+ * does when its own node is lost: the caller resumes from its last token.
+ */
+export class ForwardedWatch implements LoneWatch {
+  readonly #route: WatchRoute;
+  readonly #view: NodeView;
+  readonly #ways: RouterWays;
+  readonly #over = new AbortController();
+  #silentLooks = 0;
+  /** The last cluster with a member whose release takes no forwarded calls. */
+  #older: string | undefined;
+
+  constructor(route: WatchRoute, view: NodeView, ways: RouterWays) {
+    this.#route = route;
+    this.#view = view;
+    this.#ways = ways;
+  }
+
+  open(watch: IWatch): Refusal | undefined {
+    const refusal = this.#refuse();
+    if (refusal === undefined) this.#find(watch).catch((error: Error) => this.#finish(error));
+    return refusal;
+  }
+
+  /** The serving member judges the access rules. This node answers only for residency. */
+  revoke(): void {
+    const refusal = this.#refuse();
+    if (refusal !== undefined) this.close(refusal);
+  }
+
+  progress(): void {
+    // Progress comes from the serving member.
+  }
+
+  close(refusal: Refusal): void {
+    this.#finish(MeridianError.fromWire(encodeRefusal(refusal)));
+  }
+
+  onClose(): void {
+    if (this.#over.signal.aborted) return;
+    this.#over.abort();
+    this.#route.onEnd();
+  }
+
+  #refuse(): Refusal | undefined {
+    const { path, principal } = this.#route;
+    const { node, directory } = this.#view;
+    const policy = directory.zones.policyOf(path);
+    const outside = refuseOutside(node.tree, principal.region, () => [path]);
+    return outside ?? this.#view.refusePassage(policy, ownerOf(policy, directory));
+  }
+
+  /** A zone below the watched path has a residency of its own. */
+  #refuseEvents({ events }: IWatchResponse): Refusal | undefined {
+    if (!this.#view.node.tree.isRestricted) return undefined;
+    const { directory } = this.#view;
+    for (const { path } of events?.events ?? []) {
+      const policy = directory.zones.policyOf(path);
+      const refusal = this.#view.refusePassage(policy, ownerOf(policy, directory));
+      if (refusal !== undefined) return refusal;
+    }
+    return undefined;
+  }
+
+  /** Opens the watch at the first cluster that serves it. */
+  async #find(watch: IWatch): Promise<void> {
+    const { others, clock } = this.#ways;
+    const { clusters, path } = this.#route;
+    let failure = new MeridianError("REGION_UNAVAILABLE", `no known region holds ${path}`);
+    let moved: Refusal | undefined;
+    for (const cluster of clusters) {
+      const deadlineAtMs = clock.nowMs() + openingMs;
+      const bounds = { deadlineAtMs, signal: this.#over.signal, isRepeatable: true, isRead: true };
+      try {
+        // oxlint-disable-next-line no-await-in-loop -- clusters are tried one at a time
+        return await others.call(
+          cluster,
+          (member, { signal }) => this.#attach({ ...member, cluster }, watch, signal),
+          bounds,
+        );
+      } catch (error) {
+        if (!(error instanceof MeridianError)) throw error;
+        if (!isUnavailable(error.code) && error.code !== "MOVED") throw error;
+        if (this.#older === cluster) moved ??= this.#view.redirectOlder(cluster);
+        const why = `${cluster} does not serve ${path} yet: ${error.description}`;
+        failure = error.code === "MOVED" ? new MeridianError("REGION_UNAVAILABLE", why) : error;
+      }
+    }
+    if (moved === undefined) throw failure;
+    this.close(moved);
+  }
+
+  /** Resolves with a member's first message, from which on that member serves the watch. */
+  #attach(member: Serving, watch: IWatch, abandoned: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const line = this.#ways.lineTo(member.address);
+      let stopLooks: (() => void) | undefined;
+      const cancel = (): void => frames.close(new MeridianError("DEADLINE", "the watch has ended"));
+      const frames = line.channel.forwardWatch({
+        onFrame: (frame) => {
+          if (abandoned.aborted) return;
+          stopLooks ??= inStep(this.#ways.clock, lookMs, () => this.#look(member));
+          resolve();
+          this.#deliver(frame);
+        },
+        onPart: () => void (this.#silentLooks = 0),
+        onClose: (error) => {
+          line.release();
+          this.#over.signal.removeEventListener("abort", cancel);
+          if (stopLooks === undefined) {
+            if (isUnimplemented(error)) this.#older = member.cluster;
+            return reject(isUnimplemented(error) ? olderMember(member) : (error ?? lost(member)));
+          }
+          stopLooks();
+          this.#finish(error);
+        },
+      });
+      abandoned.addEventListener("abort", cancel);
+      this.#over.signal.addEventListener("abort", cancel);
+      frames.send(forwardedCall(this.#route.principal, { watch }));
+    });
+  }
+
+  #deliver(frame: IWatchResponse): void {
+    const { stream } = this.#route;
+    this.#silentLooks = 0;
+    if (this.#over.signal.aborted) return;
+    const refusal = this.#refuseEvents(frame);
+    if (refusal !== undefined) return this.close(refusal);
+    stream.send(frame);
+    if (stream.bufferedBytes <= bufferedBytesMax) return;
+    const message = "the events were not read fast enough: resume the watch from the last token";
+    this.close({ code: "OVERLOADED", message });
+  }
+
+  #look(member: Serving): void {
+    const now = this.#ways.others.membersOf(member.cluster).find((it) => it.node === member.node);
+    this.#silentLooks = now?.isSuspected === false ? 0 : this.#silentLooks + 1;
+    if (this.#silentLooks >= silentLooksMax) this.#finish(lost(member));
+  }
+
+  #finish(error: Error | undefined): void {
+    if (this.#over.signal.aborted) return;
+    this.onClose();
+    this.#route.stream.close(error);
+  }
+}
+
+type Serving = ClusterMember & { readonly cluster: string };
+
+function lost({ node }: ClusterMember): MeridianError {
+  const message = `${node} stopped serving the watch: resume it from the last token`;
+  return new MeridianError("REGION_UNAVAILABLE", message);
+}

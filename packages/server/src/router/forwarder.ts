@@ -1,0 +1,176 @@
+import {
+  type Clock,
+  type ClusterMember,
+  type OtherClusters,
+  type Principal,
+  type Refusal,
+  type Routed,
+  type SessionService,
+  silentMs,
+  type TopologyNode,
+  type UnaryOperation,
+} from "@meridian/serving";
+import type { Channel } from "@meridian/transport";
+import {
+  type Encodable,
+  errorCodeName,
+  type IForwardedCall,
+  type IRequest,
+  MeridianError,
+  type MeridianErrorCode,
+} from "@meridian/wire";
+import type { NodeView } from "./node-view.ts";
+
+/** A connection with room for one more stream, until it is released. */
+export interface Line {
+  readonly channel: Pick<Channel, "forward" | "forwardWatch">;
+  release(): void;
+}
+
+/** The means by which a node's router reaches other clusters. */
+export interface RouterWays {
+  readonly others: Pick<OtherClusters, "call" | "membersOf">;
+  readonly topology: () => readonly TopologyNode[];
+  /** Clients' calls get connections of their own, so that they cannot crowd out the node's. */
+  readonly lineTo: (address: string) => Line;
+  readonly clock: Clock;
+}
+
+/** How an operation may be sent. */
+export interface Sending {
+  readonly isRead: boolean;
+  /** Whether the operation may be sent again although it may have been applied. */
+  readonly isRepeatable: boolean;
+  /** Returns the signal that aborts when the caller is gone. */
+  readonly signal: () => AbortSignal;
+}
+
+/** A cluster's answer. */
+export interface Reply extends Routed {
+  /** Whether the refusal stands whatever the router tries next. */
+  readonly isFinal?: boolean;
+}
+
+/** The hint of a refusal for a cluster that has been away for too long to wait for it. */
+export const silentHint = "silent";
+
+/** Has one cluster carry an operation out: this node's own, or another in a single hop. */
+export class Forwarder {
+  readonly #calls: SessionService["calls"];
+  readonly #view: NodeView;
+  readonly #ways: RouterWays;
+  readonly #startedAtMs: number;
+
+  constructor(calls: SessionService["calls"], view: NodeView, ways: RouterWays) {
+    this.#calls = calls;
+    this.#view = view;
+    this.#ways = ways;
+    this.#startedAtMs = ways.clock.nowMs();
+  }
+
+  /** Asks a cluster or, without one, this node. Every failure is an error in the response. */
+  ask(cluster: string | undefined, operation: UnaryOperation, sending: Sending): Promise<Reply> {
+    const isHere = cluster === undefined || this.#view.isMemberOf(cluster);
+    return isHere ? this.#calls.carryOut(operation) : this.#forward(cluster, operation, sending);
+  }
+
+  /** This node's own refusal. */
+  refused(reason: Refusal | MeridianError): Reply {
+    if (!(reason instanceof MeridianError)) return this.#calls.refused(reason);
+    const { code, description: message, hint, retryAfterMs } = reason;
+    return this.#calls.refused({ code, message, hint, retryAfterMs });
+  }
+
+  async #forward(cluster: string, operation: UnaryOperation, sending: Sending): Promise<Reply> {
+    const { request, principal, options, traceparent, deadlineAtMs } = operation;
+    const call = { ...forwardedCall(principal, { ...request, traceparent }), options };
+    const { isRead, isRepeatable } = sending;
+    const isSilent = (): boolean => this.#isSilent(cluster);
+    const bounds = { deadlineAtMs, signal: sending.signal(), isRead, isRepeatable, isSilent };
+    let isOlder = false;
+    const attempt = async (member: ClusterMember, limits: { readonly deadlineMs: number }) => {
+      const line = this.#ways.lineTo(member.address);
+      try {
+        const { response = {}, servedBy = {} } = await line.channel.forward(call, limits);
+        const reply = { response, servedBy, isAudited: !isRead };
+        return this.#checked(reply, member, cluster, isRead);
+      } catch (error) {
+        isOlder ||= isUnimplemented(error);
+        throw isUnimplemented(error) ? olderMember(member) : error;
+      } finally {
+        line.release();
+      }
+    };
+    try {
+      return await this.#ways.others.call(cluster, attempt, bounds);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      const refused = this.refused(isRead ? error : inDoubt(error));
+      if (!isUnavailable(codeOf(refused))) return refused;
+      if (!isOlder) return isSilent() ? this.#givenUp(cluster, error) : refused;
+      return { ...this.refused(this.#view.redirectOlder(cluster)), isFinal: true };
+    }
+  }
+
+  /** Whether this node follows a cluster's log, and has had no news of it for long. */
+  #isSilent(cluster: string): boolean {
+    const { node } = this.#view;
+    const uptimeMs = this.#ways.clock.nowMs() - this.#startedAtMs;
+    return node.place.tier !== "global" && Math.min(node.ageMs(cluster), uptimeMs) >= silentMs;
+  }
+
+  #givenUp(cluster: string, { code, description, retryAfterMs }: MeridianError): Reply {
+    const silence = `has had no news of ${cluster} for over ${silentMs / 1_000} s`;
+    const message = `${description}; ${this.#view.node.place.node} ${silence}`;
+    return { ...this.refused({ code, message, hint: silentHint, retryAfterMs }), isFinal: true };
+  }
+
+  /** Throws a refusal that another member of the cluster might not give. */
+  #checked(reply: Reply, member: ClusterMember, cluster: string, isRead: boolean): Reply {
+    const code = codeOf(reply);
+    const { cluster: found = "", node } = reply.servedBy;
+    if (code === "MOVED" && found !== cluster) {
+      const message =
+        `${member.address} is configured as a member of ${cluster}, but ${node} of ${found} ` +
+        "answers there: correct the topology";
+      return { ...this.refused({ code: "REGION_UNAVAILABLE", message }), isFinal: true };
+    }
+    const isPassing = code === "REGION_UNAVAILABLE" ? isRead : isUnavailable(code);
+    if (isPassing) throw MeridianError.fromWire(reply.response.error ?? {});
+    return reply;
+  }
+}
+
+/** A client's request as another node receives it. It has the client's rights, never the node's. */
+export function forwardedCall(
+  { identities, address, region }: Principal,
+  request: Encodable<IRequest>,
+): Encodable<IForwardedCall> {
+  return { identities, address, request: { ...request, region, ownWork: false } };
+}
+
+/** The code of a reply's error; undefined if the operation succeeded. */
+export function codeOf({ response: { error } }: Reply): MeridianErrorCode | undefined {
+  return error && errorCodeName(error.code ?? 0);
+}
+
+/** Whether a cluster did not take an operation, because it has no leader or was not reached. */
+export function isUnavailable(code: MeridianErrorCode | undefined): boolean {
+  return code === "NOT_LEADER" || code === "GLOBAL_UNAVAILABLE" || code === "REGION_UNAVAILABLE";
+}
+
+/** Whether a call failed because its method does not exist in the member's release. */
+export function isUnimplemented(error: unknown): boolean {
+  return error instanceof MeridianError && error.code === "UNSUPPORTED";
+}
+
+/** An error that passes a member of an earlier release by. */
+export function olderMember({ node }: ClusterMember): MeridianError {
+  return new MeridianError("NOT_LEADER", `${node} runs a release that takes no forwarded calls`);
+}
+
+/** A write that was sent and got no answer in time may have been applied. */
+function inDoubt(error: MeridianError): MeridianError {
+  if (error.code !== "DEADLINE") return error;
+  return new MeridianError("UNKNOWN", `${error.description}; the write may still be applied`);
+}

@@ -1,0 +1,141 @@
+import {
+  originsOf,
+  type Outcome,
+  ownerOf,
+  passedOn,
+  type Position,
+  PositionMap,
+  quorumOf,
+  readQuorum,
+  readSteps,
+  type Step,
+  type ZonePolicy,
+} from "@meridian/client/rules";
+import type { Clock, UnaryOperation } from "@meridian/serving";
+import { Consistency, ExecuteResponse, type IRequest, MeridianError } from "@meridian/wire";
+import { codeOf, type Forwarder, type Reply, type Sending } from "./forwarder.ts";
+import type { Hop, NodeView } from "./node-view.ts";
+import { levelNumbers, levelOf } from "./operation.ts";
+
+/** What one pass over the clusters that can serve an operation works with. */
+export interface Pass {
+  readonly operation: UnaryOperation;
+  readonly path: string;
+  readonly policy: ZonePolicy;
+  /** The positions of the caller's token. A quorum read adds those of all its votes. */
+  readonly seen: PositionMap;
+  readonly view: NodeView;
+  readonly forwarder: Forwarder;
+  readonly clock: Clock;
+  readonly signal: Sending["signal"];
+}
+
+/** Maximum wait for any step but the last, whose data is fresher. */
+const stepMsMax = 2_000;
+
+/**
+ * Reads from the first place that can provide the requested level: this node, and then the steps
+ * of the SDK's rule. With `isSync`, only the owner is asked.
+ * @throws {MeridianError} UNSUPPORTED for a level that the zone does not have.
+ */
+export async function readOnce(pass: Pass, isSync: boolean): Promise<Reply> {
+  const { operation, policy, view, path } = pass;
+  const level = levelOf(operation.request.consistency, policy);
+  if (isSync) {
+    const consistency = policy.consistency === "eventual" ? "regional" : "strict";
+    return await readAlong([{ cluster: ownerOf(policy, view.directory), consistency }], pass);
+  }
+  if (level === "quorum") return await readMajority(pass);
+  const isBounded = operation.request.maxStalenessMs > 0;
+  const steps = readSteps(policy, level, view.directory, isBounded);
+  const here = view.serves(path, level) ? [{ cluster: undefined, consistency: level }] : [];
+  return await readAlong([...here, ...ownLeader(steps, pass, level), ...view.hopsOf(steps)], pass);
+}
+
+/** The strict read in this node's cluster with which the rule follows a weaker one, if it does. */
+function ownLeader(steps: readonly Step[], { view }: Pass, level: string): readonly Hop[] {
+  const isAsked = steps.some(({ destination, consistency }) => {
+    const isOwn = destination.kind === "cluster" && view.isMemberOf(destination.cluster);
+    return isOwn && consistency === "strict" && level !== "strict";
+  });
+  return isAsked ? [{ cluster: undefined, consistency: "strict" }] : [];
+}
+
+async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
+  const { operation, policy, view, forwarder, clock, seen } = pass;
+  const origins = [
+    ...originsOf(policy, view.directory),
+    ...(policy.movedFrom ? [policy.movedFrom] : []),
+  ];
+  const after = seen.of(origins);
+  const open = [...hops];
+  const asked = new Set(hops.map(({ cluster }) => cluster));
+  let failure: Reply | undefined;
+  for (let hop = open.shift(); hop !== undefined; hop = open.shift()) {
+    const leftMs = operation.deadlineAtMs - clock.nowMs();
+    const shareMs = open.length === 0 ? leftMs : Math.min(stepMsMax, leftMs / (open.length + 1));
+    const request = { ...operation.request, consistency: levelNumbers[hop.consistency] };
+    // oxlint-disable-next-line no-await-in-loop -- each step follows the failure of the last
+    const reply = await ask(hop.cluster, request, after, pass, clock.nowMs() + shareMs);
+    const code = codeOf(reply);
+    if (code === undefined || code === "RESIDENCY_DENIED" || !passedOn.has(code)) return reply;
+    // Data that is too old says more than a cluster that does not answer.
+    if (failure === undefined || codeOf(failure) !== "STALE") failure = reply;
+    const owner = code === "MOVED" ? (reply.response.error?.hint ?? "") : "";
+    if (!view.directory.has(owner) || asked.has(owner)) continue;
+    asked.add(owner);
+    open.unshift({ cluster: owner, consistency: hop.consistency });
+  }
+  const message = `no known region holds ${pass.path}`;
+  return failure ?? forwarder.refused({ code: "REGION_UNAVAILABLE", message });
+}
+
+/** Asks all regions that hold the zone, and merges the answers of the first majority. */
+async function readMajority(pass: Pass): Promise<Reply> {
+  const { operation, policy, view, seen } = pass;
+  const { request } = operation;
+  if ((request.get ?? request.exists ?? request.children) === undefined) {
+    throw new MeridianError("UNSUPPORTED", "only Get, Exists and Children have quorum reads");
+  }
+  const { regions, majority } = quorumOf(policy, view.directory);
+  const isShared = policy.consistency === "eventual";
+  const given = new PositionMap();
+  given.addAll([...seen.list(), ...request.after]);
+  const vote = async (cluster: string, draft: IRequest): Promise<Outcome> => {
+    // During a partition, the regions may cover the caller's token only collectively.
+    const after = isShared ? given.of([cluster]) : given.list();
+    const { maxStalenessMs } = request;
+    const asked = { ...draft, consistency: Consistency.REGIONAL, maxStalenessMs, after: [] };
+    const reply = await ask(cluster, asked, after, pass, operation.deadlineAtMs);
+    const { response, servedBy: welcome } = ExecuteResponse.decode(ExecuteResponse.encode(reply));
+    const error = response?.error && MeridianError.fromWire(response.error);
+    if (error === undefined) cover(seen, reply);
+    return { error, response, stream: { welcome, servedBy: undefined } };
+  };
+  const { response, stream } = await readQuorum(() => ({ ...request }), {
+    policy,
+    majority,
+    seen: isShared ? given.of(regions) : [],
+    ask: (draft) => regions.map((cluster) => vote(cluster, draft())),
+  });
+  return { response, servedBy: stream.welcome ?? {}, isAudited: false };
+}
+
+function ask(
+  cluster: string | undefined,
+  request: IRequest,
+  after: readonly Position[],
+  { operation, forwarder, signal }: Pass,
+  deadlineAtMs: number,
+): Promise<Reply> {
+  const asked = after.length === 0 ? request : { ...request, after: [...request.after, ...after] };
+  const sending = { isRead: true, isRepeatable: true, signal };
+  return forwarder.ask(cluster, { ...operation, request: asked, deadlineAtMs }, sending);
+}
+
+/** Advances positions to the state that a reply reflects. */
+export function cover(seen: PositionMap, { response, servedBy }: Reply): void {
+  const { index = 0, positions = [] } = response;
+  if (index > 0) seen.add(servedBy.cluster ?? "", servedBy.incarnation ?? 0, index);
+  for (const it of positions) seen.add(it.cluster ?? "", it.incarnation ?? 0, it.index ?? 0);
+}

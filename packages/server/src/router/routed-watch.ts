@@ -1,0 +1,149 @@
+import {
+  decodeToken,
+  encodeToken,
+  GLOBAL,
+  PositionMap,
+  needsRegion,
+  watchSteps,
+} from "@meridian/client/rules";
+import { isRecursive, type SessionService } from "@meridian/serving";
+import type {
+  CoordinationHandlers,
+  ForwardedHandlers,
+  WatchHandler,
+  WatchStream,
+} from "@meridian/transport";
+import { validatePath } from "@meridian/tree";
+import { Consistency, type IPosition, type IWatch, MeridianError } from "@meridian/wire";
+import { ForwardedWatch } from "./forwarded-watch.ts";
+import type { RouterWays } from "./forwarder.ts";
+import type { NodeView } from "./node-view.ts";
+import { checkLevel } from "./operation.ts";
+
+/** Serves `Watch` for any path: from this node's copy if it has one, or else from a cluster's. */
+export function routedWatch(
+  sessions: SessionService,
+  view: NodeView,
+  ways: RouterWays,
+): CoordinationHandlers["watch"] {
+  return (given, out, caller, options) => {
+    const { consistency = 0, token = "", after = [], region = "" } = options ?? {};
+    const start = new PositionMap();
+    start.addAll([...given.from, ...after, ...decodeToken(token)]);
+    const watch = { ...given, from: start.list() };
+    const { path } = watch;
+    const clusters = clustersOf(watch, consistency, view);
+    const mayChange = isRecursive(watch.kind) && isStrictPath(path, view);
+    const route = (): string => String(clustersOf(watch, consistency, view));
+    const stream = withTokens(mayChange ? whileRouted(out, route, view) : out, start);
+    if (clusters === undefined) return sessions.watch(watch, stream, caller, { region });
+    return sessions.watch(watch, stream, caller, {
+      region,
+      route: (principal, onEnd) => {
+        return new ForwardedWatch({ path, clusters, principal, stream, onEnd }, view, ways);
+      },
+    });
+  };
+}
+
+/** Serves the watches that other nodes forward. */
+export function forwardedWatches(sessions: SessionService): ForwardedHandlers["watch"] {
+  return (stream, sender) => {
+    let handler: WatchHandler | undefined;
+    return {
+      onFrame(call) {
+        if (handler !== undefined) return;
+        try {
+          const principal = sessions.calls.principalOf(call, sender);
+          const { watch } = call.request ?? {};
+          if (watch === undefined) throw new MeridianError("BAD_ARGUMENTS", "no watch was given");
+          handler = sessions.watchForwarded(watch, stream, principal);
+        } catch (error) {
+          if (!(error instanceof MeridianError)) throw error;
+          stream.close(error);
+        }
+      },
+      onDrain: () => handler?.onDrain?.(),
+      onClose: (error) => handler?.onClose(error),
+    };
+  };
+}
+
+/**
+ * The clusters that can serve a watch, or undefined if this node does.
+ * @throws {MeridianError} UNSUPPORTED for a level that the watch cannot have.
+ */
+function clustersOf(
+  { path, kind }: IWatch,
+  asked: number,
+  view: NodeView,
+): readonly string[] | undefined {
+  checkLevel(asked);
+  if (asked === Consistency.QUORUM) {
+    const message = "a watch follows one cluster: use strict, regional or eventual";
+    throw new MeridianError("UNSUPPORTED", message);
+  }
+  if (!view.knowsZones || validatePath(path) !== undefined) return undefined;
+  const { directory, node } = view;
+  const isStrict = asked === Consistency.STRICT;
+  const policy = directory.zones.policyOf(path);
+  const below = isRecursive(kind) ? directory.zones.zonesBelow(path, directory.regions) : [];
+  const steps = watchSteps(policy, isStrict ? "strict" : "regional", directory, below);
+  const isAtRegion = needsRegion(policy, directory, below);
+  const isHere =
+    isAtRegion && (isStrict || view.isMemberOf(GLOBAL))
+      ? view.hopsOf(steps.slice(0, 1)).length === 0
+      : view.serves(path, isStrict ? "strict" : "eventual");
+  if (isHere && node.reads?.(path) !== false) return undefined;
+  return view.hopsOf(steps).flatMap(({ cluster }) => cluster ?? []);
+}
+
+function isStrictPath(path: string, view: NodeView): boolean {
+  if (!view.knowsZones || validatePath(path) !== undefined) return false;
+  return view.directory.zones.policyOf(path).consistency === "strict";
+}
+
+/**
+ * Ends a watch once a new zone below its path changes the clusters that can serve it. Progress
+ * notifications bring this about even without events.
+ */
+function whileRouted(stream: WatchStream, route: () => string, view: NodeView): WatchStream {
+  const first = route();
+  let checked = view.directory;
+  return {
+    get bufferedBytes() {
+      return stream.bufferedBytes;
+    },
+    send(frame) {
+      try {
+        if (view.directory !== checked && route() !== first) {
+          const message = "other clusters now serve the watch: resume it from the last token";
+          throw new MeridianError("REGION_UNAVAILABLE", message);
+        }
+      } catch (error) {
+        if (!(error instanceof MeridianError)) throw error;
+        return stream.close(error);
+      }
+      checked = view.directory;
+      stream.send(frame);
+    },
+    close: (error) => stream.close(error),
+  };
+}
+
+/** Adds to each message the token from which the watch resumes after it. */
+function withTokens(stream: WatchStream, reached: PositionMap): WatchStream {
+  return {
+    get bufferedBytes() {
+      return stream.bufferedBytes;
+    },
+    send({ events: report }) {
+      const positions = (report?.positions ?? []) as readonly IPosition[];
+      // With events, a position may move backward: see `WatchEvents.positions`.
+      if ((report?.events?.length ?? 0) > 0) reached.moveTo(positions);
+      else reached.addAll(positions);
+      stream.send({ events: report, token: encodeToken(reached.list()) });
+    },
+    close: (error) => stream.close(error),
+  };
+}

@@ -1,0 +1,160 @@
+import { decodeToken, encodeToken, GLOBAL, ownerOf, PositionMap } from "@meridian/client/rules";
+import {
+  type Clock,
+  type Refusal,
+  refuseOutside,
+  type Route,
+  sleep,
+  type UnaryOperation,
+} from "@meridian/serving";
+import type { Caller } from "@meridian/transport";
+import { validatePath } from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
+import { codeOf, type Forwarder, isUnavailable, type Reply } from "./forwarder.ts";
+import type { NodeView } from "./node-view.ts";
+import { type Subject, subjectOf } from "./operation.ts";
+import { cover, type Pass, readOnce } from "./routed-read.ts";
+import { hasRequestId, writeOnce } from "./routed-write.ts";
+
+/** How long a call waits for another cluster to come back, or for a zone to finish its move. */
+const patienceMs = 10_000;
+/** How long clusters may name each other as the owner, because a new zone table takes time. */
+const disagreementMs = 3_000;
+/** Time kept back from the caller's deadline, so that a refusal still reaches it. */
+const marginMsMax = 250;
+const pauseMinMs = 25;
+const pauseMaxMs = 500;
+
+/**
+ * Routes a node's unary calls by the SDK's rule. The node that receives a call asks each cluster
+ * itself, and a forwarded call is never forwarded again, so calls cannot travel in a loop.
+ */
+export class Router {
+  readonly #view: NodeView;
+  readonly #forwarder: Forwarder;
+  readonly #clock: Clock;
+
+  constructor(view: NodeView, forwarder: Forwarder, clock: Clock) {
+    this.#view = view;
+    this.#forwarder = forwarder;
+    this.#clock = clock;
+  }
+
+  /** Carries a client's operation out wherever it belongs, and adds the causal token. */
+  readonly route: Route = async (operation, caller) => {
+    try {
+      const seen = new PositionMap();
+      seen.addAll(decodeToken(operation.options?.token ?? ""));
+      const reply = await this.#reply(operation, caller, seen);
+      const { response, servedBy, isAudited } = reply;
+      if (response.error !== undefined) return { response, servedBy, isAudited };
+      cover(seen, reply);
+      return { response, servedBy, isAudited, token: encodeToken(seen.list()) };
+    } catch (error) {
+      if (error instanceof MeridianError) return this.#forwarder.refused(error);
+      throw error;
+    }
+  };
+
+  #reply(given: UnaryOperation, caller: Caller, seen: PositionMap): Promise<Reply> {
+    const [view, forwarder, clock] = [this.#view, this.#forwarder, this.#clock];
+    const signal = (): AbortSignal => caller.signal;
+    const subject = subjectOf(given.request);
+    const leftMs = given.deadlineAtMs - clock.nowMs();
+    const deadlineAtMs = given.deadlineAtMs - Math.min(marginMsMax, leftMs / 10);
+    const operation = { ...given, deadlineAtMs };
+    // This node words the refusal of a malformed path, and of any path until it knows the zones.
+    if (subject === undefined || !view.knowsZones || subject.paths.some((it) => validatePath(it))) {
+      const request = { ...given.request, after: [...given.request.after, ...seen.list()] };
+      const sending = { isRead: false, isRepeatable: false, signal };
+      // An edge takes no write, not even a multi without a part.
+      const isEmpty = subject === undefined && request.multi !== undefined;
+      const cluster = isEmpty ? view.node.place.cluster : undefined;
+      return forwarder.ask(cluster, { ...given, request }, sending);
+    }
+    const [path = "/"] = subject.paths;
+    return this.#persist(subject, { operation, path, seen, view, forwarder, clock, signal });
+  }
+
+  /** Repeats passes over the clusters for as long as waiting may help. */
+  async #persist(subject: Subject, given: Omit<Pass, "policy">): Promise<Reply> {
+    const { operation, path, view, clock, signal } = given;
+    const sinceMs = clock.nowMs();
+    let doubt: Reply | undefined;
+    let disagreedAtMs: number | undefined;
+    for (let pauseMs = pauseMinMs; ; pauseMs = Math.min(2 * pauseMs, pauseMaxMs)) {
+      const pass = { ...given, policy: view.directory.zones.policyOf(path) };
+      // oxlint-disable-next-line no-await-in-loop -- each pass follows the failure of the last
+      const reply = await this.#once(subject, pass);
+      const cause = this.#causeOf(reply, subject, pass);
+      if (cause === undefined) return isUndecided(reply) ? (doubt ?? reply) : reply;
+      if (cause === "doubt") doubt = reply;
+      disagreedAtMs = cause === "disagreement" ? (disagreedAtMs ?? clock.nowMs()) : undefined;
+      const patientMs = Math.min(
+        sinceMs + patienceMs,
+        (disagreedAtMs ?? Infinity) + disagreementMs,
+      );
+      const isOver = clock.nowMs() + pauseMs >= Math.min(operation.deadlineAtMs, patientMs);
+      if (isOver || signal().aborted) return doubt ?? this.#givenUp(reply, pass);
+      // oxlint-disable-next-line no-await-in-loop -- as above
+      await sleep(clock, pauseMs);
+    }
+  }
+
+  #once({ kind, paths }: Subject, pass: Pass): Promise<Reply> {
+    const refusal = this.#refuse(paths, pass);
+    if (refusal !== undefined) {
+      return Promise.resolve({ ...this.#forwarder.refused(refusal), isFinal: true });
+    }
+    return kind === "write" ? writeOnce(pass, paths) : readOnce(pass, kind === "sync");
+  }
+
+  #refuse(paths: readonly string[], { operation, view, policy, path }: Pass): Refusal | undefined {
+    const { directory, node } = view;
+    const owner = ownerOf(policy, directory);
+    if (!directory.has(owner) && !view.isMemberOf(owner)) {
+      const message = `${path} belongs to ${owner}, which is not a known region`;
+      return { code: "REGION_UNAVAILABLE", message };
+    }
+    if (!node.tree.isRestricted) return undefined;
+    let refusal = refuseOutside(node.tree, operation.principal.region, () => paths);
+    for (const each of paths) {
+      const zone = directory.zones.policyOf(each);
+      refusal ??= view.refusePassage(zone, ownerOf(zone, directory));
+    }
+    return refusal;
+  }
+
+  /** Why another pass may succeed; undefined if the reply is the answer. */
+  #causeOf(
+    reply: Reply,
+    { kind }: Subject,
+    pass: Pass,
+  ): "outage" | "move" | "disagreement" | "doubt" | undefined {
+    const code = codeOf(reply);
+    if (code === undefined || reply.isFinal === true) return undefined;
+    if (code === "MOVED") return reply.response.error?.retryAfterMs ? "move" : "disagreement";
+    // This node has already waited for its own cluster's leader, and another node may have one.
+    if (this.#view.isMemberOf(ownerOf(pass.policy, this.#view.directory))) return undefined;
+    if (code === "UNKNOWN") return kind === "write" && hasRequestId(pass) ? "doubt" : undefined;
+    return isUnavailable(code) ? "outage" : undefined;
+  }
+
+  /** The last reply, in words that leave the caller nothing to follow. */
+  #givenUp(reply: Reply, { policy, path }: Pass): Reply {
+    const { error } = reply.response;
+    if (codeOf(reply) !== "MOVED") return reply;
+    const isGlobal = ownerOf(policy, this.#view.directory) === GLOBAL;
+    const message = error?.retryAfterMs
+      ? `${error.message}; the move did not finish in time`
+      : `the clusters disagree about the owner of ${path}: ${error?.message}`;
+    const code = isGlobal ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
+    return this.#forwarder.refused({ code, message });
+  }
+}
+
+/** Whether a refusal was made before the log could tell if an earlier attempt was applied. */
+function isUndecided(reply: Reply): boolean {
+  const code = codeOf(reply);
+  return isUnavailable(code) || ["MOVED", "OVERLOADED", "DEADLINE", "STALE"].includes(code ?? "");
+}

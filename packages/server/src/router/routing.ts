@@ -1,0 +1,32 @@
+import type { SessionService } from "@meridian/serving";
+import type { CoordinationHandlers, Services } from "@meridian/transport";
+import { Forwarder, type RouterWays } from "./forwarder.ts";
+import { NodeView } from "./node-view.ts";
+import { forwardedWatches, routedWatch } from "./routed-watch.ts";
+import { Router } from "./router.ts";
+
+/** Makes a node's unary calls and `Watch` work for every path and level. */
+export function withRouting(
+  services: Services,
+  sessions: SessionService | undefined,
+  ways: RouterWays,
+): Services {
+  if (services.coordination === undefined || sessions === undefined) return services;
+  const { calls } = sessions;
+  const view = new NodeView(sessions.member, ways.topology);
+  const { route } = new Router(view, new Forwarder(calls, view, ways), ways.clock);
+  const coordination: CoordinationHandlers = {
+    ...services.coordination,
+    execute(request, caller, options) {
+      // Nodes and doors address the cluster that they mean, and act on its MOVED themselves.
+      const isAddressed = request.ownWork || caller.door !== undefined;
+      return calls.answer(request, caller, options, isAddressed ? undefined : route);
+    },
+    watch: routedWatch(sessions, view, ways),
+    forwarded: {
+      execute: (call, sender) => calls.answerForwarded(call, sender),
+      watch: forwardedWatches(sessions),
+    },
+  };
+  return { ...services, coordination };
+}

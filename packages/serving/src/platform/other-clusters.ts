@@ -1,0 +1,368 @@
+import { type Channel, saysNeverSent } from "@meridian/transport";
+import { globalCluster, secretAbroad, type Session } from "@meridian/tree";
+import {
+  type Encodable,
+  type IExecuteResponse,
+  type IKeptSession,
+  type IRequest,
+  MeridianError,
+} from "@meridian/wire";
+import { type Clock, inStep } from "../clock.ts";
+import { addressFor, type TopologyNode } from "../topology.ts";
+import { healthTickMs, isSilence, MemberHealth } from "./member-health.ts";
+
+/** The dependencies of `OtherClusters`. */
+export interface OtherClustersOptions {
+  readonly clock: Clock;
+  /** Returns the current nodes of the platform. */
+  readonly topology: () => readonly TopologyNode[];
+  /** The name and the region of this node. */
+  readonly node: string;
+  readonly region: string;
+  /** Returns the shared connection to an address. If undefined, no cluster has members. */
+  readonly channelTo: ((address: string) => Channel) | undefined;
+}
+
+/** A member that holds its cluster's tree. */
+export interface ClusterMember {
+  readonly node: string;
+  readonly address: string;
+  readonly region: string;
+  readonly channel: Channel;
+  /** Whether the member has failed its last probe, or its answer is overdue. */
+  readonly isSuspected: boolean;
+  /** Undefined until the member has answered a probe. */
+  readonly roundTripMs: number | undefined;
+}
+
+/** Sends a request to one member. `signal` aborts when the attempt is abandoned. */
+export type Attempt<T> = (
+  member: ClusterMember,
+  options: { readonly deadlineMs: number; readonly signal: AbortSignal },
+) => Promise<T>;
+
+/** The bounds of a call, and what may be done with its request. */
+export interface ClusterCallOptions {
+  /** On the clock's monotonic time. */
+  readonly deadlineAtMs: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Whether the request may be sent again although a member may have applied it. */
+  readonly isRepeatable: boolean;
+  /** Whether the caller need not know if the request was applied, so that UNKNOWN never results. */
+  readonly isRead?: boolean;
+  /**
+   * Whether the call is the node's own work. This node may serve it too, and if it is repeatable,
+   * only a delay or a failure starts the probes.
+   */
+  readonly isOwnWork?: boolean;
+  /**
+   * Whether the cluster has long been silent. Then only a member that answers its probes is asked,
+   * and the call ends once all others are suspected.
+   */
+  readonly isSilent?: () => boolean;
+}
+
+/** How long the members of a cluster are probed after its last use. */
+const warmMs = 30_000;
+/** Duration after which the node's own work starts the probes. */
+const delayedMs = 1_000;
+const ownWorkMs = 5_000;
+
+type Known = ClusterMember & { readonly health: MemberHealth };
+
+/**
+ * A node's way to other clusters: the nearest healthy member first. It probes the members of a
+ * cluster only while the cluster is in use.
+ */
+export class OtherClusters {
+  readonly #options: OtherClustersOptions;
+  /** By cluster, then by address. */
+  readonly #health = new Map<string, ReadonlyMap<string, MemberHealth>>();
+  /** The clusters in use, each with the time at which its probes stop. */
+  readonly #warm = new Map<string, number>();
+  /** The calls that wait for a change of health, or for time to pass. */
+  readonly #waiting = new Set<() => void>();
+  /** The members of each cluster, as of the latest tick. */
+  readonly #members = new Map<string, readonly Known[]>();
+  #stopTicks: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(options: OtherClustersOptions) {
+    this.#options = options;
+  }
+
+  /** The members of a cluster other than this node, best first. Suspected members come last. */
+  membersOf(cluster: string): readonly ClusterMember[] {
+    this.#use(cluster);
+    return this.#ranked(cluster).filter(({ node }) => node !== this.#options.node);
+  }
+
+  /** A way to clusters that the topology does not list yet. The caller closes it. */
+  among(nodes: readonly TopologyNode[]): OtherClusters {
+    return new OtherClusters({ ...this.#options, topology: () => nodes });
+  }
+
+  /** Executes a request with the node's own rights. A write is applied at most once. See `call`. */
+  execute(
+    cluster: string,
+    request: Encodable<IRequest>,
+    deadlineMs: number = ownWorkMs,
+  ): Promise<IExecuteResponse> {
+    const { clock, region } = this.#options;
+    const isRead = (request.create ?? request.set ?? request.delete ?? request.multi) === undefined;
+    const own = { ...request, region, ownWork: true };
+    return this.call(cluster, ({ channel }, bounds) => channel.execute(own, bounds), {
+      deadlineAtMs: clock.nowMs() + deadlineMs,
+      isRepeatable: isRead,
+      isRead,
+      isOwnWork: true,
+    });
+  }
+
+  /**
+   * Tries the members of a cluster, each at most once, until one serves the request. A request that
+   * is not repeatable goes only to a member that answers its probes.
+   * @throws {MeridianError} GLOBAL_UNAVAILABLE or REGION_UNAVAILABLE if nothing was applied;
+   * UNKNOWN or DEADLINE if the request may have been applied; or a member's own refusal.
+   */
+  async call<T>(cluster: string, attempt: Attempt<T>, options: ClusterCallOptions): Promise<T> {
+    const { isOwnWork, isRepeatable } = options;
+    const tried = new Set(isOwnWork === true ? [] : [this.#options.node]);
+    let last: MeridianError | undefined;
+    let doubt: MeridianError | undefined;
+    if (isOwnWork !== true || !isRepeatable) this.#use(cluster);
+    for (;;) {
+      // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
+      const member = await this.#next(cluster, tried, options);
+      if (member === undefined) throw doubt ?? unavailable(cluster, last);
+      tried.add(member.node);
+      try {
+        // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
+        return await this.#try(cluster, member, attempt, { ...options, tried });
+      } catch (error) {
+        last = this.#failureOf(cluster, member, error, options);
+        if (isUndone(last) || options.isRead === true) continue;
+        doubt = last.code === "REGION_UNAVAILABLE" ? unknown(member, last) : last;
+        if (!isRepeatable) throw doubt;
+      }
+    }
+  }
+
+  /** Stops the probes and ends the calls. */
+  close(): void {
+    this.#isClosed = true;
+    this.#warm.clear();
+    this.#stopTicks?.();
+    this.#wake();
+  }
+
+  /**
+   * Ranks a member behind the others after a failure, and throws if no other member would do
+   * better. A client chooses its own deadline and staleness, so neither counts against the member.
+   */
+  #failureOf(
+    cluster: string,
+    { health }: Known,
+    error: unknown,
+    { signal, isOwnWork }: ClusterCallOptions,
+  ): MeridianError {
+    if (signal?.aborted === true || !(error instanceof MeridianError)) throw error;
+    const isLeaderless = ["NOT_LEADER", "GLOBAL_UNAVAILABLE"].includes(error.code);
+    const slow = isOwnWork === true ? ["DEADLINE", "STALE", "OVERLOADED"] : [];
+    const isFailing = ["REGION_UNAVAILABLE", "UNKNOWN", ...slow].includes(error.code);
+    if (isLeaderless) health.demote();
+    if (isFailing) health.shun();
+    if (isLeaderless || isFailing) this.#use(cluster);
+    if (!isLeaderless && !isSilence(error)) throw error;
+    return error;
+  }
+
+  /** Waits for the best member that has not been tried; undefined if there will be none. */
+  async #next(
+    cluster: string,
+    tried: ReadonlySet<string>,
+    { deadlineAtMs, signal, isRepeatable, isOwnWork = false, isSilent }: ClusterCallOptions,
+  ): Promise<Known | undefined> {
+    const { clock } = this.#options;
+    const sinceMs = clock.nowMs();
+    for (let isFirst = true; ; isFirst = false) {
+      if (this.#isClosed || signal?.aborted === true || clock.nowMs() >= deadlineAtMs) return;
+      const left = this.#ranked(cluster).filter(({ node }) => !tried.has(node));
+      const best = left.find(({ health, roundTripMs }) => {
+        // Until the distances are known, the first answer to a probe shows the nearest member.
+        const isPlaced = isOwnWork || roundTripMs !== undefined;
+        if (health.isAnswering) return true;
+        return isRepeatable && isPlaced && !health.isSuspected && isSilent?.() !== true;
+      });
+      if (best !== undefined) return best;
+      // A member that has just come back gets its chance before the call is refused.
+      if (isFirst) this.#use(cluster);
+      if (isFirst) for (const member of left) this.#probe(member);
+      const isAwaited = ({ health }: Known): boolean => {
+        const isOverdue = health.isSuspected && clock.nowMs() - sinceMs >= delayedMs;
+        return health.isAwaited && !(isOverdue && isSilent?.() === true);
+      };
+      if (!left.some(isAwaited)) return undefined;
+      // oxlint-disable-next-line no-await-in-loop -- each change of health is examined in turn
+      await new Promise<void>((resolve) => {
+        const stop = this.#watch(() => (stop(), resolve()));
+      });
+    }
+  }
+
+  /** Runs an attempt, and abandons it if its member turns silent. */
+  #try<T>(
+    cluster: string,
+    member: Known,
+    attempt: Attempt<T>,
+    options: ClusterCallOptions & { readonly tried: ReadonlySet<string> },
+  ): Promise<T> {
+    const { deadlineAtMs, signal, isRepeatable, tried } = options;
+    const { clock } = this.#options;
+    const sinceMs = clock.nowMs();
+    const abandoned = new AbortController();
+    const hasBetter = (): boolean =>
+      this.#ranked(cluster).some((it) => !tried.has(it.node) && it.health.isAnswering);
+    return new Promise<T>((resolve, reject) => {
+      const abandon = (error: MeridianError): void => {
+        end();
+        reject(error);
+        abandoned.abort(error);
+      };
+      const cancel = (): void => abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
+      const stop = this.#watch(() => {
+        const { isLost, isSuspected } = member.health;
+        if (clock.nowMs() - sinceMs >= delayedMs) this.#use(cluster);
+        if (clock.nowMs() >= deadlineAtMs) {
+          abandon(new MeridianError("DEADLINE", `${member.node} did not respond in time`));
+        } else if (this.#isClosed || isLost || (isRepeatable && isSuspected && hasBetter())) {
+          abandon(unknown(member, undefined));
+        }
+      });
+      const end = (): void => {
+        stop();
+        signal?.removeEventListener("abort", cancel);
+      };
+      signal?.addEventListener("abort", cancel);
+      const bounds = { deadlineMs: Math.ceil(deadlineAtMs - sinceMs), signal: abandoned.signal };
+      const run = async (): Promise<T> => await attempt(member, bounds);
+      run().finally(end).then(resolve, reject);
+    });
+  }
+
+  #ranked(cluster: string): readonly Known[] {
+    const isFar = ({ region }: Known): number => Number(region !== this.#options.region);
+    const distanceMs = ({ roundTripMs }: Known): number => roundTripMs ?? Number.MAX_SAFE_INTEGER;
+    return this.#known(cluster).toSorted((a, b) => {
+      return a.health.rank - b.health.rank || isFar(a) - isFar(b) || distanceMs(a) - distanceMs(b);
+    });
+  }
+
+  #known(cluster: string): readonly Known[] {
+    const cached = this.#members.get(cluster);
+    if (cached !== undefined) return cached;
+    const { topology, clock, channelTo, region: from } = this.#options;
+    if (channelTo === undefined) return [];
+    const before = this.#health.get(cluster);
+    const members = topology()
+      .filter((it) => it.cluster === cluster && it.role !== "witness" && it.role !== "edge")
+      .map((it): Known => {
+        const address = addressFor(it, from);
+        const health = before?.get(address) ?? new MemberHealth(clock);
+        return {
+          node: it.node,
+          region: it.region,
+          address,
+          health,
+          get channel() {
+            return channelTo(address);
+          },
+          get isSuspected() {
+            return health.isSuspected;
+          },
+          get roundTripMs() {
+            return health.roundTripMs;
+          },
+        };
+      });
+    if (members.length === 0) return members;
+    this.#health.set(cluster, new Map(members.map(({ address, health }) => [address, health])));
+    if (this.#warm.has(cluster)) this.#members.set(cluster, members);
+    return members;
+  }
+
+  #use(cluster: string): void {
+    if (this.#isClosed) return;
+    const wasWarm = this.#warm.has(cluster);
+    this.#warm.set(cluster, this.#options.clock.nowMs() + warmMs);
+    if (wasWarm) return;
+    this.#startTicks();
+    for (const member of this.#known(cluster)) {
+      member.health.forget();
+      this.#probe(member);
+    }
+  }
+
+  #probe(member: Known): void {
+    const wasAnswering = member.health.isAnswering;
+    member.health.probe(member.channel, () => {
+      if (!wasAnswering || !member.health.isAnswering) this.#wake();
+    });
+  }
+
+  /** Calls `look` on every tick and every change of health, until the result is called. */
+  #watch(look: () => void): () => void {
+    this.#waiting.add(look);
+    this.#startTicks();
+    return () => void this.#waiting.delete(look);
+  }
+
+  #wake(): void {
+    for (const look of this.#waiting) look();
+  }
+
+  #startTicks(): void {
+    this.#stopTicks ??= inStep(this.#options.clock, healthTickMs, () => this.#tick());
+  }
+
+  #tick(): void {
+    this.#members.clear();
+    for (const [cluster, untilMs] of this.#warm) {
+      if (this.#options.clock.nowMs() >= untilMs) {
+        this.#warm.delete(cluster);
+        continue;
+      }
+      for (const member of this.#known(cluster)) {
+        member.health.tick();
+        this.#probe(member);
+      }
+    }
+    this.#wake();
+    if (this.#warm.size > 0 || this.#waiting.size > 0) return;
+    this.#stopTicks?.();
+    this.#stopTicks = undefined;
+  }
+}
+
+/** Names the copy of a session in another cluster. */
+export function keptAbroad(session: Session): Encodable<IKeptSession> {
+  return { sessionId: session.id, secret: secretAbroad(session), timeoutMs: session.timeoutMs };
+}
+
+/** Whether an attempt had no effect, and another member may serve it. */
+function isUndone(error: MeridianError): boolean {
+  if (error.code === "REGION_UNAVAILABLE") return saysNeverSent(error.description);
+  return error.code === "NOT_LEADER" || error.code === "GLOBAL_UNAVAILABLE";
+}
+
+function unavailable(cluster: string, cause: MeridianError | undefined): MeridianError {
+  const code = cluster === globalCluster ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
+  const why = cause?.description ?? "none responds";
+  const options = { cause, retryAfterMs: cause?.retryAfterMs ?? 0 };
+  return new MeridianError(code, `no member of ${cluster} can serve the request: ${why}`, options);
+}
+
+function unknown({ node }: ClusterMember, cause: MeridianError | undefined): MeridianError {
+  const message = `${node} stopped responding, and may have applied the request`;
+  return new MeridianError("UNKNOWN", message, { cause });
+}

@@ -1,0 +1,116 @@
+import { globalCluster, type Position, type Tree, type Zone } from "@meridian/tree";
+import { WatchKind } from "@meridian/wire";
+import { isAtOrPast } from "./early-watches.ts";
+import type { WatchSubject } from "./watch-events.ts";
+import { WatchReport } from "./watch-report.ts";
+
+/** The clusters from which a watch can receive events. */
+export interface Origins {
+  readonly includes: (cluster: string) => boolean;
+  /** The watcher's positions. A cluster that got the path later starts where the path arrived. */
+  readonly starts: ReadonlyMap<string, Position>;
+  /** Whether the watcher has seen more of an earlier owner than this node took from it. */
+  readonly isAhead?: boolean;
+}
+
+/**
+ * Returns the origins of a watch that resumes from `seen`: the owner of its path, and every earlier
+ * owner since the last handover that the watcher has seen.
+ */
+export function originsOf(
+  subject: WatchSubject,
+  seen: ReadonlyMap<string, Position>,
+  tree: Tree,
+): Origins {
+  if (spansZones(subject, tree)) return { includes: () => true, starts: seen };
+  const { cluster: owner, zone } = tree.ownership(subject.path);
+  if (owner === undefined) return { includes: (it) => it !== globalCluster, starts: seen };
+  const origins = new Set([owner]);
+  let starts = seen;
+  let isAhead = false;
+  for (const { from, at, followed } of tree.handovers.of(subject.path)) {
+    if (isAtOrPast(seen.get(at.cluster), at)) break;
+    if (from === undefined) return { includes: () => true, starts: seen };
+    const earlier = new Map(starts).set(at.cluster, { ...at, index: at.index - 1 });
+    const known = seen.get(from);
+    if (known === undefined) earlier.delete(from);
+    else earlier.set(from, known);
+    starts = earlier;
+    isAhead ||= (known?.index ?? 0) > followed;
+    origins.add(from);
+  }
+  if (zone.moved !== undefined && isBefore(zone.moved, seen)) origins.add(zone.moved.from);
+  return { includes: (cluster) => origins.has(cluster), starts, isAhead };
+}
+
+/**
+ * Whether a watcher may lack the last writes of the old home. It may have the new home's position
+ * from another zone, or from an earlier release.
+ */
+function isBefore(
+  { from, index }: NonNullable<Zone["moved"]>,
+  seen: ReadonlyMap<string, Position>,
+): boolean {
+  return (seen.get(from)?.index ?? index) < index;
+}
+
+/** Returns the progress notification for a watch. */
+export type Progress = (subject: WatchSubject) => WatchReport;
+
+/**
+ * Returns the progress of a tree that does not change meanwhile. Watches share the reports.
+ *
+ * A watch gets the positions of its origins alone. Suppose a zone has moved from A to B, and this
+ * node lacks the new table. It follows B, but ignores B's writes in that zone. With B's position,
+ * the watcher would skip them on the next node too.
+ */
+export function progressOf(tree: Tree, own: Position): Progress {
+  const all = [own, ...tree.cursors().values()];
+  const reports = new Map<Zone["moved"] | string, WatchReport>();
+  return (subject) => {
+    const { cluster, zone } = tree.ownership(subject.path);
+    const owner = spansZones(subject, tree) ? undefined : cluster;
+    const key = owner && (zone.moved ?? owner);
+    const report =
+      reports.get(key) ?? WatchReport.ofProgress(owner ? ofHome(all, owner, zone) : all);
+    reports.set(key, report);
+    return report;
+  };
+}
+
+/** The position of a zone's owner and, once this node has the zone from it, the old home's last. */
+function ofHome(all: readonly Position[], owner: string, { moved }: Zone): readonly Position[] {
+  const home = all.filter(({ cluster }) => cluster === owner);
+  // A watcher without any position would resume at the current state.
+  if (home.length === 0) return all;
+  if (moved === undefined || (home[0]?.index ?? 0) <= moved.since) return home;
+  const old = all.find(({ cluster }) => cluster === moved.from);
+  if (old?.incarnation !== moved.incarnation) return old === undefined ? home : [...home, old];
+  return [...home, { ...old, index: Math.min(old.index, moved.index) }];
+}
+
+/** Whether a watch can receive events from a zone that begins below its path. */
+function spansZones({ path, kind }: WatchSubject, tree: Tree): boolean {
+  if (kind === WatchKind.DATA || kind === WatchKind.EXISTS) return false;
+  return hasZoneBelow(path, tree.zonesInForce);
+}
+
+/**
+ * Each zone table's prefixes, split into components. Cached because thousands of watches may need
+ * them at once.
+ */
+const prefixParts = new WeakMap<readonly Zone[], readonly (readonly string[])[]>();
+
+/** Whether a zone begins below a path. The zone's prefix may contain the region template. */
+function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
+  let prefixes = prefixParts.get(zones);
+  if (prefixes === undefined) {
+    prefixes = zones.map(({ prefix }) => prefix.slice(1).split("/"));
+    prefixParts.set(zones, prefixes);
+  }
+  const above = path === "/" ? [] : path.slice(1).split("/");
+  return prefixes.some((parts) => {
+    if (parts.length <= above.length) return false;
+    return above.every((part, place) => part === parts[place] || parts[place] === "{region}");
+  });
+}

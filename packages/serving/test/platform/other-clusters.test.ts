@@ -1,0 +1,142 @@
+import { type ClusterCallOptions, OtherClusters, sleep } from "@meridian/serving";
+import type { CallOptions, Channel } from "@meridian/transport";
+import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { expect, test } from "vitest";
+import { NodeClock, VirtualClock } from "../harness/index.ts";
+
+/** The global tier as a node in `eu` sees it. A member's name begins with its region. */
+function platform(roundTripsMs: Record<string, number> = { ap1: 200, us1: 80, eu1: 2, eu2: 4 }) {
+  const time = new VirtualClock();
+  const [clock, far] = [new NodeClock(time, 0), new NodeClock(time, 0)];
+  const frozen = new Set<string>();
+  const leaderless = new Set<string>();
+  const refusals = new Map<string, MeridianErrorCode>();
+  const seen = { probes: 0, requests: [] as string[] };
+  const reach = async (node: string, { deadlineMs = 0 }: CallOptions): Promise<void> => {
+    const isFrozen = frozen.has(node);
+    await sleep(far, isFrozen ? deadlineMs : (roundTripsMs[node] ?? 0));
+    await sleep(clock, 0);
+    if (isFrozen) throw new MeridianError("DEADLINE", "no response");
+  };
+  const channelTo = (node: string) => {
+    const members = async (options: CallOptions) => {
+      seen.probes += 1;
+      await reach(node, options);
+      return { membership: { leader: leaderless.has(node) ? "" : "eu1" } };
+    };
+    return { members } as unknown as Channel;
+  };
+  const nodes = Object.keys(roundTripsMs).map((node) => {
+    const place = { node, region: node.slice(0, 2), cluster: "global", group: "" };
+    return { ...place, role: "global-voter" as const, address: node, addressFrom: {} };
+  });
+  const own = { clock, node: "door", region: "eu" };
+  const others = new OtherClusters({ ...own, topology: () => nodes, channelTo });
+  const call = (options: Partial<ClusterCallOptions> = {}): Promise<string> => {
+    const bounds = { deadlineAtMs: clock.nowMs() + 20_000, isRepeatable: false, ...options };
+    const outcome = others.call(
+      "global",
+      async ({ node }, given) => {
+        seen.requests.push(node);
+        await reach(node, given);
+        const refusal = refusals.get(node);
+        if (refusal !== undefined) throw new MeridianError(refusal, "refused");
+        return node;
+      },
+      bounds,
+    );
+    return time.settled(outcome.catch((error: MeridianError) => error.code));
+  };
+  const order = (): string[] => others.membersOf("global").map(({ node }) => node);
+  const warm = (forMs = 1_000): Promise<void> => (order(), time.run(forMs));
+  return { time, clock, frozen, leaderless, refusals, seen, call, order, warm };
+}
+
+test("members rank by health, then region, then distance", async () => {
+  const { order, warm, frozen, leaderless } = platform();
+  await warm();
+  expect(order()).toEqual(["eu1", "eu2", "us1", "ap1"]);
+  frozen.add("eu1");
+  leaderless.add("eu2");
+  await warm(2_000);
+  expect(order()).toEqual(["us1", "ap1", "eu2", "eu1"]);
+  frozen.clear();
+  leaderless.clear();
+  await warm(6_000);
+  expect(order()).toEqual(["eu1", "eu2", "us1", "ap1"]);
+});
+
+test("a write is not sent to a frozen member, even on first use", async () => {
+  const { call, frozen, seen } = platform();
+  frozen.add("eu1").add("eu2");
+  expect(await call()).toBe("us1");
+  expect(seen.requests).toEqual(["us1"]);
+});
+
+test("a lost cluster refuses a write without sending it, and then at once", async () => {
+  const { call, frozen, seen, time } = platform({ us1: 80, us2: 80 });
+  frozen.add("us1").add("us2");
+  expect(await call()).toBe("GLOBAL_UNAVAILABLE");
+  const sinceMs = time.nowMs();
+  expect(await call()).toBe("GLOBAL_UNAVAILABLE");
+  expect([time.nowMs() - sinceMs, seen.requests]).toEqual([0, []]);
+});
+
+test.each([
+  [false, "UNKNOWN", ["eu1"]],
+  [true, "eu2", ["eu1", "eu2"]],
+])(
+  "after its member freezes, a request (repeatable: %s) gets %s",
+  async (isRepeatable, end, to) => {
+    const { call, warm, frozen, seen } = platform();
+    await warm();
+    frozen.add("eu1");
+    expect([await call({ isRepeatable }), seen.requests]).toEqual([end, to]);
+  },
+);
+
+test("a repeated write that no member serves is unknown, and a read is refused", async () => {
+  const { call, refusals } = platform({ eu1: 2, eu2: 4 });
+  refusals.set("eu1", "UNKNOWN").set("eu2", "NOT_LEADER");
+  expect(await call({ isRepeatable: true })).toBe("UNKNOWN");
+  expect(await call({ isRepeatable: true, isRead: true })).toBe("GLOBAL_UNAVAILABLE");
+});
+
+test("only a refusal that another member may not share moves a write on", async () => {
+  const { call, warm, refusals, seen } = platform();
+  await warm();
+  refusals.set("eu1", "NOT_LEADER").set("eu2", "NO_NODE");
+  expect([await call(), await call()]).toEqual(["NO_NODE", "NO_NODE"]);
+  expect(seen.requests).toEqual(["eu1", "eu2", "eu2"]);
+});
+
+test("neither a slow link nor a pause of this node is taken for a loss", async () => {
+  const { call, clock, time } = platform({ ap1: 2_500 });
+  expect(await call()).toBe("ap1");
+  time.after(100, () => clock.pause());
+  time.after(15_000, () => clock.resume());
+  expect(await call()).toBe("ap1");
+});
+
+test("a cluster is probed only while clients use it", async () => {
+  const { call, seen, time } = platform();
+  expect(await call({ isRepeatable: true, isOwnWork: true })).toBe("eu1");
+  expect(seen.probes).toBe(0);
+  await call();
+  await time.run(60_000);
+  expect(time.pending).toBe(0);
+});
+
+test.each([true, false])("a silent cluster is given up within 2 s (known: %s)", async (isKnown) => {
+  const { call, clock, frozen, seen, warm } = platform({ ap1: 150, us1: 80, eu1: 2, eu2: 4 });
+  if (isKnown) await warm(40_000);
+  for (const node of ["ap1", "us1", "eu1", "eu2"]) frozen.add(node);
+  const options = { isRepeatable: true, isSilent: () => true };
+  const sinceMs = clock.nowMs();
+  expect(await call(options)).toBe("GLOBAL_UNAVAILABLE");
+  expect(clock.nowMs() - sinceMs).toBeLessThanOrEqual(2_000);
+  expect(seen.requests).toEqual([]);
+  frozen.clear();
+  await warm(6_000);
+  expect(await call(options)).toBe("eu1");
+});

@@ -1,0 +1,94 @@
+import type { Position } from "../change.ts";
+import type { Ownership } from "../zones/zone.ts";
+import { changedPrefixes } from "../zones/zone-switch.ts";
+import { isUncovered, type ZoneTable } from "../zones/zone-table.ts";
+
+/** A path's change of owner. */
+export interface Handover {
+  /** The previous owner; undefined if it may have been any cluster. */
+  readonly from: string | undefined;
+  /** The first position of the next owner that reflects the writes of the previous one. */
+  readonly at: Position;
+  /** The index up to which this tree had followed the previous owner; 0 if that is not known. */
+  readonly followed: number;
+}
+
+/** A replaced zone table, and the tree's positions when it was replaced. */
+interface Replaced {
+  readonly zones: ZoneTable;
+  readonly positions: readonly Position[];
+}
+
+/** Number of replaced tables kept. Each reader that resumes may look its path up in all of them. */
+const replacedMax = 32;
+
+/**
+ * The changes of owner within the history. A zone's entry names only its last home, and none once
+ * it has rejoined its template, so a reader that resumes needs the earlier tables.
+ */
+export class Handovers {
+  readonly #tree: { readonly zones: ZoneTable };
+  /** Newest first. */
+  #replaced: Replaced[] = [];
+  /** The positions before which the owners are not known. */
+  #start: readonly Position[] = [];
+
+  constructor(tree: { readonly zones: ZoneTable }) {
+    this.#tree = tree;
+  }
+
+  /** Forgets the handovers before these positions. */
+  reset(positions: readonly Position[]): void {
+    this.#replaced = [];
+    this.#start = positions;
+  }
+
+  /** Records that the tree has replaced a table at these positions. */
+  note(zones: ZoneTable, positions: readonly Position[]): void {
+    if (changedPrefixes(zones, this.#tree.zones).length === 0) return;
+    this.#replaced.unshift({ zones, positions });
+    const [dropped] = this.#replaced.splice(replacedMax);
+    if (dropped !== undefined) this.#start = dropped.positions;
+  }
+
+  /** Yields a path's handovers, newest first. The last one stands for all that are not known. */
+  *of(path: string): Generator<Handover, undefined> {
+    let now = this.#tree.zones.ownership(path);
+    for (const { zones, positions } of this.#replaced) {
+      const old = zones.ownership(path);
+      if (now.cluster === undefined || isUncovered(old)) return;
+      if (old.cluster !== now.cluster) {
+        const at = positionIn(positions, now.cluster);
+        const { from, since = 0 } = now.zone.moved ?? {};
+        const isMove = from !== undefined && from === old.cluster;
+        const { index: followed } = positionIn(positions, old.cluster ?? "");
+        yield { from: old.cluster, at: isMove ? { ...at, index: since + 1 } : at, followed };
+      }
+      now = old;
+    }
+    if (now.cluster === undefined) return;
+    yield {
+      from: undefined,
+      at: notBeforeMove(positionIn(this.#start, now.cluster), now),
+      followed: 0,
+    };
+  }
+
+  /** An index of its owner's log by which a path had last changed hands; 0 if it never has. */
+  arrivalOf(path: string): number {
+    const { moved, fence } = this.#tree.zones.ownership(path).zone;
+    if (moved !== undefined) return moved.since;
+    const { from, at } = this.of(path).next().value ?? {};
+    return (from ?? fence) === undefined ? 0 : (at?.index ?? 0);
+  }
+}
+
+function positionIn(positions: readonly Position[], cluster: string): Position {
+  return positions.find((at) => at.cluster === cluster) ?? { cluster, incarnation: 1, index: 0 };
+}
+
+/** A mirror may be behind a move that its table records. After a restore, `since` means nothing. */
+function notBeforeMove(at: Position, { zone: { moved } }: Ownership): Position {
+  if (moved === undefined || at.incarnation > 1) return at;
+  return { ...at, index: Math.max(at.index, moved.since + 1) };
+}

@@ -1,0 +1,70 @@
+/** Runs etcd 3.7's own client tests at doors and at etcd. `MERIDIAN_ETCD_TESTS` selects by name. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+
+import { expect, onTestFinished, test } from "vitest";
+
+import { printFigure } from "../../system/support/figures.ts";
+import { succeeds } from "../../system/support/installed.ts";
+import { differences, namesOf } from "./differences.ts";
+import { buildSuite, type EtcdTest, type Outcome, runTest } from "./suite.ts";
+
+/** Number of tests that run at once. Most of them wait for leases and elections. */
+const lanes = 4;
+const chosen = new RegExp(process.env["MERIDIAN_ETCD_TESTS"] ?? "");
+
+test(
+  "the door fails only the known ones of etcd's tests",
+  { timeout: 3_600_000 },
+  async (context) => {
+    context.skip(!succeeds("go", "version"), "needs Go: apt-get install golang-go");
+    const tests = (await buildSuite()).filter(({ name }) => chosen.test(name));
+    const atEtcd = await runAll(tests);
+    const passing = tests.filter(({ name }) => atEtcd.get(name)?.verdict === "passed");
+    const atDoor = await runAll(passing, await startHost());
+    const failed = [...atDoor].filter(([, { verdict }]) => verdict !== "passed");
+    const broken = [...atEtcd].filter(([, { verdict }]) => verdict === "failed");
+    printFigure("etcd", `passes ${passing.length} of ${tests.length}`);
+    for (const [name] of broken) printFigure("fails at etcd", name);
+    printFigure("the door", `passes ${passing.length - failed.length} of those`);
+
+    const known = new Set(differences.flatMap(namesOf));
+    const unknown = failed.filter(([name]) => !known.has(name));
+    for (const [name, { output }] of unknown) console.info(`${name}\n${output.slice(-4_000)}`);
+    expect
+      .soft(
+        unknown.map(([name]) => name),
+        "unknown differences",
+      )
+      .toEqual([]);
+    const certain = differences.filter(({ isRace }) => !isRace).flatMap(namesOf);
+    const mended = certain.filter((name) => atDoor.get(name)?.verdict === "passed");
+    expect.soft(mended, "known differences that are gone").toEqual([]);
+    expect(passing.length).toBeGreaterThan(0.9 * (passing.length + broken.length));
+  },
+);
+
+async function runAll(tests: readonly EtcdTest[], doorHost?: string) {
+  const [left, outcomes] = [[...tests], new Map<string, Outcome>()];
+  const lane = async (): Promise<void> => {
+    for (let next = left.shift(); next !== undefined; next = left.shift()) {
+      outcomes.set(next.name, await runTest(next, doorHost));
+    }
+  };
+  await Promise.all(Array.from({ length: lanes }, lane));
+  return outcomes;
+}
+
+/** Starts `door-host.ts`, and returns its address. It ends with its standard input. */
+async function startHost(): Promise<string> {
+  const words = [
+    "--import=tsx",
+    "--conditions=@meridian/source",
+    join(import.meta.dirname, "door-host.ts"),
+  ];
+  const host = spawn(process.execPath, words, { stdio: ["pipe", "pipe", "inherit"] });
+  onTestFinished(() => void host.stdin.end());
+  const [address] = (await once(host.stdout, "data")) as [Buffer];
+  return address.toString().trim();
+}

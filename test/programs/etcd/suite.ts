@@ -1,0 +1,112 @@
+/** Fetches, builds and runs etcd's own tests. Their code stays outside the repository. */
+import { execFile } from "node:child_process";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { promisify } from "node:util";
+
+const run = promisify(execFile);
+
+const module = "go.etcd.io/etcd/tests/v3@v3.7.4";
+const directory = join(homedir(), ".cache/meridian-programs/etcd-3.7-tests");
+
+/** The packages that test through a client. `integration` also has tests of the server's parts. */
+const packages: Readonly<Record<string, RegExp>> = {
+  common: /_test/,
+  integration: /^(?:txn_|v3(?:election|lock|_auth|_election|_grpc_test|_kv|_lease|_stm))/,
+  "integration/clientv3": /_test/,
+  "integration/clientv3/concurrency": /_test/,
+  "integration/clientv3/connectivity": /_test/,
+  "integration/clientv3/experimental/recipes": /_test/,
+  "integration/clientv3/lease": /_test/,
+  "integration/clientv3/naming": /_test/,
+  "integration/clientv3/watch": /_test/,
+};
+
+/** What the framework's functions do instead when the members are doors. See `door.go`. */
+const detours: Readonly<Record<string, string>> = {
+  "Cluster) Launch": "c.launchDoors(t); return",
+  "Cluster) waitMembersForLeader": "return doorLeader(ctx, membs)",
+  "Cluster) WaitMembersNoLeader": "awaitDoorLeaders(membs, false); return",
+  "Member) Launch": "return m.launchDoor()",
+  "Member) ID": "return m.doorID()",
+  "Member) ElectionTimeout": "return 100 * time.Millisecond",
+  "Member) WaitOK": "m.WaitStarted(t); awaitDoorLeaders([]*Member{m}, true); return",
+  "Member) Pause": "m.cutDoor(true, nil); return",
+  "Member) Resume": "m.cutDoor(false, nil); return",
+  "Member) InjectPartition": "m.cutDoor(true, others); return",
+  "Member) RecoverPartition": "m.cutDoor(false, others); return",
+};
+
+/** One of etcd's tests. */
+export interface EtcdTest {
+  /** The package's last name and the test's, such as `lease.TestLeaseGrant`. */
+  readonly name: string;
+  readonly folder: string;
+}
+
+/** How a test ended. */
+export interface Outcome {
+  readonly verdict: "passed" | "failed" | "skipped";
+  readonly output: string;
+}
+
+/** Builds one program for each package, and lists the tests. */
+export async function buildSuite(): Promise<readonly EtcdTest[]> {
+  const fetched = await run("go", ["mod", "download", "-json", module], { cwd: tmpdir() });
+  const { Dir: source } = JSON.parse(fetched.stdout) as { Dir: string };
+  if (!existsSync(join(directory, "bin"))) {
+    rmSync(directory, { recursive: true, force: true });
+    await run("mkdir", ["-p", directory]);
+    await run("cp", ["-R", `${source}/.`, directory]);
+    await run("chmod", ["-R", "u+w", directory]);
+  }
+  const edit = (file: string, change: (text: string) => string): void =>
+    writeFileSync(join(directory, file), change(readFileSync(join(source, file), "utf8")));
+  // The module refers to its siblings by their place in etcd's repository.
+  edit("go.mod", (text) => text.replace(/^replace \([^)]*\)/m, ""));
+  edit("framework/integration/cluster.go", withDetours);
+  // The tests of etcd's cache library are left out, and with them the module that they need.
+  rmSync(join(directory, "integration/cache_test.go"), { force: true });
+  cpSync(join(import.meta.dirname, "door.go"), join(directory, "framework/integration/door.go"));
+  const flags = ["-mod=mod", "-vet=off", "-ldflags=-s", "-tags=integration", "-o", "bin/"];
+  const folders = Object.keys(packages).map((folder) => `./${folder}`);
+  await run("go", ["test", "-c", ...flags, ...folders], { cwd: directory });
+  return Object.entries(packages).flatMap(([folder, files]) => testsOf(folder, files));
+}
+
+/** Runs a test in a process of its own: on doors of the given host, or else on etcd. */
+export async function runTest({ name, folder }: EtcdTest, doorHost = ""): Promise<Outcome> {
+  const [program, test] = name.split(".");
+  const flags = ["-test.v", "-test.timeout=120s", `-test.run=^${test}$`];
+  const env = { ...process.env, MERIDIAN_DOOR_HOST: doorHost };
+  const options = { cwd: join(directory, folder), env, maxBuffer: 2 ** 28 };
+  try {
+    const { stdout } = await run(join(directory, "bin", `${program}.test`), flags, options);
+    return {
+      verdict: stdout.includes(`--- PASS: ${test} `) ? "passed" : "skipped",
+      output: stdout,
+    };
+  } catch (error) {
+    const { stdout, stderr } = error as { stdout: string; stderr: string };
+    return { verdict: "failed", output: stdout + stderr };
+  }
+}
+
+function withDetours(source: string): string {
+  return Object.entries(detours).reduce((text, [name, detour]) => {
+    const opening = new RegExp(`^func \\(\\w \\*${name.replace(")", "\\)")}\\(.*?\\{`, "m");
+    if (!opening.test(text)) throw new Error(`etcd's framework has no function (*${name}`);
+    return text.replace(opening, `$& if doorHost != "" { ${detour} };`);
+  }, source);
+}
+
+function testsOf(folder: string, files: RegExp): readonly EtcdTest[] {
+  return readdirSync(join(directory, folder))
+    .filter((file) => file.endsWith("_test.go") && files.test(file))
+    .flatMap((file) => {
+      const text = readFileSync(join(directory, folder, file), "utf8");
+      const names = [...text.matchAll(/^func (Test\w+)\(\w+ \*testing\.T\)/gm)];
+      return names.map(([, test]) => ({ name: `${basename(folder)}.${test}`, folder }));
+    });
+}
