@@ -31,8 +31,6 @@ const common = {
   platform: "node",
   target: "node20.19",
   conditions: ["@meridian/source"],
-  // Class names, such as those of errors, are used at runtime.
-  keepNames: true,
   legalComments: "none",
   logLevel: "warning",
 };
@@ -124,7 +122,9 @@ async function bundleCommand(build) {
     ...common,
     entryPoints: [join(root, "packages/cli/src/main.ts")],
     format: "cjs",
-    minify: true,
+    // Names stay for stack traces. `keepNames` would instead define one on every new closure.
+    minifySyntax: true,
+    minifyWhitespace: true,
     // Keep lines short, because Node prints the whole source line for an uncaught error.
     lineLimit: 200,
     // Without dynamic imports, the file can be compiled as a single script.
