@@ -14,3 +14,11 @@ setFlagsFromString("--no-parallel-scavenge");
 // V8 lets a busy heap grow fourfold between full collections, but lets a previously idle heap grow
 // very little. Buffers count as growth, so every second 1 MB value would trigger a collection.
 setFlagsFromString("--heap-growing-percent=300");
+
+// In a quiet process, V8's memory reducer frees the shapes of short-lived objects, Node's own among
+// them, and with them the optimized code of every request. `--no-memory-reducer` has no effect once
+// V8 runs, so the reducer gets the longest delay that it accepts. docs/operating/sizing.md has the
+// cost in memory.
+if (!process.execArgv.includes("--memory-reducer")) {
+  setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${2 ** 31 - 1}`);
+}

@@ -51,7 +51,8 @@ function launch(
   output: number,
   report: Report,
 ): ChildProcess {
-  const flags = [...heapFlags[profile], ...inliningFlags, program, "server"];
+  // Dozens of processes share one machine, so each returns its spare memory when it is quiet.
+  const flags = [...heapFlags[profile], ...inliningFlags, "--memory-reducer", program, "server"];
   const child = spawn(
     process.execPath,
     [...flags, ...configs.flatMap((config) => ["--config", config])],
