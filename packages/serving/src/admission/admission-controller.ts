@@ -56,7 +56,7 @@ export class AdmissionController implements AdmissionControl {
   }
 
   #run(owner: FlowOwner, cost: number, work: () => void, asked: "heartbeat" | "request"): boolean {
-    if (this.#isRunning || this.#isSpent || this.#queues.hasWork) {
+    if (this.#isRunning || this.#isSpent() || this.#queues.hasWork) {
       this.#queues.add(owner.identities.includes("super:node") ? "peer" : asked, owner, cost, work);
       // Work added by other work runs in the same slice, if time remains.
       if (!this.#isRunning) this.#schedule();
@@ -64,10 +64,12 @@ export class AdmissionController implements AdmissionControl {
     }
     this.#spend(cost, work);
     if (this.#queues.hasWork) this.#drain(false);
+    // Renew a spent slice now, so that a request that comes after a pause does not have to wait.
+    if (this.#isSpent()) this.#schedule();
     return true;
   }
 
-  get #isSpent(): boolean {
+  #isSpent(): boolean {
     return this.#spentMs >= this.#limits.sliceMs || this.#spentBytes >= this.#limits.sliceBytes;
   }
 
@@ -89,7 +91,7 @@ export class AdmissionController implements AdmissionControl {
    */
   #drain(isNewSlice: boolean): void {
     for (const priority of priorities) {
-      for (let isOwed = isNewSlice; isOwed || !this.#isSpent; isOwed = false) {
+      for (let isOwed = isNewSlice; isOwed || !this.#isSpent(); isOwed = false) {
         const waiting = this.#queues.take(priority);
         if (waiting === undefined) break;
         this.#spend(waiting.bytes, waiting.start);
@@ -100,9 +102,9 @@ export class AdmissionController implements AdmissionControl {
 
   /** Starts a new slice after pending input, including peer messages, has been read. */
   #schedule(): void {
+    this.#tickLater();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#tickLater();
     this.#clock.defer(() => {
       this.#isScheduled = false;
       this.#spentMs = 0;

@@ -52,6 +52,15 @@ test("work starts at once until the slice is spent, and then leaves turns for in
   expect(done.join("")).toBe("01|23|45");
 });
 
+test("requests that come alone never wait", async () => {
+  const { time, flow, work } = node();
+  const client = flow("a:1");
+  for (let at = 0; at < 10; at += 1) {
+    expect(work(client, String(at))).toBe(true);
+    await time.run(10);
+  }
+});
+
 test("large answers end a slice by their bytes", async () => {
   const { time, done, flow, work } = node({ sliceMs: 1_000 });
   const client = flow("a:1");
