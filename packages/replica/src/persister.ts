@@ -110,7 +110,7 @@ export class Persister {
     } else {
       this.#queue.push(batch);
     }
-    if (!this.#busy) void this.#drain();
+    if (!this.#busy) this.#next();
   }
 
   /** Stops all callbacks. */
@@ -118,39 +118,37 @@ export class Persister {
     this.#stopped = true;
   }
 
-  async #drain(): Promise<void> {
+  /** Starts the next disk write. Batches before it that have nothing to write are durable now. */
+  #next(): void {
     this.#busy = true;
     for (let batch = this.#queue.shift(); batch !== undefined; batch = this.#queue.shift()) {
-      try {
-        if (!isEmpty(batch.write)) await this.#write(batch.write);
-      } catch (error) {
-        if (!this.#stopped) this.#onFailure(error);
-        return;
-      }
-      this.#checks = 0;
-      if (this.#stopped) return;
-      this.#onDurable({
-        mark: batch.mark,
-        send: batch.send,
-        reset: batch.write.reset !== undefined,
-      });
+      if (!isEmpty(batch.write)) return this.#write(batch);
+      this.#report(batch);
     }
     this.#busy = false;
   }
 
   /** Performs a write. A write refused for lack of space has not started, so it can be retried. */
-  async #write(write: Write): Promise<void> {
-    for (;;) {
-      try {
-        await this.#storage.write(write);
+  #write(batch: Batch): void {
+    if (this.#stopped) return;
+    this.#storage.write(batch.write).then(
+      () => {
         this.#stalled = false;
-        return;
-      } catch (error) {
-        if (this.#stopped || !(error instanceof StorageError && error.retryable)) throw error;
+        this.#report(batch);
+        return this.#next();
+      },
+      (error: unknown) => {
+        if (this.#stopped) return;
+        if (!(error instanceof StorageError && error.retryable)) return this.#onFailure(error);
         this.#stalled = true;
-      }
-      await new Promise<void>((resolve) => this.#later(resolve));
-    }
+        this.#later(() => this.#write(batch));
+      },
+    );
+  }
+
+  #report({ mark, send, write }: Batch): void {
+    this.#checks = 0;
+    if (!this.#stopped) this.#onDurable({ mark, send, reset: write.reset !== undefined });
   }
 }
 

@@ -53,9 +53,7 @@ import { PendingWrite, WriteQueue } from "./forwarding/write-queue.ts";
 
 /** Interval between checks of deadlines and sessions. */
 const periodMs = 250;
-/**
- * A check that is this late means that the process was paused, so client silence is not reliable.
- */
+/** A check this late means that the process was paused, so client silence is not reliable. */
 const stallMs = 1_000;
 /** Pause before a write is retried on a full disk. */
 const fullDiskPauseMs = 250;
@@ -143,7 +141,8 @@ export class Replica implements PeerHandler {
       tree: () => this.#tree,
       liveness: this.contact.liveness,
       lacking: () => this.lacking(),
-      term: () => (this.isLeader && !this.#restoring && !this.#idle ? this.#soft.term : undefined),
+      term: () =>
+        this.isLeader && !this.#restoring && !this.#idle() ? this.#soft.term : undefined,
       propose: (command) => this.#expire(command),
     });
     this.#queue = new WriteQueue(options.limits, () => clock.nowMs());
@@ -256,9 +255,7 @@ export class Replica implements PeerHandler {
     return this.departed.includes(node);
   }
 
-  /**
-   * Appends a configuration to the log. It takes effect immediately and becomes final once applied.
-   */
+  /** Appends a configuration, which takes effect immediately and is final once applied. */
   proposeConfiguration(configuration: Configuration): Proposal {
     this.wake();
     return this.#raft.proposeConfiguration(configuration);
@@ -313,9 +310,7 @@ export class Replica implements PeerHandler {
     return membersOf(this.configuration).filter((member) => member !== this.#options.node);
   }
 
-  /**
-   * Calls `done` with true once a read of the tree is linearizable, or with false at the deadline.
-   */
+  /** Calls `done` with true once a read is linearizable, or with false at the deadline. */
   barrier(deadlineAtMs: number, done: (passed: boolean) => void): void {
     this.#barriers.add(deadlineAtMs, done);
     this.wake(false);
@@ -343,9 +338,9 @@ export class Replica implements PeerHandler {
   }
 
   onFrame(from: NodeId, frame: PeerFrame): void {
-    if (this.#idle) return;
+    if (this.#idle()) return;
     this.#outbox.receive(from, frame.messages, (message) => this.#step(message));
-    if (this.#idle) return;
+    if (this.#idle()) return;
     if (frame.messages.some(({ type }) => type === "heartbeat")) this.#keepContact(contactMsMin);
     for (const forward of frame.forwards) {
       const answer = this.#inbox.offer(from, forward, this.#raft.status().term, this.#intake);
@@ -360,7 +355,10 @@ export class Replica implements PeerHandler {
     if (frame.livenessAnswer !== undefined && from === this.#soft.leader) {
       this.contact.onAnswer(frame.livenessAnswer);
     }
-    this.wake(!isRoutine(frame));
+    // The end of the input is awaited only to batch it, and a lone entry has nothing to wait for.
+    const isAlone = this.#raft.lastIndex - this.#tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
+    if (isAlone && isRoutine(frame) && frame.forwards.length === 0) this.#goOn();
+    else this.wake(!isRoutine(frame));
   }
 
   /** Handles a peer's report that this member was removed while it was offline. */
@@ -378,7 +376,7 @@ export class Replica implements PeerHandler {
   }
 
   onPeerDown(peer: NodeId, isGone: boolean): void {
-    if (this.#idle) return;
+    if (this.#idle()) return;
     if (isGone) this.#raft.reportGone(peer);
     for (const lost of this.#outbox.lose(peer)) this.#raft.reportUnreachable(lost);
     if (peer === this.#forwardedTo) this.#forwards.resume();
@@ -404,7 +402,7 @@ export class Replica implements PeerHandler {
   /** Schedules a turn. Unless `isDue` is set, it is skipped if there is no work to do. */
   wake(isDue: boolean = true): void {
     this.#isDue ||= isDue;
-    if (this.#scheduled || this.#idle) return;
+    if (this.#scheduled || this.#idle()) return;
     this.#scheduled = true;
     this.#options.clock.defer(() => this.#turn(false));
   }
@@ -423,7 +421,7 @@ export class Replica implements PeerHandler {
   }
 
   /** Whether the member is stopped or not yet admitted. */
-  get #idle(): boolean {
+  #idle(): boolean {
     return this.#dormant || this.#stopped;
   }
 
@@ -440,7 +438,7 @@ export class Replica implements PeerHandler {
   }
 
   #tick(): void {
-    if (this.#idle || this.#isDismissed) return;
+    if (this.#idle() || this.#isDismissed) return;
     this.#outbox.tick();
     const beats = this.#raft.tick(this.contact.lease.nowMs());
     if (beats) this.#keepContact(contactMsMin);
@@ -451,7 +449,7 @@ export class Replica implements PeerHandler {
   #turn(isDue: boolean): void {
     this.#scheduled = false;
     this.#isDue ||= isDue;
-    if (this.#idle) return;
+    if (this.#idle()) return;
     invariant(!this.#working, "a turn ends before the next one begins");
     this.#working = true;
     try {
@@ -559,7 +557,11 @@ export class Replica implements PeerHandler {
     this.traced?.stored(batch.mark.index);
     for (const message of batch.send) this.#send(message);
     if (batch.reset) void this.#restore();
-    // If no other input is waiting, continuing immediately saves a turn of the event loop.
+    this.#goOn();
+  }
+
+  /** Runs a turn now, which saves a pass of the event loop, unless other input waits for one. */
+  #goOn(): void {
     if (this.#scheduled || this.#working) this.wake(false);
     else this.#turn(false);
   }
@@ -670,7 +672,7 @@ export class Replica implements PeerHandler {
   }
 
   #sweep(): void {
-    if (this.#idle) return;
+    if (this.#idle()) return;
     const nowMs = this.#options.clock.nowMs();
     const pauseMs = nowMs - this.#sweptAtMs;
     if (pauseMs > stallMs) this.contact.liveness.paused(pauseMs, nowMs);

@@ -555,7 +555,7 @@ export class DurableStorage implements Storage {
     };
     const log = this.#prepareLog(change, (extent) => encodeState(stateWith(extent)));
     const state = stateWith(log.extent);
-    const operations = log.operations.concat(more);
+    const operations = [...log.operations, ...more];
     if (described !== undefined) {
       operations.push({ type: "put", key: snapshotKey, value: described.value });
     }

@@ -56,7 +56,7 @@ export class ReplicatedLog {
 
   /** Whether any entries have not yet been included in a `Persist`. */
   get hasUnwritten(): boolean {
-    return this.#unstable.hasUnwritten || this.#resetUnwritten;
+    return this.#unstable.hasUnwritten || this.#resetUnwritten();
   }
 
   /** Whether a snapshot is waiting to become durable. Nothing may be applied in the meantime. */
@@ -64,7 +64,7 @@ export class ReplicatedLog {
     return this.#reset !== undefined;
   }
 
-  get #resetUnwritten(): boolean {
+  #resetUnwritten(): boolean {
     return this.#reset !== undefined && this.#reset.sequence === undefined;
   }
 

@@ -89,7 +89,7 @@ export class LevelTable implements Table {
   async batch(operations: readonly TableOperation[]): Promise<void> {
     try {
       if (this.#level.status !== "open") throw new Error("the table is not open");
-      await this.#implementation._batch(operations, synced);
+      await this.#implementation()._batch(operations, synced);
       const last = operations.at(-1);
       this.#newest = last?.type === "put" ? last.value : undefined;
       const changedMs = this.#changedMs();
@@ -120,11 +120,11 @@ export class LevelTable implements Table {
     try {
       // Flush the write buffer by compacting an empty range. Otherwise a record and its tombstone
       // could share a file and land on the lowest level, which no compaction rewrites.
-      await this.#implementation.compactRange(nowhere, nowhere);
+      await this.#implementation().compactRange(nowhere, nowhere);
       await this.#level.clear({ gte: from, lt: to });
       // LevelDB never compacts the deleted range at the start of the log by itself. Without this
       // call, deleted records would stay on the disk.
-      await this.#implementation.compactRange(from, to);
+      await this.#implementation().compactRange(from, to);
     } catch (error) {
       throw toStorageError(error, "deleting");
     } finally {
@@ -162,7 +162,7 @@ export class LevelTable implements Table {
     return last;
   }
 
-  get #implementation(): Implementation {
+  #implementation(): Implementation {
     return this.#level as unknown as Implementation;
   }
 
