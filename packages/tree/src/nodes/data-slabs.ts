@@ -1,6 +1,8 @@
 const slabBytes = 32 * 1024;
 /** Maximum size of data in a slab. Larger data gets its own buffer. */
 const sharedBytesMax = 4 * 1024;
+/** The unused memory that larger data may keep alive, as a share of its size. */
+const wasteShareMax = 1 / 32;
 /**
  * Maximum number of nodes in a slab. This limits the time to evacuate a slab to a few tens of
  * microseconds.
@@ -43,7 +45,9 @@ export class DataSlabs {
     const { byteLength } = data;
     this.leave(node);
     if (byteLength > sharedBytesMax) {
-      if (data.buffer.byteLength > byteLength) node.data = new Uint8Array(data);
+      // A large value usually fills the buffer in which it arrived, but for its command's fields.
+      if (data.buffer.byteLength - byteLength > byteLength * wasteShareMax)
+        node.data = new Uint8Array(data);
     } else if (byteLength > 0) {
       this.#share(node, data);
     }

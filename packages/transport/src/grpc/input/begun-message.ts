@@ -44,9 +44,11 @@ export class BegunMessage {
 
   /** Adds a part. Once there are enough bytes, returns them and clears the buffer. */
   add(part: Buffer): Buffer | undefined {
-    this.#append(part);
-    if (this.#bytes < this.#wantedBytes) return undefined;
-    const whole = Buffer.concat(this.#blocks, this.#bytes);
+    const bytes = this.#bytes + part.byteLength;
+    if (bytes < this.#wantedBytes) return void this.#append(part);
+    const last = this.#blocks.at(-1);
+    const begun = last && this.#blocks.with(-1, last.subarray(0, last.byteLength - this.#free));
+    const whole = Buffer.concat([...(begun ?? []), part], bytes);
     this.clear();
     return whole;
   }
