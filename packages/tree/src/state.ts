@@ -213,8 +213,10 @@ export class State {
     if (changes.length === 0 && source.isKept !== true) return unchanged(index, result);
     const { origin, incarnation, timeMs } = source;
     const replaced = this.nodes.versioned.isEmpty ? undefined : this.#versionsOf(draft);
-    const made = { index: source.index, origin, incarnation, timeMs, changes };
-    const transaction = replaced === undefined ? made : { ...made, replaced };
+    const transaction =
+      replaced === undefined
+        ? { index: source.index, origin, incarnation, timeMs, changes }
+        : { index: source.index, origin, incarnation, timeMs, changes, replaced };
     this.history.add(historyIndex, transaction);
     if (endsHistory) this.#beginAnew(source);
     for (const change of changes) this.reaps.note(change);

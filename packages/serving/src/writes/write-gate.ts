@@ -41,7 +41,7 @@ export class WriteGate {
   }
 
   /** Whether a write must go through the gate. If not, it may proceed immediately. */
-  concerns({ operation }: Command): boolean {
+  concerns({ operation }: Pick<Command, "operation">): boolean {
     if (this.#isAsking || this.#member.tree.isTight(operation)) return true;
     // Most writes set a single znode, so handle that case inline.
     if (operation.kind === "set") return operation.path === zonesPath;

@@ -137,15 +137,14 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
-    const { operation, identities = [], region, owner } = write;
+    const { operation, region } = write;
     const unfit = this.check(operation, region) ?? this.refuseGrowth(operation);
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     const pass = (): void => this.enter(write, deadlineAtMs, done);
-    const timeMs = this.wallMs();
-    const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs, identities };
-    const command = { ...issued, owner, operation };
     // Writes without a session are unordered, so each gets its own gate.
-    this.gate().offer({ command, mayRefuse: () => true, pass, refuse: done });
+    const gate = this.gate();
+    if (!gate.concerns(write)) return pass();
+    gate.offer({ command: this.#commandOf(write, 0), mayRefuse: () => true, pass, refuse: done });
   }
 
   /** Attempts a write without a session once, and leaves every check to the tree. */
@@ -166,20 +165,20 @@ export class Writes {
       done({ kind: "unavailable" });
   }
 
+  #commandOf(write: Omit<UnnumberedWrite, "region">, sequence: number): Command {
+    const { operation, identities = [], owner, request } = write;
+    const timeMs = this.wallMs();
+    return { session: 0, sequence, acknowledged: 0, timeMs, identities, owner, request, operation };
+  }
+
   #submit(
-    {
-      operation,
-      identities = [],
-      traceparent = "",
-      owner,
-      request,
-    }: Omit<UnnumberedWrite, "region">,
+    given: Omit<UnnumberedWrite, "region">,
     deadlineAtMs: number,
     done: (outcome: WriteOutcome) => void,
   ): Refusal | undefined {
     const sequence = this.drawTicket();
-    const issued = { session: 0, sequence, acknowledged: 0, timeMs: this.wallMs(), identities };
-    const bytes = encodeCommand({ ...issued, owner, request, operation }, this.#member.lacking);
+    const { operation, traceparent = "" } = given;
+    const bytes = encodeCommand(this.#commandOf(given, sequence), this.#member.lacking);
     const refused = refuseSize(bytes);
     if (refused !== undefined) return refused;
     const repeatable = operation.kind.endsWith("-session");

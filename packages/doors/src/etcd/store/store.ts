@@ -223,30 +223,30 @@ export class Store {
   }
 
   /** Reports to the audit log which keys a write has changed, or may have changed. */
-  async #audited(
+  #audited(
     written: Promise<Applied>,
     operations: readonly ValueOperation[],
     call: WriteCall | undefined,
   ): Promise<Applied> {
     const { audit } = this.pipeline;
-    if (audit === undefined || call === undefined) return await written;
+    if (audit === undefined || call === undefined) return written;
     const report = (action: string, path: string, index?: number): void => {
       if (audit.records(path)) audit.wrote(call.caller, action, path, index);
     };
-    try {
-      const applied = await written;
+    const onApplied = (applied: Applied): Applied => {
       for (const { changes } of applied.transactions) {
         for (const { kind, path } of changes) report(actions[kind], path, applied.index);
       }
       return applied;
-    } catch (error) {
+    };
+    return written.then(onApplied, (error: unknown) => {
       for (const step of meridianCodeOf(error) === "UNKNOWN" ? operations : []) {
         if (step.kind === "put") report("set", step.path);
         else if (step.kind === "clear") report("delete", step.path);
         else if (step.kind === "clear-keys") report("delete", this.pathOf(step.range.from));
       }
       throw error;
-    }
+    });
   }
 
   async #write(write: Write & { readonly operation: { kind: "values" } }): Promise<Applied> {
