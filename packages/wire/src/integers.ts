@@ -62,6 +62,15 @@ export function readPackedUint64(reader: Reader, to: number[]): void {
     throw new WireError("MALFORMED", "a number extends past the end of its list");
 }
 
+/**
+ * Returns a safe integer that lies in `[least, greatest]`.
+ * @throws {WireError} BAD_INTEGER for any other number.
+ */
+export function integerWithin(value: number, least: number, greatest: number): number {
+  if (Number.isSafeInteger(value) && value >= least && value <= greatest) return value;
+  throw badInteger(value);
+}
+
 /** The error for a number that does not fit its field. */
 export function badInteger(value: number): WireError {
   const limit = value >= TWO_POW_32 ? "2^53 - 1" : "its field";

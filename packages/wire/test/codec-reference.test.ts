@@ -35,6 +35,27 @@ describe("an implementation that works from the proto files", () => {
   });
 });
 
+test.each([
+  ["ClientFrame", wire.fillClientFrame],
+  ["ServerFrame", wire.fillServerFrame],
+] as const)("filling a %s gives what encoding and decoding give", (name, fill) => {
+  fc.assert(
+    fc.property(messageOf(root.lookupType(`meridian.v1.${name}`)), (message) => {
+      expect(dense(fill(message))).toEqual(dense(wire[name].decode(wire[name].encode(message))));
+    }),
+    { numRuns: 100, seed: 1 },
+  );
+});
+
+test("filling copies no value, and refuses the numbers that encoding refuses", () => {
+  const data = Buffer.from("value");
+  expect(wire.fillClientFrame({ requests: [{ set: { data } }] }).requests[0]?.set?.data).toBe(data);
+  for (const acknowledged of [-1, 0.5, NaN, 2 ** 53]) {
+    expect(() => wire.ClientFrame.encode({ acknowledged })).toThrow(wire.WireError);
+    expect(() => wire.fillClientFrame({ acknowledged })).toThrow(wire.WireError);
+  }
+});
+
 test("any bytes are read or refused, without any other error", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.constantFrom(...codecs), (bytes, codec) => {

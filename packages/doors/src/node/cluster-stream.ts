@@ -197,7 +197,11 @@ export class ClusterStream {
   #submit(request: Encodable<IRequest>, settle: Settle): void {
     const id = request.id ?? this.#options.nextId();
     const sequence = isWrite(request) ? (this.#lastSequence += 1) : 0;
-    const open = { request: { ...request, id, sequence }, settle, isAnswered: false };
+    const open = {
+      request: Object.assign({}, request, { id, sequence }),
+      settle,
+      isAnswered: false,
+    };
     this.#open.set(id, open);
     if (sequence > 0) this.#writes.push(open);
     this.#unsent.push(open.request);

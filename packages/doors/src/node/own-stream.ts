@@ -1,14 +1,13 @@
 import type { AcceptedStream, FrameHandler } from "@meridian/transport";
 import {
   type Encodable,
-  Hello,
+  fillClientFrame,
+  fillServerFrame,
   type IClientFrame,
-  type IResponse,
   type IServerFrame,
   ServerFrame,
 } from "@meridian/wire";
 import type { NodeStream, Visitor } from "./access.ts";
-import { wholeRequest } from "./whole-request.ts";
 
 /**
  * Both ends of an in-process session stream. The door receives the node's frames in order, and
@@ -55,16 +54,9 @@ export class OwnStream implements NodeStream {
 
   send(frame: Encodable<IClientFrame>): void {
     if (this.#end !== undefined) return;
-    const { hello, requests = [], acknowledged = 0, goodbye = false } = frame;
-    this.#node?.onFrame({
-      // Encoding fills in the fields that the door omitted.
-      hello: hello && Hello.decode(Hello.encode(hello)),
-      requests: requests.map(wholeRequest),
-      acknowledged,
-      goodbye,
-      // The node already has a reference to the visitor's list of identities.
-      visitor: undefined,
-    });
+    // The node already has a reference to the visitor's list of identities.
+    const { hello, requests, acknowledged, goodbye } = frame;
+    this.#node?.onFrame(fillClientFrame({ hello, requests, acknowledged, goodbye }));
   }
 
   close(error?: Error): void {
@@ -129,33 +121,15 @@ class NodeSide implements AcceptedStream<Encodable<IServerFrame>> {
     return this.#actions.buffered();
   }
 
-  send(frame: Encodable<IServerFrame>): void {
-    this.sendEncoded(ServerFrame.encode(frame));
+  send(frame: Encodable<IServerFrame>, aboutBytes: number = 0): void {
+    this.#actions.say(fillServerFrame(frame), aboutBytes);
   }
 
   sendEncoded(frame: Buffer): void {
     this.#actions.say(ServerFrame.decode(frame), frame.byteLength);
   }
 
-  sendLarge(frame: Encodable<IServerFrame>): void {
-    const values = (frame.responses ?? []).map(({ node }) => node?.data ?? nothing);
-    // Encoding fills in the fields that the node omitted. Znode data bypasses the encoder.
-    const responses = frame.responses?.map((response) => withData(response, nothing));
-    const rest = ServerFrame.encode({ ...frame, responses });
-    const whole = ServerFrame.decode(rest);
-    this.#actions.say(
-      { ...whole, responses: whole.responses.map((each, at) => withData(each, values[at])) },
-      values.reduce((bytes, value) => bytes + value.byteLength, rest.byteLength),
-    );
-  }
-
   close(error?: Error): void {
     this.#actions.end(error);
   }
-}
-
-const nothing = new Uint8Array(0);
-
-function withData<T extends Encodable<IResponse>>(response: T, data: Uint8Array = nothing): T {
-  return response.node === undefined ? response : { ...response, node: { ...response.node, data } };
 }

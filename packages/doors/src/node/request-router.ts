@@ -31,7 +31,7 @@ interface Errand {
   /** The target cluster. If undefined, the zone table determines the target. */
   cluster: string | undefined;
   /** For a path without an owner: the regions to try if `cluster` is unreachable. */
-  spare?: readonly string[];
+  spare: readonly string[] | undefined;
   /** When the request was first redirected; undefined if it never was. */
   movedAtMs: number | undefined;
 }
@@ -79,9 +79,15 @@ export class RequestRouter {
 
   /** Queues a request; `flush` sends it. */
   submit(request: Encodable<IRequest>, settle: Settle): void {
-    const order = (this.#count += 1);
-    const known = { request, settle, order, isWrite: isWrite(request) };
-    this.#waiting.push({ ...known, cluster: undefined, movedAtMs: undefined });
+    this.#waiting.push({
+      request,
+      settle,
+      order: (this.#count += 1),
+      isWrite: isWrite(request),
+      cluster: undefined,
+      spare: undefined,
+      movedAtMs: undefined,
+    });
   }
 
   /** Sends the requests that are ready. */

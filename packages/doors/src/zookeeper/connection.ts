@@ -213,7 +213,7 @@ export class ZookeeperConnection implements FlowOwner {
   }
 
   /** Whether the client must wait for responses before more of its requests are started. */
-  get #isFull(): boolean {
+  #isFull(): boolean {
     const { openRequests = 0, openBytes = 0 } = this.session ?? {};
     return openRequests >= openRequestsMax || openBytes >= openBytesMax;
   }
@@ -305,7 +305,7 @@ export class ZookeeperConnection implements FlowOwner {
     if (session === undefined) return;
     let hasMore = true;
     this.#cost = 0;
-    for (let count = 0; count < stepRequests && !this.#isFull && this.#hasMemory(); count += 1) {
+    for (let count = 0; count < stepRequests && !this.#isFull() && this.#hasMemory(); count += 1) {
       const next = this.#packets.next();
       hasMore = next !== undefined;
       if (next === undefined) break;
@@ -316,7 +316,7 @@ export class ZookeeperConnection implements FlowOwner {
     session.flush();
     if (this.#ticket !== undefined) session.keepAlive();
     this.#hold(hasMore);
-    if (hasMore && !this.#isFull && this.#ticket?.isGranted !== false) this.#advance();
+    if (hasMore && !this.#isFull() && this.#ticket?.isGranted !== false) this.#advance();
   }
 
   /** Whether the next packet may be read. A large packet requires a memory ticket. */
@@ -349,7 +349,7 @@ export class ZookeeperConnection implements FlowOwner {
       process.nextTick(() => {
         this.#isCorked = false;
         this.#socket.uncork();
-        if (this.#unread.isHeld && !this.#isFull) this.#advance();
+        if (this.#unread.isHeld && !this.#isFull()) this.#advance();
       });
     }
     if (!this.#socket.writable) return;

@@ -27,12 +27,12 @@ export class PacketReader {
 
   /** Number of buffered bytes of the incomplete packet. */
   get unreadBytes(): number {
-    return this.#bytes + this.#begun.bytes;
+    return this.#rest.length + this.#begun.bytes;
   }
 
   push(chunk: Buffer): void {
     if (!this.#begun.isEmpty) this.#rest = this.#begun.add(chunk) ?? nothing;
-    else this.#rest = this.#bytes === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    else this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
   }
 
   /** Discards unread input. */
@@ -43,12 +43,12 @@ export class PacketReader {
 
   /** Peeks at the next four bytes; undefined if fewer have arrived. */
   peek(): Buffer | undefined {
-    return this.#bytes < 4 ? undefined : this.#rest.subarray(0, 4);
+    return this.#rest.length < 4 ? undefined : this.#rest.subarray(0, 4);
   }
 
   /** Removes and returns all buffered bytes, to hand them to another protocol's reader. */
   takeAll(): Buffer {
-    return this.#take(this.#bytes);
+    return this.#take(this.#rest.length);
   }
 
   /**
@@ -57,12 +57,12 @@ export class PacketReader {
   get nextLength(): number {
     if (!this.#begun.isEmpty) return this.#begun.wantedBytes - 4;
     this.#skip();
-    return this.#bytes < 4 || this.isTooLong ? 0 : this.#rest.readInt32BE(0);
+    return this.#rest.length < 4 || this.isTooLong ? 0 : this.#rest.readInt32BE(0);
   }
 
   /** Whether the next packet is invalid, judging by its length alone. */
   get isTooLong(): boolean {
-    const length = this.#bytes < 4 ? 0 : this.#rest.readInt32BE(0);
+    const length = this.#rest.length < 4 ? 0 : this.#rest.readInt32BE(0);
     return length < 0 || length > this.#bytesMax;
   }
 
@@ -71,11 +71,11 @@ export class PacketReader {
    */
   next(): Received | undefined {
     this.#skip();
-    if (this.#skipped > 0 || this.#bytes < 4) return undefined;
+    if (this.#skipped > 0 || this.#rest.length < 4) return undefined;
     const length = this.#rest.readInt32BE(0);
     if (length < 0 || length > this.#bytesMax) return this.#refuse(length);
-    if (this.#bytes < length + 4) {
-      this.#begun.begin(this.#take(this.#bytes), length + 4);
+    if (this.#rest.length < length + 4) {
+      this.#begun.begin(this.#take(this.#rest.length), length + 4);
       return undefined;
     }
     return { kind: "packet", bytes: this.#take(length + 4).subarray(4) };
@@ -84,9 +84,9 @@ export class PacketReader {
   /** Whether one of the complete packets that `next` has yet to return passes a test. */
   some(test: (packet: Buffer) => boolean): boolean {
     this.#skip();
-    for (let at = 0; at + 4 <= this.#bytes;) {
+    for (let at = 0; at + 4 <= this.#rest.length;) {
       const end = at + 4 + this.#rest.readUInt32BE(at);
-      if (end <= this.#bytes && test(this.#rest.subarray(at + 4, end))) return true;
+      if (end <= this.#rest.length && test(this.#rest.subarray(at + 4, end))) return true;
       at = end;
     }
     return false;
@@ -94,7 +94,7 @@ export class PacketReader {
 
   #refuse(length: number): Received | undefined {
     if (length < headBytes) return { kind: "too-long", bytes: Buffer.alloc(headBytes), length };
-    if (this.#bytes < headBytes + 4) return undefined;
+    if (this.#rest.length < headBytes + 4) return undefined;
     const head = Buffer.from(this.#take(headBytes + 4).subarray(4));
     this.#skipped = length - headBytes;
     this.#skip();
@@ -102,7 +102,7 @@ export class PacketReader {
   }
 
   #skip(): void {
-    const count = Math.min(this.#skipped, this.#bytes);
+    const count = Math.min(this.#skipped, this.#rest.length);
     if (count === 0) return;
     this.#take(count);
     this.#skipped -= count;
@@ -112,9 +112,5 @@ export class PacketReader {
     const rest = this.#rest;
     this.#rest = count === rest.byteLength ? nothing : rest.subarray(count);
     return rest.subarray(0, count);
-  }
-
-  get #bytes(): number {
-    return this.#rest.byteLength;
   }
 }

@@ -106,7 +106,10 @@ export class ZookeeperSession implements ReadOnlySession {
         failed: (error) => outlet.fail(error),
       });
     this.#link = this.#connect(greeting.hello ?? {});
-    const send = (request: Encodable<IRequest>): void => this.#link.submit(request, () => {});
+    const send = (request: Encodable<IRequest>): void => {
+      this.#link.submit(request, () => {});
+      this.#flushSoon();
+    };
     this.watches = new WatchBook(() => this.#link.nextId(), send);
     const arrivalOf = (path: string): number => ways.clusters.arrivalOf(path);
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
@@ -282,8 +285,8 @@ export class ZookeeperSession implements ReadOnlySession {
       else {
         for (const event of made.events ?? []) this.#answers.tell(this.#packetOf(event));
         this.#follow(made, place, id);
+        this.#flushSoon();
       }
-      if (requests.length > 0) this.#flushSoon();
     };
     if (left === 0) return finish();
     for (const [at, request] of requests.entries()) {
@@ -299,7 +302,7 @@ export class ZookeeperSession implements ReadOnlySession {
     }
   }
 
-  /** Schedules a flush of the packets generated from one frame's responses. */
+  /** Schedules a flush of the requests that one frame's responses have caused. */
   #flushSoon(): void {
     if (this.#isFlushing) return;
     this.#isFlushing = true;

@@ -370,7 +370,7 @@ export class SessionStream
       // A slow reader resumes its watches from the last position that it received.
       if (this.#isBlocked) this.#packer.dropReports();
       this.#announceJumps();
-      while (!this.#packer.isEmpty) this.#stream.sendEncoded(this.#packer.take());
+      while (!this.#packer.isEmpty) this.#sendFrame(Infinity);
     }
     this.#stream.send({ farewell: encodeRefusal(refusal), endIndex });
     this.#stream.close();
@@ -458,13 +458,18 @@ export class SessionStream
     while (!this.#packer.isEmpty && !this.#isBlocked) {
       this.#announceZones();
       this.#announceJumps();
-      const { bytes } = this.#packer;
-      const large = this.#stream.sendLarge && this.#packer.takeLarge();
-      const roomBytes = scheduler.windowBytes - this.#stream.bufferedBytes;
-      if (large === undefined) this.#stream.sendEncoded(this.#packer.take(roomBytes));
-      else this.#stream.sendLarge?.(large);
-      scheduler.sent(bytes - this.#packer.bytes);
+      scheduler.sent(this.#sendFrame(scheduler.windowBytes - this.#stream.bufferedBytes));
     }
+  }
+
+  /** Sends the next frame, and returns its approximate size. */
+  #sendFrame(roomBytes: number): number {
+    const { bytes: before } = this.#packer;
+    const frame = this.#packer.take(roomBytes);
+    const bytes = before - this.#packer.bytes;
+    if (frame instanceof Uint8Array) this.#stream.sendEncoded(frame);
+    else this.#stream.send(frame, bytes);
+    return bytes;
   }
 
   /** Ends the watches of a client that is not reading, and eventually its stream. */

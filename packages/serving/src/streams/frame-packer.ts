@@ -1,7 +1,7 @@
 import type { Encodable, IChildrenResult, IResponse, IServerFrame, IWelcome } from "@meridian/wire";
 import { invariant } from "../invariant.ts";
 import type { LaterParts } from "../reads/respond.ts";
-import { AddressedReport, encodeServerFrame, type FrameItem } from "./server-frame.ts";
+import { AddressedReport, type FrameItem, type PackedFrame, packFrame } from "./server-frame.ts";
 import type { WatchReport } from "../watches/watch-report.ts";
 
 /**
@@ -76,16 +76,16 @@ export class FramePacker {
   }
 
   /**
-   * Encodes the oldest items as a frame: at least one item, and no more than about `roomBytes`.
+   * Removes the oldest items as a frame: at least one item, and no more than about `roomBytes`.
    * Call this only while the packer is not empty.
    */
-  take(roomBytes: number = Infinity): Buffer {
+  take(roomBytes: number = Infinity): PackedFrame {
     invariant(!this.isEmpty, "a frame has at least one item");
-    return this.#takeFrame(Math.min(roomBytes, frameBytesMax));
+    return this.#takeLarge() ?? this.#takeFrame(Math.min(roomBytes, frameBytesMax));
   }
 
   /** Removes the oldest item if it holds large values, and returns it as a frame. */
-  takeLarge(): Encodable<IServerFrame> | undefined {
+  #takeLarge(): Encodable<IServerFrame> | undefined {
     const first = this.#items[0];
     const bytes = this.#sizes[0] ?? 0;
     if (first === undefined || bytes < largeBytesMin || this.#welcome !== undefined)
@@ -138,13 +138,13 @@ export class FramePacker {
     this.#sizes.push(bytes);
   }
 
-  #takeFrame(bytesMax: number): Buffer {
+  #takeFrame(bytesMax: number): PackedFrame {
     const welcome = this.#welcome;
     this.#welcome = undefined;
     if (this.#bytes <= bytesMax && this.#rests === undefined) {
       const items = this.#items;
       this.#clearSaid();
-      return encodeServerFrame(welcome, items);
+      return packFrame(welcome, items);
     }
     let [end, bytes] = [0, 0];
     for (const one of this.#items) {
@@ -156,7 +156,7 @@ export class FramePacker {
     }
     const items = this.#remove(end, bytes);
     this.#goOnAfter(items.at(-1));
-    return encodeServerFrame(welcome, items);
+    return packFrame(welcome, items);
   }
 
   /** If a response has another part, puts that part at the front of the queue. */

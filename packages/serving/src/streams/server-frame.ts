@@ -1,4 +1,11 @@
-import { type Encodable, type IResponse, type IWelcome, ServerFrame } from "@meridian/wire";
+import { Buffer } from "node:buffer";
+import {
+  type Encodable,
+  type IResponse,
+  type IServerFrame,
+  type IWelcome,
+  ServerFrame,
+} from "@meridian/wire";
 import type { WatchReport } from "../watches/watch-report.ts";
 
 /** A report addressed to one watch. */
@@ -29,23 +36,25 @@ const eventsTag = 0x1a;
 const watchTag = 0x08;
 const laterResponsesTag = 0x28;
 
+/** A frame that is ready to send: as a message, or encoded already. */
+export type PackedFrame = Encodable<IServerFrame> | Buffer;
+
 /**
- * Encodes a frame. A report is encoded once for all its watches and copied into each frame:
- * protobuf accepts the fields of a message in any order.
+ * Builds a frame, which is encoded if it has reports. A report is encoded once for all its watches
+ * and copied into each frame: protobuf accepts the fields of a message in any order.
  */
-export function encodeServerFrame(
+export function packFrame(
   welcome: Encodable<IWelcome> | undefined,
   items: readonly FrameItem[],
-): Buffer {
+): PackedFrame {
   const [first] = items;
   if (first instanceof AddressedReport && items.length === 1 && welcome === undefined) {
     return frameOf(first);
   }
   const responses: Encodable<IResponse>[] = [];
   for (const item of items) if (!(item instanceof AddressedReport)) responses.push(item);
-  const rest = ServerFrame.encode({ welcome, responses });
-  if (responses.length === items.length) return rest;
-  const parts: Uint8Array[] = [rest];
+  if (responses.length === items.length) return { welcome, responses };
+  const parts: Uint8Array[] = [ServerFrame.encode({ welcome, responses })];
   let later = responses.length;
   for (const item of items) {
     if (item instanceof AddressedReport) addReport(parts, item, later);

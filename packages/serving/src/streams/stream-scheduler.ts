@@ -57,12 +57,12 @@ export class StreamScheduler {
 
   /** Maximum bytes in flight to one stream's client. */
   get windowBytes(): number {
-    return Math.min(windowBytesMax, Math.max(windowBytesMin, this.#share / 2));
+    return Math.min(windowBytesMax, Math.max(windowBytesMin, this.#share() / 2));
   }
 
   /** Maximum bytes of reports queued for one client. */
   get backlogBytes(): number {
-    return Math.min(backlogBytesMax, this.#share / 2);
+    return Math.min(backlogBytesMax, this.#share() / 2);
   }
 
   /** Number of streams that are blocked on their clients. */
@@ -131,7 +131,7 @@ export class StreamScheduler {
     this.#blocked.delete(stream);
   }
 
-  get #share(): number {
+  #share(): number {
     return budgetBytes / Math.max(1, this.#blocked.size);
   }
 

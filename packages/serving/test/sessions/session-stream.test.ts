@@ -50,6 +50,7 @@ function scene() {
     own.welcome({ timeoutMs });
     own.flush();
     touchedAtMs.length = 0;
+    expect(sent.splice(0)).toMatchObject([{ welcome: { timeoutMs } }]);
   };
   /** Simulates parts of a large frame arriving for `forMs`. */
   const receive = (forMs: number): void => {

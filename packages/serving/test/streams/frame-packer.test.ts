@@ -12,12 +12,16 @@ function framesOf(packer: FramePacker, roomBytes: number = Infinity): readonly I
   const frames: IServerFrame[] = [];
   for (let room = roomBytes; room > 0 && !packer.isEmpty;) {
     const before = packer.bytes;
-    const bytes = packer.take(room);
+    const bytes = encoded(packer.take(room));
     room -= before - packer.bytes;
     expect(bytes.byteLength).toBeLessThan(messageBytesMax);
     frames.push(ServerFrame.decode(bytes));
   }
   return frames;
+}
+
+function encoded(frame: ReturnType<FramePacker["take"]>): Buffer {
+  return frame instanceof Uint8Array ? frame : ServerFrame.encode(frame);
 }
 
 function eventOf(bytes: number): WatchReport {
@@ -115,7 +119,7 @@ test("dropped reports are listed by watch; answers and ends of watches stay", ()
 test("a report for many watches is encoded once", () => {
   const report = eventOf(100);
   expect(report.body).toBe(report.body);
-  const frame = ServerFrame.decode(packerOf(report, 3).take());
+  const frame = ServerFrame.decode(encoded(packerOf(report, 3).take()));
   expect(frame.events.map(({ events }) => events)).toEqual(
     [1, 2, 3].map(() => frame.events[0]?.events),
   );
@@ -132,7 +136,7 @@ test("a report alone makes one frame for all watches with the same number", () =
   const frames = [3, 3, 4, 300].map((watch) => {
     const packer = new FramePacker();
     packer.report(watch, report);
-    return packer.take();
+    return encoded(packer.take());
   });
   expect(frames[1]).toBe(frames[0]);
   const watches = frames.map((frame) => ServerFrame.decode(frame).events[0]?.watch);

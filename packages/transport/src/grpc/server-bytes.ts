@@ -72,8 +72,8 @@ export class ServerBytes implements ByteStream {
     if (this.#beginAnswer()) this.#messages.write(bytes);
   }
 
-  writeParts(parts: readonly Buffer[]): void {
-    if (this.#beginAnswer()) this.#messages.writeParts(parts);
+  writeFramed(parts: readonly Buffer[]): void {
+    if (this.#beginAnswer()) this.#messages.writeFramed(parts);
   }
 
   /** Sends the initial metadata once. Returns false if nothing more can be sent. */

@@ -23,8 +23,8 @@ export interface ByteStream {
   /** Sets the receiver of events. Must be called once, before anything can arrive. */
   listen(events: ByteStreamEvents): void;
   write(bytes: Buffer): void;
-  /** Writes one message in several parts without copying them. */
-  writeParts?(parts: readonly Buffer[]): void;
+  /** Writes the parts of a message that has its gRPC prefix, without copying them. */
+  writeFramed?(parts: readonly Buffer[]): void;
   /**
    * Ends the sending half. On a client, the server's frames still arrive; on a server, the whole
    * stream ends.

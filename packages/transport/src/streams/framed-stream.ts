@@ -1,4 +1,5 @@
 import { MeridianError, type Codec, type Encodable } from "@meridian/wire";
+import { framed } from "../grpc/message-stream.ts";
 import type { ByteStream } from "./byte-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { AcceptedStream, FrameHandler } from "./stream.ts";
@@ -64,23 +65,18 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
 
   send(frame: Encodable<Out>): void {
     if (this.#ended) return;
-    this.sendEncoded(this.#shape.outgoing.encode(frame));
+    const { outgoing, messageBytesMax } = this.#shape;
+    if (this.#bytes.writeFramed === undefined) return this.sendEncoded(outgoing.encode(frame));
+    const message = framed(outgoing, frame);
+    const error = tooLarge(message, outgoing.name, messageBytesMax);
+    if (error === undefined) this.#bytes.writeFramed(message.parts);
+    else this.close(error);
   }
 
   sendEncoded(bytes: Buffer): void {
     if (this.#ended) return;
     const error = tooLarge(bytes, this.#shape.outgoing.name, this.#shape.messageBytesMax);
     if (error === undefined) this.#bytes.write(bytes);
-    else this.close(error);
-  }
-
-  sendLarge(frame: Encodable<Out>): void {
-    if (this.#ended || this.#bytes.writeParts === undefined) return this.send(frame);
-    const { outgoing, messageBytesMax } = this.#shape;
-    const parts = outgoing.encodeParts(frame);
-    const byteLength = parts.reduce((sum, part) => sum + part.byteLength, 0);
-    const error = tooLarge({ byteLength }, outgoing.name, messageBytesMax);
-    if (error === undefined) this.#bytes.writeParts(parts);
     else this.close(error);
   }
 

@@ -25,9 +25,9 @@ export interface AcceptedStream<Out> extends FrameStream<Out> {
   sendEncoded(frame: Buffer): void;
   /**
    * Sends a frame without copying its large values, so that slow readers of the same value share
-   * its memory. If absent, use `send`.
+   * its memory. A stream that does not encode frames counts `aboutBytes` as buffered.
    */
-  sendLarge?(frame: Out): void;
+  send(frame: Out, aboutBytes?: number): void;
   /**
    * Pauses delivery until called again with false, so that the client has to wait. Frames that have
    * already arrived may still be delivered. In-process streams do not implement this.

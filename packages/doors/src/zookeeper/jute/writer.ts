@@ -8,12 +8,13 @@ export type Packet = Buffer | readonly Uint8Array[];
 /** Writes values in ZooKeeper's wire format to a growable buffer. */
 export class JuteWriter {
   #bytes: Buffer;
-  #end = 0;
+  /** The first four bytes are left for the length of the packet. */
+  #end = 4;
   /** Large values, and the offsets at which they belong in the output. */
   #large: { readonly at: number; readonly value: Uint8Array }[] | undefined;
 
   constructor(bytes: number = initialBytes) {
-    this.#bytes = Buffer.allocUnsafe(bytes);
+    this.#bytes = Buffer.allocUnsafe(4 + bytes);
   }
 
   int(value: number): void {
@@ -62,15 +63,14 @@ export class JuteWriter {
 
   /** The same bytes as `packet`, without copying large values. Those values must not be mutated. */
   parts(): Packet {
-    const packet = Buffer.allocUnsafe(this.#end + 4);
-    packet.writeInt32BE(this.#end, 0);
-    this.#bytes.copy(packet, 4, 0, this.#end);
+    const packet = this.#bytes.subarray(0, this.#end);
+    packet.writeInt32BE(this.#end - 4, 0);
     if (this.#large === undefined) return packet;
     const parts: Uint8Array[] = [];
-    let [from, length] = [0, this.#end];
+    let [from, length] = [0, this.#end - 4];
     for (const { at, value } of this.#large) {
-      parts.push(packet.subarray(from, 4 + at), value);
-      from = 4 + at;
+      parts.push(packet.subarray(from, at), value);
+      from = at;
       length += value.byteLength;
     }
     packet.writeInt32BE(length, 0);
