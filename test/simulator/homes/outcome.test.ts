@@ -59,3 +59,63 @@ test("a move that is asked for again while it is sealed joins it, and tells its 
   expect(await stage.done(second.then(String, String))).toMatch(/accepts writes again/);
   expect(await stage.done(first)).toMatch(/accepts writes again/);
 });
+
+test("a takeover does not begin to switch after its caller has given up", async () => {
+  const stage = await stageWith(5);
+  await stage.done(stage.client("us-west").client.create("/carts/n"));
+  await stage.scene.run(1_000);
+  stage.cut("us-west", true);
+  const { zones } = stage.client("apac").client;
+  const taking = zones.moveLost("/carts", "eu-west", { deadlineMs: 2_000 }).then(String, String);
+  expect(await stage.done(taking)).toMatch(/UNKNOWN/);
+  const shown = await stage.done(zones.show("/carts"));
+  await stage.scene.run(10_000);
+  expect(await stage.done(zones.show("/carts"))).toEqual(shown);
+});
+
+test("a takeover does not wait for the new home beyond its caller's deadline", async () => {
+  const stage = await stageWith(6);
+  await stage.done(stage.client("us-west").client.create("/carts/n"));
+  await stage.scene.run(1_000);
+  stage.cut("us-west", true);
+  const { zones } = stage.client("apac").client;
+  const taking = zones.moveLost("/carts", "eu-west", { deadlineMs: 6_000 });
+  await stage.scene.until("it switches", () => zoneOf(stage)?.home === "eu-west", 30_000);
+  stage.cut("eu-west", true);
+  expect(await stage.done(taking)).toMatchObject({ from: "us-west", to: "eu-west" });
+});
+
+test("a refusal is no verdict while an earlier attempt goes on at another member", async () => {
+  const fates: string[] = [];
+  for (const place of [0, 1, 2]) {
+    const stage = new Stage(7, { globalVoters: 3, regionalVoters: 1 });
+    await stage.start([{ prefix: "/carts", consistency: "regional", home: "us-west" }]);
+    await stage.scene.run(1_000);
+    const { client, name } = stage.client("apac");
+    // Only one member takes the home for lost, and the client loses that member meanwhile.
+    const member = stage.group("global").names.slice(place, place + 1);
+    const silent = ["us-west", "apac"].flatMap((region) => stage.group(region).names);
+    stage.scene.link(member, silent, { cut: true });
+    const taking = client.zones.moveLost("/carts", "eu-west").catch(String);
+    await stage.scene.run(200);
+    stage.scene.link(member, [name], { cut: true });
+    const fate = await stage.done(taking);
+    await stage.scene.run(10_000);
+    if (zoneOf(stage)?.home === "eu-west") fates.push(JSON.stringify(fate));
+  }
+  expect(fates).toEqual([expect.stringMatching(/UNKNOWN.*meridian zone show/)]);
+});
+
+test("a caller that misses the answer to a region's removal is left in doubt", async () => {
+  const stage = new Stage(8, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start();
+  const { client, name } = stage.client("apac");
+  const { names, leader } = stage.group("global");
+  stage.scene.link(names, stage.group("eu-west").names, { delayMs: 200 });
+  const removal = client.regions.remove("eu-west").then(String, String);
+  await stage.scene.run(200);
+  stage.scene.link([name], names, { cut: true });
+  const fate = await stage.done(removal);
+  expect(leader?.tree.isRemoved("eu-west")).toBe(true);
+  expect(fate).toMatch(/UNKNOWN.*repeat the request/);
+});

@@ -1,6 +1,8 @@
 import { type IPlatformResult, type IRequest, MeridianError } from "@meridian/wire";
+import { isBarring } from "../connection/request-error.ts";
 import { existsDraft } from "../operations/draft.ts";
 import { draftRequest } from "../operations/request.ts";
+import type { Source } from "../operations/result.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import type { OperationOptions } from "../routing/router.ts";
@@ -9,14 +11,39 @@ import { zonesPath } from "./zones-path.ts";
 /** Timeout for a region that may be cut off. */
 const regionMsMax = 3_000;
 
+type Work = Pick<IRequest, "moveZone"> | Pick<IRequest, "changeRegion">;
+
+/**
+ * Requests a change, and returns the servers' verdict. Without one, it throws the error that
+ * `inDoubt` makes of the cause.
+ *
+ * Suppose the client loses member 1 and repeats its request at member 2, which refuses it. Member 1
+ * may still make the change. So a refusal is a verdict only on the stream that was open beforehand.
+ */
+export async function changePlatform(
+  context: RecipeContext,
+  work: Work,
+  options: OperationOptions,
+  inDoubt: (cause: MeridianError) => MeridianError,
+): Promise<Partial<IPlatformResult>> {
+  const first = await reachPlatform(context, options);
+  const result = await askPlatform(context, work, options).catch((error: unknown) => {
+    if (options.signal?.aborted === true || !(error instanceof MeridianError)) throw error;
+    throw isBarring(error.code) ? error : inDoubt(error);
+  });
+  const { failure, stream } = result;
+  if (failure === undefined || stream === (first ?? stream)) return result;
+  throw inDoubt(MeridianError.fromWire(failure));
+}
+
 /** Asks the cluster that stores the zone table to move a zone or to change a region. */
 export async function askPlatform(
   { router }: RecipeContext,
-  work: Pick<IRequest, "moveZone"> | Pick<IRequest, "changeRegion">,
+  work: Work,
   { deadlineMs, signal }: OperationOptions,
-): Promise<Partial<IPlatformResult>> {
+): Promise<Partial<IPlatformResult> & { readonly stream: Source }> {
   try {
-    const { response } = await router.readOwner({
+    const { response, stream } = await router.readOwner({
       path: zonesPath,
       consistency: "strict",
       maxStalenessMs: undefined,
@@ -24,7 +51,7 @@ export async function askPlatform(
       signal,
       draft: () => ({ ...draftRequest(), ...work }),
     });
-    return response.platform ?? {};
+    return { ...response.platform, stream };
   } catch (cause) {
     // Servers that run an older release do not recognize the request, and expect a path.
     if (!hasCode(cause, "BAD_PATH")) throw cause;
@@ -36,14 +63,15 @@ export async function askPlatform(
 
 /**
  * Waits until the cluster that stores the zone table answers a read. A change that is requested
- * only afterwards cannot be in doubt merely because that cluster was down all along.
+ * only afterwards cannot be in doubt merely because that cluster was down all along. Returns the
+ * stream of the answer, unless the read was denied.
  */
-export async function reachPlatform(
+async function reachPlatform(
   { router }: RecipeContext,
   { deadlineMs, signal }: OperationOptions,
-): Promise<void> {
+): Promise<Source | undefined> {
   try {
-    await router.readOwner({
+    const { stream } = await router.readOwner({
       path: zonesPath,
       consistency: "strict",
       maxStalenessMs: undefined,
@@ -51,9 +79,11 @@ export async function reachPlatform(
       signal,
       draft: () => existsDraft(zonesPath),
     });
+    return stream;
   } catch (error) {
     // A denial is an answer too. The request itself is authorized by other rules.
     if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+    return undefined;
   }
 }
 

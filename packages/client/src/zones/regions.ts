@@ -2,7 +2,7 @@ import { type IChangeRegion, MeridianError } from "@meridian/wire";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import { askPlatform, followZones } from "./platform-request.ts";
+import { askPlatform, changePlatform, followZones } from "./platform-request.ts";
 
 /** A member of a region's cluster. */
 export interface RegionMember {
@@ -58,7 +58,7 @@ export class Regions {
   /**
    * Adds a running regional cluster to the platform. No other node needs a restart.
    * @throws {MeridianError} REGION_UNAVAILABLE when the cluster does not respond or is not
-   * replicating from the platform; BAD_ARGUMENTS.
+   * replicating from the platform; BAD_ARGUMENTS; UNKNOWN if it may have been added all the same.
    */
   async add(
     region: string,
@@ -74,7 +74,7 @@ export class Regions {
   /**
    * Removes a region permanently, once the other regions have received all its writes.
    * @throws {MeridianError} BAD_ARGUMENTS, listing what still depends on the region;
-   * REGION_UNAVAILABLE if a region is unreachable.
+   * REGION_UNAVAILABLE if a region is unreachable; UNKNOWN if it may be removed all the same.
    */
   remove(region: string, options: RegionRemovalOptions = {}): Promise<RegionChange> {
     const { dryRun = false, force = false } = options;
@@ -85,10 +85,19 @@ export class Regions {
     const { region: name, dryRun } = changeRegion;
     if (typeof name !== "string") throw invalidArgument("a region must have a name", name);
     const asked = { ...options, deadlineMs: options.deadlineMs ?? changeMs };
-    const { region, failure } = await askPlatform(this.#context, { changeRegion }, asked);
+    const { region, failure } = dryRun
+      ? await askPlatform(this.#context, { changeRegion }, asked)
+      : await changePlatform(this.#context, { changeRegion }, asked, inDoubt);
     if (failure !== undefined) throw MeridianError.fromWire(failure);
     if (region === undefined) throw new MeridianError("CORRUPT", "the response contains no region");
     if (!dryRun) await followZones(this.#context, options);
     return region;
   }
+}
+
+function inDoubt(cause: MeridianError): MeridianError {
+  const message =
+    `whether the regions change is not known (${cause.description}): ` +
+    "it is safe to repeat the request";
+  return new MeridianError("UNKNOWN", message, { cause });
 }

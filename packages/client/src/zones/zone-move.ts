@@ -1,9 +1,13 @@
-import { type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
-import { isBarring } from "../connection/request-error.ts";
+import {
+  type IMoveZone,
+  type IPlatformResult,
+  type IZoneMove,
+  MeridianError,
+} from "@meridian/wire";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import { askPlatform, followZones, reachPlatform } from "./platform-request.ts";
+import { askPlatform, changePlatform, followZones } from "./platform-request.ts";
 
 /**
  * A completed step of a move. `sealed`: the old home has stopped accepting writes. `drained`: the
@@ -115,12 +119,7 @@ async function ask(
   if (typeof to !== "string") throw invalidArgument("the new home must be a region name", to);
   const id = Buffer.from(context.runtime.randomBytes(8)).toString("hex");
   const moveZone = { lost: false, dryRun: false, id, step: "", ...asked };
-  if (!moveZone.dryRun && moveZone.step === "") await reachPlatform(context, options);
-  const { move: report, failure } = await askPlatform(context, { moveZone }, options).catch(
-    (error: unknown) => {
-      throw options.signal?.aborted === true ? error : inDoubt(moveZone, error);
-    },
-  );
+  const { move: report, failure } = await send(context, moveZone, options);
   if (report !== undefined) tell?.(report.step);
   // After the switch the zone has moved, even if the new home does not confirm it.
   if (failure !== undefined && report?.step !== "switched") throw MeridianError.fromWire(failure);
@@ -129,10 +128,24 @@ async function ask(
   return { ...report, isLast };
 }
 
+async function send(
+  context: RecipeContext,
+  moveZone: IMoveZone,
+  options: OperationOptions,
+): Promise<Partial<IPlatformResult>> {
+  const { prefix, dryRun, step } = moveZone;
+  if (dryRun) return await askPlatform(context, { moveZone }, options);
+  if (step === "") {
+    return await changePlatform(context, { moveZone }, options, (cause) => inDoubt(prefix, cause));
+  }
+  return await askPlatform(context, { moveZone }, options).catch((error: unknown) => {
+    if (options.signal?.aborted === true || !(error instanceof MeridianError)) throw error;
+    throw inDoubt(prefix, error);
+  });
+}
+
 /** The error for a request that got no verdict. The servers may have acted on it, or still may. */
-function inDoubt({ prefix, dryRun, step }: IMoveZone, cause: unknown): unknown {
-  if (dryRun || !(cause instanceof MeridianError)) return cause;
-  if (step === "" && isBarring(cause.code)) return cause;
+function inDoubt(prefix: string, cause: MeridianError): MeridianError {
   const message =
     `whether ${prefix} moves is not known (${cause.description}): ` +
     `\`meridian zone show ${prefix}\` or zones.show() tells its home, and any move under way`;

@@ -23,18 +23,23 @@ interface Candidate {
  * The lost home may also still reach a region that acknowledges its writes. A zone with `acks` is
  * therefore sealed before the copies are compared: a region that answers has the seal, and
  * acknowledges nothing beyond its answer.
+ *
+ * No switch is proposed after `untilMs`: a caller that has timed out looks the outcome up in the
+ * table, which shows no sign of a takeover that is still asking the regions.
  */
 export async function moveLost(
-  { member, tables, asking }: PlatformContext,
+  context: PlatformContext,
   { prefix, to, id, dryRun }: IMoveZone,
   caller: AuditedCaller,
+  untilMs: number,
 ): Promise<Encodable<IZoneMove>> {
+  const { member, tables, clock, asking } = context;
   const asked = asking();
   const { regions } = member.tree;
   const isDone = (): boolean => zoneAt(tables.zones, prefix)?.moved?.id === id;
   const { home: present = "", moved: before } = zoneAt(tables.zones, prefix) ?? {};
   if (before !== undefined && isDone()) {
-    const copy = await asked.copyIfAny(present, prefix);
+    const copy = await confirmation(context, present, prefix, untilMs);
     const kept = { ...before, cluster: before.from };
     return { ...reportOf(prefix, { region: present, copy, kept }), step: stepOf(copy) };
   }
@@ -48,6 +53,10 @@ export async function moveLost(
   const current = (): HomedZone => {
     const { home = from } = zoneAt(tables.zones, prefix) ?? {};
     if (home !== from) throw refused(`${prefix} has already moved to ${home}`);
+    if (clock.nowMs() > untilMs) {
+      const message = `the takeover ran out of time and ${prefix} remains in ${from}`;
+      throw new MeridianError("REGION_UNAVAILABLE", `${message}: try again with a longer deadline`);
+    }
     return lostZone(tables.zones, prefix, best.region, regions);
   };
   let seal: string | undefined;
@@ -74,7 +83,25 @@ export async function moveLost(
     if (seal === id) await takeBack(tables, caller, prefix, id);
     throw error;
   }
-  return { ...reportOf(prefix, best), step: stepOf(await asked.copyIfAny(best.region, prefix)) };
+  const step = stepOf(await confirmation(context, best.region, prefix, untilMs));
+  return { ...reportOf(prefix, best), step };
+}
+
+/**
+ * The new home's copy, if it responds by `untilMs`. The zone has moved by now, so neither an error
+ * nor silence may fail the call.
+ */
+function confirmation(
+  { clock, asking }: PlatformContext,
+  home: string,
+  prefix: string,
+  untilMs: number,
+): Promise<ZoneCopy | undefined> {
+  return new Promise((resolve) => {
+    const giveUp = (): void => resolve(undefined);
+    const cancel = clock.after(Math.max(0, untilMs - clock.nowMs()), giveUp);
+    void asking().copyIfAny(home, prefix).then(resolve, giveUp).finally(cancel);
+  });
 }
 
 /**

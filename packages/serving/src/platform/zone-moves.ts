@@ -64,7 +64,7 @@ export class ZoneMoves {
     if (!lost && step !== "") return await this.#follow(request, untilMs);
     const begin = (): Promise<Encodable<IZoneMove>> => {
       return lost
-        ? moveLost(this.#context, request, caller)
+        ? moveLost(this.#context, request, caller, untilMs)
         : this.#start(request, caller, untilMs);
     };
     try {
