@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Meridian } from "@meridian/client";
 
 import { Random } from "../linearizability/support/random.ts";
-import { moveHome } from "../system/support/home-moves.ts";
+import { moveHome } from "../system/support/repeated-calls.ts";
 import { abroad, home, root, type Stage } from "./stage.ts";
 import { moving } from "./workloads/scene.ts";
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { until } from "./support/condition.ts";
 import { meridianOk, root } from "./support/program.ts";
+import { takeOver, untilCreated } from "./support/repeated-calls.ts";
 import { RunningCommand } from "./support/running-command.ts";
 import { claimPorts, Scratch } from "./support/scratch.ts";
 
@@ -46,9 +47,7 @@ class Pattern implements AsyncDisposable {
     writeFileSync(file, text.replace(/127\.0\.0\.1:74(\d\d)/g, own));
     const pattern = new Pattern(file, base);
     for (const region of regions) pattern.run(region);
-    await until("the global tier takes writes", 90_000, async () => {
-      return await (await pattern.from("eu-west")).create("/begun");
-    });
+    await untilCreated(await pattern.from("eu-west"), 90_000, "/begun");
     return pattern;
   }
 
@@ -98,7 +97,7 @@ test("active-passive: the second region takes over with every acknowledged write
   });
   expect(plan).toContain("Without eu-west, us-east leads");
   await pattern.lose("eu-west");
-  await until("us-east takes writes", 60_000, () => passive.create("/after"));
+  await untilCreated(passive, 60_000, "/after");
   for (let at = 0; at < 20; at += 1) {
     expect((await passive.get(`/order-${at}`, { consistency: "strict" })).text).toBe("paid");
   }
@@ -168,9 +167,7 @@ test("by geography: a lost region stops its own writes, until another takes over
   pattern.run("eu-west");
   await until("its home takes writes again", 60_000, () => america.set("/users/eu-west/ada", "A."));
   await pattern.lose("eu-west");
-  const { to } = await until("another region takes over", 60_000, () => {
-    return america.zones.moveLost("/users/eu-west");
-  });
+  const { to } = await takeOver(america, "/users/eu-west", "eu-west");
   const { receipt: moved } = await america.set("/users/eu-west/ada", "Ada L.");
   expect(moved.position.cluster).toBe(to);
   pattern.run("eu-west");

@@ -39,7 +39,8 @@ test("all nodes are replaced, and an upgrade that stopped goes on", async () => 
   for (const name of names) execFileSync("sh", ["-c", `${replace} ${name}`], { stdio: "ignore" });
   await using client = await until("the fleet serves", 30_000, async () => {
     const found = await connect({ region: "a", endpoints: names.map(placeOf) });
-    await found.create("/writes", "", { parents: true });
+    if (!(await found.exists("/writes")).exists)
+      await found.create("/writes", "", { parents: true });
     return found;
   });
   const options = { directory: "/writes/under-upgrade", clients: [client], paceMs: 10 };

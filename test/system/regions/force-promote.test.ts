@@ -8,6 +8,7 @@ import { expect, test } from "vitest";
 import { until } from "../support/condition.ts";
 import { printFigure, timed } from "../support/figures.ts";
 import { platformOfFile } from "../support/file-platform.ts";
+import { untilCreated } from "../support/repeated-calls.ts";
 
 const platform = platformOfFile({ profile: "compact" });
 
@@ -18,7 +19,7 @@ const lostWrites = 5;
 
 test("the secondary goes on alone, and what only the others had is journaled", async () => {
   const before = await platform().connect("apac");
-  await until("a strict write", 30_000, () => before.create("/global/kept", "1"));
+  await untilCreated(before, 30_000, "/global/kept", "1");
   await platform().ok("global", "transfer", "--region", "us-east");
   await platform().ok("chaos", "partition", promoted);
   const held = await before.lock("/global/billing").acquire();
@@ -35,7 +36,7 @@ test("the secondary goes on alone, and what only the others had is journaled", a
   printFigure("force-promote until it leads", `${Math.round(elapsedMs)} ms`);
 
   const after = await platform().connect("apac");
-  await until("a strict write", 30_000, () => after.create("/global/after", "3"));
+  await untilCreated(after, 30_000, "/global/after", "3");
   expect((await after.get("/global/kept")).text).toBe("1");
   await expect(after.get("/global/lost-0")).rejects.toMatchObject({ code: "NO_NODE" });
 

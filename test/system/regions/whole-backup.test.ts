@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { endpointsOf, writeConfigs } from "../../compatibility/nodes.ts";
 import { until } from "../support/condition.ts";
 import { meridian } from "../support/program.ts";
+import { untilCreated } from "../support/repeated-calls.ts";
 import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
@@ -77,11 +78,11 @@ test("each zone stays in its region, and a home refuses a backup without it", as
 async function fill(port: number) {
   await using east = await clientIn("eu-west", port);
   await using west = await clientIn("us-west", port);
-  await until("the global tier", 30_000, () => west.create("/global/motto", "hello"));
+  await untilCreated(west, 30_000, "/global/motto", "hello");
   for (const [region, zone] of Object.entries(restricted)) {
     const client = region === "eu-west" ? east : west;
     await client.zones.put(zone, { consistency: "regional", home: region, residency: [region] });
-    await until(`a write to ${zone}`, 30_000, () => client.create(`${zone}/1`, region));
+    await untilCreated(client, 30_000, `${zone}/1`, region);
   }
   await west.create("/shared/colour", "");
   return await until("a conflict", 30_000, async () => {

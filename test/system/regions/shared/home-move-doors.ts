@@ -10,7 +10,7 @@ import { expect, test } from "vitest";
 
 import { pythonWith, succeeds } from "../../support/installed.ts";
 import { until } from "../../support/condition.ts";
-import { moveHome } from "../../support/home-moves.ts";
+import { moveHome } from "../../support/repeated-calls.ts";
 import { platform } from "./platform.ts";
 
 const run = promisify(execFile);

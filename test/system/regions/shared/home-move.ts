@@ -5,7 +5,7 @@ import type { Meridian } from "@meridian/client";
 import { expect, test } from "vitest";
 
 import { until, withinMs } from "../../support/condition.ts";
-import { moveHome } from "../../support/home-moves.ts";
+import { moveHome } from "../../support/repeated-calls.ts";
 import { printFigure, printTimes } from "../../support/figures.ts";
 import { SteadyWrites } from "../../support/steady-writes.ts";
 import { platform } from "./platform.ts";
