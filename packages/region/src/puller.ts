@@ -22,6 +22,7 @@ import {
   type ISeedRemote,
   type ITransaction,
 } from "@meridian/wire";
+import { EarlyWrites } from "./early-writes.ts";
 
 /** The dependencies of `Puller`. */
 export interface PullerOptions {
@@ -83,10 +84,6 @@ const portionBytes = 16 * 1024;
  * with pauses. This leaves CPU time for local clients; the backlog is already stale anyway.
  */
 const gentleMs = 10_000;
-/**
- * How long the first writes from a zone's new home wait for the zone table that announces the move.
- */
-const earlyMsMax = 2_000;
 
 /**
  * Number of indexes by which the cursor must advance without changes before it is written to the
@@ -110,6 +107,7 @@ const heldBytesDefault = 32 * 1024 * 1024;
 export class Puller {
   readonly #options: PullerOptions;
   readonly #follower: ChangeFollower;
+  readonly #early: EarlyWrites;
   readonly #term: number;
   /**
    * Index up to which this leader has proposed changes. Equals the cursor if nothing is pending.
@@ -122,11 +120,6 @@ export class Puller {
   #gentleUntilMs = -Infinity;
   /** Cancels the pause between backlog batches. Undefined if no pause is in progress. */
   #cancelPause: (() => void) | undefined;
-  /**
-   * When writes from a new home began arriving ahead of the zone table, or undefined if they are
-   * not ahead.
-   */
-  #earlySinceMs: number | undefined;
   /**
    * Whether a snapshot is being applied. The cursor advances only when the snapshot is complete.
    */
@@ -155,6 +148,7 @@ export class Puller {
     invariant(options.replica.isSettled, "a puller starts on a settled leader");
     this.#term = options.replica.soft.term;
     this.#proposed = this.#cursor();
+    this.#early = new EarlyWrites(origin, options.replica, clock);
     this.#follower = new ChangeFollower({
       consumer: `${region} from ${origin}`,
       region,
@@ -181,6 +175,7 @@ export class Puller {
       },
       // This region's clients are waiting for the position that the origin reports.
       onHeard: (bookmark) => {
+        this.#early.onHeard(bookmark);
         if (bookmark.seen.length === 0) return;
         this.#report = bookmark;
         options.onSeen?.();
@@ -326,7 +321,8 @@ export class Puller {
       const [next] = this.#arrivals;
       const isWaited = this.#underWayBytes > 0 && (next?.bytes ?? 0) > 0;
       const bytes = this.#underWayBytes + (next?.bytes ?? 0);
-      if (next === undefined || (isWaited && bytes > bytesMax) || this.#isEarly(next)) break;
+      if (next === undefined || (isWaited && bytes > bytesMax)) break;
+      if (this.#early.mustWait(next.transactions)) break;
       this.#arrivals.shift();
       next.take();
     }
@@ -334,30 +330,9 @@ export class Puller {
     if (this.#arrivals.length === 0) this.#follower.resume();
   }
 
-  /**
-   * Whether an item must wait for a zone move to complete. Until then, the tree would ignore writes
-   * from the new home and would need a snapshot afterwards. The wait for the zone table is bounded
-   * by a timeout.
-   */
-  #isEarly({ transactions = [] }: Arrival): boolean {
-    const { origin, replica, clock } = this.#options;
-    const { tree } = replica;
-    if (!tree.zonesInForce.some(({ moving }) => moving?.to === origin)) {
-      this.#earlySinceMs = undefined;
-      return false;
-    }
-    // The cluster that stores the table sends it in order with its writes.
-    if (tree.ownership(zonesPath).cluster === origin) return false;
-    const isAhead = transactions.some(({ changes }) => {
-      return changes.some(({ path }) => tree.ownership(path).zone.moving?.to === origin);
-    });
-    if (!isAhead) return false;
-    this.#earlySinceMs ??= clock.nowMs();
-    return clock.nowMs() - this.#earlySinceMs < earlyMsMax;
-  }
-
   #begin(): Position {
     this.#arrivals = [];
+    this.#early.reset();
     this.#gentleUntilMs = this.#options.clock.nowMs() + gentleMs;
     for (const proposed of this.#unapplied) proposed.costBytes = 0;
     const isCertain = this.#unapplied.length > 0 && !this.#seeding && !this.#broken;

@@ -138,7 +138,13 @@ export { fenceAfter, fenceOf, type Moved, type Moving } from "./zones/home-move.
 export type { Ownership, Zone } from "./zones/zone.ts";
 export type { ZoneDigest } from "./zones/zone-digest.ts";
 export type { ZoneViolation } from "./zones/zone-fit.ts";
-export { globalCluster, parseZones, ZoneTable, zonesPath } from "./zones/zone-table.ts";
+export {
+  globalCluster,
+  isUncovered,
+  parseZones,
+  ZoneTable,
+  zonesPath,
+} from "./zones/zone-table.ts";
 export type { Footprint } from "./footprint.ts";
 export { identityPath, platformOf } from "./zones/identity.ts";
 export type { CopyProgress } from "./remote/copies.ts";

@@ -225,6 +225,7 @@ export class State {
 
   /** Advances a cursor. Cursors never move backwards. */
   advance(position: Position): void {
+    this.handovers.onUpstream(position);
     const known = this.cursors.get(position.cluster);
     const isOlder =
       known !== undefined &&

@@ -11,6 +11,7 @@ import {
   type WatchSubject,
 } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
+import { isHeldBack } from "./watch-span.ts";
 
 /** Receives the reports of watches. */
 export interface WatchSink {
@@ -52,7 +53,7 @@ export function reportOf(
 ): WatchReport | undefined {
   const events = eventsOf(subject, transaction, choice);
   if (events.length === 0) return undefined;
-  const reached = reachedBy(transaction, tree);
+  const reached = isHeldBack(subject, transaction.origin, tree) ? [] : reachedBy(transaction, tree);
   const others = backTo.filter(({ cluster }) => reached.every((at) => at.cluster !== cluster));
   return WatchReport.ofEvents(events, positionOf(transaction), [...reached, ...others]);
 }

@@ -169,8 +169,10 @@ export class SessionWatches implements WatchSink {
    * before those events, from which it can resume.
    */
   cut(): void {
-    for (const [id, { position }] of this.#packer.dropReports()) {
-      const told = position === undefined || position.index === 0 ? [] : [before(position)];
+    for (const [id, { position, content }] of this.#packer.dropReports()) {
+      // A report that does not advance its watch, as within a copy, has no position before it.
+      const advances = content.positions?.some(({ cluster }) => cluster === position?.cluster);
+      const told = position?.index && advances ? [before(position)] : [];
       this.end(id);
       this.#tell(id, WatchReport.ofEnd(tooSlow(), told));
     }

@@ -1,8 +1,8 @@
 import { globalCluster, type Position, type Tree, type Zone } from "@meridian/tree";
-import { WatchKind } from "@meridian/wire";
 import { isAtOrPast } from "./early-watches.ts";
 import type { WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
+import { isHeldBack, spansZones } from "./watch-span.ts";
 
 /** The clusters from which a watch can receive events. */
 export interface Origins {
@@ -61,13 +61,16 @@ export type Progress = (subject: WatchSubject) => WatchReport;
  * Returns the progress of a tree that does not change meanwhile. Watches share the reports.
  *
  * A watch gets the positions of its origins alone. Suppose a zone has moved from A to B, and this
- * node lacks the new table. It follows B, but ignores B's writes in that zone. With B's position,
- * the watcher would skip them on the next node too.
+ * node lacks the new table. With B's position, the watcher would seem to have seen the handover.
  */
 export function progressOf(tree: Tree, own: Position): Progress {
   const all = [own, ...tree.cursors().values()];
   const reports = new Map<Zone["moved"] | string, WatchReport>();
+  const awaitsCopy = all.some((at) => at !== own && tree.handovers.awaitsCopy(at));
   return (subject) => {
+    if (awaitsCopy && spansZones(subject, tree)) {
+      return WatchReport.ofProgress(all.filter((at) => !isHeldBack(subject, at.cluster, tree)));
+    }
     const { cluster, zone } = tree.ownership(subject.path);
     const owner = spansZones(subject, tree) ? undefined : cluster;
     const key = owner && (zone.moved ?? owner);
@@ -87,30 +90,4 @@ function ofHome(all: readonly Position[], owner: string, { moved }: Zone): reado
   const old = all.find(({ cluster }) => cluster === moved.from);
   if (old?.incarnation !== moved.incarnation) return old === undefined ? home : [...home, old];
   return [...home, { ...old, index: Math.min(old.index, moved.index) }];
-}
-
-/** Whether a watch can receive events from a zone that begins below its path. */
-function spansZones({ path, kind }: WatchSubject, tree: Tree): boolean {
-  if (kind === WatchKind.DATA || kind === WatchKind.EXISTS) return false;
-  return hasZoneBelow(path, tree.zonesInForce);
-}
-
-/**
- * Each zone table's prefixes, split into components. Cached because thousands of watches may need
- * them at once.
- */
-const prefixParts = new WeakMap<readonly Zone[], readonly (readonly string[])[]>();
-
-/** Whether a zone begins below a path. The zone's prefix may contain the region template. */
-function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
-  let prefixes = prefixParts.get(zones);
-  if (prefixes === undefined) {
-    prefixes = zones.map(({ prefix }) => prefix.slice(1).split("/"));
-    prefixParts.set(zones, prefixes);
-  }
-  const above = path === "/" ? [] : path.slice(1).split("/");
-  return prefixes.some((parts) => {
-    if (parts.length <= above.length) return false;
-    return above.every((part, place) => part === parts[place] || parts[place] === "{region}");
-  });
 }

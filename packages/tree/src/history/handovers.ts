@@ -19,6 +19,13 @@ interface Replaced {
   readonly positions: readonly Position[];
 }
 
+/** The part of a tree's state that handovers depend on. */
+interface Zoned {
+  readonly zones: ZoneTable;
+  /** Undefined on a member. */
+  readonly edgeRegion: string | undefined;
+}
+
 /** Number of replaced tables kept. Each reader that resumes may look its path up in all of them. */
 const replacedMax = 32;
 
@@ -27,13 +34,15 @@ const replacedMax = 32;
  * it has rejoined its template, so a reader that resumes needs the earlier tables.
  */
 export class Handovers {
-  readonly #tree: { readonly zones: ZoneTable };
+  readonly #tree: Zoned;
   /** Newest first. */
   #replaced: Replaced[] = [];
   /** The positions before which the owners are not known. */
   #start: readonly Position[] = [];
+  /** On an edge, the clusters that its region may be copying anew. Its own cursors never rewind. */
+  readonly #awaited = new Set<string>();
 
-  constructor(tree: { readonly zones: ZoneTable }) {
+  constructor(tree: Zoned) {
     this.#tree = tree;
   }
 
@@ -49,6 +58,21 @@ export class Handovers {
     this.#replaced.unshift({ zones, positions });
     const [dropped] = this.#replaced.splice(replacedMax);
     if (dropped !== undefined) this.#start = dropped.positions;
+    if (this.#tree.edgeRegion === undefined) return;
+    for (const { prefix, home, moved } of this.#tree.zones.zones) {
+      if (moved !== undefined && zones.ownership(prefix).cluster !== home) this.#awaited.add(home);
+    }
+  }
+
+  /** Records a cursor of the region that an edge follows. */
+  onUpstream({ cluster, index }: Position): void {
+    if (index === 0) this.#awaited.add(cluster);
+    else this.#awaited.delete(cluster);
+  }
+
+  /** Whether a cursor's cluster may own data that reaches this tree only with a new copy. */
+  awaitsCopy({ cluster, index }: Position): boolean {
+    return index === 0 || this.#awaited.has(cluster);
   }
 
   /** Yields a path's handovers, newest first. The last one stands for all that are not known. */

@@ -1,0 +1,84 @@
+import type { Replica } from "@meridian/replica";
+import type { Clock } from "@meridian/serving";
+import { globalCluster, isUncovered, zonesPath } from "@meridian/tree";
+import type { IBookmark, ITransaction } from "@meridian/wire";
+
+/**
+ * Detects the writes on one stream that may have overtaken their zone table.
+ *
+ * Suppose a zone has moved from A to B, and this region lacks the new table. Its tree would ignore
+ * B's writes in that zone, and still advance its position in B. A watcher that takes this position
+ * to another region would skip them there too. So B's stream waits for the table.
+ *
+ * The writes of a lost home after a takeover look the same, but no table will make them valid. The
+ * wait therefore also ends once this region's table proves to be at least as new as the writer's.
+ */
+export class EarlyWrites {
+  readonly #origin: string;
+  readonly #replica: Replica;
+  readonly #clock: Clock;
+  /** The origin's latest index on this stream, including frames that are still queued. */
+  #heardIndex = 0;
+  /** Up to this index, the origin wrote under no newer table than this region's. */
+  #clearedIndex = 0;
+  /** When the present wait began, and an index that the origin had reached by then. */
+  #wait: { readonly sinceMs: number; readonly index: number } | undefined;
+
+  constructor(origin: string, replica: Replica, clock: Clock) {
+    this.#origin = origin;
+    this.#replica = replica;
+    this.#clock = clock;
+  }
+
+  /** Starts over for a new stream, whose indexes may be those of another incarnation. */
+  reset(): void {
+    this.#heardIndex = 0;
+    this.#clearedIndex = 0;
+    this.#wait = undefined;
+  }
+
+  /** Takes note of a bookmark on its arrival. */
+  onHeard({ position, zonesSeen }: IBookmark): void {
+    this.#heardIndex = position?.index ?? this.#heardIndex;
+    if (zonesSeen > 0 && zonesSeen <= 1 + this.#replica.tree.zones().version) {
+      this.#clearedIndex = this.#heardIndex;
+    }
+  }
+
+  /** Whether the stream's next transactions must wait. */
+  mustWait(transactions: readonly ITransaction[] = []): boolean {
+    const early = transactions.findLast((transaction) => this.#isInDoubt(transaction));
+    if (early !== undefined) {
+      const index = Math.max(early.index, this.#heardIndex);
+      this.#wait ??= { sinceMs: this.#clock.nowMs(), index };
+      if (!this.#hasTableOf(this.#wait.sinceMs)) return true;
+      this.#clearedIndex = this.#wait.index;
+    }
+    this.#wait = undefined;
+    return false;
+  }
+
+  /** Whether the tree would ignore a change that a newer table may make valid. */
+  #isInDoubt({ incarnation, index, changes }: ITransaction): boolean {
+    const origin = this.#origin;
+    if (index <= this.#clearedIndex || origin === globalCluster) return false;
+    return changes.some(({ path }) => {
+      const ownership = this.#replica.tree.ownership(path);
+      if ((ownership.cluster ?? origin) === origin || isUncovered(ownership)) return false;
+      const { moved } = ownership.zone;
+      // The writes from before a move reach this region with the copy of the new home.
+      return moved?.from !== origin || moved.incarnation !== incarnation || index > moved.index;
+    });
+  }
+
+  /** Whether this region has every table that the origin can have had at a local time. */
+  #hasTableOf(atMs: number): boolean {
+    const { tree, contact } = this.#replica;
+    const { cluster = globalCluster } = tree.ownership(zonesPath);
+    // The cluster that stores the table sends it in order with its writes.
+    if (cluster === this.#origin || cluster === tree.cluster) return true;
+    const nowMs = this.#clock.nowMs();
+    const { index = 0 } = tree.cursors().get(cluster) ?? {};
+    return nowMs - contact.freshness.ageMs(cluster, index, nowMs) > atMs;
+  }
+}

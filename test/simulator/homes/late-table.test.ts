@@ -1,0 +1,155 @@
+/** A region receives the zone table and the writes of a zone's homes in the wrong order. */
+import { EdgeObserver } from "@meridian/edge";
+import { memberLimits } from "@meridian/replica";
+import { NodeClock } from "@meridian/replica/harness";
+import { silentLog } from "@meridian/serving";
+import { type IPosition, Watch } from "@meridian/wire";
+import { expect, test } from "vitest";
+import { Stage } from "../writers/stage.ts";
+
+/** The watcher is in `late`. /shop/carts goes from `old` to `next`. */
+const [late, old, next] = ["apac", "us-west", "eu-west"];
+
+async function shop() {
+  const stage = new Stage(7, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start([
+    { prefix: "/shop", consistency: "regional", home: old },
+    { prefix: "/shop/carts", consistency: "regional", home: old },
+    { prefix: "/shop/orders", consistency: "regional", home: next },
+  ]);
+  await stage.done(stage.client(old).client.create("/shop/open"));
+  await stage.scene.run(3_000);
+  const told: string[] = [];
+  const watch = (region: string, from?: string) => {
+    const events = stage.client(region).client.watch("/shop", { recursive: true, from });
+    void (async () => {
+      for await (const { text } of events) if (text) told.push(text);
+    })().catch((error: { code: string }) => told.push(error.code));
+    return events;
+  };
+  const cut = (clusters: readonly string[], isCut = true): void => {
+    const names = clusters.flatMap((cluster) => stage.group(cluster).names);
+    stage.scene.link(stage.group(late).names, names, { cut: isCut });
+  };
+  const first = watch(late);
+  await stage.done(first.ready);
+  return { stage, told, watch, cut, first, writer: stage.client(next).client };
+}
+
+/** Gives /shop/carts/a to `next` and writes there, while `late` receives no table. */
+async function shopWithoutTable(how: "move" | "takeover" | "new zone") {
+  const made = await shop();
+  const { stage, cut, writer } = made;
+  cut(["global"]);
+  if (how === "takeover") stage.cut(old, true);
+  await stage.done<unknown>(
+    how === "new zone"
+      ? writer.zones.put("/shop/carts/a", { consistency: "regional", home: next })
+      : writer.zones[how === "move" ? "move" : "moveLost"]("/shop/carts", next),
+  );
+  await stage.done(writer.create("/shop/carts/a/n", "one", { parents: true }));
+  await stage.done(writer.set("/shop/carts/a/n", "two"));
+  await stage.done(writer.create("/shop/orders/n", "order"));
+  await stage.scene.run(15_000);
+  return made;
+}
+
+test.each(["move", "takeover", "new zone"] as const)(
+  "a watch over several zones that leaves a region without the table of a %s skips no write",
+  async (how) => {
+    const { stage, told, watch, first } = await shopWithoutTable(how);
+    first.close();
+    watch(next, first.token);
+    await stage.scene.run(2_000);
+    expect(told).toEqual(["one", "two", "order"]);
+  },
+);
+
+test("a watch and a change stream that stay get every write once the table arrives", async () => {
+  const { stage, told, cut } = await shopWithoutTable("move");
+  const stream = stage.client(late).client.changes({ prefix: "/shop", cluster: late });
+  const streamed: string[] = [];
+  void (async () => {
+    for await (const event of stream) {
+      if (event.kind === "transaction") streamed.push(event.changes.at(-1)?.text ?? "");
+    }
+  })();
+  await stage.done(stream.ready);
+  cut(["global"], false);
+  await stage.scene.run(15_000);
+  expect(told).toEqual(["one", "two", "order"]);
+  expect(streamed).toEqual(told);
+});
+
+test("a watch skips no write of the old home that the table has overtaken", async () => {
+  const { stage, told, watch, cut, first, writer } = await shop();
+  cut([old, next]);
+  await stage.done(writer.create("/shop/carts/n", "last"));
+  await stage.done(writer.zones.move("/shop/carts", next));
+  await stage.done(writer.create("/shop/n", "other"));
+  cut([old], false);
+  await stage.scene.run(15_000);
+  expect(told).toEqual(["other"]);
+  first.close();
+  watch(next, first.token);
+  await stage.scene.run(2_000);
+  expect(told).toContain("last");
+});
+
+test("neither does a watch without a session that leaves an edge of that region", async () => {
+  const { stage, cut, writer } = await shop();
+  const { scene } = stage;
+  const { topology, random } = scene;
+  const clock = new NodeClock(scene.clock, 0);
+  scene.join("edge");
+  const place = { node: "edge", region: late, upstreams: [late], follow: scene.follow("edge") };
+  const process = { version: "0.0.0", log: silentLog, limits: memberLimits, memoryBytes: () => 0 };
+  const edge = new EdgeObserver({ ...place, ...process, topology, clock, random });
+  await scene.until("the edge serves", () => edge.ready);
+  const paths: string[] = [];
+  const reached = new Map<string, IPosition>();
+  const watchAt = (
+    node: Pick<EdgeObserver, "sessions"> | undefined,
+    from: readonly IPosition[] = [],
+  ): void => {
+    node?.sessions.watch(Watch.decode(Watch.encode({ path: "/shop", from })), {
+      send: ({ events: report }) => {
+        for (const { path = "" } of report?.events ?? []) paths.push(path);
+        for (const at of (report?.positions ?? []) as IPosition[]) reached.set(at.cluster, at);
+      },
+      bufferedBytes: 0,
+      close: () => undefined,
+    });
+  };
+  watchAt(edge);
+  await scene.run(1_000);
+  cut([old, next]);
+  await stage.done(writer.create("/shop/carts/last"));
+  await stage.done(writer.zones.move("/shop/carts", next));
+  const { receipt } = await stage.done(writer.create("/shop/other"));
+  cut([old], false);
+  await scene.run(15_000);
+  expect(paths).toEqual(["/shop/other"]);
+  const from = [...reached.values()];
+  cut([next], false);
+  await scene.run(15_000);
+  expect(reached.get(old)?.index).toBeGreaterThanOrEqual(receipt.position.index);
+  paths.length = 0;
+  watchAt(stage.group(next).leader, from);
+  await scene.run(2_000);
+  expect(paths).toContain("/shop/carts/last");
+});
+
+test("the void writes of a lost home hold up nothing, even without the global tier", async () => {
+  const { stage, told, cut, writer } = await shop();
+  const { client: stranded } = stage.client(old);
+  stage.cut(old, true);
+  await stage.done(writer.zones.moveLost("/shop/carts", next));
+  await stage.done(stranded.create("/shop/carts/n", "void"));
+  await stage.done(stranded.create("/shop/n", "valid"));
+  await stage.scene.run(3_000);
+  cut(["global"]);
+  cut([old], false);
+  await stage.scene.run(15_000);
+  expect(told).toEqual(["valid"]);
+});
