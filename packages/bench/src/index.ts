@@ -8,8 +8,9 @@ export {
   zookeeperInstallation,
 } from "./peers/zookeeper-programs.ts";
 export { configText } from "./peers/zookeeper-settings.ts";
+export { programs } from "./programs.ts";
 export { caveatsOf } from "./report/caveats.ts";
-export { cellsOf, figure } from "./report/figure.ts";
+export { cellsOf, columnsOf, figure } from "./report/figure.ts";
 export { beginMarker, embed, endMarker, hasMarkers, markdownOf } from "./report/markdown.ts";
 export { reportOf, type Report, type ReportRow } from "./report/report.ts";
 export type { Row } from "./row.ts";

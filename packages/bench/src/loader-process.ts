@@ -1,12 +1,15 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 
+import { pinned } from "./cores.ts";
 import type { LoadEvents, LoadResult } from "./workload.ts";
 
 /** A program that generates load. */
 export interface LoaderProgram {
   readonly command: string;
   readonly args: readonly string[];
+  /** The cores that the process may use. Default: all. */
+  readonly cores?: readonly number[] | undefined;
 }
 
 /** A line of JSON that a loader prints. */
@@ -71,7 +74,8 @@ export class LoaderProcess implements AsyncDisposable {
   }
 
   #start(): ChildProcessWithoutNullStreams {
-    const child = spawn(this.#program.command, this.#program.args);
+    const { command, args, cores } = this.#program;
+    const child = spawn(...pinned(command, args, cores));
     this.#child = child;
     this.#errorLines.length = 0;
     process.once("exit", this.#kill);

@@ -6,9 +6,9 @@ export class NodeLoader implements AsyncDisposable {
   readonly #script: string;
   readonly #process: LoaderProcess;
 
-  constructor(script: string) {
+  constructor(script: string, cores?: readonly number[]) {
     this.#script = script;
-    this.#process = new LoaderProcess({ command: process.execPath, args: [script] });
+    this.#process = new LoaderProcess({ command: process.execPath, args: [script], cores });
   }
 
   /** Runs one plan. A fan-out runs in its own process, whose exit closes the watchers' streams. */

@@ -1,12 +1,16 @@
 import { type ChildProcess, spawn, type StdioOptions } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 
+import { pinned } from "./cores.ts";
+
 /** A command to run, and how it is tied to this process. */
 export interface Command {
   readonly program: string;
   readonly args: readonly string[];
   /** Whether the child has an IPC channel, through which it detects the exit of this process. */
   readonly hasChannel: boolean;
+  /** The cores that the process may use. Default: all. */
+  readonly cores?: readonly number[] | undefined;
 }
 
 /** A child process that logs to a file and does not outlive this process. */
@@ -27,10 +31,10 @@ export class OwnProcess {
   }
 
   /** Starts the process, or restarts it after it has exited. */
-  start({ program, args, hasChannel }: Command): void {
+  start({ program, args, hasChannel, cores }: Command): void {
     const output = openSync(this.#log, "a");
     const stdio: StdioOptions = ["ignore", output, output, ...(hasChannel ? ["ipc" as const] : [])];
-    const child = spawn(program, args, { stdio });
+    const child = spawn(...pinned(program, args, cores), { stdio });
     closeSync(output);
     process.once("exit", this.#onExit);
     this.#child = child;

@@ -18,6 +18,8 @@ export interface Row {
   readonly systems: readonly SystemName[];
   /** The front door through which the load is sent to Meridian. By default, the SDK is used. */
   readonly door?: PeerName;
+  /** Whether the row runs on one server with a core to itself, instead of on three voters. */
+  readonly isSolo?: boolean;
   /**
    * Name of the row's group. Its rows are measured in the same turns, and share work via `once`.
    */
@@ -25,10 +27,15 @@ export interface Row {
   /** Maximum number of rounds, for a slow measurement that already takes many samples per round. */
   readonly roundsMax?: number;
   /**
+   * Measures a system while it is warm. All systems then idle through one common quiet time, and
+   * `measure` receives this result as `warm`.
+   */
+  readonly beforeQuiet?: (stage: Stage) => Promise<Measurement>;
+  /**
    * Measures one figure.
    * @throws {Unmeasured} if the system does not support the operation.
    */
-  measure(stage: Stage): Promise<Measurement>;
+  measure(stage: Stage, warm?: Measurement): Promise<Measurement>;
   /**
    * Returns whether the goal is met, or null if it cannot be decided, as when a peer is missing.
    */
@@ -67,6 +74,8 @@ export interface Outcome extends Figures {
 export interface Stage {
   readonly system: SystemName;
   readonly round: number;
+  /** Number of rounds of the comparison. */
+  readonly rounds: number;
   /** Duration of the measured load. */
   readonly seconds: number;
   /** Warm-up time: the full duration in the first round, and at most `rampUpSeconds` afterwards. */

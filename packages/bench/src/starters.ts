@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 
+import { floorStarter } from "./floor/floor.ts";
 import { startDoors } from "./meridian/door-system.ts";
 import { startMeridian } from "./meridian/meridian-system.ts";
 import { etcdStarter } from "./peers/etcd.ts";
@@ -8,10 +9,10 @@ import type { Starter } from "./system.ts";
 
 /** Returns the starter of each system, in table order. */
 export function startersOf(program: string, version: string): readonly Starter[] {
-  return [meridianStarter(program, version), zookeeperStarter, etcdStarter];
+  return [meridianStarter(program, version), zookeeperStarter, etcdStarter, floorStarter];
 }
 
-/** Returns a starter of regional clusters that consist only of three `meridian server` voters. */
+/** Returns a starter of regional clusters that consist only of `meridian server` voters. */
 function meridianStarter(program: string, version: string): Starter {
   return {
     name: "meridian",

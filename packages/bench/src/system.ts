@@ -3,20 +3,24 @@ import type { LoadEvents, LoadResult, Workload } from "./workload.ts";
 /** The systems that Meridian is compared with. Meridian has a front door for each. */
 export type PeerName = "zookeeper" | "etcd";
 
-/** All systems in a comparison. */
-export type SystemName = "meridian" | PeerName;
+/** All systems in a comparison. The floor is a bare Node program that only replicates writes. */
+export type SystemName = "meridian" | PeerName | "floor";
 
 /** The peers, in the order of the table. */
 export const peerNames: readonly PeerName[] = ["zookeeper", "etcd"];
 
+/** The systems that support every workload. */
+export const serviceNames: readonly SystemName[] = ["meridian", ...peerNames];
+
 /** All systems, in the order of the table. */
-export const systemNames: readonly SystemName[] = ["meridian", ...peerNames];
+export const systemNames: readonly SystemName[] = [...serviceNames, "floor"];
 
 /** The display names of the systems. */
 export const systemTitles: Readonly<Record<SystemName, string>> = {
   meridian: "Meridian",
   zookeeper: "ZooKeeper",
   etcd: "etcd",
+  floor: "floor",
 };
 
 /** One server of a cluster, in a process of its own. */
@@ -40,7 +44,7 @@ export interface ServerProcess {
 }
 
 /**
- * A three-voter cluster of one system on loopback, with default settings. Every write is on disk
+ * A cluster of one system on loopback, with default settings. Every write is on disk
  * before it is acknowledged. Disposal stops the processes; the owner must remove the directory.
  */
 export interface System extends AsyncDisposable {
@@ -74,6 +78,19 @@ export interface Place {
   /** The first of `portsOfSystem` consecutive free ports. */
   readonly basePort: number;
   readonly signal: AbortSignal;
+  /** If set, the cluster is one server that shares no core with its loader. */
+  readonly solo?: Solo | undefined;
+}
+
+/** The cores of a single server and of its loader. */
+export interface Solo {
+  readonly serverCores: readonly number[];
+  readonly loaderCores: readonly number[];
+}
+
+/** Returns the number of voters of the cluster at a place. */
+export function votersAt({ solo }: Place): number {
+  return solo === undefined ? 3 : 1;
 }
 
 /** Number of ports that a cluster may use, starting at its base port. */

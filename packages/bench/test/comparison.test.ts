@@ -2,12 +2,14 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 import { compare, type ComparisonOptions } from "../src/comparison/comparison.ts";
+import { enters, entrantsOf } from "../src/comparison/entrant.ts";
 import { OwnProcess } from "../src/own-process.ts";
 import { rampUpSeconds, type Row } from "../src/row.ts";
 import { loadRows } from "../src/rows/load-rows.ts";
+import { quietRow } from "../src/rows/quiet-row.ts";
 import { workloadOf } from "../src/rows/rate-rows.ts";
 import {
   type Place,
@@ -15,7 +17,7 @@ import {
   type Starter,
   type System,
   type SystemName,
-  systemNames,
+  serviceNames,
   Unmeasured,
 } from "../src/system.ts";
 import type { LoadResult } from "../src/workload.ts";
@@ -30,6 +32,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
+  vi.unstubAllEnvs();
   rmSync(directory, { recursive: true });
 });
 
@@ -81,7 +84,7 @@ function row(name: string, measure: Row["measure"], more: Partial<Row> = {}): Ro
     unit: "op/s",
     better: "higher",
     goal: "some",
-    systems: systemNames,
+    systems: serviceNames,
     judge: () => null,
     measure,
     ...more,
@@ -127,12 +130,12 @@ test("systems take turns on one row before the next, on clusters that stay up", 
 
 test("a peer's turn lies between its door's and the SDK's, and serves both rows", async () => {
   const locks = loadRows.filter(({ name }) => name.endsWith("lock"));
-  const more = { rounds: 1, starters: systemNames.map(starter) };
+  const more = { rounds: 1, starters: serviceNames.map(starter) };
   const { rows } = await compare(options([...locks, row("later", counting)], more));
   const order = ["zookeeper-door", "zookeeper", "meridian", "etcd", "etcd-door"];
   const turns = story.filter((line) => /^\S+ lock$/.test(line));
   expect(turns).toEqual(order.map((name) => `${name} lock`));
-  const counts = rows.map(({ samples }) => systemNames.map((name) => samples[name].length).join());
+  const counts = rows.map(({ samples }) => serviceNames.map((name) => samples[name].length).join());
   expect(counts).toEqual(["1,1,1", "1,1,0", "1,0,1", "1,1,1"]);
   // No later row needs the doors, so their clusters stop before it.
   const later = story.findIndex((line) => line.includes("later"));
@@ -151,6 +154,36 @@ test("every system gets the same rehearsal, and the full warm-up once in a row",
     expect(story.filter((line) => line.startsWith(name))).toEqual(deeds);
     expect(rows[0]?.samples[name].map(({ value }) => value)).toEqual([2, rampUpSeconds]);
   }
+});
+
+test("all systems share one quiet time, except one that failed before it", async () => {
+  vi.stubEnv("MERIDIAN_BENCH_QUIET_SECONDS", "1");
+  const broken = { ...starter("etcd"), start: () => Promise.reject(new Error("it fell over")) };
+  const starters = [starter("meridian"), starter("floor"), broken];
+  const { rows } = await compare(options([quietRow], { starters }));
+  const writes = ["meridian write", "floor write"];
+  expect(story.filter((line) => / write$|idle/.test(line))).toEqual([
+    ...writes,
+    ": all systems idle for 1 s",
+    ...writes,
+  ]);
+  expect(story.filter((line) => line.includes("it fell over"))).toHaveLength(1);
+  expect(rows[0]?.samples).toMatchObject({
+    meridian: [{ details: { warmProcessorUs: 0 } }],
+    etcd: [],
+  });
+});
+
+test("single servers enter only the first rows, so that no cluster runs beside them", () => {
+  const entrants = entrantsOf([starter("meridian")]);
+  const names = loadRows.map((each) =>
+    entrants
+      .filter((entrant) => enters(entrant, each))
+      .map(({ name }) => name)
+      .join(),
+  );
+  expect(names.slice(0, 3)).toEqual(["meridian-solo", "zookeeper-door-solo", "etcd-door-solo"]);
+  expect(names.slice(3).join()).not.toContain("solo");
 });
 
 test("a cluster of one row's own runs alone", async () => {

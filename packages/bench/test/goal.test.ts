@@ -11,8 +11,15 @@ function outcome(
   details: readonly Record<string, unknown>[] = [],
 ): Outcome {
   const own = details.map((each, index) => ({ round: index + 1, value: 1, details: each }));
-  const samples = { meridian: own, zookeeper: [], etcd: [] };
-  return { meridian, zookeeper: null, etcd: null, ratios: { zookeeper, etcd }, samples };
+  const samples = { meridian: own, zookeeper: [], etcd: [], floor: [] };
+  return {
+    meridian,
+    zookeeper: null,
+    etcd: null,
+    floor: null,
+    ratios: { zookeeper, etcd },
+    samples,
+  };
 }
 
 function judgeOf(name: string): Row["judge"] {
@@ -60,6 +67,28 @@ test("one election beside busy neighbours misses the goal", () => {
   const judge = judgeOf("busy-latency-p99");
   expect(judge(outcome(9, 2, 2, [{ elections: 0 }, { elections: 0 }]))).toBe(true);
   expect(judge(outcome(9, 2, 2, [{ elections: 0 }, { elections: 1 }]))).toBe(false);
+});
+
+/** An outcome in which Meridian is ahead of both peers, at these CPU times per round. */
+function costing(own: readonly number[], floor: readonly number[], details = {}): Outcome {
+  const rounds = (costs: readonly number[]) =>
+    costs.map((processorUs, index) => ({ round: index + 1, value: 1, processorUs, details }));
+  const samples = { meridian: rounds(own), zookeeper: [], etcd: [], floor: rounds(floor) };
+  return { ...outcome(1, 1.2, 1.2), samples };
+}
+
+test("a lone write is judged against the floor of the same round", () => {
+  const judge = judgeOf("write-1x1");
+  expect(judge(costing([150, 300, 900], [100, 200, 100]))).toBe(true);
+  expect(judge(costing([151], [100]))).toBe(false);
+  expect(judge(costing([100], []))).toBeNull();
+});
+
+test("a write after a quiet time is judged against its cost before", () => {
+  const judge = judgeOf("quiet-write-1x1");
+  expect(judge(costing([120], [], { warmProcessorUs: 100 }))).toBe(true);
+  expect(judge(costing([121], [], { warmProcessorUs: 100 }))).toBe(false);
+  expect(judge(costing([], []))).toBeNull();
 });
 
 test("rows have unique names, and their cells fit a table of the docs", () => {

@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
-import { beginMarker, endMarker, hasMarkers, head } from "../src/report/markdown.ts";
+import { beginMarker, endMarker, hasMarkers, headOf } from "../src/report/markdown.ts";
+import { serviceNames, systemNames } from "../src/system.ts";
 
 const page = readFileSync(new URL("../../../docs/benchmarks/README.md", import.meta.url), "utf8");
 const table = page.slice(page.indexOf(beginMarker), page.indexOf(endMarker));
@@ -16,6 +17,7 @@ function cellsOf(line: string): readonly string[] {
 
 test("the page has a place for the table, and a table in it", () => {
   const lines = table.split("\n").filter((line) => line.startsWith("|"));
+  const head = headOf(table.includes("| floor ") ? systemNames : serviceNames);
   expect(cellsOf(lines[0] ?? "")).toEqual(head);
   const figures = lines.slice(2).map(cellsOf);
   expect(figures.length).toBeGreaterThan(0);
@@ -23,8 +25,8 @@ test("the page has a place for the table, and a table in it", () => {
   for (const cells of figures) {
     expect(cells[0]).toMatch(/^\S.* \(\S+\)$/);
     expect(["yes", "no", "–"]).toContain(cells.at(-1));
-    for (const cell of cells.slice(1, 4)) expect(cell).toMatch(/^(–|[\d,.]+( \([\d,.]+ µs\))?)$/);
-    for (const cell of cells.slice(4, 6))
+    for (const cell of cells.slice(1, -4)) expect(cell).toMatch(/^(–|[\d,.]+( \([\d,.]+ µs\))?)$/);
+    for (const cell of cells.slice(-4, -2))
       expect(cell).toMatch(/^(–|[\d.]+ ×( \([\d.]+–[\d.]+\))?)$/);
   }
   for (const line of lines) expect(cellsOf(line)).toHaveLength(head.length);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 
 import type { Comparison, MeasuredRow } from "../src/comparison/comparison.ts";
+import { median } from "../src/median.ts";
 import { caveatsOf } from "../src/report/caveats.ts";
 import { cellsOf, figure, times, verdict } from "../src/report/figure.ts";
 import {
@@ -11,7 +12,7 @@ import {
   summaryBeginMarker,
   summaryEndMarker,
 } from "../src/report/markdown.ts";
-import { median, reportOf } from "../src/report/report.ts";
+import { reportOf } from "../src/report/report.ts";
 import type { Row } from "../src/row.ts";
 import { byMargins } from "../src/rows/goal.ts";
 import { systemNames } from "../src/system.ts";
@@ -32,7 +33,7 @@ function samples(...values: readonly number[]) {
 }
 
 function comparison(measured: Partial<MeasuredRow>): Comparison {
-  const none = { meridian: [], zookeeper: [], etcd: [] };
+  const none = { meridian: [], zookeeper: [], etcd: [], floor: [] };
   return {
     machine: {
       processor: "a processor",
@@ -58,14 +59,19 @@ test("figures are medians, so that one bad round changes nothing", () => {
     meridian: samples(9_000, 40_000, 44_000),
     zookeeper: samples(10_000, 9, 11_000),
   };
-  const [line] = reportOf(comparison({ samples: { ...measured, etcd: [] } })).rows;
+  const [line] = reportOf(comparison({ samples: { ...measured, etcd: [], floor: [] } })).rows;
   expect(line).toMatchObject({ meridian: 40_000, zookeeper: 10_000, etcd: null, met: true });
   expect(line?.ratios).toEqual({ zookeeper: 4, etcd: null });
 });
 
 test("a ratio is the median of the rounds' ratios, and shows their range", () => {
   // The medians, 20 and 5, would meet the goal of 3; two of the three pairs do not.
-  const measured = { meridian: samples(10, 20, 40), zookeeper: samples(5, 2, 20), etcd: [] };
+  const measured = {
+    meridian: samples(10, 20, 40),
+    zookeeper: samples(5, 2, 20),
+    etcd: [],
+    floor: [],
+  };
   const [line] = reportOf(comparison({ samples: measured })).rows;
   expect(line).toMatchObject({ meridian: 20, zookeeper: 5, met: false, ratios: { zookeeper: 2 } });
   expect(line?.spreads).toEqual({ zookeeper: { min: 2, max: 10, pairs: 3 }, etcd: null });
@@ -73,7 +79,12 @@ test("a ratio is the median of the rounds' ratios, and shows their range", () =>
 });
 
 test("a turn without its counterpart is in no pair", () => {
-  const measured = { meridian: samples(10, 20), zookeeper: samples(1, 5).slice(1), etcd: [] };
+  const measured = {
+    meridian: samples(10, 20),
+    zookeeper: samples(1, 5).slice(1),
+    etcd: [],
+    floor: [],
+  };
   const [line] = reportOf(comparison({ samples: measured })).rows;
   expect(line?.spreads?.zookeeper).toEqual({ min: 4, max: 4, pairs: 1 });
   expect(line && cellsOf(line)[3]).toBe("4 ×");
@@ -83,8 +94,10 @@ test("a rate shows the median processor time of an operation", () => {
   const meridian = [90, 400, 80].map((processorUs, index) => {
     return { round: index + 1, value: 1_200, processorUs, details: {} };
   });
-  const [line] = reportOf(comparison({ samples: { meridian, zookeeper: [], etcd: [] } })).rows;
-  expect(line?.processorUs).toEqual({ meridian: 90, zookeeper: null, etcd: null });
+  const [line] = reportOf(
+    comparison({ samples: { meridian, zookeeper: [], etcd: [], floor: [] } }),
+  ).rows;
+  expect(line?.processorUs).toEqual({ meridian: 90, zookeeper: null, etcd: null, floor: null });
   expect(line && cellsOf(line).slice(0, 2)).toEqual(["1,200 (90 µs)", "–"]);
 });
 
@@ -92,7 +105,12 @@ test("a rate shows the median processor time of an operation", () => {
 function summarized(peers: Readonly<Record<string, readonly [number, number]>>): string[] {
   const rows = Object.entries(peers).map(([name, [zookeeper, etcd]]) => ({
     row: { ...row, name, title: name },
-    samples: { meridian: samples(10), zookeeper: samples(zookeeper), etcd: samples(etcd) },
+    samples: {
+      meridian: samples(10),
+      zookeeper: samples(zookeeper),
+      etcd: samples(etcd),
+      floor: [],
+    },
     reasons: {},
     hasFailed: false,
   }));
@@ -109,15 +127,24 @@ test("the short table shows the worst loss to each peer, while there is one", ()
 
 test("a peer without a figure leaves its cells empty, and the reason in the report", () => {
   const reasons = { etcd: "it has no such thing" };
-  const only = { meridian: samples(1), zookeeper: [], etcd: [] };
+  const only = { meridian: samples(1), zookeeper: [], etcd: [], floor: [] };
   const report = reportOf(comparison({ samples: only, reasons }));
   expect(report.rows[0]).toMatchObject({ zookeeper: null, etcd: null, met: null, reasons });
   expect(JSON.parse(JSON.stringify(report))).toEqual(report);
   expect(markdownOf(report)).toMatch(/\| writes \(op\/s\) +\| 1 +\| – +\| – +\| – +\| – +\|/);
 });
 
+test("the floor has a column only in a report that measured it", () => {
+  const measured = { meridian: samples(1), zookeeper: [], etcd: [], floor: samples(7) };
+  const text = markdownOf(reportOf(comparison({ samples: measured })));
+  expect(text).toMatch(/\| etcd \| floor \|[^]*\| 1 +\| – +\| – +\| 7 +\|/);
+  expect(markdownOf(reportOf(comparison({})))).not.toContain("floor");
+});
+
 test("both tables name failed rounds and an interruption", () => {
-  const measured = { samples: { meridian: samples(1), zookeeper: samples(2), etcd: [] } };
+  const measured = {
+    samples: { meridian: samples(1), zookeeper: samples(2), etcd: [], floor: [] },
+  };
   const reasons = { zookeeper: "server zk-1 has exited\nits log" };
   const report = { ...reportOf(comparison({ ...measured, reasons })), interrupted: true };
   const summary = embed(`${summaryBeginMarker}\n${summaryEndMarker}\n`, report);
@@ -129,7 +156,9 @@ test("both tables name failed rounds and an interruption", () => {
 
 test("a table names failed operations and changed sizes", () => {
   const etcd = [1, 2].map((round) => ({ round, value: 1, details: { failures: round } }));
-  const measured = comparison({ samples: { meridian: samples(1), zookeeper: [], etcd } });
+  const measured = comparison({
+    samples: { meridian: samples(1), zookeeper: [], etcd, floor: [] },
+  });
   const overrides = overridesIn({ MERIDIAN_BENCH_ZNODES: "1000", MERIDIAN_BENCH_CRASHES: "" });
   expect(caveatsOf(reportOf({ ...measured, overrides }))).toEqual([
     "Trials did not use their usual sizes: MERIDIAN_BENCH_ZNODES=1000",

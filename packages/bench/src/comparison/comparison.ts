@@ -1,6 +1,7 @@
-import type { Row, Sample } from "../row.ts";
+import type { Measurement, Row, Sample } from "../row.ts";
 import { type Starter, type SystemName, systemNames, Unmeasured } from "../system.ts";
-import { overridesIn } from "../trials/sizes.ts";
+import { overridesIn, sizesOf } from "../trials/sizes.ts";
+import { pause } from "../waiting.ts";
 import { type Entrant, entrantsOf, enters } from "./entrant.ts";
 import { type Machine, machine } from "./machine.ts";
 import { PortBlocks } from "./ports.ts";
@@ -54,7 +55,7 @@ export interface MeasuredRow {
   readonly hasFailed: boolean;
 }
 
-/** Listener limit for `exit`. Every server, loader and directory of five clusters adds one. */
+/** Listener limit for `exit`. Every server, loader and directory of six clusters adds one. */
 const exitListenersMax = 64;
 
 /**
@@ -101,7 +102,8 @@ async function measureAll(
   entrants: readonly Entrant[],
   options: ComparisonOptions,
 ): Promise<void> {
-  const shared = { ...options, ports: new PortBlocks(options.basePort) };
+  const { quietSeconds } = sizesOf(process.env);
+  const shared = { ...options, quietSeconds, ports: new PortBlocks(options.basePort) };
   await using clusters = new SharedClusters(shared);
   let left = drafts;
   for (const name of new Set(drafts.map(({ group }) => group))) {
@@ -109,15 +111,32 @@ async function measureAll(
     const pending = left;
     await clusters.stop((entrant) => !pending.some(({ row }) => enters(entrant, row)));
     const due = left.filter(({ group }) => group === name);
+    for (const draft of due) await keepQuiet(draft, entrants, { ...shared, clusters });
     await measureGroup(due, entrants, { ...shared, clusters });
     left = left.filter(({ group }) => group !== name);
   }
 }
 
+/** If the row needs a quiet time, measures each entrant warm, and then lets all idle together. */
+async function keepQuiet(
+  draft: Draft,
+  entrants: readonly Entrant[],
+  options: TurnOptions & { readonly quietSeconds: number },
+): Promise<void> {
+  const { row } = draft;
+  if (row.beforeQuiet === undefined) return;
+  for (const entrant of entrants.filter((each) => enters(each, row))) {
+    await using turn = new Turn(entrant, 1, options);
+    await draft.measureWarm(turn);
+  }
+  options.say(`all systems idle for ${options.quietSeconds} s`);
+  await pause(options.quietSeconds * 1_000, options.signal);
+}
+
 async function measureGroup(
   drafts: readonly Draft[],
   entrants: readonly Entrant[],
-  options: TurnOptions & Pick<ComparisonOptions, "rounds">,
+  options: TurnOptions,
 ): Promise<void> {
   for (let round = 1; round <= options.rounds; round += 1) {
     // Every other round runs in reverse order, so that a steady drift favours no system.
@@ -138,9 +157,15 @@ function isDue(row: Row, entrant: Entrant, round: number): boolean {
 /** A row whose measurement is in progress. */
 class Draft implements MeasuredRow {
   readonly row: Row;
-  readonly samples: Record<SystemName, Sample[]> = { meridian: [], zookeeper: [], etcd: [] };
+  readonly samples: Record<SystemName, Sample[]> = {
+    meridian: [],
+    zookeeper: [],
+    etcd: [],
+    floor: [],
+  };
   readonly reasons: Partial<Record<SystemName, string>> = {};
   hasFailed = false;
+  readonly #warm = new Map<SystemName, Measurement | undefined>();
 
   constructor(row: Row) {
     this.row = row;
@@ -154,18 +179,34 @@ class Draft implements MeasuredRow {
     return systemNames.some((name) => this.samples[name].length > 0 || name in this.reasons);
   }
 
+  async measureWarm(turn: Turn): Promise<void> {
+    await this.#attempt(turn, async () => {
+      this.#warm.set(turn.system, await this.row.beforeQuiet?.(turn));
+    });
+  }
+
   async measure(turn: Turn): Promise<void> {
-    const { system, round, signal } = turn;
-    const { name, unit } = this.row;
-    try {
-      const measurement = await this.row.measure(turn);
+    const { system, round } = turn;
+    const { name, unit, beforeQuiet } = this.row;
+    // A cluster that failed before the quiet time is gone, and a new one would not have idled.
+    if (beforeQuiet !== undefined && !this.#warm.has(system)) return;
+    await this.#attempt(turn, async () => {
+      const measurement = await this.row.measure(turn, this.#warm.get(system));
       this.samples[system].push({ round, details: {}, ...measurement });
       turn.say(`${name} ${Number(measurement.value.toPrecision(4))} ${unit}`);
+    });
+  }
+
+  /** Runs `work`, and records the reason if it fails. */
+  async #attempt(turn: Turn, work: () => Promise<void>): Promise<void> {
+    const { system, signal } = turn;
+    try {
+      await work();
     } catch (error) {
       signal.throwIfAborted();
       const reason = error instanceof Error ? error.message : String(error);
       this.reasons[system] = reason;
-      turn.say(`${name} has no result: ${reason}`);
+      turn.say(`${this.row.name} has no result: ${reason}`);
       if (error instanceof Unmeasured) return;
       this.hasFailed = true;
       // The failure may have damaged the cluster.

@@ -1,12 +1,13 @@
 import type { Row } from "../row.ts";
 import type { PeerName, Starter } from "../system.ts";
 
-/** A system under test: ZooKeeper, etcd, or Meridian through its SDK or a front door. */
+/** A system under test: a peer, the floor, or Meridian through its SDK or a front door. */
 export interface Entrant {
-  /** The system's name, or `zookeeper-door` or `etcd-door`. */
+  /** The system's name, or `zookeeper-door` or `etcd-door`. A single server adds `-solo`. */
   readonly name: string;
   readonly starter: Starter;
   readonly door?: PeerName;
+  readonly isSolo: boolean;
 }
 
 /** Turn order. Entrants that are compared are adjacent, so that their turns run back to back. */
@@ -16,18 +17,23 @@ const order = [
   { name: "meridian", system: "meridian" },
   { name: "etcd", system: "etcd" },
   { name: "etcd-door", system: "meridian", door: "etcd" },
+  { name: "floor", system: "floor" },
 ] as const;
 
 /** Returns the entrants of the given systems, in turn order. */
 export function entrantsOf(starters: readonly Starter[]): readonly Entrant[] {
   return order.flatMap(({ system, ...entrant }) => {
     const starter = starters.find(({ name }) => name === system);
-    return starter === undefined ? [] : [{ ...entrant, starter }];
+    if (starter === undefined) return [];
+    return [
+      { ...entrant, starter, isSolo: false },
+      { ...entrant, name: `${entrant.name}-solo`, starter, isSolo: true },
+    ];
   });
 }
 
 /** Whether an entrant takes part in a row. */
-export function enters({ starter, door }: Entrant, row: Row): boolean {
-  if (!row.systems.includes(starter.name)) return false;
+export function enters({ starter, door, isSolo }: Entrant, row: Row): boolean {
+  if (!row.systems.includes(starter.name) || isSolo !== (row.isSolo ?? false)) return false;
   return starter.name !== "meridian" || door === row.door;
 }

@@ -25,7 +25,8 @@ export class SharedClusters implements AsyncDisposable {
     const site = new Site(entrant, this.#options);
     try {
       const system = await site.start();
-      this.#options.say(`${entrant.name}: a three-node cluster is running`);
+      const what = entrant.isSolo ? "one server" : "a three-node cluster";
+      this.#options.say(`${entrant.name}: ${what} is running`);
       await rehearse(system, this.#options);
       this.#running.set(entrant, { site, system });
       return system;

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
+import { soloCores } from "../cores.ts";
 import type { Place, System } from "../system.ts";
 import type { Entrant } from "./entrant.ts";
 import type { PortBlocks } from "./ports.ts";
@@ -41,8 +42,9 @@ export class Site implements AsyncDisposable {
 
   /** Starts a cluster with its own directory and ports. */
   async start(): Promise<System> {
-    const { starter, door } = this.#entrant;
-    const system = await starter.start(await this.place(), door);
+    const { starter, door, isSolo } = this.#entrant;
+    const solo = isSolo ? soloCores() : undefined;
+    const system = await starter.start({ ...(await this.place()), solo }, door);
     this.#systems.push(system);
     return system;
   }

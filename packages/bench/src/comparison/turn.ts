@@ -9,6 +9,7 @@ import { Site } from "./site.ts";
 
 /** Options shared by all turns of a comparison. */
 export interface TurnOptions extends SharedClustersOptions {
+  readonly rounds: number;
   readonly seconds: number;
   readonly program: string;
   readonly clusters: SharedClusters;
@@ -18,6 +19,7 @@ export interface TurnOptions extends SharedClustersOptions {
 export class Turn implements Stage, AsyncDisposable {
   readonly system: SystemName;
   readonly round: number;
+  readonly rounds: number;
   readonly seconds: number;
   readonly warmUpSeconds: number;
   readonly signal: AbortSignal;
@@ -31,6 +33,7 @@ export class Turn implements Stage, AsyncDisposable {
     const { warmUpSeconds } = options;
     this.system = entrant.starter.name;
     this.round = round;
+    this.rounds = options.rounds;
     this.seconds = options.seconds;
     this.warmUpSeconds = round === 1 ? warmUpSeconds : Math.min(warmUpSeconds, rampUpSeconds);
     this.signal = options.signal;

@@ -2,10 +2,10 @@ import { join } from "node:path";
 
 import { NodeLoader } from "../node-loader.ts";
 import type { EtcdPlan } from "../peers/etcd-plan.ts";
-import { etcdLoaderScript } from "../peers/etcd.ts";
 import { leaderFirst } from "../peers/leader-first.ts";
 import { ZookeeperLoader } from "../peers/zookeeper-loader.ts";
 import { findZookeeper } from "../peers/zookeeper-programs.ts";
+import { programPath } from "../programs.ts";
 import {
   type PeerName,
   type Place,
@@ -32,8 +32,8 @@ export async function startDoors(program: string, door: PeerName, place: Place):
   const inner = await startMeridian(program, place, { doorsOf });
   const loader =
     door === "etcd"
-      ? new NodeLoader(etcdLoaderScript)
-      : new ZookeeperLoader(join(place.directory, "loader"));
+      ? new NodeLoader(programPath("etcdLoader"), place.solo?.loaderCores)
+      : new ZookeeperLoader(join(place.directory, "loader"), place.solo?.loaderCores);
   return new DoorSystem(inner, doorAt, loader);
 }
 

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 
 import { connect } from "@meridian/client";
 import { openChannel } from "@meridian/transport";
@@ -8,18 +7,16 @@ import type { IStatusResponse } from "@meridian/wire";
 
 import { NodeLoader } from "../node-loader.ts";
 import { leaderFirst } from "../peers/leader-first.ts";
-import type { Place, ServerProcess, System } from "../system.ts";
+import { programPath } from "../programs.ts";
+import { type Place, type ServerProcess, type System, votersAt } from "../system.ts";
 import type { LoadEvents, LoadResult, Workload } from "../workload.ts";
 import { issueCertificates, loaderTls } from "./certificates.ts";
 import type { MeridianPlan } from "./plan.ts";
 import { type Home, type Member, MeridianServer, region } from "./server.ts";
 
-const voters = 3;
 const untilWritableMs = 30_000;
 const statusMs = 2_000;
 const prefix = `/regions/${region}/bench`;
-/** Path of the compiled loader, even when this module runs from source. */
-const loaderScript = fileURLToPath(new URL("../../dist/meridian/loader.js", import.meta.url));
 
 /** Non-default settings of a cluster. */
 interface ClusterOptions {
@@ -29,14 +26,14 @@ interface ClusterOptions {
   readonly isEncrypted?: boolean;
 }
 
-/** Starts a regional cluster of three voters, and resolves when it accepts writes. */
+/** Starts a regional cluster, and resolves when it accepts writes. */
 export async function startMeridian(
   program: string,
   place: Place,
   { doorsOf, isEncrypted = false }: ClusterOptions = {},
 ): Promise<System> {
-  const { directory, basePort } = place;
-  const members = Array.from({ length: voters }, (_, index) => {
+  const { directory, basePort, solo } = place;
+  const members = Array.from({ length: votersAt(place) }, (_, index) => {
     return { name: `${region}-${index + 1}`, address: `127.0.0.1:${basePort + index}` };
   });
   const certificates = isEncrypted ? join(directory, "certificates") : undefined;
@@ -44,7 +41,7 @@ export async function startMeridian(
     const nodes = members.map(({ name }) => name);
     await issueCertificates(program, certificates, { nodes, region });
   }
-  const system = new MeridianSystem(program, { directory, certificates, doorsOf }, members);
+  const system = new MeridianSystem(program, { directory, certificates, doorsOf, solo }, members);
   try {
     for (const server of system.servers) server.start();
     await system.untilWritable(place.signal);
@@ -59,7 +56,7 @@ class MeridianSystem implements System {
   readonly name = "meridian";
   readonly servers: readonly ServerProcess[];
   readonly #certificates: string | undefined;
-  readonly #loader = new NodeLoader(loaderScript);
+  readonly #loader: NodeLoader;
 
   constructor(
     program: string,
@@ -67,6 +64,7 @@ class MeridianSystem implements System {
     members: readonly Member[],
   ) {
     this.#certificates = home.certificates;
+    this.#loader = new NodeLoader(programPath("meridianLoader"), home.solo?.loaderCores);
     this.servers = members.map((own, index) => {
       const doors = home.doorsOf?.(index);
       return new MeridianServer(program, { ...home, doors }, own, members);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { OwnProcess } from "../own-process.ts";
-import type { ServerProcess } from "../system.ts";
+import type { ServerProcess, Solo } from "../system.ts";
 import { certificateFiles } from "./certificates.ts";
 import { inspectorIn, liveBytesOf } from "./live-memory.ts";
 
@@ -20,6 +20,7 @@ export interface Home {
   readonly certificates?: string | undefined;
   /** Front door settings, or undefined for no doors. */
   readonly doors?: object | undefined;
+  readonly solo?: Solo | undefined;
 }
 
 /** Timeout for a server's inspector to open. */
@@ -36,13 +37,14 @@ export class MeridianServer implements ServerProcess {
   readonly #program: string;
   readonly #config: string;
   readonly #log: string;
+  readonly #cores: readonly number[] | undefined;
   readonly #process: OwnProcess;
   /** Inspector address of the current process. */
   #inspector: string | undefined;
 
   constructor(
     program: string,
-    { directory, certificates, doors }: Home,
+    { directory, certificates, doors, solo }: Home,
     own: Member,
     members: readonly Member[],
   ) {
@@ -50,6 +52,7 @@ export class MeridianServer implements ServerProcess {
     this.address = own.address;
     this.data = join(directory, own.name);
     this.#program = program;
+    this.#cores = solo?.serverCores;
     this.#config = join(directory, `${own.name}.yaml`);
     this.#log = join(directory, `${own.name}.log`);
     this.#process = new OwnProcess(this.#log);
@@ -68,7 +71,7 @@ export class MeridianServer implements ServerProcess {
     const args = ["--inspect-port=0", this.#program, "server", "--config", this.#config];
     // The IPC channel makes the server exit with this process, even on SIGKILL. It also makes the
     // server ignore Ctrl-C, which the terminal sends to all processes, so this one handles it.
-    this.#process.start({ program: process.execPath, args, hasChannel: true });
+    this.#process.start({ program: process.execPath, args, hasChannel: true, cores: this.#cores });
     this.#inspector = undefined;
   }
 

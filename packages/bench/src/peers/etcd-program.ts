@@ -9,8 +9,8 @@ const debianProgram = "/usr/bin/etcd";
 const installation = "apt-get install --no-install-recommends etcd-server etcd-client";
 
 /**
- * Returns the path of the etcd binary: `MERIDIAN_BENCH_ETCD` if set, otherwise the etcd 3.6 that
- * the etcd door's tests use, otherwise Debian's.
+ * Returns the path of the etcd binary: `MERIDIAN_BENCH_ETCD` if set, otherwise etcd 3.7 or 3.6 in
+ * the user's cache, otherwise Debian's.
  */
 export function etcdProgram(
   environment: NodeJS.ProcessEnv = process.env,
@@ -18,8 +18,10 @@ export function etcdProgram(
 ): string {
   const chosen = environment["MERIDIAN_BENCH_ETCD"] ?? "";
   if (chosen !== "") return chosen;
-  const current = join(home, ".cache/meridian-programs/etcd-3.6/bin/etcd");
-  return existsSync(current) ? current : debianProgram;
+  const cached = ["3.7", "3.6"].map((version) =>
+    join(home, `.cache/meridian-programs/etcd-${version}/bin/etcd`),
+  );
+  return cached.find((path) => existsSync(path)) ?? debianProgram;
 }
 
 /** Returns the version of an etcd binary, or the reason why it cannot run. */

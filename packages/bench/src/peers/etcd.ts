@@ -1,9 +1,9 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
 import { NodeLoader } from "../node-loader.ts";
-import type { Place, ServerProcess, Starter, System } from "../system.ts";
+import { programPath } from "../programs.ts";
+import { type Place, type ServerProcess, type Starter, type System, votersAt } from "../system.ts";
 import type { LoadEvents, LoadResult, Workload } from "../workload.ts";
 import { methods, putRequest, statusOf, type EtcdStatus } from "./etcd-messages.ts";
 import type { EtcdPlan } from "./etcd-plan.ts";
@@ -14,12 +14,6 @@ import { leaderFirst } from "./leader-first.ts";
 import { until } from "../waiting.ts";
 import { PeerServer } from "./peer-server.ts";
 
-/** Path of the compiled etcd loader, even when this module runs from source. */
-export const etcdLoaderScript: string = fileURLToPath(
-  new URL("../../dist/peers/etcd-loader.js", import.meta.url),
-);
-
-const voters = 3;
 const readyMs = 30_000;
 const answerMs = 2_000;
 const prefix = "/bench";
@@ -27,7 +21,7 @@ const prefix = "/bench";
 const commitsToForget = 2;
 const nothing = Buffer.alloc(0);
 
-/** Finds etcd, and starts clusters of three voters. */
+/** Finds etcd, and starts its clusters. */
 export const etcdStarter: Starter = {
   name: "etcd",
   find: () => Promise.resolve(findEtcd(etcdProgram())),
@@ -51,11 +45,14 @@ export async function startEtcd(place: Place): Promise<System> {
 class EtcdSystem implements System {
   readonly name = "etcd";
   readonly servers: readonly PeerServer[];
-  readonly #loader = new NodeLoader(etcdLoaderScript);
+  readonly #loader: NodeLoader;
   /** Whether the read buffers have been reset since the last write workload. */
   #isSettled = false;
 
-  constructor({ directory, basePort }: Place) {
+  constructor(place: Place) {
+    const { directory, basePort, solo } = place;
+    const voters = votersAt(place);
+    this.#loader = new NodeLoader(programPath("etcdLoader"), solo?.loaderCores);
     this.servers = Array.from({ length: voters }, (_, index) => {
       const name = `etcd-${index + 1}`;
       const data = join(directory, name);
@@ -68,6 +65,7 @@ class EtcdSystem implements System {
         log: join(directory, `${name}.log`),
         command: etcdProgram(),
         args: etcdArguments({ basePort, place: index, servers: voters }, data),
+        cores: solo?.serverCores,
       });
     });
   }

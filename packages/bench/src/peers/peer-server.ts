@@ -21,9 +21,11 @@ export interface PeerServerOptions {
   readonly log: string;
   readonly command: string;
   readonly args: readonly string[];
+  /** The cores that the process may use. Default: all. */
+  readonly cores?: readonly number[] | undefined;
 }
 
-/** A ZooKeeper or etcd server, in a child process that exits with this process. */
+/** A server of a peer or of the floor, in a child process that exits with this process. */
 export class PeerServer implements ServerProcess {
   readonly name: string;
   readonly address: string;
@@ -51,11 +53,11 @@ export class PeerServer implements ServerProcess {
   }
 
   start(): void {
-    const { command, args } = this.#options;
+    const { command, args, cores } = this.#options;
     const line = existsSync(guard)
       ? { program: guard, args: [...guardArgs, command, ...args] }
       : { program: command, args };
-    this.#process.start({ ...line, hasChannel: false });
+    this.#process.start({ ...line, hasChannel: false, cores });
   }
 
   kill(): Promise<void> {

@@ -1,14 +1,12 @@
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 import { LoaderProcess } from "../loader-process.ts";
+import { programPath } from "../programs.ts";
 import type { LoadEvents, LoadResult, Workload } from "../workload.ts";
 import { zookeeperClassPath, java, javac } from "./zookeeper-programs.ts";
 
-/** The Java source ships with the package. This path resolves from both `src` and `dist`. */
-const source = fileURLToPath(new URL("../../src/peers/zookeeper-load.java", import.meta.url));
 const program = "ZookeeperLoad";
 
 const options = [
@@ -29,16 +27,17 @@ export class ZookeeperLoader implements AsyncDisposable {
   #isCompiled = false;
 
   /** `classes` is the directory for the compiled program. It need not exist. */
-  constructor(classes: string) {
+  constructor(classes: string, cores?: readonly number[]) {
     this.#classes = classes;
     const args = [...options, "-cp", `${classes}:${zookeeperClassPath}`, program];
-    this.#process = new LoaderProcess({ command: java, args });
+    this.#process = new LoaderProcess({ command: java, args, cores });
   }
 
   /** Runs a workload. Calls must not overlap. */
   async run(workload: Workload, ground: LoadGround, events: LoadEvents): Promise<LoadResult> {
     if (!this.#isCompiled) {
       mkdirSync(this.#classes, { recursive: true });
+      const source = programPath("zookeeperLoader");
       await promisify(execFile)(javac, ["-d", this.#classes, "-cp", zookeeperClassPath, source]);
       this.#isCompiled = true;
     }

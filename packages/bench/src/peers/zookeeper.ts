@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
 import { runLoader } from "../loader-process.ts";
-import type { Place, ServerProcess, Starter, System } from "../system.ts";
+import { programPath } from "../programs.ts";
+import { type Place, type ServerProcess, type Starter, type System, votersAt } from "../system.ts";
 import type { LoadEvents, LoadResult, Workload } from "../workload.ts";
 import { askZookeeper, stateOf, type ZookeeperState } from "./four-letter-word.ts";
 import { leaderFirst } from "./leader-first.ts";
@@ -14,10 +14,6 @@ import { ZookeeperServer } from "./zookeeper-server.ts";
 import { portsOf, serverArguments, zookeeperConfig } from "./zookeeper-settings.ts";
 import type { ZookeeperWatchersPlan } from "./zookeeper-watchers.ts";
 
-/** Path of the compiled watcher loader, even when this module runs from source. */
-const watchers = fileURLToPath(new URL("../../dist/peers/zookeeper-watchers.js", import.meta.url));
-
-const voters = 3;
 const readyMs = 30_000;
 const parent = "/bench";
 const probeParent = "/writable";
@@ -32,7 +28,7 @@ const firstWrite: Workload = {
   seconds: 0,
 };
 
-/** Finds Debian's ZooKeeper, and starts clusters of three voters. */
+/** Finds ZooKeeper, and starts its clusters. */
 export const zookeeperStarter: Starter = {
   name: "zookeeper",
   find() {
@@ -64,8 +60,10 @@ class ZookeeperSystem implements System {
   readonly servers: readonly ZookeeperServer[];
   readonly #loader: ZookeeperLoader;
 
-  constructor({ directory, basePort }: Place) {
-    this.#loader = new ZookeeperLoader(join(directory, "loader"));
+  constructor(place: Place) {
+    const { directory, basePort, solo } = place;
+    const voters = votersAt(place);
+    this.#loader = new ZookeeperLoader(join(directory, "loader"), solo?.loaderCores);
     this.servers = Array.from({ length: voters }, (_, index) => {
       const name = `zookeeper-${index + 1}`;
       const data = join(directory, name);
@@ -80,6 +78,7 @@ class ZookeeperSystem implements System {
         log: join(directory, `${name}.log`),
         command: java,
         args: serverArguments(data),
+        cores: solo?.serverCores,
       });
     });
   }
@@ -91,7 +90,7 @@ class ZookeeperSystem implements System {
 
   async leader(): Promise<ServerProcess | undefined> {
     const states = await Promise.all(this.servers.map(({ address }) => answerOf(address)));
-    return this.servers.find((_, index) => states[index]?.mode === "leader");
+    return this.servers.find((_, index) => leads(states[index]));
   }
 
   async untilWritable(signal: AbortSignal): Promise<void> {
@@ -101,7 +100,7 @@ class ZookeeperSystem implements System {
       { what: "all ZooKeeper servers are serving", deadlineMs: readyMs, signal },
       async () => {
         const states = await Promise.all(running.map(({ address }) => answerOf(address)));
-        const isLed = states.some((state) => state?.mode === "leader");
+        const isLed = states.some(leads);
         return isLed && !states.includes(undefined) ? true : undefined;
       },
     );
@@ -121,13 +120,17 @@ class ZookeeperSystem implements System {
   async #fanOut(workload: Workload, events: LoadEvents): Promise<LoadResult> {
     const addresses = await leaderFirst(this);
     const plan: ZookeeperWatchersPlan = { addresses, path: `${parent}/k-0`, workload };
-    return await runLoader(watchers, plan, events);
+    return await runLoader(programPath("zookeeperWatchers"), plan, events);
   }
 
   async #run(workload: Workload, events: LoadEvents, below: string = parent): Promise<LoadResult> {
     const servers = await leaderFirst(this);
     return await this.#loader.run(workload, { servers, parent: below }, events);
   }
+}
+
+function leads(state: ZookeeperState | undefined): boolean {
+  return state?.mode === "leader" || state?.mode === "standalone";
 }
 
 async function answerOf(address: string): Promise<ZookeeperState | undefined> {

@@ -1,4 +1,4 @@
-import { peerNames, systemNames } from "../system.ts";
+import { peerNames, serviceNames, type SystemName, systemNames } from "../system.ts";
 import type { ReportRow } from "./report.ts";
 
 /** Formats a figure with three significant digits and thousands separators. */
@@ -8,16 +8,27 @@ export function figure(value: number | null): string {
   return rounded.toLocaleString("en-US", { maximumFractionDigits: 6 });
 }
 
+/** Returns the systems that have a column. The floor has one only if a row has a figure for it. */
+export function columnsOf(rows: readonly ReportRow[]): readonly SystemName[] {
+  return rows.some(({ floor }) => typeof floor === "number") ? systemNames : serviceNames;
+}
+
 /** Returns the cells of a row: the figures, the ratios, the goal, and whether it is met. */
-export function cellsOf(row: ReportRow): readonly string[] {
-  return [...comparedCellsOf(row), row.goal, verdict(row)];
+export function cellsOf(
+  row: ReportRow,
+  columns: readonly SystemName[] = serviceNames,
+): readonly string[] {
+  return [...comparedCellsOf(row, columns), row.goal, verdict(row)];
 }
 
 /** Formats figures with CPU time, as in "1,200 (410 µs)", and ratios, as in "1.4 × (1.1–1.8)". */
-export function comparedCellsOf(row: ReportRow): readonly string[] {
-  const figures = systemNames.map((system) => {
+export function comparedCellsOf(
+  row: ReportRow,
+  columns: readonly SystemName[] = serviceNames,
+): readonly string[] {
+  const figures = columns.map((system) => {
     const us = row.processorUs?.[system] ?? null;
-    return figure(row[system]) + (us === null ? "" : ` (${figure(us)} µs)`);
+    return figure(row[system] ?? null) + (us === null ? "" : ` (${figure(us)} µs)`);
   });
   const ratios = peerNames.map((peer) => {
     const { min = 0, max = 0, pairs = 0 } = row.spreads?.[peer] ?? {};

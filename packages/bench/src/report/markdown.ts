@@ -1,6 +1,6 @@
-import { systemTitles } from "../system.ts";
+import { serviceNames, type SystemName, systemTitles } from "../system.ts";
 import { caveatsOf } from "./caveats.ts";
-import { cellsOf, comparedCellsOf } from "./figure.ts";
+import { cellsOf, columnsOf, comparedCellsOf } from "./figure.ts";
 import type { Report, ReportRow } from "./report.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -24,23 +24,18 @@ const legend = [
 ];
 
 const columnsMax = 120;
-/** Column headings. The first column holds the row titles. */
-export const head: readonly string[] = [
-  "",
-  "Meridian",
-  "ZooKeeper",
-  "etcd",
-  "× ZooKeeper",
-  "× etcd",
-  "goal",
-  "met",
-];
 const titles: Readonly<Record<string, string>> = { ...systemTitles, node: "Node" };
 
 /** Renders a report as Markdown: the table, its legend, and the machine, versions and date. */
 export function markdownOf(report: Report): string {
-  const rows = report.rows.map((row) => [labelOf(row), ...cellsOf(row)]);
-  return `${tableOf([head, ...rows])}\n\n${notesOf(report)}\n\n${originOf(report)}\n`;
+  const columns = columnsOf(report.rows);
+  const rows = report.rows.map((row) => [labelOf(row), ...cellsOf(row, columns)]);
+  return `${tableOf([headOf(columns), ...rows])}\n\n${notesOf(report)}\n\n${originOf(report)}\n`;
+}
+
+/** Returns the column headings. The first column holds the row titles. */
+export function headOf(columns: readonly SystemName[]): readonly string[] {
+  return ["", ...columns.map((name) => systemTitles[name]), "× ZooKeeper", "× etcd", "goal", "met"];
 }
 
 /** Whether a Markdown text contains table markers. */
@@ -65,10 +60,10 @@ function isMarked(text: string, { begin, end }: { begin: string; end: string }):
   return text.includes(begin) && text.indexOf(begin) < text.indexOf(end);
 }
 
-/** Renders the summary table, which omits the goals. */
+/** Renders the summary table, which omits the floor and the goals. */
 function summaryMarkdownOf(report: Report): string {
   const rows = summaryOf(report.rows).map((row) => [labelOf(row), ...comparedCellsOf(row)]);
-  return `${tableOf([head.slice(0, -2), ...rows])}\n\n${notesOf(report)}\n`;
+  return `${tableOf([headOf(serviceNames).slice(0, -2), ...rows])}\n\n${notesOf(report)}\n`;
 }
 
 /** Renders the legend, followed by a list of what the report lacks. */
@@ -85,6 +80,7 @@ function labelOf({ title, unit }: ReportRow): string {
 function originOf({ machine, date, rounds, seconds, versions }: Report): string {
   const { processor, cores, memoryBytes, system } = machine;
   const systems = Object.entries(versions)
+    .filter(([name]) => name !== "floor")
     .map(([name, version]) => `${titles[name] ?? name} ${version}`)
     .join(", ");
   const memory = `${Math.round(memoryBytes / 2 ** 30)} GiB`;

@@ -1,4 +1,5 @@
 import type { Comparison, MeasuredRow } from "../comparison/comparison.ts";
+import { median } from "../median.ts";
 import type { Figures, Outcome, Row, Sample } from "../row.ts";
 import { ratio } from "../rows/goal.ts";
 import type { PeerName, SystemName } from "../system.ts";
@@ -8,7 +9,7 @@ export interface Report extends Omit<Comparison, "rows"> {
   readonly rows: readonly ReportRow[];
 }
 
-/** The JSON form of a row. Stored reports may lack the optional fields. */
+/** The JSON form of a row. Stored reports may lack the optional fields, and the floor. */
 export interface ReportRow extends Outcome {
   readonly name: string;
   readonly title: string;
@@ -41,7 +42,12 @@ function rowOf(measured: MeasuredRow): ReportRow {
   const { name, title, unit, better, goal } = row;
   const medians = (of: (sample: Sample) => number | undefined): Figures => {
     const at = (system: SystemName) => median(samples[system].flatMap((each) => of(each) ?? []));
-    return { meridian: at("meridian"), zookeeper: at("zookeeper"), etcd: at("etcd") };
+    return {
+      meridian: at("meridian"),
+      zookeeper: at("zookeeper"),
+      etcd: at("etcd"),
+      floor: at("floor"),
+    };
   };
   const figures = medians(({ value }) => value);
   const processorUs = medians((sample) => sample.processorUs);
@@ -68,12 +74,4 @@ function pairsOf({ row, samples }: MeasuredRow, peer: PeerName): readonly number
 function spreadOf(ratios: readonly number[]): Spread | null {
   if (ratios.length === 0) return null;
   return { min: Math.min(...ratios), max: Math.max(...ratios), pairs: ratios.length };
-}
-
-/** Returns the median, or null if there are no values. */
-export function median(values: readonly number[]): number | null {
-  const sorted = values.toSorted((a, b) => a - b);
-  const upper = sorted[Math.floor(sorted.length / 2)];
-  const lower = sorted[Math.floor((sorted.length - 1) / 2)];
-  return upper === undefined || lower === undefined ? null : (lower + upper) / 2;
 }

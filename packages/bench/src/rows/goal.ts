@@ -1,3 +1,4 @@
+import { median } from "../median.ts";
 import type { Row } from "../row.ts";
 import { type PeerName, peerNames, systemTitles } from "../system.ts";
 
@@ -31,6 +32,21 @@ export function byMargins(margins: Margins): Goal {
       return [{ goal: `≥ ${margin} × ${systemTitles[peer]}`, judge }];
     }),
   );
+}
+
+/** Returns a goal that limits Meridian's CPU time per operation to a multiple of the floor's. */
+export function byFloor(costRatioMax: number): Goal {
+  return {
+    goal: `CPU ≤ ${costRatioMax} × floor`,
+    judge({ samples }) {
+      const ratios = samples.meridian.flatMap(({ round, processorUs }) => {
+        const floor = samples.floor.find((sample) => sample.round === round);
+        return ratio("higher", processorUs ?? null, floor?.processorUs ?? null) ?? [];
+      });
+      const times = median(ratios);
+      return times === null ? null : times <= costRatioMax;
+    },
+  };
 }
 
 /**

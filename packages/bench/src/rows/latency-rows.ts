@@ -1,5 +1,5 @@
 import type { Row, Stage } from "../row.ts";
-import { systemNames } from "../system.ts";
+import { serviceNames } from "../system.ts";
 import { BusyNeighbours } from "./busy-neighbours.ts";
 import { allOf, byBound, byMargins, type Goal } from "./goal.ts";
 import { workloadOf } from "./rate-rows.ts";
@@ -34,7 +34,7 @@ function latencyRow(machine: "idle" | "busy", percentile: "p50" | "p99", goal: G
     unit: "ms",
     better: "lower",
     ...goal,
-    systems: systemNames,
+    systems: serviceNames,
     group,
     async measure(stage) {
       const details = await stage.once(group, () => pace(stage, isBusy));

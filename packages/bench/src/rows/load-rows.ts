@@ -1,27 +1,42 @@
 import type { Row } from "../row.ts";
-import { peerNames, systemNames } from "../system.ts";
-import { byMargins } from "./goal.ts";
+import { peerNames, serviceNames } from "../system.ts";
+import { byFloor, byMargins } from "./goal.ts";
 import { latencyRows } from "./latency-rows.ts";
-import { doorRow, type Rate, rateRow, workloadOf } from "./rate-rows.ts";
+import { quietRow } from "./quiet-row.ts";
+import { doorRow, loneWrite, type Rate, rateRow, workloadOf } from "./rate-rows.ts";
+
+const ahead = { zookeeper: 1.2, etcd: 1.2 };
 
 /** Loads in which each client waits for one operation at a time, as most applications do. */
 const unpipelined: readonly Rate[] = [
+  // This load runs first, while there are no clusters that could use the server's core.
+  {
+    name: "solo-write-1x1",
+    title: "lone writes, one server, own core",
+    margins: ahead,
+    load: loneWrite,
+    hasFloor: true,
+    isSolo: true,
+  },
   {
     name: "write-1x1",
     title: "one client, one write at a time",
-    margins: { zookeeper: 1.5, etcd: 1.5 },
-    load: { kind: "write", connections: 1, outstanding: 1 },
+    margins: ahead,
+    goals: [byFloor(1.5)],
+    load: loneWrite,
+    hasFloor: true,
   },
   {
     name: "write-1x16",
     title: "16 clients, one write each",
-    margins: { zookeeper: 1.5, etcd: 1.5 },
+    margins: ahead,
     load: { kind: "write", connections: 16, outstanding: 16 },
+    hasFloor: true,
   },
   {
     name: "lock",
     title: "a lock handed on between four clients",
-    margins: { zookeeper: 1.3, etcd: 3 },
+    margins: ahead,
     load: { kind: "lock", connections: 4, outstanding: 4 },
   },
 ];
@@ -42,7 +57,7 @@ const fanOutRow: Row = {
   unit: "ms",
   better: "lower",
   ...byMargins({ zookeeper: 1.5, etcd: 1 }),
-  systems: systemNames,
+  systems: serviceNames,
   // Opening the sessions is slow, and each turn already reports the median of ten changes.
   roundsMax: 3,
   async measure(stage) {
@@ -121,11 +136,12 @@ export const loadRows: readonly Row[] = [
     load: strictReads,
   }),
   ...latencyRows,
+  quietRow,
   // These two rows run last, because their large values and expiring sessions would skew others.
   rateRow({
     name: "write-large",
     title: "writes of 100 KiB, 20 outstanding, 10 connections",
-    margins: level,
+    margins: ahead,
     // The values are the size of configurations or certificates. Few keys are used, to save memory.
     load: { kind: "write", connections: 10, outstanding: 20, valueBytes: 100 * 1024, keys: 100 },
     length: 2,

@@ -3,9 +3,6 @@ import type { System } from "../system.ts";
 import type { Workload } from "../workload.ts";
 import { distributionOf } from "./samples.ts";
 
-/** Number of measured pairs. It is odd, so that the median is an actual sample. */
-const pairs = 5;
-
 /** One of two clusters that are compared, and its load. */
 export interface Side {
   readonly system: System;
@@ -25,6 +22,8 @@ export async function alternate(
   other: Side,
   length = 1,
 ): Promise<readonly Pair[]> {
+  // The number of pairs is odd, so that the median is an actual sample.
+  const pairs = stage.rounds % 2 === 1 ? stage.rounds : stage.rounds + 1;
   const results: Pair[] = [];
   for (let pair = 0; pair <= pairs; pair += 1) {
     const warmUpSeconds = Math.min(stage.warmUpSeconds, pair === 0 ? Infinity : rampUpSeconds);

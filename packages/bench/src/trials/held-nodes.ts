@@ -24,6 +24,7 @@ const askers: Readonly<Record<SystemName, (address: string) => Promise<number | 
   meridian: askMeridian,
   zookeeper: async (address) => stateOf(await askZookeeper(address, "srvr"))?.znodes,
   etcd: askEtcd,
+  floor: () => Promise.resolve(0),
 };
 
 async function askMeridian(address: string): Promise<number | undefined> {

@@ -1,8 +1,8 @@
-import { rehearse } from "../rehearsal.ts";
+import { rehearseBatches } from "../rehearsal.ts";
 import type { Row, Stage } from "../row.ts";
 import { standardKeys, standardValueBytes } from "../row.ts";
 import { byBound, byMargins, type Goal } from "../rows/goal.ts";
-import { type ServerProcess, type System, systemNames } from "../system.ts";
+import { type ServerProcess, type System, serviceNames } from "../system.ts";
 import { heldNodes } from "./held-nodes.ts";
 import { describe, type Distribution, distributionOf } from "./samples.ts";
 import { sizesOf } from "./sizes.ts";
@@ -32,7 +32,7 @@ function leaderCrashRow(name: string, title: string, figure: "p50" | "max"): Row
     unit: "ms",
     better: "lower",
     ...(figure === "p50" ? medianGoal : longestGoal),
-    systems: systemNames,
+    systems: serviceNames,
     group: "leader-crash",
     roundsMax: 1,
     async measure(stage) {
@@ -45,7 +45,7 @@ function leaderCrashRow(name: string, title: string, figure: "p50" | "max"): Row
 async function crash(stage: Stage): Promise<Distribution> {
   const { leaderCrashes } = sizesOf(process.env);
   await using system = await stage.ownCluster();
-  await rehearse(system, stage);
+  await rehearseBatches(system, stage);
   const gaps: number[] = [];
   for (let trial = 1; trial <= leaderCrashes; trial += 1) {
     gaps.push(await crashOnce(stage, system));

@@ -10,7 +10,7 @@ import { pause, until } from "../waiting.ts";
 
 const valueBytes = 100;
 const create = { kind: "create", connections: 10, outstanding: 1_000, valueBytes } as const;
-/** Idle time before measuring, for garbage collectors that release memory only when idle. */
+/** Idle time after writes to the large tree, in which the servers finish their snapshots. */
 const restSeconds = 5;
 const restartMsMax = 180_000;
 /** Warm-up time that suffices for the JIT compiler of any of the servers. */
@@ -61,7 +61,7 @@ interface LargeTree {
   /** Memory use of each server before the tree grows. */
   readonly empty: readonly Memory[];
   readonly full: readonly Memory[];
-  /** Memory use of the restarted server, after the same idle time. */
+  /** Memory use of the restarted server. */
   readonly restarted: readonly Memory[];
   readonly createSeconds: number;
   /** Cost of a write in a second cluster, whose tree stays small. */
@@ -104,7 +104,6 @@ async function grow(stage: Stage): Promise<LargeTree> {
   // Warm up first, so that compiled code and the history of recent writes are not attributed to the
   // nodes.
   await warmUp(stage, system, few);
-  await pause(restSeconds * 1_000, signal);
   const empty = await memoryOf(system.servers);
   stage.say(`creating ${znodes} nodes`);
   const load = { ...create, keys: znodes, warmUpSeconds: 0, seconds: 0 };
@@ -123,7 +122,6 @@ async function grow(stage: Stage): Promise<LargeTree> {
     (znodes - few);
   stage.say(`${round(bytesPerNode)} bytes per node; ${mebibytes(full)}`);
   const { restartMs, server } = await restart(stage, system, znodes);
-  await pause(restSeconds * 1_000, signal);
   const restarted = await memoryOf([server]);
   stage.say(`restarted in ${Math.round(restartMs)} ms; ` + mebibytes(restarted));
   return {

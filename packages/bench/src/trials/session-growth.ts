@@ -1,8 +1,7 @@
-import { fileURLToPath } from "node:url";
-
 import { runLoader } from "../loader-process.ts";
 import { region } from "../meridian/server.ts";
-import { rehearse } from "../rehearsal.ts";
+import { programPath } from "../programs.ts";
+import { rehearseBatches } from "../rehearsal.ts";
 import type { Measurement, Row, Stage } from "../row.ts";
 import { standardKeys, standardValueBytes } from "../row.ts";
 import { byBound } from "../rows/goal.ts";
@@ -26,8 +25,10 @@ const idleSeconds = 5;
 const turnLength = 2;
 /** Largest ratio at which a cost counts as constant. Two identical runs can differ by this much. */
 const flatRatio = 1.25;
+const idleCoresMax = 0.1;
+const group = "session-growth";
 
-/** Compares the servers' CPU time per write with many open sessions and with only ten. */
+/** Rows for the servers' CPU time with many open sessions: per write, and without writes. */
 export const sessionGrowthRows: readonly Row[] = [
   {
     name: "growth-sessions",
@@ -37,8 +38,24 @@ export const sessionGrowthRows: readonly Row[] = [
     goal: "flat: ≤ 1.25",
     systems: ["meridian"],
     roundsMax: 1,
-    measure: grow,
+    group,
+    measure: (stage) => stage.once(group, () => grow(stage)),
     judge: byBound("lower", flatRatio),
+  },
+  {
+    name: "idle-sessions",
+    title: "10,000 idle sessions: load on the servers",
+    unit: "cores",
+    better: "lower",
+    goal: `≤ ${idleCoresMax}`,
+    systems: ["meridian"],
+    roundsMax: 1,
+    group,
+    async measure(stage) {
+      const { details } = await stage.once(group, () => grow(stage));
+      return { value: details.many.idleMsPerSecond / 1_000, details };
+    },
+    judge: byBound("lower", idleCoresMax),
   },
 ];
 
@@ -52,11 +69,11 @@ interface Cost {
   readonly writesPerSecond: number;
 }
 
-async function grow(stage: Stage): Promise<Measurement> {
+async function grow(stage: Stage): Promise<Measurement & { details: { few: Cost; many: Cost } }> {
   const { sessions } = sizesOf(process.env);
   await using quiet = await stage.ownCluster();
   await using crowded = await stage.ownCluster();
-  for (const system of [quiet, crowded]) await rehearse(system, stage);
+  for (const system of [quiet, crowded]) await rehearseBatches(system, stage);
   await using crowd = await Crowd.gather(stage, crowded, sessions - writers.connections);
   const idle = await Promise.all([idleCost(stage, quiet), idleCost(stage, crowded)]);
   stage.say(`when idle, the clusters use ${idle.map(Math.round).join(" and ")} ms per second`);
@@ -104,8 +121,7 @@ class Crowd implements AsyncDisposable {
   static async gather(stage: Stage, system: System, sessions: number): Promise<Crowd> {
     const endpoints = system.servers.map(({ address }) => address);
     const plan: HolderPlan = { endpoints, region, sessions };
-    // Use the compiled program, even when this module runs from source.
-    const program = fileURLToPath(new URL("../../dist/trials/session-holder.js", import.meta.url));
+    const program = programPath("sessionHolder");
     return await new Promise((resolve, reject) => {
       const crowd = new Crowd(sessions, (leaving) => {
         const signal = AbortSignal.any([leaving, stage.signal]);

@@ -12,6 +12,8 @@ export interface TrialSizes {
   readonly znodes: number;
   /** Largest number of idle sessions. */
   readonly sessions: number;
+  /** Time for which all systems idle before their first second is measured. */
+  readonly quietSeconds: number;
 }
 
 const defaults: TrialSizes = {
@@ -21,6 +23,7 @@ const defaults: TrialSizes = {
   edgeReads: 2_000,
   znodes: 1_000_000,
   sessions: 10_000,
+  quietSeconds: 60,
 };
 
 const variables: Readonly<Record<keyof TrialSizes, string>> = {
@@ -30,6 +33,7 @@ const variables: Readonly<Record<keyof TrialSizes, string>> = {
   edgeReads: "MERIDIAN_BENCH_EDGE_READS",
   znodes: "MERIDIAN_BENCH_ZNODES",
   sessions: "MERIDIAN_BENCH_SESSIONS",
+  quietSeconds: "MERIDIAN_BENCH_QUIET_SECONDS",
 };
 
 /**
@@ -51,6 +55,7 @@ export function sizesOf(environment: NodeJS.ProcessEnv): TrialSizes {
     edgeReads: size("edgeReads"),
     znodes: size("znodes"),
     sessions: size("sessions"),
+    quietSeconds: size("quietSeconds"),
   };
 }
 

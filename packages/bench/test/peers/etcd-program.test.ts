@@ -5,14 +5,16 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { etcdProgram, findEtcd } from "../../src/peers/etcd-program.ts";
 
-test("etcd 3.6 is preferred to Debian's, and the variable to both", () => {
+test("the newest etcd is preferred, and the variable to all", () => {
   const home = mkdtempSync(join(tmpdir(), "meridian-home-"));
   onTestFinished(() => rmSync(home, { recursive: true }));
   expect(etcdProgram({}, home)).toBe("/usr/bin/etcd");
-  const current = join(home, ".cache/meridian-programs/etcd-3.6/bin/etcd");
-  mkdirSync(dirname(current), { recursive: true });
-  writeFileSync(current, "");
-  expect(etcdProgram({}, home)).toBe(current);
+  for (const version of ["3.6", "3.7"]) {
+    const current = join(home, `.cache/meridian-programs/etcd-${version}/bin/etcd`);
+    mkdirSync(dirname(current), { recursive: true });
+    writeFileSync(current, "");
+    expect(etcdProgram({}, home)).toBe(current);
+  }
   expect(etcdProgram({ MERIDIAN_BENCH_ETCD: "/opt/etcd" }, home)).toBe("/opt/etcd");
 });
 

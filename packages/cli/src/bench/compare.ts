@@ -6,6 +6,7 @@ import {
   beginMarker,
   caveatsOf,
   cellsOf,
+  columnsOf,
   compare as measure,
   embed,
   endMarker,
@@ -30,7 +31,6 @@ import type { CompareOptions } from "./options.ts";
 import { readReport } from "./report-file.ts";
 
 const program = fileURLToPath(new URL("../../bin/meridian.js", import.meta.url));
-const head = ["ROW", "UNIT", "MERIDIAN", "ZOOKEEPER", "ETCD", "x ZK", "x ETCD", "GOAL", "MET"];
 
 /** A benchmark report and the outcome of the run that produced it. */
 interface Result {
@@ -133,7 +133,10 @@ function chosenStarters(peers: string): readonly Starter[] {
 }
 
 function textOf(report: Report): string {
-  const lines = report.rows.map((row) => [row.name, row.unit, ...cellsOf(row)]);
+  const columns = columnsOf(report.rows);
+  const systems = columns.map((name) => name.toUpperCase());
+  const head = ["ROW", "UNIT", ...systems, "x ZK", "x ETCD", "GOAL", "MET"];
+  const lines = report.rows.map((row) => [row.name, row.unit, ...cellsOf(row, columns)]);
   return (
     table(head, lines) +
     caveatsOf(report)

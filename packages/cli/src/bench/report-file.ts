@@ -14,9 +14,12 @@ const row = z.looseObject({
   meridian: figure,
   zookeeper: figure,
   etcd: figure,
+  floor: figure.optional(),
   ratios: z.looseObject({ zookeeper: figure, etcd: figure }),
   spreads: z.looseObject({ zookeeper: spread, etcd: spread }).optional(),
-  processorUs: z.looseObject({ meridian: figure, zookeeper: figure, etcd: figure }).optional(),
+  processorUs: z
+    .looseObject({ meridian: figure, zookeeper: figure, etcd: figure, floor: figure.optional() })
+    .optional(),
   goal: z.string(),
   met: z.boolean().nullable(),
   reasons: z.record(z.string(), z.string()).optional(),

@@ -88,7 +88,7 @@ function addCompare(bench: Command): void {
   bench
     .command("compare")
     .description("compare Meridian with ZooKeeper and etcd on this machine")
-    .option("--peers <names>", "systems to compare with; empty for none", "etcd,zookeeper")
+    .option("--peers <names>", "systems to compare with; empty for none", "etcd,zookeeper,floor")
     .option("--only <names>", "rows to measure, by name or name prefix")
     .addOption(new Option("--quick", "measure the main rows in three rounds").implies(quick))
     .option("--seconds <n>", "duration of each turn", wholeNumber(1, secondsMax), 1)
@@ -114,6 +114,7 @@ function addCompare(bench: Command): void {
 Starts three servers of each system on loopback, with default durability, and tests them in turn.
 Systems that are not installed are skipped. A ratio is the median over the rounds; above 1, Meridian
 is better. In parentheses are the servers' processor time per operation, and the range of a ratio.
+The floor is a bare Node program that replicates writes over HTTP/2 to a quorum of disks.
 An interrupted run prints the figures so far.
 
 Examples:
