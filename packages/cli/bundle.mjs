@@ -35,6 +35,13 @@ const common = {
   logLevel: "warning",
 };
 
+/** Defines `require` in an ES module, because CommonJS libraries load Node's modules with it. */
+const requireBanner = {
+  js:
+    'import { createRequire as requireFrom } from "node:module";\n' +
+    "const require = requireFrom(import.meta.url);\n",
+};
+
 /** Directories that libraries read at runtime. They are copied next to the bundle. */
 const filesOfLibraries = { "classic-level": "prebuilds", "@grpc/reflection": "build/proto" };
 
@@ -54,6 +61,7 @@ async function makeBundle() {
   rmSync(out, { recursive: true, force: true });
   const { build } = await import("esbuild");
   await bundleClient(build);
+  await bundleBenchPrograms(build);
   copyTypes(join(root, "packages"), "client", join(out, "types"));
   await makeCommand();
 }
@@ -181,12 +189,31 @@ async function bundleClient(build) {
     format: "esm",
     outfile: join(out, "client.js"),
     plugins: [placesOfSources("import.meta.url")],
-    // CommonJS libraries load Node's built-in modules with `require`.
-    banner: {
-      js:
-        'import { createRequire as requireFrom } from "node:module";\n' +
-        "const require = requireFrom(import.meta.url);\n",
-    },
+    banner: requireBanner,
+  });
+}
+
+/** Bundles the loaders and the floor, which `bench compare` runs in processes of their own. */
+async function bundleBenchPrograms(build) {
+  const { programs } = await import("@meridian/bench");
+  const [from, to] = [join(root, "packages/bench"), join(out, "bench")];
+  const entryPoints = [];
+  for (const path of Object.values(programs)) {
+    if (path.endsWith(".js")) entryPoints.push(join(from, path));
+    else cpSync(join(from, path), join(to, path));
+  }
+  await build({
+    ...common,
+    entryPoints,
+    format: "esm",
+    minify: true,
+    lineLimit: 200,
+    // The programs share one copy of the client.
+    splitting: true,
+    outbase: from,
+    outdir: to,
+    plugins: [placesOfSources("import.meta.url")],
+    banner: requireBanner,
   });
 }
 

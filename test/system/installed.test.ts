@@ -4,6 +4,8 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 
+import type { Report } from "@meridian/bench";
+
 import { until } from "./support/condition.ts";
 import { EventLog } from "./support/event-log.ts";
 import { cleanEnvironment, root, untilEnd } from "./support/program.ts";
@@ -59,6 +61,18 @@ test("the packed command runs on every Node that is supported, and needs no regi
   const bundle = "packed/lib/node_modules/meridian/packages/cli/dist/bundle/meridian.cjs";
   const lines = readFileSync(join(scratch.path, bundle), "latin1").split("\n");
   expect(lines.filter((line) => line.length > 3_000).length).toBe(0);
+});
+
+test("the packed command compares Meridian with the floor", async () => {
+  const command = join(scratch.path, "packed/bin/meridian");
+  const place = ["--data", scratch.path, "--base-port", `${await claimPorts("comparison")}`];
+  const short = ["--only", "write-1x1", "--rounds", "1", "--warm-up", "0", "--seconds", "2"];
+  const args = [command, "bench", "compare", "--peers", "floor", ...place, ...short, "-ojson"];
+  const compared = await run(process.execPath, args, scratch.path);
+  expect(compared).toMatchObject({ code: 0 });
+  const [row] = (JSON.parse(compared.output) as Report).rows;
+  expect(row?.meridian).toBeGreaterThan(0);
+  expect(row?.floor).toBeGreaterThan(0);
 });
 
 test.for(["20", "22", "24"])("it runs on Node %s", async (version, context) => {
