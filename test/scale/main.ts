@@ -7,6 +7,7 @@ import { mergeBacklog } from "./backlog.ts";
 import { measureBackup } from "./backup.ts";
 import { Crowd } from "./crowd.ts";
 import { measureFloods } from "./floods/measurement.ts";
+import { keepIdle } from "./idle.ts";
 import { watchedBy } from "./loop-log.ts";
 import { measureCosts, measureDashboard, measureScrape } from "./observation.ts";
 import { saturate } from "./saturate.ts";
@@ -18,6 +19,7 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
 
   npm run scale -- crowd [--sessions N] [--watches N] [--killed N] [--leader-kills N] [--timeout MS]
                          [--rest MS] [--nice N]
+  npm run scale -- idle [--sessions N] [--siblings N] [--processes N] [--seconds N] [--only PHASE]
   npm run scale -- slow [--watchers N] [--events N] [--bytes N]
   npm run scale -- saturate [--seconds N] [--factor N] [--writers N] [--processes N] [--value N]
   npm run scale -- shapes [--seconds N] [--large N] [--multi N] [--depth N] [--children N]
@@ -28,6 +30,8 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
 
   crowd  N sessions with N watches each; one event to all of them; leaders are killed with
          kill -9, and at last a process with many clients
+  idle   N idle SDK sessions: at rest, beside a saturating load, and while the leader is killed;
+         one phase alone: rest, load, kill
   slow   watchers that never read, while many events come by
   saturate  writers that ask for more than can be done, and what becomes of all that is asked for
   shapes    large values, big multis, deep paths and a wide directory, beside many small writes
@@ -44,6 +48,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     sessions: { type: "string", default: "10000" },
+    siblings: { type: "string", default: "100" },
     watches: { type: "string", default: "10" },
     killed: { type: "string", default: "1000" },
     loaders: { type: "string", default: "3" },
@@ -77,6 +82,7 @@ const { values, positionals } = parseArgs({
 
 const runs = {
   crowd: runCrowd,
+  idle: runIdle,
   slow: runSlow,
   saturate: runSaturate,
   shapes: runShapes,
@@ -195,6 +201,17 @@ function runCrowd(cluster: Cluster, { say, logOf }: Surroundings): Promise<objec
     say,
   });
   return crowd.run();
+}
+
+function runIdle(cluster: Cluster, { say }: Surroundings): Promise<object> {
+  return keepIdle(cluster, {
+    sessions: Number(values.sessions),
+    siblings: Number(values.siblings),
+    processes: Number(values.processes),
+    seconds: Number(values.seconds ?? 30),
+    only: values.only,
+    say,
+  });
 }
 
 function runSlow(cluster: Cluster, { say }: Surroundings): Promise<object> {

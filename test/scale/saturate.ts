@@ -113,12 +113,16 @@ type Phase =
   | { readonly kind: "open"; readonly perSecond: number };
 
 /** The writer processes. */
-class Floods implements Disposable {
+export class Floods implements Disposable {
   readonly #children: readonly ChildProcess[];
   readonly #tallies = new Map<ChildProcess, FloodTally>();
   #phase = 0;
 
-  constructor(cluster: Cluster, options: SaturateOptions, paths: readonly string[]) {
+  constructor(
+    cluster: Cluster,
+    options: Pick<SaturateOptions, "sessions" | "processes" | "bytes">,
+    paths: readonly string[],
+  ) {
     const { sessions, processes, bytes } = options;
     const endpoints = cluster.nodes.map(({ address }) => address);
     this.#children = Array.from({ length: processes }, () => {
@@ -194,7 +198,8 @@ class Floods implements Disposable {
   }
 }
 
-async function makeNodes(cluster: Cluster): Promise<readonly string[]> {
+/** Creates the nodes that the writers set, and returns their paths. */
+export async function makeNodes(cluster: Cluster): Promise<readonly string[]> {
   const client = await cluster.client();
   const paths = Array.from({ length: nodes }, (_, at) => `/regions/${region}/flooded-${at}`);
   await Promise.all(paths.map((path) => client.create(path, "")));
