@@ -164,6 +164,7 @@ export class SessionInput {
   };
 }
 
-function isHeartbeat({ requests, goodbye }: IClientFrame): boolean {
+/** Whether a frame holds a ping and no other request. */
+export function isHeartbeat({ requests, goodbye }: IClientFrame): boolean {
   return requests.length === 1 && requests[0]?.ping !== undefined && !goodbye;
 }

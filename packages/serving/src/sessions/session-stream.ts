@@ -5,6 +5,7 @@ import {
   type Flow,
   type FlowOwner,
   type FrameHandler,
+  largeMessageBytes,
 } from "@meridian/transport";
 import { globalCluster, type Zone } from "@meridian/tree";
 import {
@@ -40,7 +41,7 @@ import type { Progress } from "../watches/watch-origins.ts";
 import type { WatchRegistry } from "../watches/watch-registry.ts";
 import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
 import type { ReadingStream } from "./reader-balance.ts";
-import { type InputOwner, SessionInput } from "./session-input.ts";
+import { type InputOwner, isHeartbeat, SessionInput } from "./session-input.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 
@@ -128,6 +129,8 @@ export class SessionStream
   #welcomed = false;
   /** The zone table last announced to the client. */
   #zones: readonly Zone[] | undefined;
+  /** The leader last announced to the client. */
+  #leader: string | undefined;
   /** The revision jumps already sent to a door. Other clients do not need them. */
   #jumps: Encodable<IWelcome>["jumps"];
   #open = 0;
@@ -202,11 +205,18 @@ export class SessionStream
   onFrame(frame: IClientFrame, byteLength = 0): void {
     if (this.#closed) return;
     const last = frame.requests.at(-1);
+    const beforeMs = this.#readAtMs;
     if (last !== undefined || this.#hello === undefined) {
       this.#readId = last?.id ?? 0;
-      const beforeMs = this.#readAtMs;
       this.#readAtMs = this.#host.clock.nowMs();
-      if (this.#readAtMs - beforeMs >= silenceMs) this.#onSilenceEnded(frame);
+    }
+    const wasSilent = this.#readAtMs - beforeMs >= silenceMs;
+    if (wasSilent && this.#input.isOpen) {
+      // Answering costs less than queueing the heartbeat and telling the client that it waits.
+      if (isHeartbeat(frame) && byteLength < largeMessageBytes && frame.visitor === undefined) {
+        return this.start(frame, frame.requests, true);
+      }
+      if (frame.requests.some(isWrite)) this.#input.lookAhead(this.#host.clock);
     }
     if (this.#hello === undefined) this.#greet(frame.hello);
     if (this.#closed) return;
@@ -220,10 +230,6 @@ export class SessionStream
       message: "too many requests were sent before the session handshake completed",
       retryAfterMs: 100,
     });
-  }
-
-  #onSilenceEnded({ requests }: IClientFrame): void {
-    if (this.#input.isOpen && requests.some(isWrite)) this.#input.lookAhead(this.#host.clock);
   }
 
   #greet(hello: IHello | undefined): void {
@@ -245,7 +251,13 @@ export class SessionStream
   onPart(frameBytes: number): void {
     if (this.#closed) return;
     this.#input.onPart(frameBytes);
-    this.onDelayed();
+    this.#notify();
+  }
+
+  /** After a failover thousands of hellos wait, and each notice delays their welcomes. */
+  onDelayed(): void {
+    const sinceMs = Math.max(this.#openedAtMs, this.#noticedAtMs);
+    if (this.#input.isOpen || this.#host.clock.nowMs() - sinceMs >= silenceMs) this.#notify();
   }
 
   /**
@@ -253,7 +265,7 @@ export class SessionStream
    * other input, such as a large frame on a slow link, or work that has not been admitted yet. A
    * node without a leader sends nothing, so that the client tries another node.
    */
-  onDelayed(): void {
+  #notify(): void {
     const { clock, member } = this.#host;
     const nowMs = clock.nowMs();
     if (this.#closed || nowMs - this.#noticedAtMs < noticeMs || !member.vouches) return;
@@ -304,6 +316,7 @@ export class SessionStream
     this.#packer.welcome(welcome);
     this.#welcomed = true;
     this.#jumps = welcome.jumps;
+    this.#leader = welcome.leader;
     this.#zones = this.#host.member.tree.zonesInForce;
     // The welcome is sent with the stream's next slice, because one turn may open a thousand
     // sessions.
@@ -349,6 +362,13 @@ export class SessionStream
     if (this.#zones === tree.zonesInForce || !this.#input.isOpen) return;
     this.#zones = tree.zonesInForce;
     this.#stream.send({ zonesVersion: tree.zones().version });
+  }
+
+  #announceLeader(): void {
+    const { leader } = this.#host.member;
+    if (leader === this.#leader || leader === undefined || !this.#input.isOpen) return;
+    this.#leader = leader;
+    this.#stream.send({ leader });
   }
 
   /**
@@ -458,6 +478,7 @@ export class SessionStream
     while (!this.#packer.isEmpty && !this.#isBlocked) {
       this.#announceZones();
       this.#announceJumps();
+      this.#announceLeader();
       scheduler.sent(this.#sendFrame(scheduler.windowBytes - this.#stream.bufferedBytes));
     }
   }

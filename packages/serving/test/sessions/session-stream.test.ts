@@ -1,5 +1,5 @@
 import type { AcceptedStream } from "@meridian/transport";
-import type { Encodable, IClientFrame, IServerFrame } from "@meridian/wire";
+import { ClientFrame, type Encodable, type IClientFrame, type IServerFrame } from "@meridian/wire";
 import { Tree } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { Pipeline } from "../../src/pipeline/pipeline.ts";
@@ -13,12 +13,13 @@ const hello = { sessionId: session, secret, timeoutMs: 0, create: false, region:
 
 /** Opens a session stream, and records when the node touches the session and what it sends. */
 function scene() {
-  const clock = new VirtualClock();
+  const clock = Object.assign(new VirtualClock(), { defer: () => undefined });
   const sent: Encodable<IServerFrame>[] = [];
   const touchedAtMs: number[] = [];
   let isClosed = false;
   const member = {
     vouches: true,
+    leader: "a",
     tree: new Tree(),
     touch: (id: number) => void (id === session && touchedAtMs.push(clock.nowMs())),
   };
@@ -44,10 +45,16 @@ function scene() {
     close: () => void (isClosed = true),
   } satisfies AcceptedStream<Encodable<IServerFrame>>;
   const own = new SessionStream(host, stream, {});
+  const frame = (content: Encodable<IClientFrame>): void => {
+    own.onFrame(ClientFrame.decode(ClientFrame.encode(content)));
+  };
+  const ping = (): void => {
+    frame({ requests: [{ id: 1, ping: {} }] });
+    own.flush();
+  };
   const admit = (timeoutMs = 0): void => {
-    const first = { hello, requests: [], acknowledged: 0, goodbye: false };
-    own.onFrame(first as unknown as IClientFrame);
-    own.welcome({ timeoutMs });
+    frame({ hello });
+    own.welcome({ timeoutMs, leader: member.leader });
     own.flush();
     touchedAtMs.length = 0;
     expect(sent.splice(0)).toMatchObject([{ welcome: { timeoutMs } }]);
@@ -69,7 +76,7 @@ function scene() {
     }
     return clock.nowMs() - sinceMs;
   };
-  return { member, sent, touchedAtMs, admit, receive, noticeStuck };
+  return { own, clock, frame, ping, member, sent, touchedAtMs, admit, receive, noticeStuck };
 }
 
 test("a session lives while a large frame arrives, and its client hears of it", () => {
@@ -95,6 +102,37 @@ test("a node without a leader lets clients with large frames leave", () => {
   member.vouches = false;
   receive(2_000);
   expect([sent, touchedAtMs]).toEqual([[], []]);
+});
+
+test("a new leader is announced once, with the next response", () => {
+  const { member, sent, admit, ping } = scene();
+  admit();
+  ping();
+  member.leader = "b";
+  expect(sent).toEqual([]);
+  ping();
+  ping();
+  expect(sent).toEqual([{ leader: "b" }]);
+});
+
+test("an overloaded node answers a rare heartbeat at once, and queues a flood of them", () => {
+  const { own, clock, touchedAtMs, admit, ping } = scene();
+  admit();
+  clock.jump(2_000);
+  own.flow.run(2 ** 30, () => undefined);
+  for (let count = 0; count < 10; count += 1) ping();
+  expect(touchedAtMs).toEqual([2_000]);
+});
+
+test("a waiting hello gets one notice a second, and none for a short wait", () => {
+  const { own, clock, sent, frame } = scene();
+  frame({ hello });
+  const counts = Array.from({ length: 5 }, () => {
+    own.onDelayed();
+    clock.jump(500);
+    return sent.length;
+  });
+  expect(counts).toEqual([0, 0, 1, 1, 2]);
 });
 
 test("a client has time to take a large answer over a slow link", () => {

@@ -2379,6 +2379,11 @@ export interface IServerFrame {
   readonly jumps: readonly IJump[];
   /** With `farewell`: the log index of the entry that has just ended the session, or 0. */
   readonly endIndex: number;
+  /**
+   * The cluster's new leader. Sent before the stream's first response after a change. If empty, the
+   * leader is unchanged or unknown.
+   */
+  readonly leader: string;
 }
 /** Codec of ServerFrame. */
 export const ServerFrame: Codec<IServerFrame> = codec(
@@ -2430,6 +2435,9 @@ export function writeServerFrame(m: Encodable<IServerFrame>, w: Writer): void {
   if (m.endIndex !== undefined && m.endIndex !== 0) {
     w.uint64(72, m.endIndex);
   }
+  if (m.leader !== undefined && m.leader !== "") {
+    w.string(82, m.leader);
+  }
 }
 
 export function readServerFrame(r: Reader): IServerFrame {
@@ -2442,6 +2450,7 @@ export function readServerFrame(r: Reader): IServerFrame {
   let moveToValue = "";
   const jumpsValue: IJump[] = [];
   let endIndexValue = 0;
+  let leaderValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2472,6 +2481,9 @@ export function readServerFrame(r: Reader): IServerFrame {
       case 72:
         endIndexValue = readUint64(r);
         break;
+      case 82:
+        leaderValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2486,6 +2498,7 @@ export function readServerFrame(r: Reader): IServerFrame {
     moveTo: moveToValue,
     jumps: jumpsValue,
     endIndex: endIndexValue,
+    leader: leaderValue,
   };
 }
 

@@ -110,6 +110,7 @@ export function fillServerFrame(m: Encodable<IServerFrame>): IServerFrame {
     moveTo: m.moveTo ?? "",
     jumps: m.jumps?.map(fillJump) ?? [],
     endIndex: m.endIndex === undefined ? 0 : integerWithin(m.endIndex, 0, Infinity),
+    leader: m.leader ?? "",
   };
 }
 

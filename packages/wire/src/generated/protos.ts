@@ -1697,6 +1697,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 moveTo: { type: "string", id: 7, protoName: "move_to" },
                 jumps: { rule: "repeated", type: "Jump", id: 8 },
                 endIndex: { type: "uint64", id: 9, protoName: "end_index" },
+                leader: { type: "string", id: 10 },
               },
             },
             Renewal: {
