@@ -43,6 +43,8 @@ export interface PooledChannel {
   readonly channel: ClientChannel;
   /** When data last arrived, on the runtime clock, or -Infinity if none has. */
   heardAtMs: number;
+  /** When the idle streams on this channel send their next heartbeats. */
+  beatAtMs: number;
   readonly transfers: Transfers;
 }
 
@@ -60,7 +62,7 @@ export class ChannelPool {
     let pooled = this.#channels.get(address);
     if (pooled === undefined) {
       const channel = this.#open(address);
-      pooled = { address, channel, heardAtMs: -Infinity, transfers: new Transfers() };
+      pooled = { address, channel, heardAtMs: -Infinity, beatAtMs: 0, transfers: new Transfers() };
       this.#channels.set(address, pooled);
     }
     return pooled;

@@ -18,6 +18,8 @@ interface ConnectorEvents {
   /** Returns the hello for the next stream. */
   hello(): IHello;
   pingIntervalMs(): number;
+  /** See `NodeStreamEvents.restMs`. */
+  restMs(): number;
   acknowledged(): number;
   /** Whether a stream is needed now or soon. */
   isWanted(): boolean;
@@ -62,12 +64,8 @@ const backoffMinMs = 25;
 const backoffMaxMs = 1_000;
 /** Maximum wait for a stream to a non-leader to become idle before it is replaced. */
 const moveMaxMs = 500;
-/**
- * Intervals between leader lookups. The first applies while connected to a non-leader, and the
- * second while connected to the leader.
- */
-const leaderSearchMs = 3_000;
-const leaderCheckMs = 30_000;
+/** Mean time after which a client at a non-leader considers moving to the leader. */
+const reconsiderMs = 3_000;
 /** Idle time after which earlier failures are forgotten. */
 const forgetMs = 10_000;
 /** A channel that has received data within this time counts as connected. */
@@ -95,7 +93,7 @@ export class Connector {
   #assigned: string | undefined;
   #cancelRetry: (() => void) | undefined;
   #cancelMove: (() => void) | undefined;
-  #cancelSearch: (() => void) | undefined;
+  #cancelReconsider: (() => void) | undefined;
 
   constructor(options: ConnectorOptions) {
     this.#options = options;
@@ -220,6 +218,8 @@ export class Connector {
         onDown: (from, error) => this.#onDown(from, error),
         onMoveAsked: (from, node) => void this.#moveAsAsked(from, node),
         onZones: (version) => events.onZones(version, place.address),
+        onLeader: (from) => this.#considerLeaderLater(from),
+        restMs: () => events.restMs(),
         acknowledged: () => events.acknowledged(),
       },
     });
@@ -236,18 +236,26 @@ export class Connector {
     if (welcome.leader !== "" || welcome.tier === Tier.EDGE) this.#options.breaker.succeeded();
     this.#options.events.onWelcome(stream, welcome);
     if (this.#stream !== stream) return;
-    this.#considerLeader(stream, welcome.leader);
+    this.#considerLeader(stream);
     if (this.stream !== undefined) this.#options.events.onReady();
   }
 
-  #considerLeader(stream: NodeStream, leader: string): void {
-    if (!this.#options.followsLeader) return;
-    if (leader === stream.place.node) {
-      this.#searchLeaderLater(stream, leaderCheckMs);
-      return;
-    }
-    const stays = stream.place.node === this.#assigned && !this.#options.events.hasWritten();
-    if (stays || !this.#moveTo(leader)) this.#searchLeaderLater(stream, leaderSearchMs);
+  #considerLeader(stream: NodeStream): void {
+    const { followsLeader, events } = this.#options;
+    const { leader, place } = stream;
+    if (!followsLeader || leader === place.node) return;
+    // An idle client gains nothing at the leader, and each move costs a stream and a log entry.
+    const stays = events.restMs() > 0 || (place.node === this.#assigned && !events.hasWritten());
+    if (stays || !this.#moveTo(leader)) this.#considerLeaderLater(stream);
+  }
+
+  /** The random delay keeps the clients of a node from reaching a new leader all at once. */
+  #considerLeaderLater(stream: NodeStream): void {
+    const { runtime } = this.#options;
+    this.#cancelReconsider ??= runtime.after(reconsiderMs * (0.75 + runtime.random() / 2), () => {
+      this.#cancelReconsider = undefined;
+      if (!this.#isMoving && !this.#isClosed) this.#considerLeader(stream);
+    });
   }
 
   async #moveAsAsked(stream: NodeStream, node: string): Promise<void> {
@@ -284,27 +292,6 @@ export class Connector {
       this.#options.events.onLost(stream, undefined);
     }
     this.attach();
-  }
-
-  #searchLeaderLater(stream: NodeStream, periodMs: number): void {
-    const { runtime } = this.#options;
-    const delayMs = periodMs * (0.75 + runtime.random() / 2);
-    this.#cancelSearch?.();
-    this.#cancelSearch = runtime.after(delayMs, () => {
-      void this.#searchLeader(stream);
-    });
-  }
-
-  async #searchLeader(stream: NodeStream): Promise<void> {
-    let leader = "";
-    try {
-      const options = { deadlineMs: this.#options.attachTimeoutMs };
-      ({ leader } = await stream.pooled.channel.status(options));
-    } catch {
-      // The stream detects a dead node on its own, and the leader lookup is retried later.
-    }
-    if (this.#stream !== stream || this.#isMoving || this.#isClosed) return;
-    this.#considerLeader(stream, leader);
   }
 
   #onDown(stream: NodeStream, error: MeridianError): void {
@@ -355,9 +342,9 @@ export class Connector {
     this.#stream = undefined;
     this.#isMoving = false;
     this.#cancelMove?.();
-    this.#cancelSearch?.();
+    this.#cancelReconsider?.();
     this.#cancelMove = undefined;
-    this.#cancelSearch = undefined;
+    this.#cancelReconsider = undefined;
   }
 }
 

@@ -28,6 +28,10 @@ export interface NodeStreamEvents {
   onZones(version: number): void;
   /** Called when the node is busy and redirects the client to another member of its cluster. */
   onMoveAsked(stream: NodeStream, node: string): void;
+  /** Called when the node has announced a new leader. */
+  onLeader(stream: NodeStream): void;
+  /** Returns the interval between heartbeats if the client is idle, and otherwise 0. */
+  restMs(): number;
   /** Returns the highest session sequence number up to which every response has arrived. */
   acknowledged(): number;
 }
@@ -42,7 +46,8 @@ export interface NodeStreamOptions {
   readonly attachTimeoutMs: number;
   /**
    * Idle time after which the client sends a ping. After twice this time, the client abandons the
-   * stream. A client with a session also pings when it has sent nothing for this long.
+   * stream. A client with a session also pings when it has sent nothing for this long. For
+   * an idle client, `restMs` applies if it is longer.
    */
   readonly pingIntervalMs: number;
   readonly events: NodeStreamEvents;
@@ -85,6 +90,8 @@ export class NodeStream {
    */
   readonly shown: PositionMap = new PositionMap();
   welcome: IWelcome | undefined;
+  /** The leader that the node named last, or "". */
+  leader = "";
   servedBy: ServedBy | undefined;
   readonly openedAtMs: number;
   /** When data last arrived or, if none has, when the stream was opened. */
@@ -126,6 +133,10 @@ export class NodeStream {
    */
   #askedAtMs: number;
   #down = false;
+  /** Whether the ticks are suspended until the next heartbeat or request. */
+  #isResting = false;
+  /** Number of ticks since data last arrived or a rest ended. */
+  #silentTicks = 0;
   #cancelTick: () => void = () => undefined;
 
   constructor(options: NodeStreamOptions) {
@@ -179,6 +190,7 @@ export class NodeStream {
    * modify it afterwards.
    */
   send(request: DraftRequest): void {
+    if (this.#isResting) this.#wake();
     this.#requests.push(request);
     if (!this.#flushing) this.#flushLater();
     else if (this.#requests.length >= eagerReads && this.welcome !== undefined && isRead(request)) {
@@ -278,16 +290,19 @@ export class NodeStream {
   #onPart(): void {
     if (this.#down) return;
     this.heardAtMs = this.#runtime.nowMs();
+    this.#silentTicks = 0;
     this.pooled.transfers.moved(this.heardAtMs);
   }
 
   #onFrame(frame: IServerFrame): void {
     if (this.#down) return;
     this.heardAtMs = this.#runtime.nowMs();
+    this.#silentTicks = 0;
     this.pooled.heardAtMs = this.heardAtMs;
     if (frame.welcome !== undefined) this.#onWelcome(frame.welcome);
     if (frame.zonesVersion > 0) this.#events.onZones(frame.zonesVersion);
     if (frame.renewal !== undefined) this.#onRenewal(frame.renewal);
+    if (frame.leader) this.#onLeader(frame.leader);
     this.#onContent(frame);
     if (frame.moveTo && !this.#down) this.#events.onMoveAsked(this, frame.moveTo);
     if (frame.farewell === undefined || this.#down) return;
@@ -317,8 +332,14 @@ export class NodeStream {
     answerTo(responses.length);
   }
 
+  #onLeader(leader: string): void {
+    this.leader = leader;
+    if (!this.#down) this.#events.onLeader(this);
+  }
+
   #onWelcome(welcome: IWelcome): void {
     this.welcome = welcome;
+    this.leader = welcome.leader;
     this.servedBy = servedByOf(welcome);
     this.#confirm(0);
     if (welcome.zonesVersion > 0) this.#events.onZones(welcome.zonesVersion);
@@ -370,6 +391,7 @@ export class NodeStream {
 
   #end(): void {
     this.#down = true;
+    this.#isResting = false;
     this.#cancelTick();
     this.pooled.transfers.end(this, this.heardAtMs);
   }
@@ -388,20 +410,58 @@ export class NodeStream {
 
   #tick(): void {
     const nowMs = this.#runtime.nowMs();
+    this.#silentTicks += 1;
     this.pooled.transfers.passed(this.confirmedAtMs);
+    const restMs = this.#events.restMs();
+    if (restMs <= this.#pingIntervalMs) this.#checkActive(nowMs);
+    else if (this.confirmedAtMs >= this.#sentAtMs) return this.#rest(nowMs, restMs);
+    else this.#checkIdle(nowMs, restMs);
+    if (!this.#down) this.#cancelTick = this.#scheduleTick();
+  }
+
+  #checkActive(nowMs: number): void {
     if (this.welcome === undefined) {
       // A node flooded with new clients acknowledges their hellos and queues them.
       if (this.#waitedMs(nowMs) >= this.#attachTimeoutMs) this.#giveUp("is not responding");
-    } else {
-      const isAsked = this.#askedAtMs >= this.heardAtMs;
-      const pauseMs = this.#pingIntervalMs * 0.9;
-      if (isAsked && this.#waitedMs(nowMs) > 2 * this.#pingIntervalMs) {
-        this.#giveUp("stopped responding");
-      } else if (!isAsked && nowMs - this.heardAtMs >= pauseMs) this.ping();
-      // A session's lease is renewed by what the node receives, not by what it sends.
-      else if (this.#hasSession && nowMs - this.#sentAtMs >= pauseMs) this.ping();
+      return;
     }
-    if (!this.#down) this.#cancelTick = this.#scheduleTick();
+    const isAsked = this.#askedAtMs >= this.heardAtMs;
+    const pauseMs = this.#pingIntervalMs * 0.9;
+    if (isAsked && this.#waitedMs(nowMs) > 2 * this.#pingIntervalMs) {
+      this.#giveUp("stopped responding");
+    } else if (!isAsked && nowMs - this.heardAtMs >= pauseMs) this.ping();
+    // A session's lease is renewed by what the node receives, not by what it sends.
+    else if (this.#hasSession && nowMs - this.#sentAtMs >= pauseMs) this.ping();
+  }
+
+  /**
+   * Waits for the response to an idle client's hello or heartbeat. No caller is waiting, and
+   * leaving a node that is only busy adds to the work of its cluster. A node that has sent anything
+   * on the connection in the meantime is such a node, and gets twice the time.
+   */
+  #checkIdle(nowMs: number, restMs: number): void {
+    // The last frame may have held a request that the caller has abandoned.
+    if (this.welcome !== undefined && this.#askedAtMs < this.heardAtMs) return this.ping();
+    const patienceMs = this.pooled.heardAtMs > this.#askedAtMs ? restMs : restMs / 2;
+    if (this.#waitedMs(nowMs) >= Math.max(patienceMs, this.#attachTimeoutMs)) {
+      this.#giveUp("is not responding");
+    }
+  }
+
+  /** Sleeps until the next heartbeat. The idle streams of a connection share one packet for it. */
+  #rest(nowMs: number, restMs: number): void {
+    const { pooled } = this;
+    const dueAtMs = this.#sentAtMs + restMs;
+    if (pooled.beatAtMs <= nowMs || pooled.beatAtMs > dueAtMs) pooled.beatAtMs = dueAtMs;
+    this.#isResting = true;
+    this.#cancelTick = this.#runtime.after(Math.max(0, pooled.beatAtMs - nowMs), () => this.ping());
+  }
+
+  #wake(): void {
+    this.#isResting = false;
+    this.#silentTicks = 0;
+    this.#cancelTick();
+    this.#cancelTick = this.#scheduleTick();
   }
 
   /** When the last frame was sent. */
@@ -413,7 +473,10 @@ export class NodeStream {
   #waitedMs(nowMs: number): number {
     const { transfers, heardAtMs } = this.pooled;
     const heldUpUntilMs = transfers.heldUpUntilMs(this.#askedAtMs, heardAtMs);
-    return nowMs - Math.max(this.heardAtMs, heldUpUntilMs);
+    // A late tick counts as one: a process that reopens thousands of streams can stand still for
+    // seconds, before its hellos have even left.
+    const listenedMs = (this.#silentTicks * this.#pingIntervalMs) / 2;
+    return Math.min(listenedMs, nowMs - Math.max(this.heardAtMs, heldUpUntilMs));
   }
 
   #giveUp(why: string): void {

@@ -1,5 +1,7 @@
 import type { PositionMap } from "../causality/position.ts";
+import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
+import type { ClusterSession } from "../sessions/session.ts";
 import type { Suspensions } from "../suspensions.ts";
 import type { ChannelPool } from "./channel.ts";
 
@@ -18,6 +20,28 @@ export interface ConnectionLimits {
   readonly sessionTimeoutMs: number;
   /** Time without a success after which the circuit breaker opens and operations fail fast. */
   readonly breakerOpenMs: number;
+}
+
+/** Options for a pipeline. */
+export interface PipelineOptions {
+  /** Name used in errors and events: the cluster name, or the type of the target nodes. */
+  readonly name: string;
+  readonly hasSession: boolean;
+  /**
+   * A session from another cluster that continues at this one because its ephemeral nodes have
+   * moved.
+   */
+  readonly moved?: ClusterSession;
+  /** Whether to reconnect to the leader once it is known. */
+  readonly followsLeader: boolean;
+  /** Error code to report when no node is reachable. */
+  readonly unavailable: "GLOBAL_UNAVAILABLE" | "REGION_UNAVAILABLE";
+  /** Returns the currently known nodes to connect to, in order of preference. */
+  candidates(): readonly Place[];
+  /** Whether the client has a watch on any pipeline, as it does for each of its locks. */
+  isWatching(): boolean;
+  /** Called with the directories in which the session has created ephemeral nodes. */
+  readonly onEphemerals?: (directories: readonly string[]) => void;
 }
 
 /** The parts of the client that a pipeline depends on. */

@@ -1,7 +1,6 @@
 import { type IResponse, MeridianError } from "@meridian/wire";
 import type { PositionMap } from "../causality/position.ts";
 import { type DraftRequest, emptyWrite } from "../operations/request.ts";
-import type { Place } from "../routing/directory.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
 import type { ClusterSession } from "../sessions/session.ts";
 import { type Subscription, Subscriptions } from "../watch/subscription.ts";
@@ -11,7 +10,7 @@ import { DeadlineTimer } from "./deadline-timer.ts";
 import type { NodeStream } from "./node-stream.ts";
 import { largeBytesMin, Outbox } from "./outbox.ts";
 import { PendingRequest, type Submission } from "./pending-request.ts";
-import type { PipelineContext } from "./pipeline-context.ts";
+import type { PipelineContext, PipelineOptions } from "./pipeline-context.ts";
 import {
   closed,
   endOfSession,
@@ -24,31 +23,11 @@ import {
 } from "./request-error.ts";
 import { SendWindow } from "./send-window.ts";
 
-/** Options for a pipeline. */
-export interface PipelineOptions {
-  /** Name used in errors and events: the cluster name, or the type of the target nodes. */
-  readonly name: string;
-  readonly hasSession: boolean;
-  /**
-   * A session from another cluster that continues at this one because its ephemeral nodes have
-   * moved.
-   */
-  readonly moved?: ClusterSession;
-  /** Whether to reconnect to the leader once it is known. */
-  readonly followsLeader: boolean;
-  /** Error code to report when no node is reachable. */
-  readonly unavailable: "GLOBAL_UNAVAILABLE" | "REGION_UNAVAILABLE";
-  /** Returns the currently known nodes to connect to, in order of preference. */
-  candidates(): readonly Place[];
-  /** Called with the directories in which the session has created ephemeral nodes. */
-  readonly onEphemerals?: (directories: readonly string[]) => void;
-}
-
 /** Ping interval without a session. */
 const pingMs = 2_000;
 const holdMinMs = 20;
 const holdMaxMs = 500;
-/** How long a pipeline stays connected after its last request. */
+/** How long a pipeline counts as in use after its last request. */
 const wantedForMs = 10_000;
 const probeMs = 1_000;
 /** Largest deadline that can be encoded in a request. */
@@ -147,6 +126,7 @@ export class Pipeline {
       events: {
         hello: () => this.#session?.hello() ?? sessionlessHello(context.region),
         pingIntervalMs: () => this.#session?.pingIntervalMs ?? pingMs,
+        restMs: () => (this.#isInUse || options.isWatching() ? 0 : this.#timeoutMs / 3),
         acknowledged: () => this.#outbox.acknowledged(this.#session?.current.acknowledged ?? 0),
         isWanted: () => this.#isWanted(),
         isIdle: () => this.#outbox.isIdle,
@@ -193,6 +173,11 @@ export class Pipeline {
     return this.isUsable && this.#session?.current.isOpen === true
       ? this.#session.confirmed
       : undefined;
+  }
+
+  /** Whether the pipeline carries a watch. */
+  get hasWatches(): boolean {
+    return this.#subscriptions.size > 0;
   }
 
   /** Whether no node can be reached. */
@@ -356,8 +341,16 @@ export class Pipeline {
 
   #isWanted(): boolean {
     if (this.#isClosed || this.#session?.isExpired === true) return false;
-    if (this.#session?.current.isOpen === true || this.#subscriptions.size > 0) return true;
+    if (this.#session?.current.isOpen === true || this.hasWatches) return true;
+    return this.#isInUse;
+  }
+
+  get #isInUse(): boolean {
     return this.#outbox.count > 0 || this.#context.runtime.nowMs() < this.#wantedUntilMs;
+  }
+
+  get #timeoutMs(): number {
+    return this.#session?.current.timeoutMs ?? this.#context.limits.sessionTimeoutMs;
   }
 
   #sendingStream(): NodeStream | undefined {

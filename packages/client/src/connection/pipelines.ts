@@ -52,6 +52,7 @@ export class Pipelines {
       followsLeader: true,
       unavailable: unavailable(cluster),
       candidates: () => this.#directory().candidates({ kind: "cluster", cluster }, "write"),
+      isWatching: () => this.#isWatching(),
       // A write's response may arrive after the zone table that moves its zone.
       onEphemerals: (directories) => {
         const homes = directories.map((directory) => this.#homeOf(directory));
@@ -118,11 +119,16 @@ export class Pipelines {
         followsLeader: cluster !== "" && cluster !== this.#directory().region,
         unavailable: unavailable(cluster),
         candidates: () => this.#directory().candidates(destination),
+        isWatching: () => this.#isWatching(),
       });
       this.#readers.set(key, pipeline);
       if (this.#isClosed) void pipeline.close();
     }
     return pipeline;
+  }
+
+  #isWatching(): boolean {
+    return this.all().some(({ hasWatches }) => hasWatches);
   }
 
   /** All pipelines with a session. */

@@ -5,7 +5,7 @@ import type { PipelineContext, SessionState } from "../connection/pipeline-conte
 import { MoveWatch } from "./move-watch.ts";
 import { ClusterSession } from "./session.ts";
 
-/** Maximum interval between pings. */
+/** Maximum interval between the pings of a client that is not idle. */
 const pingMaxMs = 2_000;
 /** Timeout for a node's status response. */
 const statusMs = 1_000;

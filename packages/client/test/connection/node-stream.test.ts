@@ -31,7 +31,7 @@ function scene(
   } as unknown as PooledChannel["channel"];
   const stream = new NodeStream({
     runtime,
-    pooled: Object.assign(connection, { channel }),
+    pooled: Object.assign(connection, { channel, beatAtMs: 0 }),
     place,
     hello,
     attachTimeoutMs: 1_000,
@@ -42,6 +42,7 @@ function scene(
       onWatchEvents: () => undefined,
       onDown: () => undefined,
       onZones: () => undefined,
+      restMs: () => 0,
       acknowledged: () => 0,
       ...events,
     },
@@ -93,6 +94,16 @@ test("a node that says it has heard is waited for; a silent one is given up", as
   }
   expect(isDown).toBe(false);
   await runtime.run(1_500);
+  expect(isDown).toBe(true);
+});
+
+test.each([0, 2_000])("a client's own stall is not the node's silence (rest %i)", async (ms) => {
+  let isDown = false;
+  const { runtime } = scene({ onDown: () => (isDown = true), restMs: () => ms });
+  runtime.stall(5_000);
+  await runtime.run(100);
+  expect(isDown).toBe(false);
+  await runtime.run(1_000);
   expect(isDown).toBe(true);
 });
 

@@ -55,6 +55,8 @@ export class FakeServer {
   script: ((request: IRequest) => Encodable<IResponse> | "drop" | undefined) | undefined;
   /** All requests except pings, in arrival order. */
   readonly seen: IRequest[] = [];
+  /** The arrival times of all pings. */
+  readonly pingedAtMs: number[] = [];
   readonly hellos: IHello[] = [];
   readonly streams = new Set<FakeStream>();
   readonly feeds = new Set<FakeFeed>();
@@ -128,10 +130,13 @@ export class FakeServer {
   /** A regional member's view of its connection to the global tier. */
   partitionState = "CONNECTED";
 
+  get leader(): string {
+    return this.leaderSeen ?? this.fleet.cluster(this.place.cluster).leader;
+  }
+
   status(): IStatusResponse {
     const { node, region, tier, role, cluster } = this.place;
-    const leader = this.leaderSeen ?? this.fleet.cluster(cluster).leader;
-    const { partitionState } = this;
+    const { leader, partitionState } = this;
     return { node, region, tier, role, cluster, leader, partitionState } as IStatusResponse;
   }
 }
@@ -143,6 +148,7 @@ export class FakeStream {
   readonly #watches = new Map<number, FakeWatch>();
   #hello: IHello | undefined;
   #waiting: IRequest[] = [];
+  #leader = "";
   #refusedFrom = Infinity;
 
   constructor(server: FakeServer, sink: FakeSink) {
@@ -173,6 +179,9 @@ export class FakeStream {
   }
 
   respond(id: number, response: Encodable<IResponse>): void {
+    const { leader } = this.#server;
+    if (leader !== this.#leader) this.sink.send({ leader });
+    this.#leader = leader;
     this.sink.send({ responses: [{ index: 0, ...response, id }] });
   }
 
@@ -181,6 +190,7 @@ export class FakeStream {
     const cluster = fleet.cluster(place.cluster);
     hellos.push(hello);
     this.#hello = hello;
+    this.#leader = this.#server.leader;
     const { dismissal } = this.#server;
     if (dismissal !== undefined && hello.sessionId !== 0) {
       this.sink.send({ farewell: dismissal });
@@ -204,14 +214,17 @@ export class FakeStream {
         region: place.region,
         node: place.node,
         tier: place.tier,
-        leader: place.tier === Tier.EDGE ? "" : this.#server.status().leader,
+        leader: place.tier === Tier.EDGE ? "" : this.#leader,
       },
     });
     return true;
   }
 
   #onRequest(request: IRequest): void {
-    if (request.ping !== undefined) return this.respond(request.id, {});
+    if (request.ping !== undefined) {
+      this.#server.pingedAtMs.push(this.#server.fleet.runtime.nowMs());
+      return this.respond(request.id, {});
+    }
     this.#server.seen.push(request);
     const scripted = this.#server.script?.(request);
     if (scripted === "drop") return;

@@ -19,6 +19,7 @@ test("a write sent and not answered ends with UNKNOWN, and is applied at most on
 
 test("a write that was never sent says so: the global tier is unavailable", async () => {
   const { fleet, client } = await attached();
+  await fleet.runtime.run(2_000); // Over a connection that just worked, it would go with the hello.
   for (const server of fleet.select(isGlobal)) server.kill();
   await fleet.runtime.run(50);
   const write = client.set("/global/a", "lost", { deadlineMs: 2_000 });
