@@ -204,25 +204,17 @@ export class SessionStream
 
   onFrame(frame: IClientFrame, byteLength = 0): void {
     if (this.#closed) return;
-    const last = frame.requests.at(-1);
-    const beforeMs = this.#readAtMs;
-    if (last !== undefined || this.#hello === undefined) {
-      this.#readId = last?.id ?? 0;
-      this.#readAtMs = this.#host.clock.nowMs();
-    }
-    const wasSilent = this.#readAtMs - beforeMs >= silenceMs;
-    if (wasSilent && this.#input.isOpen) {
-      // Answering costs less than queueing the heartbeat and telling the client that it waits.
-      if (isHeartbeat(frame) && byteLength < largeMessageBytes && frame.visitor === undefined) {
-        return this.start(frame, frame.requests, true);
-      }
-      if (frame.requests.some(isWrite)) this.#input.lookAhead(this.#host.clock);
-    }
+    const wasSilent = this.#noteRead(frame) >= silenceMs && this.#input.isOpen;
     if (this.#hello === undefined) this.#greet(frame.hello);
     if (this.#closed) return;
     if (frame.visitor !== undefined && mayBringVisitors(this.peer)) {
       this.#principal = { ...this.#principal, identities: frame.visitor.identities };
     }
+    // Answering a rare heartbeat costs less than queueing it and telling the client that it waits.
+    if (wasSilent && isHeartbeat(frame) && byteLength < largeMessageBytes) {
+      return this.start(frame, frame.requests, true);
+    }
+    if (wasSilent && frame.requests.some(isWrite)) this.#input.lookAhead(this.#host.clock);
     this.#input.add(frame, byteLength);
     if (this.#input.isOpen || this.#input.size <= openRequestsMax) return;
     this.farewell({
@@ -230,6 +222,16 @@ export class SessionStream
       message: "too many requests were sent before the session handshake completed",
       retryAfterMs: 100,
     });
+  }
+
+  /** Records the arrival of a hello or of requests. Returns the length of the silence it ends. */
+  #noteRead({ requests }: IClientFrame): number {
+    const last = requests.at(-1);
+    if (last === undefined && this.#hello !== undefined) return 0;
+    const beforeMs = this.#readAtMs;
+    this.#readId = last?.id ?? 0;
+    this.#readAtMs = this.#host.clock.nowMs();
+    return this.#readAtMs - beforeMs;
   }
 
   #greet(hello: IHello | undefined): void {
