@@ -86,3 +86,14 @@ test("a reader of a slab can continue after the slab is emptied", () => {
   }
   expect(read.every((data, at) => isFilled(data, at))).toBe(true);
 });
+
+test.each([
+  ["stays in a buffer that it fills", 100_100, 100_100],
+  ["leaves a buffer that it shares with another", 200_200, 100_000],
+])("a large value %s", (_, arrivedBytes, keptBytes) => {
+  const node = Znode.blank("/a");
+  node.data = new Uint8Array(arrivedBytes).fill(7, 50, 100_050).subarray(50, 100_050);
+  new DataSlabs().settle(node);
+  expect(node.data.buffer.byteLength).toBe(keptBytes);
+  expect(Buffer.alloc(100_000, 7).equals(node.data)).toBe(true);
+});
