@@ -355,10 +355,10 @@ export class Replica implements PeerHandler {
     if (frame.livenessAnswer !== undefined && from === this.#soft.leader) {
       this.contact.onAnswer(frame.livenessAnswer);
     }
-    // The end of the input is awaited only to batch it, and a lone entry has nothing to wait for.
+    // A turn is deferred only to batch input, and a lone entry has nothing to wait for.
     const isAlone = this.#raft.lastIndex - this.#tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
-    if (isAlone && isRoutine(frame) && frame.forwards.length === 0) this.#goOn();
-    else this.wake(!isRoutine(frame));
+    if (isRoutine(frame)) this.#goOn(isAlone);
+    else this.wake();
   }
 
   /** Handles a peer's report that this member was removed while it was offline. */
@@ -557,12 +557,12 @@ export class Replica implements PeerHandler {
     this.traced?.stored(batch.mark.index);
     for (const message of batch.send) this.#send(message);
     if (batch.reset) void this.#restore();
-    this.#goOn();
+    this.#goOn(true);
   }
 
-  /** Runs a turn now, which saves a pass of the event loop, unless other input waits for one. */
-  #goOn(): void {
-    if (this.#scheduled || this.#working) this.wake(false);
+  /** Runs a turn. `isPrompt` saves a pass of the event loop, unless other input waits already. */
+  #goOn(isPrompt: boolean): void {
+    if (!isPrompt || this.#scheduled || this.#working) this.wake(false);
     else this.#turn(false);
   }
 

@@ -36,12 +36,12 @@ describe("an implementation that works from the proto files", () => {
 });
 
 test.each([
-  ["ClientFrame", wire.fillClientFrame],
-  ["ServerFrame", wire.fillServerFrame],
-] as const)("filling a %s gives what encoding and decoding give", (name, fill) => {
+  { codec: wire.ClientFrame, fill: wire.fillClientFrame },
+  { codec: wire.ServerFrame, fill: wire.fillServerFrame },
+])("filling a $codec.name gives what encoding and decoding give", ({ codec, fill }) => {
   fc.assert(
-    fc.property(messageOf(root.lookupType(`meridian.v1.${name}`)), (message) => {
-      expect(dense(fill(message))).toEqual(dense(wire[name].decode(wire[name].encode(message))));
+    fc.property(messageOf(root.lookupType(`meridian.v1.${codec.name}`)), (message) => {
+      expect(dense(fill(message))).toEqual(dense(codec.decode(codec.encode(message))));
     }),
     { numRuns: 100, seed: 1 },
   );

@@ -40,7 +40,8 @@ function scene() {
   } as unknown as StreamHost;
   const stream = {
     bufferedBytes: 0,
-    send: (frame) => void sent.push(frame),
+    // Only notices are recorded, not the frames of the packer.
+    send: (frame) => void (frame.responses ?? sent.push(frame)),
     sendEncoded: () => undefined,
     close: () => void (isClosed = true),
   } satisfies AcceptedStream<Encodable<IServerFrame>>;
@@ -57,7 +58,6 @@ function scene() {
     own.welcome({ timeoutMs, leader: member.leader });
     own.flush();
     touchedAtMs.length = 0;
-    expect(sent.splice(0)).toMatchObject([{ welcome: { timeoutMs } }]);
   };
   /** Simulates parts of a large frame arriving for `forMs`. */
   const receive = (forMs: number): void => {

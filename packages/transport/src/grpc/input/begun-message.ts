@@ -45,7 +45,10 @@ export class BegunMessage {
   /** Adds a part. Once there are enough bytes, returns them and clears the buffer. */
   add(part: Buffer): Buffer | undefined {
     const bytes = this.#bytes + part.byteLength;
-    if (bytes < this.#wantedBytes) return void this.#append(part);
+    if (bytes < this.#wantedBytes) {
+      this.#append(part);
+      return undefined;
+    }
     const last = this.#blocks.at(-1);
     const begun = last && this.#blocks.with(-1, last.subarray(0, last.byteLength - this.#free));
     const whole = Buffer.concat([...(begun ?? []), part], bytes);
