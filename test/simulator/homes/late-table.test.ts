@@ -153,3 +153,14 @@ test("the void writes of a lost home hold up nothing, even without the global ti
   await stage.scene.run(15_000);
   expect(told).toEqual(["valid"]);
 });
+
+test("a watch ends if a copy brings a new node that has been written since", async () => {
+  const { stage, told, cut, writer } = await shop();
+  cut([old, next]);
+  await stage.done(writer.create("/shop/carts/n", "one"));
+  await stage.done(writer.set("/shop/carts/n", "two"));
+  await stage.done(writer.zones.move("/shop/carts", next));
+  cut([old, next], false);
+  await stage.scene.run(15_000);
+  expect(told).toEqual(["COMPACTED"]);
+});

@@ -107,10 +107,10 @@ export class Draft {
 
   /**
    * Adds a node without updating its parent. The parent's Stat came from the same source and
-   * already counts it.
+   * already counts it. See `Change.skipsWrites` for the flag.
    */
-  place(node: Znode): void {
-    this.#add(node);
+  place(node: Znode, skipsWrites: boolean): void {
+    this.#add(node, skipsWrites);
     this.#nodes.settleData(node);
   }
 
@@ -270,10 +270,11 @@ export class Draft {
     this.#losses = noLosses;
   }
 
-  #add(node: Znode): void {
+  #add(node: Znode, skipsWrites = false): void {
     this.#nodes.insert(node);
     this.#undo?.push(() => this.#nodes.remove(node));
-    this.#record(node.change("created"));
+    const created = node.change("created");
+    this.#record(skipsWrites ? { ...created, skipsWrites } : created);
   }
 
   /** Gives a written node the version that it has in a backend, unless that would lower it. */

@@ -129,7 +129,9 @@ export function placeChange(state: State, draft: Draft, change: Change): Znode |
   }
   implyParents(state, draft, change.path);
   const made = nodeOf(arrived(state, draft, change));
-  draft.place(made);
+  // A first copy skips nothing, because no watch has followed its origin yet.
+  const { cluster = "" } = state.zones.ownership(change.path);
+  draft.place(made, made.version > 0 && state.cursors.has(cluster));
   return made.parent;
 }
 
