@@ -96,4 +96,24 @@ export class PendingRequest implements Submission {
     this.settle = submission.settle;
     this.bytes = requestBytes(submission.request);
   }
+
+  /**
+   * Reports an error without a response. The caller may then reuse its buffers, while the write may
+   * still wait in a stream, so the write gets its own copies. Later attempts send `resent`.
+   */
+  fail(error: MeridianError, resent: DraftRequest = this.request): void {
+    if (this.maybeApplied) copyBytes(this.request);
+    this.request = resent;
+    this.isSettled = true;
+    this.settle(error, undefined, undefined);
+  }
+}
+
+/** Replaces the values in a message with copies, at every depth. */
+function copyBytes(message: object): void {
+  for (const [name, field] of Object.entries(message) as [string, unknown][]) {
+    if (field instanceof Uint8Array) {
+      if (field.byteLength > 0) Object.assign(message, { [name]: new Uint8Array(field) });
+    } else if (typeof field === "object" && field !== null) copyBytes(field);
+  }
 }

@@ -218,8 +218,7 @@ export class Pipeline {
     this.#wantedUntilMs = nowMs + wantedForMs;
     const refusal = this.#admit(pending, nowMs);
     if (refusal !== undefined) {
-      pending.isSettled = true;
-      pending.settle(refusal, undefined, undefined);
+      pending.fail(refusal);
       return pending;
     }
     this.#writeLead += pending.isWrite ? 9 : -1;
@@ -666,16 +665,13 @@ export class Pipeline {
     if (pending.sequence === 0) return this.#end(pending, error);
     const told = lostError(pending, error);
     // The session still needs a write with this sequence number, but a no-op is enough.
-    if (!pending.maybeApplied || pending.isWithdrawable === true) pending.request = emptyWrite();
-    pending.isSettled = true;
-    pending.settle(told, undefined, undefined);
+    const isVoid = !pending.maybeApplied || pending.isWithdrawable === true;
+    pending.fail(told, isVoid ? emptyWrite() : pending.request);
   }
 
   #end(pending: PendingRequest, error: MeridianError): void {
     if (this.#outbox.finish(pending)) this.#leave(pending);
-    if (pending.isSettled) return;
-    pending.isSettled = true;
-    pending.settle(error, undefined, undefined);
+    if (!pending.isSettled) pending.fail(error);
   }
 
   #endAll(error: MeridianError): void {
