@@ -84,7 +84,7 @@ export class Tree {
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt">>;
   readonly requests: Pick<State["requests"], "get" | "isDue">;
   readonly formerHomes: Pick<State["formerHomes"], "at">;
-  readonly handovers: Pick<State["handovers"], "of" | "arrivalOf" | "awaitsCopy">;
+  readonly handovers: Pick<State["handovers"], "of" | "arrivalOf" | "awaitsCopy" | "unseen">;
   readonly #state: State;
   /** The most recently computed zone digest. */
   #digested: { index: number; path: string; digest: ZoneDigest } | undefined;

@@ -242,3 +242,11 @@ test("keys keep the revisions at which they arrived, in snapshots and in the his
   expect(entry?.transaction.changes[0]?.stat.revisions).toEqual(revisions);
   expect(eu.tree.stat("/carts/a")?.revisions).toBeUndefined();
 });
+
+test("a mirror that skips the tables of a zone's stay elsewhere copies its home anew", () => {
+  const { world, us, setZone } = platform();
+  setZone({ ...home, home: "asia", moved: movedHome });
+  setZone({ ...home, moved: { ...movedHome, from: "asia", since: 9 } });
+  us.seed(world);
+  expect(us.tree.cursors().get("eu")?.index).toBe(0);
+});

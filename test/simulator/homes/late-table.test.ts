@@ -164,3 +164,52 @@ test("a watch ends if a copy brings a new node that has been written since", asy
   await stage.scene.run(15_000);
   expect(told).toEqual(["COMPACTED"]);
 });
+
+/** Moves a zone away and back with writes at each home, while `late` is cut from a cluster. */
+async function awayAndBack(cutFrom: string, zone = "/shop/carts") {
+  const made = await shop();
+  const { stage, cut, writer } = made;
+  await stage.done(writer.create(`${zone}/n`));
+  await stage.scene.run(2_000);
+  cut([cutFrom]);
+  await stage.done(writer.set(`${zone}/n`, "one"));
+  await stage.done(writer.create(`${zone}/gone`));
+  await stage.done(writer.zones.move(zone, next));
+  await stage.done(writer.set(`${zone}/n`, "two"));
+  await stage.done(writer.delete(`${zone}/gone`));
+  await stage.scene.run(5_000);
+  await stage.done(writer.zones.move(zone, old));
+  await stage.done(writer.create(`${zone}/last`));
+  await stage.scene.run(2_000);
+  return made;
+}
+
+test.each(
+  [old, next, "global"].flatMap(
+    (from) =>
+      [
+        [from, "/shop/carts"],
+        [from, `/regions/${old}`],
+      ] as const,
+  ),
+)(
+  "a mirror that is cut from %s while %s goes away and back ends up equal to the home",
+  async (cutFrom, zone) => {
+    const { stage, cut } = await awayAndBack(cutFrom, zone);
+    cut([cutFrom], false);
+    await stage.scene.run(15_000);
+    const { client } = stage.client(late);
+    const { text, receipt } = await stage.done(client.get(`${zone}/n`));
+    const { names } = await stage.done(client.children(zone));
+    expect([receipt.servedBy.region, text, names]).toEqual([late, "two", ["last", "n"]]);
+  },
+);
+
+test("a watch ends if its region has seen nothing of the home in between", async () => {
+  const { stage, cut, told, writer } = await awayAndBack("global");
+  await stage.done(writer.set("/shop/carts/n", "three"));
+  await stage.scene.run(2_000);
+  cut(["global"], false);
+  await stage.scene.run(15_000);
+  expect(told.at(-1)).toBe("COMPACTED");
+});

@@ -109,7 +109,7 @@ export class MoveRun {
     const pauseMs = sinceMs === undefined ? 0 : Math.max(1, Math.ceil(clock.nowMs() - sinceMs));
     log.info({ zone: prefix, from, to }, "zone moved");
     try {
-      if (copy.strangers === 0) await this.#rejoin();
+      if (copy.strangers === 0) await this.#rejoin(copy);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       log.warn({ zone: prefix, error: error.message }, "a moved zone keeps its own entry");
@@ -130,21 +130,32 @@ export class MoveRun {
       const { moving: _, ...zone } = known;
       const fences = { fence: fenceAfter(known, old, copy), fenceBefore: fenceOf(known) };
       const { incarnation, index, digest } = old;
-      const moved = { from, incarnation, index, since: copy.index, ...fences, id, digest };
+      const later = copy.incarnation > 1 && { sinceIncarnation: copy.incarnation };
+      const moved = {
+        from,
+        incarnation,
+        index,
+        since: copy.index,
+        ...later,
+        ...fences,
+        id,
+        digest,
+      };
       return { [zonesPath]: zonesWith(zones, prefix, { ...zone, home: to, moved }) };
     });
   }
 
   /**
    * Deletes the entry of a zone that has returned to the region given by its template, once all
-   * regions know of the move. If a region does not respond, the entry remains, which has the same
-   * effect.
+   * regions know of the move and have followed the home up to it. Until then they need the entry to
+   * ignore that home's superseded writes. If a region does not respond, the entry remains.
    */
-  async #rejoin(): Promise<void> {
+  async #rejoin({ incarnation, index }: ZoneCopy): Promise<void> {
     const { tables, member } = this.#context;
     const { prefix, asked } = this.#homes;
     if (zonesRejoined(tables.zones, prefix) === undefined) return;
-    const copies = member.tree.regions.map((region) => asked.copyIfAny(region, prefix));
+    const after = [{ cluster: this.move.to, incarnation, index }];
+    const copies = member.tree.regions.map((region) => asked.copyIfAny(region, prefix, after));
     if ((await Promise.all(copies)).includes(undefined)) return;
     await tables.edit(theNode, () => {
       const zones = zonesRejoined(tables.zones, prefix);

@@ -66,9 +66,13 @@ export class RegionsAsked {
   }
 
   /** Like `copy`, but returns undefined if the region does not respond. */
-  async copyIfAny(region: string, path: string): Promise<ZoneCopy | undefined> {
+  async copyIfAny(
+    region: string,
+    path: string,
+    after?: readonly Position[],
+  ): Promise<ZoneCopy | undefined> {
     try {
-      return await this.copy(region, path, this.#clock.nowMs() + silentMs);
+      return await this.copy(region, path, this.#clock.nowMs() + silentMs, after);
     } catch (error) {
       if (error instanceof MeridianError && error.code === "REGION_UNAVAILABLE") return undefined;
       throw error;

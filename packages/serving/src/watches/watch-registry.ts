@@ -1,6 +1,5 @@
 import {
   type Change,
-  type Gap,
   isInGap,
   parentOf,
   type Position,
@@ -44,7 +43,8 @@ export class WatchRegistry {
   readonly #recursiveLengths = new Set<number>();
   readonly #early = new EarlyWatches();
   #size = 0;
-  #gaps: readonly Gap[] = [];
+  #gaps: readonly object[] = [];
+  #unseen: readonly object[] = [];
 
   /** Number of live watches. */
   get size(): number {
@@ -140,11 +140,12 @@ export class WatchRegistry {
     }
   }
 
-  /** Ends the persistent watches that a new gap in the import from a backend concerns. */
-  endAtGaps({ authorities: { gaps } }: Tree): void {
-    if (gaps === this.#gaps) return;
-    const added = gaps.filter((gap) => !this.#gaps.includes(gap));
-    this.#gaps = gaps;
+  /** Ends the persistent watches that a new gap concerns, in a backend's writes or a home's. */
+  endAtGaps({ authorities: { gaps }, handovers: { unseen } }: Tree): void {
+    if (gaps === this.#gaps && unseen === this.#unseen) return;
+    const known = new Set([...this.#gaps, ...this.#unseen]);
+    const added = [...gaps, ...unseen].filter((gap) => !known.has(gap));
+    [this.#gaps, this.#unseen] = [gaps, unseen];
     if (added.length === 0) return;
     for (const group of [...this.#exact.values(), ...this.#recursive.values()].flat()) {
       const { path, kind, watches } = group;

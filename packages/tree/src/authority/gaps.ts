@@ -25,7 +25,11 @@ export function gapIn(root: string, record: string): Gap | undefined {
 }
 
 /** Whether a gap concerns the watcher of a path or, with `isRecursive`, of its subtree. */
-export function isInGap({ path }: Gap, watched: string, isRecursive: boolean): boolean {
+export function isInGap(
+  { path }: Pick<Gap, "path">,
+  watched: string,
+  isRecursive: boolean,
+): boolean {
   return isWithin(watched, path) || (isRecursive && isWithin(path, watched));
 }
 

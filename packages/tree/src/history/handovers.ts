@@ -19,6 +19,11 @@ interface Replaced {
   readonly positions: readonly Position[];
 }
 
+/** A zone in which watchers have missed the writes of a whole stay at one home. */
+interface Unseen {
+  readonly path: string;
+}
+
 /** The part of a tree's state that handovers depend on. */
 interface Zoned {
   readonly zones: ZoneTable;
@@ -41,6 +46,8 @@ export class Handovers {
   #start: readonly Position[] = [];
   /** On an edge, the clusters that its region may be copying anew. Its own cursors never rewind. */
   readonly #awaited = new Set<string>();
+  /** The zones that have left a new home of which this tree had no copy yet. */
+  unseen: readonly Unseen[] = [];
 
   constructor(tree: Zoned) {
     this.#tree = tree;
@@ -58,6 +65,12 @@ export class Handovers {
     this.#replaced.unshift({ zones, positions });
     const [dropped] = this.#replaced.splice(replacedMax);
     if (dropped !== undefined) this.#start = dropped.positions;
+    const isListed = ({ path }: Unseen): boolean => zones.ownership(path).zone.prefix === path;
+    for (const { prefix: path, home, moved } of zones.zones) {
+      const hasLeft = moved !== undefined && this.#tree.zones.ownership(path).cluster !== home;
+      if (!hasLeft || !this.awaitsCopy(positionIn(positions, home))) continue;
+      this.unseen = [...this.unseen.filter((it) => it.path !== path && isListed(it)), { path }];
+    }
     if (this.#tree.edgeRegion === undefined) return;
     for (const { prefix, home, moved } of this.#tree.zones.zones) {
       if (moved !== undefined && zones.ownership(prefix).cluster !== home) this.#awaited.add(home);

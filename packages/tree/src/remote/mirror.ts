@@ -23,9 +23,23 @@ export function takeTransaction(state: State, draft: Draft, transaction: Transac
     if (draft.zonesChanged && followsFromMove(state, origin, change)) continue;
     const rule = ruleFor(state, origin, change);
     if (rule === "merge") mergeChange(state, draft, change);
-    else if (rule === "mirror") mirrorChange(state, draft, change);
+    else if (rule === "mirror" && !isSuperseded(state, transaction, change))
+      mirrorChange(state, draft, change);
     else if (state.completeAfter.has(origin)) state.completeAfter.set(origin, index);
   }
+}
+
+/**
+ * Whether a home made a change before its zone left and came back.
+ *
+ * Suppose a zone moves from A to B and back while this region hears nothing of A. It copies the
+ * zone from B, and so has its latest state. A's backlog would then undo B's writes.
+ */
+function isSuperseded({ zones }: State, made: Transaction, { path }: Change): boolean {
+  const moved = zones.hasMoved ? zones.ownership(path).zone.moved : undefined;
+  // Only a move with a digest lets a mirror go on without a new copy.
+  if (moved?.digest === undefined) return false;
+  return made.incarnation === (moved.sinceIncarnation ?? 1) && made.index <= moved.since;
 }
 
 /**

@@ -32,6 +32,8 @@ export interface Moved {
   readonly index: number;
   /** Index that the new home's log had reached before its first write in the zone. */
   readonly since: number;
+  /** The incarnation of the new home in which `since` counts. Defaults to 1. */
+  readonly sinceIncarnation?: number;
   /**
    * The offset added to the new home's indexes for fencing tokens, which must not decrease across a
    * move.

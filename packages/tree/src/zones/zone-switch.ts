@@ -57,6 +57,7 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   keepLostWrites(state, before, draft.timeMs);
   ensureRoots(state, draft);
   forgetCursors(state, before, goesOn);
+  copyReturned(state, before);
   fetchTokens(state, before);
   findStrays(state);
   // A session may have ended at the old home since the digest was taken. A mirror that resumes from
@@ -155,6 +156,18 @@ function forgetCursors(
         state.copyAnew(name);
       }
     }
+  }
+}
+
+/**
+ * Marks the homes of zones that have been elsewhere between two tables. That happens when the table
+ * arrives with a copy. The writes of the other home were ignored.
+ */
+function copyReturned(state: ZonedState, before: ZoneTable): void {
+  for (const { prefix, home, moved } of state.zones.zones) {
+    if (moved === undefined) continue;
+    const old = before.ownership(prefix);
+    if (old.cluster === home && old.zone.moved?.since !== moved.since) state.copyAnew(home);
   }
 }
 
