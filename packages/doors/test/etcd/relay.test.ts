@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import net from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { OtherClusters, systemClock } from "@meridian/serving";
 import { InputBudget, openChannel, serve } from "@meridian/transport";
 import { expect, onTestFinished, test } from "vitest";
@@ -22,7 +21,9 @@ async function relayed(certified = "") {
   const hosts: RelayHost[] = [];
   const servers = await Promise.all(
     live.members.map((member) => {
-      const host = new RelayHost({ ...nodeOf(member), ...parts, random: Math.random });
+      // The member judges the host's deadlines, so both need the same clock.
+      const { clock } = member;
+      const host = new RelayHost({ ...nodeOf(member), ...parts, clock, random: Math.random });
       hosts.push(host);
       onTestFinished(() => host.close());
       return serve({ listen: "127.0.0.1:0", peers: new Map(), relay: (it) => host.accept(it) });
@@ -70,11 +71,11 @@ async function relayed(certified = "") {
   return { live, relay, hosts, servers, number, connect, refusal };
 }
 
-/** Puts the keys /k/0, /k/1 and so on. On a busy machine, a put may time out. */
+/** Puts the keys /k/0, /k/1 and so on. */
 async function putAll(client: RawClient, count: number, value: string): Promise<void> {
   for (let at = 0; at < count; at += 1) {
-    const put = () => client.call("KV/Put", { key: base64(`/k/${at}`), value });
-    await expect.poll(put, soon).toMatchObject({ ok: true });
+    const put = await client.call("KV/Put", { key: base64(`/k/${at}`), value });
+    expect(put).toMatchObject({ ok: true });
   }
 }
 
@@ -106,17 +107,16 @@ test("a relayed client has the cluster's revisions, members, and the door's prog
   await expect.poll(members, soon).not.toContain("us-west-3");
 });
 
+test("relayed reads outlast the ticks at which a member expires deadlines", async () => {
+  const client = (await relayed()).connect();
+  for (let read = 0; read < 100; read += 1) {
+    expect(await client.call("KV/Range", { key: base64("/k") })).toMatchObject({ ok: true });
+  }
+});
+
 test("the name in a relayed client's certificate is its user", async () => {
   const client = (await relayed("eve")).connect();
-  // A busy machine can cause an election, which fails the calls in flight.
-  const call = async (method: string, request: object) => {
-    const unavailable = 14;
-    for (let attempt = 1; ; attempt += 1) {
-      const answer = await client.call(method, request);
-      if (answer.ok || answer.code !== unavailable || attempt === 100) return answer;
-      await sleep(200);
-    }
-  };
+  const call = (method: string, request: object) => client.call(method, request);
   for (const name of ["root", "eve"]) await call("Auth/UserAdd", { name, password: "pw" });
   await call("Auth/UserGrantRole", { user: "root", role: "root" });
   await call("Auth/AuthEnable", {});
