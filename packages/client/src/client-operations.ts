@@ -244,7 +244,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Opens the session with a cluster ("global", or a region) through a callback API instead of
+   * Opens the session with a cluster (a group or a region) through a callback API instead of
    * promises. It is intended for load generators and other latency-critical code.
    */
   session(cluster: string = GLOBAL): RawSession {
@@ -253,7 +253,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Reads from a nearby replica of a cluster ("global", or a region), with callbacks instead of
+   * Reads from a nearby replica of a cluster (a group or a region), with callbacks instead of
    * promises. These reads are not ordered with respect to writes made through `session`.
    */
   reader(cluster: string = GLOBAL): RawReader {

@@ -32,6 +32,7 @@ import { Siblings } from "./recipes/shared-values/siblings.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "./recipes/subtree/cached-subtree.ts";
 import { Regions } from "./zones/regions.ts";
 import { Zones } from "./zones/zones.ts";
+import { Groups } from "./zones/groups.ts";
 
 /**
  * A client of the platform. It sends each operation to the cluster that its path and consistency
@@ -171,6 +172,11 @@ export class Meridian extends ClientOperations {
   /** Manages zones, which determine the consistency of each path. */
   get zones(): Zones {
     return new Zones(this.#recipes);
+  }
+
+  /** Adds groups to the platform, and removes them. */
+  get groups(): Groups {
+    return new Groups(this.#recipes);
   }
 
   /** Adds regions to the platform, and removes them. */

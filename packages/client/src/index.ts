@@ -117,6 +117,7 @@ export {
   type RegionRemovalOptions,
   Regions,
 } from "./zones/regions.ts";
+export { type GroupRemovalOptions, Groups, type GroupVoter } from "./zones/groups.ts";
 export type { Misfit } from "./zones/zone-survey.ts";
 export { Election, Leadership, type ElectOptions, type Leader } from "./recipes/locks/election.ts";
 export type {

@@ -8,7 +8,7 @@ import type { Tracer } from "./tracing.ts";
 
 /** A state change in the client's session with a cluster. */
 export interface SessionEvent {
-  /** The session's cluster: "global", or a region. */
+  /** The session's cluster: a group or a region. */
   readonly cluster: string;
   /**
    * The session's new state. `opened`: the cluster has created the session. `detached`, `attached`:

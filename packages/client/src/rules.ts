@@ -17,7 +17,6 @@ export { readQuorum } from "./routing/quorum-query.ts";
 export type { Outcome } from "./routing/quorum-read.ts";
 export { mayBeIn } from "./routing/residency.ts";
 export {
-  GLOBAL,
   needsRegion,
   originsOf,
   ownerOf,

@@ -232,7 +232,7 @@ export class EdgeObserver implements ServingNode {
       changes: { follow: (stream, caller) => this.#feed.accept(stream, caller) },
       admin: {
         status: () => prepareDigest(this.tree, clock).then(() => this.status()),
-        topology: () => topologyResponse(this.topology, this.tree),
+        topology: (_, withGroups) => topologyResponse(this.topology, this.tree, withGroups),
         transferLeadership: () => {
           throw new MeridianError("UNSUPPORTED", "an edge has no leadership to transfer");
         },
@@ -332,6 +332,10 @@ export class EdgeObserver implements ServingNode {
       .map((upstream) => follow(addressFor(upstream, region)));
   }
 
+  onZones(): void {
+    this.#feed.onZones();
+  }
+
   /** The current nodes of the platform. */
   get topology(): readonly TopologyNode[] {
     return topologyWith(this.#options.topology, this.tree.regionList);
@@ -339,7 +343,7 @@ export class EdgeObserver implements ServingNode {
 
   /** The regions that can be followed, nearest first. */
   get #upstreams(): readonly string[] {
-    const added = this.tree.regionList.map(({ region }) => region);
+    const added = this.tree.regionList.flatMap(({ region, voters }) => (voters ? [] : region));
     const all = new Set([...this.#options.upstreams, ...added]);
     return [...all].filter((region) => !this.tree.isRemoved(region));
   }

@@ -2,6 +2,7 @@ import {
   forkOf,
   GroupMember,
   type GroupMemberOptions,
+  type PullingOptions,
   type Replica,
   withFork,
 } from "@meridian/replica";
@@ -16,9 +17,15 @@ import {
   supersededBy,
 } from "./incarnations/newer-incarnation.ts";
 import { ManualElection } from "./leadership/manual-election.ts";
+import { GroupMirrors } from "./group-mirrors.ts";
+import { Failback } from "./leadership/failback.ts";
 
 /** Options for `GlobalMember`. */
 export interface GlobalMemberOptions extends GroupMemberOptions {
+  /** Opens a change stream to an address. Without it, the member can follow no other cluster. */
+  readonly follow?: PullingOptions["follow"];
+  /** The dwell time of `Failback`, which is off by default. */
+  readonly failbackMs?: number | undefined;
   /**
    * Called once, after this member has stopped, if it must restart in another incarnation. See
    * `moveToIncarnation`.
@@ -27,7 +34,7 @@ export interface GlobalMemberOptions extends GroupMemberOptions {
 }
 
 /**
- * A voter or witness of the global tier: the Raft group that owns the strict zones and uses
+ * A voter or witness of a group, such as the global tier: a cluster that owns strict zones and uses
  * hierarchical quorums. An operator can trigger an election when the voter group that holds
  * leadership is down, and promote one voter group when the others are lost. A witness votes and
  * stores the log; it serves no clients, applies nothing, and transfers leadership if it is elected.
@@ -37,15 +44,21 @@ export class GlobalMember {
   readonly #storage: Storage;
   readonly #election: ManualElection;
   readonly #promotion: ForcedPromotion;
+  readonly #mirrors: GroupMirrors | undefined;
+  readonly #failback: Failback | undefined;
   readonly #newer: NewerIncarnation;
   /** Last term in which this member, as leader, tried to record the incarnation's fork point. */
   #forkTerm = 0;
 
   constructor(options: GlobalMemberOptions) {
-    const { clock, storage, onIncarnation } = options;
+    const { clock, storage, onIncarnation, follow, failbackMs } = options;
     this.#storage = storage;
     this.member = new GroupMember({
       ...options,
+      tier: {
+        onZones: () => this.#mirrors?.onZones(),
+        trafficWith: (origin) => this.#mirrors?.trafficWith(origin),
+      },
       onMet: (answer) => this.#newer.hear(answer),
       fatal: (error) => {
         this.stop();
@@ -53,6 +66,8 @@ export class GlobalMember {
       },
     });
     const { replica, leaderHeard } = this.member;
+    this.#mirrors = follow && new GroupMirrors(this.member, { ...options, follow });
+    if (failbackMs !== undefined) this.#failback = new Failback(replica, failbackMs, options);
     const onChange = (change: IncarnationChange): void => {
       this.stop();
       onIncarnation?.(change);
@@ -115,6 +130,8 @@ export class GlobalMember {
   }
 
   stop(): void {
+    this.#mirrors?.stop();
+    this.#failback?.stop();
     this.#newer.stop();
     this.#election.stop();
     this.member.stop();

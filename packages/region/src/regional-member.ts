@@ -1,13 +1,15 @@
-import { GroupMember, type GroupMemberOptions } from "@meridian/replica";
 import {
-  addressFor,
-  every,
-  inStep,
-  type OpenFollow,
-  type TopologyNode,
-  type Pipeline,
-  RemoteTree,
-} from "@meridian/serving";
+  agesOf,
+  GroupMember,
+  type GroupMemberOptions,
+  type MemberTier,
+  originsOf,
+  type Puller,
+  type PullingOptions,
+  SessionKeeper,
+  startPuller,
+} from "@meridian/replica";
+import { every, inStep, type Pipeline, RemoteTree } from "@meridian/serving";
 import type { Services } from "@meridian/transport";
 import {
   absencesPath,
@@ -34,26 +36,21 @@ import {
   type Retention,
 } from "./absence/attendance.ts";
 import { seenByAll, seenOfRemoved } from "./absence/seen-positions.ts";
-import { SessionKeeper } from "./session-keeper.ts";
 import { TableHandover } from "./table-handover.ts";
 import { MemberBackends, type MemberBackendsOptions } from "./backend/member-backends.ts";
-import { Puller } from "./puller.ts";
 import { TakenPositions } from "./taken-positions.ts";
 import { WriteAcks } from "./write-acks.ts";
+import { rootPlans } from "./backend/root-plan.ts";
 
 /** The options that a regional member adds to a group member. */
 export interface RegionalMemberOptions
-  extends GroupMemberOptions, Pick<MemberBackendsOptions, "backends" | "failover"> {
-  /** Opens a change stream to an address. */
-  readonly follow: (address: string) => OpenFollow;
+  extends
+    GroupMemberOptions,
+    Omit<PullingOptions, "random">,
+    Pick<MemberBackendsOptions, "backends" | "failover"> {
   readonly thresholds?: PartitionThresholds;
   /** How long tombstones are retained for a region that is away. */
   readonly retention?: Retention;
-  /**
-   * How many bytes of differences a copy of another cluster may hold back, for its own zones and
-   * for the eventual ones. Beyond that, these zones are unreadable until the copy ends.
-   */
-  readonly copyHeldBytesMax?: number | undefined;
 }
 
 /** Interval between checks for tombstones that all regions have seen. */
@@ -63,7 +60,7 @@ const openingPollMs = 20;
 
 /**
  * A voter or observer of a regional cluster. It owns the zones homed in the region and accepts
- * writes for eventual zones. While it leads, it pulls the changes of the global tier and the other
+ * writes for eventual zones. While it leads, it pulls the changes of the groups and the other
  * regions into the region's log. It keeps working even if all other clusters are unreachable.
  */
 export class RegionalMember {
@@ -90,6 +87,7 @@ export class RegionalMember {
   #sessions: SessionKeeper | undefined;
   #handover: TableHandover | undefined;
   #isAdopting = false;
+  #isReturning = false;
   /** The cluster that owned the system tables when this node started pulling. */
   #keeper: string | undefined;
   /** The list of added and removed regions when this node started pulling. */
@@ -99,17 +97,12 @@ export class RegionalMember {
     this.#options = options;
     const { clock, thresholds = partitionThresholds } = options;
     this.#monitor = new PartitionMonitor(thresholds, clock.nowMs());
-    this.member = new GroupMember(options);
-    this.member.partitionState = () => this.#monitor.state;
-    this.member.trafficWith = (origin) => this.#pullers.get(origin)?.traffic;
+    this.member = new GroupMember({ ...options, tier: this.#tier() });
     this.#backends = new MemberBackends(this.member, options);
-    // Provisional writes are settled by calls to their owner.
-    this.member.takesProvisional = options.operate !== undefined;
     const { replica } = this.member;
     this.#acks = new WriteAcks(this.member, this.member.clock);
-    this.member.awaiting = (write) => this.#acks.await(write);
     replica.contact.onTaken = () => this.#acks.hear(replica.contact.taken);
-    replica.contact.ages = () => this.#ages();
+    replica.contact.ages = () => agesOf(this.member);
     replica.listen({
       onSoftState: () => this.#stopPulling(),
       onStanding: () => this.#pullWhileLeading(),
@@ -122,6 +115,29 @@ export class RegionalMember {
     });
     // After a process pause, read pending input before treating other clusters as silent.
     this.#cancel = inStep(clock, observePeriodMs, () => clock.defer(() => this.#observe()));
+  }
+
+  #tier(): MemberTier {
+    const hasBackends = rootPlans(this.#options.backends ?? []).length > 0;
+    return {
+      ...(hasBackends && { barrier: (...read) => this.#backends.reads?.barrier(...read) }),
+      backendIn: (path) => this.#backends.backendIn(path),
+      backendStatus: () => this.#backends.status,
+      awaiting: (write) => this.#acks.await(write),
+      isCutOff: (group) => this.#isCutOff(group),
+      isReturning: () => this.#isReturning,
+      partitionState: () => this.#monitor.state,
+      trafficWith: (origin) => this.#pullers.get(origin)?.traffic,
+      onZones: () => this.#pullers.forEach((puller) => puller.onZones()),
+    };
+  }
+
+  #isCutOff(group: string): boolean {
+    const { operate, thresholds = partitionThresholds } = this.#options;
+    // Provisional writes are settled by calls to their owner.
+    if (operate === undefined) return false;
+    if (group === globalCluster) return ["SUSPECT", "ISOLATED"].includes(this.#monitor.state);
+    return this.member.tree.cursors().has(group) && this.member.ageMs(group) > thresholds.suspectMs;
   }
 
   /** The partition state changes, oldest first. */
@@ -183,7 +199,7 @@ export class RegionalMember {
     this.#attendance = tree.isClosed ? undefined : this.#startAttendance();
     this.#adjustPullers();
     const owner = this.#treeOf(globalCluster);
-    this.#settler = owner && this.#startSettler(owner);
+    this.#settler = owner && this.#startSettler();
     const { clock, log } = this.#options;
     this.#sessions = new SessionKeeper({ member: this.member, clock, log });
     const isKeeper = this.#keeper === this.#options.place.region;
@@ -265,7 +281,7 @@ export class RegionalMember {
       if (before.length > 0) replica.contact.taken = [];
       return;
     }
-    const others = [...this.#pullers].filter(([cluster]) => cluster !== globalCluster);
+    const others = [...this.#pullers].filter(([cluster]) => !tree.isGroup(cluster));
     const nowMs = this.#options.clock.nowMs();
     const regions = tree.asksAcks ? this.#taken.look(this.member, others, nowMs) : [];
     const taken = [...regions, ...backends];
@@ -277,11 +293,12 @@ export class RegionalMember {
     this.#acks.hear(taken);
   }
 
-  #startSettler(owner: RemoteTree): Settler {
+  #startSettler(): Settler {
     const { place, clock, log } = this.#options;
-    const { replica } = this.member;
-    const isReachable = (): boolean => !this.member.isCutOff;
-    return new Settler({ region: place.region, replica, owner, clock, log, isReachable });
+    const { replica, others } = this.member;
+    const treeOf = (group: string): RemoteTree => new RemoteTree(others, group);
+    const isReachable = (group: string): boolean => !this.#isCutOff(group);
+    return new Settler({ region: place.region, replica, treeOf, clock, log, isReachable });
   }
 
   #startHandover(owner: RemoteTree): TableHandover {
@@ -322,9 +339,7 @@ export class RegionalMember {
 
   /** Updates the pull mode for each cluster, based on whether either region is marked as away. */
   #adjustPullers(): void {
-    const { place, follow, random, log } = this.#options;
-    const { replica, clock, topology } = this.member;
-    for (const [origin, nodes] of producersOf(topology, place.region)) {
+    for (const origin of originsOf(this.member)) {
       const pulling = this.#attendance?.pullingOf(origin) ?? "follow";
       // After a full copy, the puller continues as an ordinary stream.
       const isRunning = pulling === "follow" && this.#pullers.get(origin)?.isCopied === true;
@@ -333,43 +348,14 @@ export class RegionalMember {
       this.#pullers.get(origin)?.stop();
       this.#pullers.delete(origin);
       if (pulling === "no") continue;
-      // A copy that an earlier leader began can be resumed only at the member that keeps it.
-      const { id = "" } = replica.tree.copies.all.get(origin) ?? {};
-      const keeps = ({ node }: TopologyNode): number => Number(id.startsWith(`${node} `));
-      const producers = nodes
-        .toSorted((one, other) => keeps(other) - keeps(one))
-        .map((node) => follow(addressFor(node, place.region)));
-      const puller = new Puller({
-        origin,
-        producers,
-        replica,
-        lacking: () => this.member.lacking,
-        isExhausted: () => this.member.health.verdict.isExhausted,
-        heldBytesMax: this.#options.copyHeldBytesMax,
-        clock,
-        random,
-        log,
-        region: place.region,
-        onSeen: () => this.#spreadTaken(),
-        replaces: pulling === "copy",
-      });
-      this.#pullers.set(origin, puller);
+      const pulled = { origin, onSeen: () => this.#spreadTaken(), replaces: pulling === "copy" };
+      this.#pullers.set(origin, startPuller(this.member, this.#options, pulled));
     }
-  }
-
-  #ages(): ReturnType<GroupMember["replica"]["contact"]["ages"]> {
-    return [...this.member.tree.cursors().values()].map((cursor) => ({
-      origin: cursor.cluster,
-      incarnation: cursor.incarnation,
-      index: cursor.index,
-      ageMs: Math.min(Math.ceil(this.member.ageMs(cursor.cluster)), 2 ** 40),
-      covers: this.member.reach(cursor),
-    }));
   }
 
   #attend(): void {
     const { tree, place } = this.member;
-    this.member.isReturning = tree.absences.some(({ region, state }) => {
+    this.#isReturning = tree.absences.some(({ region, state }) => {
       return region === place.region && state === "returning";
     });
     if (this.#attendance === undefined || this.#isBehind) return;
@@ -413,6 +399,7 @@ export class RegionalMember {
     }
     let othersAgeMs = 0;
     for (const [origin, puller] of this.#pullers) {
+      if (origin !== globalCluster && this.member.tree.isGroup(origin)) continue;
       if (puller.connected) othersAgeMs = Math.max(othersAgeMs, this.member.ageMs(origin));
     }
     const silentMs = this.#globalSilenceMs(nowMs);
@@ -422,28 +409,4 @@ export class RegionalMember {
     this.#settler?.wake();
     if (!this.#isGrowthUnread) this.#handover?.look();
   }
-}
-
-/** Whether a Raft group member stores its cluster's tree. */
-function keepsTree({ role }: TopologyNode): boolean {
-  return role !== "witness" && role !== "edge";
-}
-
-/**
- * Returns the nodes to pull from, keyed by cluster. These are the members that store a tree, with
- * those in the local region first.
- */
-function producersOf(
-  topology: readonly TopologyNode[],
-  region: string,
-): ReadonlyMap<string, readonly TopologyNode[]> {
-  const producers = new Map<string, TopologyNode[]>();
-  for (const node of topology) {
-    if (!keepsTree(node) || node.cluster === region) continue;
-    const known = producers.get(node.cluster) ?? [];
-    producers.set(node.cluster, known);
-    if (node.region === region) known.unshift(node);
-    else known.push(node);
-  }
-  return producers;
 }

@@ -1,6 +1,7 @@
 import { type Configuration, membersOf, type Random, votersOf } from "@meridian/consensus";
 import type { Storage } from "@meridian/storage";
 import type {
+  Caller,
   Channel,
   PeerHandler,
   PeerMember,
@@ -18,7 +19,6 @@ import {
 import {
   Command,
   type Encodable,
-  type IBackendStatus,
   type IMeetResponse,
   type IStatusResponse,
   MeetOutcome,
@@ -28,22 +28,21 @@ import {
   addressFor,
   ChangeFeed,
   type Clock,
-  type LinkTraffic,
+  type ForkPoint,
   type Log,
   type LoopDelay,
-  type OperationMeter,
-  type RecordAct,
   loopFields,
   notAdmitted,
-  type ServingNode,
   type OfferedWrite,
+  type OperationMeter,
   OtherClusters,
-  type ForkPoint,
   type Place,
   PlatformWork,
   prepareDigest,
   quotasResponse,
   ReaderBalance,
+  type RecordAct,
+  type ServingNode,
   type SessionLimits,
   SessionRoster,
   SessionService,
@@ -70,6 +69,7 @@ import { Replica } from "./replica.ts";
 import { raiseRevisions } from "./revision-raise.ts";
 import type { ReplicaTiming } from "./replica-options.ts";
 import { memberStatus } from "./member-status.ts";
+import type { MemberTier } from "./member-tier.ts";
 
 /** The first command in a cluster's log. */
 type Founding = Extract<Operation, { kind: "bootstrap" }>;
@@ -120,6 +120,7 @@ export interface GroupMemberOptions {
   /** Returns the shared connection to an address. If unset, no other cluster is ever called. */
   readonly operate?: (address: string) => Channel;
   readonly limits: MemberLimits;
+  readonly tier?: MemberTier;
   /**
    * The command with which the first leader bootstraps the cluster. If this is a function, the
    * leader of a cluster that is not yet bootstrapped calls it every turn until it returns a
@@ -206,25 +207,9 @@ export class GroupMember implements ServingNode {
   #evictedIndex = 0;
   /** The member's clock. Its wall time never jumps. */
   readonly clock: SteadyClock;
-  /** Partition state for the status page; set by the regional tier. */
-  partitionState: () => string = () => "";
-  /** Makes a write wait for other regions, if its zone requires it; set by the regional tier. */
-  awaiting: (write: OfferedWrite) => OfferedWrite = (write) => write;
-  /** See `ServingNode`. The regional tier makes the barrier wait for backends too. */
-  barrier: ServingNode["barrier"] = (deadlineAtMs, done) => {
-    this.replica.barrier(deadlineAtMs, done);
-  };
-  /** Traffic with another cluster, for the status page; set by the regional tier. */
-  trafficWith: (cluster: string) => LinkTraffic | undefined = () => undefined;
-  /** The region's backends, for the status page; set by the regional tier. */
-  backendStatus: () => readonly Encodable<IBackendStatus>[] = () => [];
-  /** See `ServingNode`; set by the regional tier. */
-  backendIn: (path: string) => string | undefined = () => undefined;
-  /** Whether writes for the global tier are accepted while it is unreachable. */
-  takesProvisional = false;
-  /** See `ServingNode`; set by the regional tier. */
-  isReturning = false;
-
+  readonly tier: MemberTier;
+  /** See `ServingNode`. */
+  readonly barrier: ServingNode["barrier"];
   /** See `ServingNode`. */
   readonly faultOfZones: (table: Uint8Array) => Promise<ZoneViolation | undefined>;
 
@@ -239,6 +224,8 @@ export class GroupMember implements ServingNode {
     this.#options = options;
     this.#startedAtMs = clock.nowMs();
     this.place = place;
+    this.tier = given.tier ?? {};
+    this.barrier = this.tier.barrier ?? ((atMs, done) => this.replica.barrier(atMs, done));
     this.incarnation = incarnation;
     this.#relays = this.#makeRelays();
     this.replica = new Replica({
@@ -412,7 +399,7 @@ export class GroupMember implements ServingNode {
   }
 
   submit(write: OfferedWrite): boolean {
-    return this.replica.submit(this.awaiting(write));
+    return this.replica.submit(this.tier.awaiting?.(write) ?? write);
   }
 
   get readRate(): number | undefined {
@@ -440,9 +427,21 @@ export class GroupMember implements ServingNode {
     return this.replica.contact.coverage.reach(cursor);
   }
 
-  get isCutOff(): boolean {
-    const state = this.partitionState();
-    return this.takesProvisional && (state === "SUSPECT" || state === "ISOLATED");
+  isCutOff(group: string): boolean {
+    return this.tier.isCutOff?.(group) ?? false;
+  }
+
+  isReturning(): boolean {
+    return this.tier.isReturning?.() ?? false;
+  }
+
+  backendIn(path: string): string | undefined {
+    return this.tier.backendIn?.(path);
+  }
+
+  onZones(): void {
+    this.feed.onZones();
+    this.tier.onZones?.();
   }
 
   get vouches(): boolean {
@@ -485,7 +484,8 @@ export class GroupMember implements ServingNode {
     const peers = new Map([[place.cluster, peer]]);
     const admin = {
       status: () => prepareDigest(this.tree, this.clock).then(() => this.status()),
-      topology: () => topologyResponse(this.topology, this.tree),
+      topology: (_: Caller, withGroups?: boolean) =>
+        topologyResponse(this.topology, this.tree, withGroups),
       transferLeadership: this.#transfer.transfer.bind(this.#transfer),
       membership: this.#membership,
     };

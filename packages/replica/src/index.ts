@@ -22,3 +22,7 @@ export { restoreTree } from "./snapshots/restore-tree.ts";
 export { viewOf } from "./cluster-view.ts";
 export type { MemoryBudget } from "./health/capacity.ts";
 export { readSurvivor, soleVoter, type Survivor } from "./recovery/survivor.ts";
+export type { Puller } from "./mirrors/puller.ts";
+export { agesOf, originsOf, type PullingOptions, startPuller } from "./mirrors/pulling.ts";
+export { SessionKeeper } from "./mirrors/session-keeper.ts";
+export type { MemberTier } from "./member-tier.ts";

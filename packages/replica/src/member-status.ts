@@ -1,17 +1,17 @@
 import { type Configuration, membersOf, type Status } from "@meridian/consensus";
 import {
-  type LinkTraffic,
-  type ServingNode,
   mirrorsOf,
   ownAgeMs,
+  type ServingNode,
   type SessionService,
   tiers,
   type TopologyNode,
 } from "@meridian/serving";
-import type { Encodable, IBackendStatus, IStatusResponse } from "@meridian/wire";
+import type { Encodable, IStatusResponse } from "@meridian/wire";
 import type { MemberHealth } from "./health/member-health.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import type { Replica } from "./replica.ts";
+import type { MemberTier } from "./member-tier.ts";
 
 /** The part of a status report that does not come from the member's state. */
 export interface NodeFacts {
@@ -41,10 +41,7 @@ export interface ReportingMember extends ServingNode {
   readonly health: MemberHealth;
   readonly platform: string;
   readonly topology: readonly TopologyNode[];
-  /** How well the region is connected to the rest of the platform; empty in the global tier. */
-  partitionState(): string;
-  trafficWith(cluster: string): LinkTraffic | undefined;
-  backendStatus(): readonly Encodable<IBackendStatus>[];
+  readonly tier: MemberTier;
 }
 
 /** Maximum lag at which a follower could still take over immediately. */
@@ -76,7 +73,7 @@ export function memberStatus(
     lastIndex,
     recovering,
     ageMs: ownAgeMs(member),
-    unmirrored: place.tier === "global" ? [] : unmirrored(member),
+    unmirrored: unmirrored(member),
     platform: member.platform,
     alarms: member.health.alarms,
     writeRefusal: member.growthRefusal ?? "",
@@ -86,10 +83,10 @@ export function memberStatus(
     sessions: tree.sessionCount,
     watches: sessions.watches.size,
     connections: sessions.connections,
-    partitionState: member.partitionState(),
-    backends: member.backendStatus(),
+    partitionState: member.tier.partitionState?.() ?? "",
+    backends: member.tier.backendStatus?.() ?? [],
     mirrors: mirrorsOf(member, tree).map((mirror) => {
-      return { ...mirror, ...member.trafficWith(mirror.origin ?? "") };
+      return { ...mirror, ...member.tier.trafficWith?.(mirror.origin ?? "") };
     }),
     members: [...raft.progress]
       .filter(([node]) => node !== place.node)
@@ -106,10 +103,12 @@ export function memberStatus(
   };
 }
 
-/** The clusters of the platform of which a regional member has no copy. */
+/** The clusters that a member should follow, and of which it has no copy. */
 function unmirrored({ topology, tree, place }: ReportingMember): readonly string[] {
   const clusters = new Set(topology.flatMap((it) => (it.role === "edge" ? [] : [it.cluster])));
-  return [...clusters].filter((name) => {
+  const followed = place.tier === "global" ? tree.holding.origins() : [...clusters];
+  return followed.filter((name) => {
+    if (place.tier === "global" && tree.cluster === "") return false;
     return name !== place.cluster && !tree.cursors().has(name) && !tree.isRemoved(name);
   });
 }

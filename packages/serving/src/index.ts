@@ -48,7 +48,7 @@ export {
   tiers,
   topologyResponse,
 } from "./status.ts";
-export { addressFor, type TopologyNode, topologyWith } from "./topology.ts";
+export { addressFor, isGroupMember, type TopologyNode, topologyWith } from "./topology.ts";
 export {
   soundTraceparent,
   type TracedChange,
@@ -95,3 +95,4 @@ export {
 } from "./calls/call-digests.ts";
 export { notASession, refuseEventual } from "./calls/plain-sessions.ts";
 export { isRecursive } from "./watches/watch-events.ts";
+export { refuseUnheard } from "./watches/unheard-watch.ts";

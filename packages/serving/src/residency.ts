@@ -1,5 +1,5 @@
 import type { Caller } from "@meridian/transport";
-import { globalCluster, mayHold, type Ownership, type Tree } from "@meridian/tree";
+import { mayHold, type Ownership, type Tree } from "@meridian/tree";
 import type { Refusal } from "./refusal.ts";
 import type { Place, ServingNode } from "./serving-node.ts";
 
@@ -9,7 +9,7 @@ import type { Place, ServingNode } from "./serving-node.ts";
  */
 export function isHeldAt({ tier, region, cluster }: Place, ownership: Ownership): boolean {
   if (ownership.residency === undefined) return true;
-  if (tier === "global") return ownership.cluster === globalCluster || mayHold(ownership, region);
+  if (tier === "global") return ownership.cluster === cluster || mayHold(ownership, region);
   return mayHold(ownership, region) && mayHold(ownership, cluster);
 }
 

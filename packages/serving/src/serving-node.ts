@@ -3,11 +3,13 @@ import type { Encodable, IRequest, IResponse } from "@meridian/wire";
 import type { OtherClusters } from "./platform/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
 import type { OfferedWrite } from "./writes/offered-write.ts";
+import type { TopologyNode } from "./topology.ts";
 
 /** Identifies a node, its region and its cluster. */
 export interface Place {
   readonly node: string;
   readonly region: string;
+  /** The kind of the node's cluster. Every group is of the global tier's kind. */
   readonly tier: "global" | "regional" | "edge";
   /** Cluster that the node belongs to. For an edge, the cluster that it follows. */
   readonly cluster: string;
@@ -75,15 +77,16 @@ export interface ServingNode {
   readonly growthRefusal?: string | undefined;
   /** Whether the node's disk has completed no write for several seconds. Defaults to false. */
   readonly isStalled?: boolean;
-  /**
-   * Whether the region is cut off from the global tier and accepts provisional writes. Defaults to
-   * false.
-   */
-  readonly isCutOff?: boolean;
+  /** Whether the region is cut off from a group, and accepts provisional writes for it. */
+  isCutOff?(group: string): boolean;
+  /** Called when the node has applied a new zone table. */
+  onZones?(): void;
+  /** The nodes of the platform. */
+  readonly topology?: readonly TopologyNode[];
   /**
    * Whether the region is resyncing its eventual zones after a long partition. Defaults to false.
    */
-  readonly isReturning?: boolean;
+  isReturning?(): boolean;
   /**
    * Submits a write. Returns false if too many are pending; the client should retry after
    * `retryAfterMs`.

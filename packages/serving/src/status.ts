@@ -9,6 +9,7 @@ import {
 } from "@meridian/wire";
 import { type Clock, inTurn } from "./clock.ts";
 import type { TopologyNode } from "./topology.ts";
+import { topologyWithoutGroups } from "./earlier-clients.ts";
 
 /** Delay of a process's event loop over the last minute or two, in microseconds. */
 export interface LoopDelay {
@@ -58,9 +59,10 @@ export function mirrorsOf(
 ): NonNullable<Encodable<IStatusResponse>["mirrors"]> {
   const { all: copies } = tree.copies;
   const first = [...copies.keys()].filter((cluster) => !tree.cursors().has(cluster));
+  const isFollowed = (cluster: string) => !tree.isRemoved(cluster) && tree.holding.follows(cluster);
   const followed = [
-    ...[...tree.cursors().values()].filter(({ cluster }) => !tree.isRemoved(cluster)),
-    ...first.map((cluster) => ({ cluster, incarnation: 0, index: 0 })),
+    ...[...tree.cursors().values()].filter(({ cluster }) => isFollowed(cluster)),
+    ...first.filter(isFollowed).map((cluster) => ({ cluster, incarnation: 0, index: 0 })),
   ];
   return followed.map(({ cluster, incarnation, index }) => {
     const ageMs = ageOf(member, cluster);
@@ -84,7 +86,9 @@ export function ownAgeMs(node: {
 export function topologyResponse(
   nodes: readonly TopologyNode[],
   tree: Tree,
+  withGroups: boolean = true,
 ): Encodable<ITopologyResponse> {
+  if (!withGroups) return topologyWithoutGroups(topologyResponse(nodes, tree));
   const { zones, version } = tree.zones();
   return {
     nodes: nodes.map((node) => ({ ...node, tier: tiers[node.role] })),

@@ -11,8 +11,13 @@ export interface TopologyNode {
   readonly address: string;
   /** The host:port to use instead of `address`, by the caller's region. */
   readonly addressFrom: Readonly<Record<string, string>>;
-  /** Cluster that the node belongs to or follows: "global" or a region. */
+  /** Cluster that the node belongs to or follows: a group or a region. */
   readonly cluster: string;
+}
+
+/** Whether a node is a member of a group, such as the global tier. */
+export function isGroupMember({ role }: Pick<TopologyNode, "role">): boolean {
+  return role === "global-voter" || role === "witness";
 }
 
 /** The address at which a caller in `region` reaches a node. */
@@ -25,15 +30,20 @@ export function addressFor(
   );
 }
 
-/** The configured nodes, plus the nodes of added regions, minus those of removed regions. */
+/** The configured nodes, plus the nodes of added clusters, minus those of removed ones. */
 export function topologyWith(
   configured: readonly TopologyNode[],
   list: readonly RegionEntry[],
 ): readonly TopologyNode[] {
   if (list.length === 0) return configured;
-  const added = list.flatMap(({ region, members }) => {
+  const added = list.flatMap(({ region, members, voters }) => {
     // A configuration that includes the region is at least as recent as the region list.
     if (configured.some(({ cluster, role }) => cluster === region && role !== "edge")) return [];
+    if (voters !== undefined) {
+      return voters.map(({ isWitness, ...voter }): TopologyNode => {
+        return { ...voter, role: isWitness ? "witness" : "global-voter", cluster: region };
+      });
+    }
     return members.map(({ isObserver, ...member }): TopologyNode => {
       const role = isObserver ? "regional-observer" : "regional-voter";
       return { ...member, region, role, group: "", cluster: region };

@@ -49,7 +49,8 @@ export class ConnectedChannel implements Channel {
 
   status: Channel["status"] = (options) => this.#call(AdminService.status, {}, options);
 
-  topology: Channel["topology"] = (options) => this.#call(AdminService.topology, {}, options);
+  topology: Channel["topology"] = (options) =>
+    this.#call(AdminService.topology, { withGroups: true }, options);
 
   doors: Channel["doors"] = (options) => this.#call(AdminService.doors, {}, options);
 

@@ -25,6 +25,7 @@ export const abilities = [
   "authorities",
   "branches",
   "conflicts",
+  "groups",
   "growth",
   "growth-refusals",
   "lease-checkpoints",
@@ -183,6 +184,7 @@ function neededByZones(data: Uint8Array): readonly Ability[] {
   const isApart = table.ownership("/").cluster !== table.ownership(zonesPath).cluster;
   return [
     ...(hasPolicies(table) ? (["policies"] as const) : []),
+    ...(table.usesGroups ? (["groups"] as const) : []),
     ...(isApart ? (["growth"] as const) : []),
   ];
 }

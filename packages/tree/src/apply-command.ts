@@ -51,8 +51,8 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   const known = isNumbered ? state.sessions.recall(session, sequence) : undefined;
   // The write was in flight when its zone came under a residency rule. The write must be purged
   // from the log, and the stored refusal must not include its path.
-  const { zones, cluster } = state;
-  const standIn = zones.isRestricted ? standInFor(zones, cluster, command) : undefined;
+  const { zones, holding } = state;
+  const standIn = zones.isRestricted ? standInFor(holding, command) : undefined;
   if (standIn !== undefined) state.residueIndex = index;
   if (known === "forgotten") return forgotten(sequence, index);
   if (known !== undefined) return unchanged(known.index, known.result);

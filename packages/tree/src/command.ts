@@ -247,6 +247,8 @@ export type Operation =
   | {
       readonly kind: "bootstrap";
       readonly cluster: string;
+      /** Set in groups other than the global tier. */
+      readonly isGroup?: boolean;
       readonly regions: readonly string[];
       /** Zone table as JSON, as stored in /meridian/zones. */
       readonly zones: Uint8Array;

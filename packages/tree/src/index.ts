@@ -135,11 +135,14 @@ export { faultOfRegion } from "./zones/founding.ts";
 export { writtenPaths } from "./zones/withheld-writes.ts";
 export { faultOfAcks, otherHolders } from "./zones/acks.ts";
 export { fenceAfter, fenceOf, type Moved, type Moving } from "./zones/home-move.ts";
-export type { Ownership, Zone } from "./zones/zone.ts";
+export { isInGroup, type Ownership, type Zone } from "./zones/zone.ts";
 export type { ZoneDigest } from "./zones/zone-digest.ts";
 export type { ZoneViolation } from "./zones/zone-fit.ts";
 export {
+  defaultReplicate,
   globalCluster,
+  groupOf,
+  groupsPath,
   isUncovered,
   parseZones,
   ZoneTable,
@@ -148,3 +151,5 @@ export {
 export type { Footprint } from "./footprint.ts";
 export { identityPath, platformOf } from "./zones/identity.ts";
 export type { CopyProgress } from "./remote/copies.ts";
+export { faultOfVoters, type GroupVoter } from "./groups/group-voters.ts";
+export { Holding, selectedBy, type ZoneSelection } from "./groups/holding.ts";

@@ -28,6 +28,8 @@ import { type RegionEntry, stateIn } from "./zones/region-list.ts";
 import { switchRegions } from "./zones/region-switch.ts";
 import { mayBeHere } from "./zones/eviction.ts";
 import { globalCluster, ZoneTable } from "./zones/zone-table.ts";
+import { Holding } from "./groups/holding.ts";
+import { isInGroup } from "./zones/zone.ts";
 
 /** Limits for a tree. */
 export type TreeLimits = HistoryLimits & JournalLimits & RequestLimits;
@@ -74,7 +76,7 @@ export class State {
   readonly absences: Absences = new Absences(this.nodes);
   /** Roots whose authority is, or once was, a backend. */
   readonly authorities: Authorities = new Authorities();
-  /** Regions that an operator has added or removed. */
+  /** The groups, and the regions that an operator has added or removed. */
   regionList: readonly RegionEntry[] = [];
   /** Values that lost to concurrent writes. */
   readonly journal: Journal;
@@ -114,6 +116,8 @@ export class State {
   /** The latest changes of the zone table, in words. */
   readonly zoneChanges: ZoneChanges = new ZoneChanges();
   zones: ZoneTable = new ZoneTable([]);
+  /** What this tree stores under `zones`. See `useZones`. */
+  holding: Holding = new Holding(this.zones, { cluster: "" });
   /** The access rules. If undefined, access is unrestricted. */
   rules: AccessRules | undefined;
   /** Nodes that the zone table requires. Clients cannot delete them. */
@@ -131,9 +135,25 @@ export class State {
     this.nodes.versioned.heeds = (root) => this.edgeRegion === undefined && this.owns(root);
   }
 
-  /** Region that holds this tree. Empty for the global tier, which spans several regions. */
+  /** Puts a zone table into effect. The cluster's name and kind must be known. */
+  useZones(zones: ZoneTable): void {
+    const { cluster, founding } = this;
+    this.zones = zones;
+    this.holding = new Holding(zones, founding ?? { cluster, isGroup: this.isGroup(cluster) });
+  }
+
+  /** Whether a cluster is a group, as the global tier is, and not a region. */
+  isGroup(cluster: string): boolean {
+    if (cluster === globalCluster || (cluster === this.cluster && this.holding.isGroup))
+      return true;
+    if (this.regionList.some((it) => it.region === cluster && it.voters !== undefined)) return true;
+    const { usesGroups, zones } = this.zones;
+    return usesGroups && zones.some((zone) => zone.home === cluster && isInGroup(zone));
+  }
+
+  /** Region that holds this tree. Empty for a group, which may span several regions. */
   get region(): string {
-    return this.edgeRegion ?? (this.cluster === globalCluster ? "" : this.cluster);
+    return this.edgeRegion ?? (this.holding.isGroup ? "" : this.cluster);
   }
 
   /** The regions that have a cluster. An edge does not know this list. */

@@ -1,7 +1,6 @@
 import { applyCommand } from "./apply-command.ts";
 import { concurrentValues, type ReplicatedValue, type Version } from "@meridian/merge";
 import type { AccessRules } from "./access/access-rules.ts";
-import { rulesInForce } from "./access/rules-in-force.ts";
 import type { Authorities } from "./authority/authorities.ts";
 import type { Jumps } from "./authority/jumps.ts";
 import { type Rehearse, rehearse } from "./authority/rehearsal.ts";
@@ -12,7 +11,6 @@ import type { Command, Operation } from "./command.ts";
 import type { Failure, Refused } from "./failure.ts";
 import { hexOf } from "./nodes/hash.ts";
 import type { HistoryRead, LastMerge } from "./history/history.ts";
-import { mirrorChange, placeChange } from "./remote/mirror.ts";
 import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
 import { foresee, refuseSizeOf } from "./nodes/node-commands.ts";
 import { refuseSizeOfData } from "./nodes/node-writer.ts";
@@ -30,7 +28,7 @@ import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
 import type { Copies } from "./remote/copies.ts";
 import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
-import { State, type TreeLimits, unchanged } from "./state.ts";
+import { State, type TreeLimits } from "./state.ts";
 import type { AccessList } from "./nodes/access-list.ts";
 import { countBelow } from "./nodes/subtree-walk.ts";
 import type { Stat } from "./nodes/stat.ts";
@@ -46,12 +44,13 @@ import {
 import { digestZone, type ZoneDigest } from "./zones/zone-digest.ts";
 import { type ZoneViolation, zoneViolations } from "./zones/zone-fit.ts";
 import type { RegionEntry } from "./zones/region-list.ts";
-import { switchRegions } from "./zones/region-switch.ts";
 import { standInFor } from "./zones/withheld-writes.ts";
-import { switchZones } from "./zones/zone-switch.ts";
 import { ValueReader } from "./values/reader.ts";
 import { type ZoneTable, zonesPath } from "./zones/zone-table.ts";
 import { Znode } from "./nodes/znode.ts";
+import { mirrorNodes, mirrorProgress, mirrorTransaction } from "./remote/edge-mirror.ts";
+import type { Holding } from "./groups/holding.ts";
+import { usersOf, type ZoneUsers } from "./groups/zone-users.ts";
 
 /** Builds a tree from a snapshot's records, which must be added in order. */
 export interface TreeRestorer {
@@ -215,12 +214,27 @@ export class Tree {
     return (this.children("/regions")?.names ?? []).filter((name) => !state.isRemoved(name));
   }
 
-  /** Regions that an operator has added or removed. The array is replaced when the list changes. */
+  /** The groups, and the added or removed regions. The array is replaced when the list changes. */
   get regionList(): readonly RegionEntry[] {
     return this.#state.regionList;
   }
 
-  /** Whether a region was removed from the platform. */
+  /** What this tree stores. The object is replaced when the zone table changes. */
+  get holding(): Holding {
+    return this.#state.holding;
+  }
+
+  /** Whether a cluster is a group, as the global tier is, and not a region. */
+  isGroup(cluster: string): boolean {
+    return this.#state.isGroup(cluster);
+  }
+
+  /** Finds what ties the zone of a path to this cluster. It visits every session. */
+  usersOf(path: string): ZoneUsers {
+    return usersOf(this.#state, path);
+  }
+
+  /** Whether a region or group was removed from the platform. */
   isRemoved(region: string): boolean {
     return this.#state.isRemoved(region);
   }
@@ -235,7 +249,7 @@ export class Tree {
    * undefined for any other command.
    */
   standInFor(command: Command): Command | undefined {
-    return standInFor(this.#state.zones, this.cluster, command);
+    return standInFor(this.#state.holding, command);
   }
 
   /** Index of the last entry that was applied or skipped. */
@@ -615,42 +629,12 @@ export class Tree {
    * effect. A transaction with index 0 is part of a snapshot that the region replicated.
    */
   mirror(transaction: Transaction): Applied {
-    const state = this.#state;
-    const { origin, incarnation, index, timeMs, changes } = transaction;
-    const known = this.#known(origin);
-    const reached = known?.incarnation === incarnation ? known.index : 0;
-    if (index !== 0 && index <= reached) return unchanged(index);
-    const draft = state.draft(index, timeMs);
-    for (const change of changes) {
-      if (state.mayKeep(change.path)) mirrorChange(state, draft, change);
-    }
-    // Transactions before the next `mirrorProgress` belong after the current index.
-    const source = { origin, incarnation, index, timeMs, isKept: changes.length === 0 };
-    const applied = state.finish(draft, source, state.appliedIndex + 1);
-    const position = { cluster: origin, incarnation, index };
-    if (index === 0) {
-      state.history.interrupt(origin);
-    } else {
-      if (state.history.isInterrupted(origin)) state.history.resume(position);
-      else state.history.begin({ ...position, index: index - 1 });
-      if (origin !== state.cluster) state.advance(position);
-    }
-    state.nodes.settle();
-    return applied;
+    return mirrorTransaction(this.#state, transaction);
   }
 
   /** Adds nodes from a snapshot of the upstream region. Edges only; call this before `mirror`. */
   mirrorSeed(nodes: readonly Change[]): void {
-    const state = this.#state;
-    const draft = state.draft(0, 0);
-    for (const change of nodes) {
-      if (change.kind === "deleted" || !state.mayKeep(change.path)) continue;
-      placeChange(state, draft, change);
-    }
-    if (draft.regionsChanged) switchRegions(state, draft);
-    if (draft.zonesChanged) switchZones(state, draft);
-    if (draft.accessChanged) state.rules = rulesInForce(state.nodes);
-    state.nodes.settle();
+    mirrorNodes(this.#state, nodes);
   }
 
   /**
@@ -658,14 +642,7 @@ export class Tree {
    * history, and at `cursors` in the other clusters' histories.
    */
   mirrorProgress(index: number, cursors: Iterable<Position>): void {
-    const state = this.#state;
-    const isFirst = state.appliedIndex === 0;
-    this.skip(index);
-    for (const position of cursors) {
-      state.advance(position);
-      state.history.begin(position);
-    }
-    if (isFirst) state.resetHistory();
+    mirrorProgress(this.#state, index, cursors);
   }
 
   /** Returns a snapshot at the current index. It is read in slices while the tree changes. */
@@ -689,11 +666,5 @@ export class Tree {
    */
   seed(filter: SeedFilter, rangeBytesMax: number): Generator<SeedRange, undefined> {
     return seedRanges(this.#state, filter, rangeBytesMax);
-  }
-
-  /** The position up to which the mirror has a cluster's history. */
-  #known(origin: string): Omit<Position, "cluster"> | undefined {
-    const { cluster, incarnation, appliedIndex: index, cursors } = this.#state;
-    return origin === cluster ? { incarnation, index } : cursors.get(origin);
   }
 }

@@ -1,6 +1,7 @@
 import { RegionalMember, type Retention } from "@meridian/region";
-import { GroupMember, type GroupMemberOptions } from "@meridian/replica";
-import { type Group, type Part, Scene } from "@meridian/replica/harness";
+import type { GroupMemberOptions } from "@meridian/replica";
+import { type Group, type GroupPlan, type Part, Scene } from "@meridian/replica/harness";
+import { GlobalMember } from "@meridian/global";
 import { ClientProcess } from "../platform/client-process.ts";
 import { overheard } from "../residency/border.ts";
 
@@ -15,6 +16,9 @@ export interface StageShape {
   readonly observers?: number;
   /** How long the other regions wait for an absent one. Default: longer than any run. */
   readonly retention?: Retention;
+  /** Further groups. Their members share the fate of the regions that they are in. */
+  readonly groups?: readonly GroupPlan[];
+  readonly failbackMs?: number;
 }
 
 const regionalTiming = {
@@ -48,7 +52,7 @@ export class Stage {
   /** Starts everything. `zones` are created before the regions' clients connect. */
   async start(zones: readonly object[] = []): Promise<void> {
     for (const plan of this.#plans()) {
-      const isGlobal = plan.cluster === "global";
+      const isGlobal = plan.isGroup === true || plan.cluster === "global";
       const make = (options: GroupMemberOptions): Part => {
         return isGlobal ? this.#global(options) : this.#regional(options);
       };
@@ -134,7 +138,9 @@ export class Stage {
   }
 
   #within(region: string): readonly string[] {
-    return [...this.group(region).names, ...(region === "global" ? [] : [`client-${region}`])];
+    if (region === "global") return this.group(region).names;
+    const nodes = this.scene.topology.filter((node) => node.region === region);
+    return [...nodes.map(({ node }) => node), `client-${region}`];
   }
 
   /** Connects another client in a region, under the name `role-region`. */
@@ -146,18 +152,31 @@ export class Stage {
     return client;
   }
 
-  #plans() {
+  #plans(): readonly GroupPlan[] {
     const { globalVoters, regionalVoters, observers = 0 } = this.#shape;
     return [
       { cluster: "global", voters: globalVoters },
       ...writerRegions.map((cluster) => ({ cluster, voters: regionalVoters, observers })),
+      ...(this.#shape.groups ?? []),
     ];
   }
 
   #global(options: GroupMemberOptions): Part {
     const operate = this.#operate(options.place.node);
-    const member = new GroupMember({ ...options, operate });
-    return { member, services: () => member.services(), stop: () => member.stop() };
+    const follow = this.#follow(options);
+    const part = new GlobalMember({
+      ...options,
+      operate,
+      follow,
+      failbackMs: this.#shape.failbackMs,
+    });
+    return { member: part.member, services: () => part.services(), stop: () => part.stop() };
+  }
+
+  #follow({ place: { node, region } }: GroupMemberOptions) {
+    const open = this.scene.follow(node);
+    const onArrived = this.#onArrived;
+    return onArrived ? overheard(open, (bytes) => onArrived(region, bytes)) : open;
   }
 
   #operate(node: string) {
@@ -165,11 +184,8 @@ export class Stage {
   }
 
   #regional(options: GroupMemberOptions): Part {
-    const { node, region } = options.place;
-    const open = this.scene.follow(node);
-    const onArrived = this.#onArrived;
-    const follow = onArrived ? overheard(open, (bytes) => onArrived(region, bytes)) : open;
-    const operate = this.#operate(node);
+    const follow = this.#follow(options);
+    const operate = this.#operate(options.place.node);
     const { retention } = this.#shape;
     const timing = regionalTiming;
     const part = new RegionalMember({

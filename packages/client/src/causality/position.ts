@@ -2,7 +2,7 @@ import type { IPosition } from "@meridian/wire";
 
 /** A position in a cluster's history. It covers all entries up to and including `index`. */
 export interface Position {
-  /** The cluster's name: "global", or a region. */
+  /** The cluster's name: a group or a region. */
   readonly cluster: string;
   /** Generation of the cluster's history. Indexes are comparable only within one incarnation. */
   readonly incarnation: number;

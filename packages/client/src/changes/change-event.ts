@@ -161,7 +161,7 @@ export class TransactionEvent extends StreamEvent {
     this.timeMs = timeMs;
   }
 
-  /** The cluster where the transaction originated: "global", or a region. */
+  /** The cluster where the transaction originated: a group or a region. */
   get origin(): string {
     return this.position.cluster;
   }

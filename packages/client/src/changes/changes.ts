@@ -41,7 +41,7 @@ export interface ChangesOptions {
   /** Reports only nodes at or below these paths. Defaults to everything in the followed cluster. */
   readonly prefix?: string | readonly string[] | undefined;
   /**
-   * The cluster to follow: "global", or a region. Defaults to the token's cluster. Without a token,
+   * The cluster to follow: a group or a region. Defaults to the token's cluster. Without a token,
    * defaults to the caller's region, which mirrors the other clusters, or to the owning cluster if
    * the paths are not replicated to that region.
    */

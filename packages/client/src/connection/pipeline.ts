@@ -22,6 +22,7 @@ import {
   overloaded,
 } from "./request-error.ts";
 import { SendWindow } from "./send-window.ts";
+import { GLOBAL } from "../routing/route.ts";
 
 /** Ping interval without a session. */
 const pingMs = 2_000;
@@ -569,7 +570,7 @@ export class Pipeline {
    */
   #doubtLater(): void {
     const { runtime } = this.#context;
-    const isGlobal = this.#unavailableCode === "GLOBAL_UNAVAILABLE";
+    const isGlobal = this.name === GLOBAL;
     if (!isGlobal || this.#cancelDoubt !== undefined) return;
     this.#cancelDoubt = runtime.after(doubtMs, () => {
       void this.#doubt().finally(() => {

@@ -1,5 +1,5 @@
 import type { Directory } from "../routing/directory.ts";
-import { type Destination, GLOBAL, ownerOf } from "../routing/route.ts";
+import { type Destination, ownerOf } from "../routing/route.ts";
 import { MovedSessions, type PathHome } from "../sessions/moved-sessions.ts";
 import type { ClusterSession } from "../sessions/session.ts";
 import { zonesPath } from "../zones/zones-path.ts";
@@ -50,7 +50,7 @@ export class Pipelines {
       hasSession: true,
       ...(moved && { moved }),
       followsLeader: true,
-      unavailable: unavailable(cluster),
+      unavailable: this.#directory().outageOf(cluster),
       candidates: () => this.#directory().candidates({ kind: "cluster", cluster }, "write"),
       isWatching: () => this.#isWatching(),
       // A write's response may arrive after the zone table that moves its zone.
@@ -117,7 +117,7 @@ export class Pipelines {
         hasSession: false,
         // In a distant cluster, going through a follower would only add an extra hop to the leader.
         followsLeader: cluster !== "" && cluster !== this.#directory().region,
-        unavailable: unavailable(cluster),
+        unavailable: this.#directory().outageOf(cluster),
         candidates: () => this.#directory().candidates(destination),
         isWatching: () => this.#isWatching(),
       });
@@ -153,8 +153,4 @@ export class Pipelines {
     const all = [...this.all(), ...this.#moved.all()];
     await Promise.all(all.map((pipeline) => pipeline.close()));
   }
-}
-
-function unavailable(cluster: string): "GLOBAL_UNAVAILABLE" | "REGION_UNAVAILABLE" {
-  return cluster === GLOBAL ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
 }

@@ -26,6 +26,8 @@ export class Directory implements Vantage {
   readonly region: string;
   /** The regions that have their own cluster. */
   readonly regions: readonly string[];
+  /** The groups, the global tier first. */
+  readonly groups: readonly string[];
   /** The zone table, which maps each path to its policy. */
   readonly zones: ZoneTable;
   /** The regions, grouped by the roles of their nodes. */
@@ -58,9 +60,11 @@ export class Directory implements Vantage {
     // A member that has just started lists the nodes before it knows the regions.
     const clusters = [...this.#places.values()].map(({ cluster }) => cluster);
     const regions = new Set([...(topology.regions ?? []), ...clusters]);
-    this.regions = [...regions].filter((region) => region !== GLOBAL && region !== "");
+    const voters = [...this.#places.values()].filter(({ role }) => role === "global-voter");
+    this.groups = [...new Set([GLOBAL, ...voters.map(({ cluster }) => cluster).sort()])];
+    this.regions = [...regions].filter((region) => !this.groups.includes(region) && region !== "");
     this.region = this.#nearestRegion();
-    this.sites = sitesOf(topology, this.regions);
+    this.sites = { ...sitesOf(topology, this.regions), groups: this.groups };
     this.#edges = this.#nearestFirst(edges);
   }
 
@@ -73,15 +77,23 @@ export class Directory implements Vantage {
       case "edges":
         return this.#edges;
       case "elsewhere":
-        return this.#members((cluster) => cluster !== GLOBAL && cluster !== this.region, purpose);
+        return this.#members(
+          (cluster) => !this.groups.includes(cluster) && cluster !== this.region,
+          purpose,
+        );
       case "cluster":
         return this.#members((cluster) => cluster === destination.cluster, purpose);
     }
   }
 
-  /** Whether a cluster of this name exists: the global cluster or a regional one. */
+  /** Whether a cluster of this name exists: a group or a regional one. */
   has(cluster: string): boolean {
-    return cluster === GLOBAL || this.regions.includes(cluster);
+    return this.groups.includes(cluster) || this.regions.includes(cluster);
+  }
+
+  /** The error code for an outage of a cluster. */
+  outageOf(cluster: string): "GLOBAL_UNAVAILABLE" | "REGION_UNAVAILABLE" {
+    return this.groups.includes(cluster) ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
   }
 
   #members(wanted: (cluster: string) => boolean, purpose: "read" | "write"): readonly Place[] {
@@ -109,7 +121,7 @@ export class Directory implements Vantage {
   }
 }
 
-function sitesOf({ nodes = [] }: TopologySnapshot, regional: readonly string[]): Sites {
+function sitesOf({ nodes = [] }: TopologySnapshot, regional: readonly string[]) {
   const regionsOf = (wanted: typeof nodes): readonly string[] => {
     return [...new Set(wanted.map(({ region = "" }) => region))].filter((name) => name !== "");
   };

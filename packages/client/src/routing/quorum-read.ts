@@ -150,7 +150,7 @@ function statOf(response: IResponse): IStat | undefined {
 }
 
 function ownerName(policy: ZonePolicy, stream: Source): string {
-  if (policy.consistency === "strict") return "global";
+  if (policy.consistency === "strict") return policy.home || "global";
   if (policy.consistency === "regional") return policy.home;
   return stream.welcome?.cluster ?? "";
 }

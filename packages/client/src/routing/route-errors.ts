@@ -1,6 +1,6 @@
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import type { Directory } from "./directory.ts";
-import { GLOBAL, ownerOf, type Step } from "./route.ts";
+import { ownerOf, type Step } from "./route.ts";
 
 /** Errors after which the next routing step may succeed. */
 export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCode>([
@@ -58,7 +58,7 @@ export function unheld(path: string): MeridianError {
 /** The error that the caller receives instead of MOVED. */
 export function unowned(directory: Directory, path: string, cause: MeridianError): MeridianError {
   const owner = ownerOf(directory.zones.policyOf(path), directory);
-  const code = owner === GLOBAL ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
+  const code = directory.outageOf(owner);
   const isMoving = cause.retryAfterMs > 0;
   const disagreed = `timed out waiting for the clusters to agree on the owner of ${path}`;
   const message = isMoving

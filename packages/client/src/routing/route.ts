@@ -31,7 +31,7 @@ export interface Vantage {
 
 const levels: readonly string[] = ["strict", "regional", "eventual", "quorum"];
 
-/** Name of the cluster that owns strict zones. */
+/** Name of the group that owns strict zones without a home. */
 export const GLOBAL = "global";
 
 /**
@@ -41,7 +41,7 @@ export const GLOBAL = "global";
 export function ownerOf(policy: ZonePolicy, vantage: Vantage): string {
   switch (policy.consistency) {
     case "strict":
-      return GLOBAL;
+      return policy.home || GLOBAL;
     case "regional":
       return policy.home;
     case "eventual":
@@ -123,7 +123,8 @@ export function quorumOf(
   policy: ZonePolicy,
   vantage: Vantage,
 ): { readonly regions: readonly string[]; readonly majority: number } {
-  const regions = vantage.regions.filter((region) => holds(policy, region));
+  const mirrors = vantage.regions.filter((region) => holds(policy, region));
+  const regions = mirrors.length === 0 && isInGroup(policy) ? [policy.home] : mirrors;
   return { regions, majority: Math.floor(regions.length / 2) + 1 };
 }
 
@@ -143,7 +144,32 @@ export function watchSteps(
   vantage: Vantage,
   below: readonly ZonePolicy[] = [],
 ): readonly Step[] {
-  if (needsRegion(policy, vantage, below)) return regionSteps(policy, consistency, vantage, below);
+  const all = needsRegion(policy, vantage, below)
+    ? regionSteps(policy, consistency, vantage, below)
+    : zoneSteps(policy, consistency, vantage);
+  const steps = all.filter((step) => below.every((zone) => receives(step, zone, vantage)));
+  if (steps.length > 0 || below.length === 0) return steps;
+  const remedy = below.some(isInGroup) ? ", or mirror them with `replicate`" : "";
+  const message = `no cluster holds both ${policy.prefix} and the zones below it: watch each zone`;
+  throw new MeridianError("UNSUPPORTED", message + remedy);
+}
+
+/** Whether a destination receives a zone. A group's zone reaches only the regions that mirror it. */
+function receives({ destination }: Step, zone: ZonePolicy, { region }: Vantage): boolean {
+  if (!isInGroup(zone) || zone.replicate === "all") return true;
+  if (destination.kind === "elsewhere") return false;
+  return holds(zone, destination.kind === "cluster" ? destination.cluster : region);
+}
+
+function isInGroup({ consistency, home }: ZonePolicy): boolean {
+  return consistency === "strict" && home !== "";
+}
+
+function zoneSteps(
+  policy: ZonePolicy,
+  consistency: Step["consistency"],
+  vantage: Vantage,
+): readonly Step[] {
   const steps = readSteps(policy, consistency, vantage);
   if (consistency !== "regional") return steps;
   // A watch resumes from positions, so an edge can serve it without a gap, though with more delay.
@@ -152,17 +178,17 @@ export function watchSteps(
   return [...near, { destination: { kind: "edges" }, consistency: "eventual" }, ...steps.slice(1)];
 }
 
-/** Whether the global tier owns a watched path, but lacks zones below it: it mirrors nothing. */
+/** Whether a group owns a watched path, but lacks zones below it: it mirrors nothing. */
 export function needsRegion(
   policy: ZonePolicy,
-  { regions }: Vantage,
+  vantage: Vantage,
   below: readonly ZonePolicy[],
 ): boolean {
-  if (policy.consistency !== "strict" || regions.length === 0) return false;
-  return below.some(({ consistency }) => consistency !== "strict");
+  if (policy.consistency !== "strict" || vantage.regions.length === 0) return false;
+  return below.some((zone) => ownerOf(zone, vantage) !== ownerOf(policy, vantage));
 }
 
-/** The regions that stand in for the global tier. For a strict watch, they may lack no zone. */
+/** The regions that stand in for the group. For a strict watch, they may lack no zone. */
 function regionSteps(
   policy: ZonePolicy,
   consistency: Exclude<ReadConsistency, "quorum">,
@@ -174,14 +200,13 @@ function regionSteps(
   const visible = below.filter((zone) => !zone.isClosed || mayBeIn(zone, vantage.region));
   const isWhole = (region: string): boolean =>
     holds(policy, region) && visible.every((zone) => mayBeIn(zone, region));
-  const steps = isStrict
+  return isStrict
     ? [vantage.region, ...vantage.regions.filter((region) => region !== vantage.region)]
         .filter(isWhole)
         .map((region) => inCluster(region, "regional"))
-    : watchSteps(policy, consistency, vantage).filter((step) => !isCluster(step, GLOBAL));
-  if (steps.length > 0) return steps;
-  const message = `no cluster holds both ${policy.prefix} and the zones below it: watch each zone`;
-  throw new MeridianError("UNSUPPORTED", message);
+    : zoneSteps(policy, consistency, vantage).filter(
+        (step) => !isCluster(step, ownerOf(policy, vantage)),
+      );
 }
 
 /**

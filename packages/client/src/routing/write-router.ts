@@ -7,7 +7,6 @@ import type { Attempted } from "./held-writes.ts";
 import { writeEither } from "./provisional-write.ts";
 import { mayBeIn } from "./residency.ts";
 import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
-import { GLOBAL } from "./route.ts";
 import type { RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
 import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
@@ -64,7 +63,8 @@ export class WriteRouter {
     const isEventual = policy.consistency === "eventual";
     const cluster = isEventual ? this.#failover.clusterOf(policy, asked.request) : owner;
     const isTakenHere = policy.isProvisional && mayBeIn(policy, this.#context.directory().region);
-    if (isTakenHere && cluster === GLOBAL) return this.#sendToEither(policy, asked);
+    if (isTakenHere && policy.consistency === "strict")
+      return this.#sendToEither(policy, owner, asked);
     const write = this.#newWrite(policy, asked);
     if (this.#lines.take(write, policy.prefix, cluster)) return;
     if (!isEventual || this.#failover.isReady(policy, write, cluster)) {
@@ -82,11 +82,11 @@ export class WriteRouter {
     return this.#context.directory().zones.policyOf(path);
   }
 
-  #sendToEither(policy: ZonePolicy, asked: AskedWrite): void {
+  #sendToEither(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
     const writeAtOwner = (options: AskedWrite["options"]): Promise<Answer> => {
       return new Promise((resolve, reject) => {
         const own = { ...asked, request: { ...asked.request }, options, resolve, reject };
-        this.#writeAt(GLOBAL, policy, this.#newWrite(policy, own), redirectsMax);
+        this.#writeAt(owner, policy, this.#newWrite(policy, own), redirectsMax);
       });
     };
     const either = { ...asked, policy, writeAtOwner };

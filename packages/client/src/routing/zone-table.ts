@@ -7,7 +7,7 @@ type ZoneConsistency = "strict" | "regional" | "eventual";
 /** The policy of one path: its zone, with the region filled in for a template. */
 export interface ZonePolicy extends PolicyResidency {
   readonly consistency: ZoneConsistency;
-  /** The region that owns the path in a regional zone, or "" in other zones. */
+  /** The region or group that owns the path, or "" if the zone names none. */
   readonly home: string;
   /** Regions other than the home that hold a copy. "all" means every region. */
   readonly replicate: "all" | readonly string[];

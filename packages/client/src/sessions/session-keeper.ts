@@ -255,5 +255,6 @@ const noSecret = new Uint8Array(0);
 /** The hello for a sessionless stream. */
 export function sessionlessHello(region: string): IHello {
   const session = { sessionId: 0, secret: noSecret, timeoutMs: 0, create: false, attachment: 0 };
-  return { ...session, region, visitor: undefined, awaitsAttachment: false, takesOver: false };
+  const flags = { awaitsAttachment: false, takesOver: false, knowsGroups: true };
+  return { ...session, ...flags, region, visitor: undefined };
 }

@@ -89,6 +89,7 @@ export class ClusterSession {
       visitor: undefined,
       awaitsAttachment: false,
       takesOver: false,
+      knowsGroups: true,
     };
   }
 

@@ -25,21 +25,22 @@ export class Streams {
   /** Opens a watch. */
   watch(path: string, options: WatchOptions): Watch {
     const { runtime, router, pipelines, topology, token } = this.#context;
-    const policy = router.policyOf(path);
     const wanted = options.consistency ?? "regional";
     router.ownerOf(path);
     const context: WatchContext = {
       runtime,
       token,
       open: this.#watches,
-      origins: originsOf(policy, topology.directory),
+      get origins() {
+        return originsOf(topology.directory.zones.policyOf(path), topology.directory);
+      },
       get directory() {
         return topology.directory;
       },
       steps: (isRecursive) => {
         const { directory } = topology;
         const below = isRecursive ? directory.zones.zonesBelow(path, directory.regions) : [];
-        return watchSteps(policy, wanted, directory, below);
+        return watchSteps(directory.zones.policyOf(path), wanted, directory, below);
       },
       pipeline: ({ destination }) => pipelines.sessionless(destination),
     };

@@ -310,6 +310,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   #subscribe(): void {
+    if (!this.#renewSteps()) return;
     const steps = this.#steps;
     this.#cancelReturn();
     this.#step = (this.#step + 1) % steps.length;
@@ -380,25 +381,32 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   /**
-   * Resumes a recursive watch elsewhere if a new zone below its path rules its destination out.
+   * Resumes a recursive watch elsewhere if new zones rule its destination out.
    * Returns whether it has left. Runs at each progress notification.
    */
   #reroute(): boolean {
-    const { directory } = this.#context;
-    if (directory === this.#directory || !this.isRecursive) return false;
-    this.#directory = directory;
-    const here = nameOf(this.#steps[this.#step]?.destination);
-    try {
-      this.#steps = this.#context.steps(true);
-    } catch (error) {
-      if (!(error instanceof MeridianError)) throw error;
-      this.#end(error);
-      return true;
-    }
-    this.#step = this.#steps.findIndex(({ destination }) => nameOf(destination) === here);
+    if (!this.isRecursive) return false;
+    if (!this.#renewSteps()) return true;
     if (this.#step !== -1) return false;
     this.#pipeline?.unsubscribe(this.#subscription);
     this.#subscribe();
+    return true;
+  }
+
+  /** Chooses the steps by the current zones. Returns false if the watch has ended without any. */
+  #renewSteps(): boolean {
+    const { directory } = this.#context;
+    if (directory === this.#directory) return true;
+    this.#directory = directory;
+    const here = nameOf(this.#steps[this.#step]?.destination);
+    try {
+      this.#steps = this.#context.steps(this.isRecursive);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      this.#end(error);
+      return false;
+    }
+    this.#step = this.#steps.findIndex(({ destination }) => nameOf(destination) === here);
     return true;
   }
 
@@ -425,7 +433,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   /** Tries the next destination. After the last one, it starts over after a pause. */
   #onUnreachable(error: MeridianError): void {
-    if (this.#isOver || this.#steps.length < 2) return;
+    if (this.#isOver || !this.#renewSteps()) return;
+    if (this.#steps.length < 2 && this.#step !== -1) return;
     this.#pipeline?.unsubscribe(this.#subscription);
     this.#onRefused(error);
   }

@@ -68,7 +68,7 @@ export class Regions {
     if (!(members?.length > 0))
       throw invalidArgument("a region must have at least one member", members);
     const all = members.map((member) => ({ addressFrom: {}, isObserver: false, ...member }));
-    return await this.#change({ region, members: all, dryRun: false, force: false }, options);
+    return await changeCluster(this.#context, { region, members: all }, options);
   }
 
   /**
@@ -78,21 +78,28 @@ export class Regions {
    */
   remove(region: string, options: RegionRemovalOptions = {}): Promise<RegionChange> {
     const { dryRun = false, force = false } = options;
-    return this.#change({ region, members: [], dryRun, force }, options);
+    return changeCluster(this.#context, { region, dryRun, force }, options);
   }
+}
 
-  async #change(changeRegion: IChangeRegion, options: OperationOptions): Promise<RegionChange> {
-    const { region: name, dryRun } = changeRegion;
-    if (typeof name !== "string") throw invalidArgument("a region must have a name", name);
-    const asked = { ...options, deadlineMs: options.deadlineMs ?? changeMs };
-    const { region, failure } = dryRun
-      ? await askPlatform(this.#context, { changeRegion }, asked)
-      : await changePlatform(this.#context, { changeRegion }, asked, inDoubt);
-    if (failure !== undefined) throw MeridianError.fromWire(failure);
-    if (region === undefined) throw new MeridianError("CORRUPT", "the response contains no region");
-    if (!dryRun) await followZones(this.#context, options);
-    return region;
-  }
+/** Has the servers add or remove a region or a group. */
+export async function changeCluster(
+  context: RecipeContext,
+  change: Partial<IChangeRegion> & Pick<IChangeRegion, "region">,
+  options: OperationOptions,
+): Promise<RegionChange> {
+  const none = { members: [], voters: [], isGroup: false, dryRun: false, force: false };
+  const changeRegion = { ...none, ...change };
+  const { region: name, dryRun } = changeRegion;
+  if (typeof name !== "string") throw invalidArgument("a region must have a name", name);
+  const asked = { ...options, deadlineMs: options.deadlineMs ?? changeMs };
+  const { region, failure } = dryRun
+    ? await askPlatform(context, { changeRegion }, asked)
+    : await changePlatform(context, { changeRegion }, asked, inDoubt);
+  if (failure !== undefined) throw MeridianError.fromWire(failure);
+  if (region === undefined) throw new MeridianError("CORRUPT", "the response contains no region");
+  if (!dryRun) await followZones(context, options);
+  return region;
 }
 
 function inDoubt(cause: MeridianError): MeridianError {

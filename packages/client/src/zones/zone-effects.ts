@@ -41,6 +41,8 @@ const outcomes: Readonly<Record<ConflictPolicy, string>> = {
 
 /** Describes which cluster accepts the writes of a zone. */
 function writersOf({ consistency, home = "" }: ZoneSettings): string {
+  if (consistency === "strict" && home !== "")
+    return `Group ${home} accepts and orders all writes.`;
   if (consistency === "strict") return "The global tier accepts and orders all writes.";
   if (consistency === "eventual")
     return "Every region accepts writes and replicates them to the others.";

@@ -20,6 +20,8 @@ export type MoveStep = "sealed" | "drained" | "switched" | "started" | "taken ba
 export interface HomeMoveOptions extends OperationOptions {
   /** Called after each step. */
   readonly onStep?: ((step: MoveStep) => void) | undefined;
+  /** Called now and then while the new home receives a large zone, with its nodes so far. */
+  readonly onCopying?: ((nodes: number) => void) | undefined;
 }
 
 /** The expected effects of moving a zone's home. */
@@ -37,6 +39,8 @@ export interface HomeMovePlan {
    * Number of ephemeral nodes. They move with their sessions, but are deleted if the home is lost.
    */
   readonly ephemerals: number;
+  /** The etcd stores in the zone that the new home does not serve: their clusters, by root. */
+  readonly stores?: Readonly<Record<string, string>>;
 }
 
 /** The result of moving a zone's home. */
@@ -86,7 +90,11 @@ export async function move(
     if (step === "taken back") options.onStep?.(step);
     for (; told <= steps.indexOf(step); told += 1) options.onStep?.(steps[told] as MoveStep);
   };
-  const first = await ask(context, asked, options, tell);
+  let first = await ask(context, asked, options, tell);
+  while (first.step === "copying") {
+    options.onCopying?.(first.nodes);
+    first = await ask(context, { ...asked, id: first.id }, options, tell);
+  }
   let last = first;
   while (!last.isLast) {
     last = await ask(context, { ...asked, id: first.id, step: last.step }, options, tell);
@@ -116,7 +124,8 @@ async function ask(
 ): Promise<IZoneMove & { readonly isLast: boolean }> {
   const { prefix, to } = asked;
   if (typeof prefix !== "string") throw invalidArgument("a zone prefix must be a path", prefix);
-  if (typeof to !== "string") throw invalidArgument("the new home must be a region name", to);
+  if (typeof to !== "string")
+    throw invalidArgument("the new home must be the name of a region or group", to);
   const id = Buffer.from(context.runtime.randomBytes(8)).toString("hex");
   const moveZone = { lost: false, dryRun: false, id, step: "", ...asked };
   const { move: report, failure } = await send(context, moveZone, options);
@@ -152,6 +161,7 @@ function inDoubt(prefix: string, cause: MeridianError): MeridianError {
   return new MeridianError("UNKNOWN", message, { cause });
 }
 
-function planOf({ prefix, from, to, nodes, bytes, ephemerals }: IZoneMove): HomeMovePlan {
-  return { prefix, from, to, nodes, bytes, ephemerals };
+function planOf({ prefix, from, to, nodes, bytes, ephemerals, stores }: IZoneMove): HomeMovePlan {
+  const left = Object.keys(stores).length > 0 && { stores };
+  return { prefix, from, to, nodes, bytes, ephemerals, ...left };
 }

@@ -17,6 +17,8 @@ export interface Sites {
   readonly all: readonly string[];
   /** Regions that store the log of the strict zones, including regions with witnesses. */
   readonly global: readonly string[];
+  /** Names of the groups. */
+  readonly groups: readonly string[];
   /** Regions with their own cluster. */
   readonly regional: readonly string[];
 }
@@ -24,6 +26,7 @@ export interface Sites {
 interface Restricted extends ResidencySettings {
   readonly prefix: string;
   readonly consistency: string;
+  readonly home?: string;
 }
 
 const template = "{region}";
@@ -70,7 +73,8 @@ export function checkResidency(zone: Restricted, sites: Sites): void {
     );
   }
   const missing = sites.global.filter((region) => !residency.includes(region));
-  if (consistency === "strict" && missing.length > 0) {
+  // The servers check the sites of a zone that names its group.
+  if (consistency === "strict" && !zone.home && missing.length > 0) {
     throw refused(
       `${prefix} is strict, and the global tier also stores its log in ${listOf(missing)}: ` +
         "add these regions to the residency, " +

@@ -30,9 +30,12 @@ export interface MovedHome {
 export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettings {
   /** The zone's path prefix. One component may be `{region}`, which stands for any region. */
   readonly prefix: string;
-  /** How writes are ordered: globally, by the home region, or by each region on its own. */
+  /** How writes are ordered: by a group, by the home region, or by each region on its own. */
   readonly consistency: "strict" | "regional" | "eventual";
-  /** The region that owns a regional zone. `{region}` means the region named in the path. */
+  /**
+   * The region that owns a regional zone, or the group that owns a strict one, by default the
+   * global tier. `{region}` means the region named in the path.
+   */
   readonly home?: string;
   /** In eventual zones, how concurrent writes from different regions are merged. */
   readonly conflict?: ConflictPolicy;
@@ -41,11 +44,11 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
   /** In strict zones, how a region handles writes while it is cut off. */
   readonly degraded?: "refuse" | "provisional";
   /**
-   * Regions whose copies serve reads. All regions still receive the data; use `residency` to
-   * prevent that.
+   * Regions whose copies serve reads. A strict zone with a home defaults to none, and reaches no
+   * other region. Other zones reach all regions that their `residency` permits.
    */
   readonly replicate?: "all" | "none" | readonly string[];
-  /** In regional zones, the move that is in progress, if any. */
+  /** The move that is in progress, if any. */
   readonly moving?: {
     readonly to: string;
     readonly id: string;
@@ -59,8 +62,12 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
     /** Set while a takeover from a lost home compares the copies. */
     readonly isLost?: boolean;
   };
-  /** In regional zones, the record of the last move. */
+  /** The record of the last move. */
   readonly moved?: MovedHome;
+  /** Clusters that keep a copy because the zone is moving to them, or has left them. */
+  readonly copiedBy?: readonly string[];
+  /** The former homes that still serve etcd stores in the zone, by root. */
+  readonly stores?: Readonly<Record<string, string>>;
   /** Minimum fencing token offset, inherited from the zones that covered these paths before. */
   readonly fence?: number;
 }

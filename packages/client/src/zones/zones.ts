@@ -26,6 +26,7 @@ import { zonesPath } from "./zones-path.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 import { checkResidency, holdersOf, residencyOf } from "./zone-residency.ts";
 import { type Misfit, survey } from "./zone-survey.ts";
+import { GLOBAL } from "../routing/route.ts";
 
 /** The settings to change. A zone that does not exist is created. */
 export type ZoneChange = Partial<Omit<ZoneSettings, "prefix">>;
@@ -111,7 +112,7 @@ export class Zones {
   }
 
   /**
-   * Reports the effects of moving a regional zone to another home, without moving it.
+   * Reports the effects of moving a zone to another home, without moving it.
    * @throws {MeridianError} BAD_ARGUMENTS, with the cause, when the move would be refused.
    */
   planMove(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMovePlan> {
@@ -119,7 +120,8 @@ export class Zones {
   }
 
   /**
-   * Moves a regional zone to another home. Writes pause for about a second. Under a template such
+   * Moves a zone to a region, where it is regional, or to a group, where it is strict. The global
+   * tier is the group `global`. Writes pause for about a second. Under a template such
    * as `/users/{region}`, `/users/apac` gets its own zone with the same policy. The servers
    * complete the move even if this client dies. Repeating the call waits for a move in progress,
    * and requesting a move to the old home rolls that move back.
@@ -197,8 +199,12 @@ export class Zones {
       const prefixes = zones.map((zone) => zone.prefix).join(", ");
       throw new MeridianError("NO_NODE", `there is no zone ${prefix}; the zones are ${prefixes}`);
     }
-    const after = change === undefined ? undefined : settingsOf(prefix, own, before, change);
-    checkHome(after, this.#context.router.regions);
+    const { groups } = this.#context.router.sites;
+    const kind = groups.includes(change?.home ?? "") && {
+      consistency: change?.consistency ?? "strict",
+    };
+    const after = change && settingsOf(prefix, own, before, { ...change, ...kind });
+    checkHome(after, this.#context.router.regions, groups);
     if (after !== undefined) checkAcks(after, holdersOf(after, this.#context.router.regions));
     const others = zones.filter((zone) => zone !== own);
     const ruling = after ?? settingsAt(others, prefix);
@@ -245,7 +251,8 @@ export class Zones {
   ): Promise<Pick<ZonePlan, "nodes" | "misfits">> {
     const conflict = conflictOf(after);
     const isMoved =
-      before?.consistency !== after?.consistency || (before?.home ?? "") !== (after?.home ?? "");
+      before?.consistency !== after?.consistency ||
+      (before?.home || GLOBAL) !== (after?.home || GLOBAL);
     const isTyped = conflict === "counter" || conflict === "set" || conflict === "map";
     if (prefix.includes("{region}") || (!isMoved && !isTyped)) return { nodes: 0, misfits: [] };
     const refuse = (data: Uint8Array): string | undefined => {
@@ -261,12 +268,17 @@ export class Zones {
  * Validates a zone's home.
  * @throws {MeridianError} BAD_ARGUMENTS when the home of a zone is not a region.
  */
-function checkHome(zone: ZoneSettings | undefined, regions: readonly string[]): void {
+function checkHome(
+  zone: ZoneSettings | undefined,
+  regions: readonly string[],
+  groups: readonly string[],
+): void {
   const { consistency, home = "" } = zone ?? {};
   // The tree rejects a regional zone without a home, and reports what is missing.
   if (consistency !== "regional" || ["", "{region}", ...regions].includes(home)) return;
   const message = `there is no region ${home}; regions with a cluster are ${regions.join(", ")}`;
-  throw new MeridianError("BAD_ARGUMENTS", message);
+  const strict = groups.length > 1 ? `; a strict zone may live in ${groups.join(", ")}` : "";
+  throw new MeridianError("BAD_ARGUMENTS", message + strict);
 }
 
 /** The table after a change, as JSON. */
@@ -300,8 +312,8 @@ function settingsOf(
   const kept = { residency: undefined, outside: undefined, ...residency };
   const settings: Record<string, unknown> = { ...own, ...change, ...kept, prefix, consistency };
   const inherited = own === undefined && above?.consistency === consistency ? above : undefined;
-  const home = consistency === "regional" ? (settings["home"] ?? inherited?.home) : "";
-  settings["home"] = change.home ?? home;
+  const same = own?.consistency === consistency ? own : inherited;
+  Object.assign(settings, placeOf(same, change));
   if (settings["conflict"] !== "region-priority") settings["priority"] = change.priority;
   if (consistency !== "strict") settings["degraded"] = change.degraded;
   delete settings["acks"];
@@ -312,6 +324,16 @@ function settingsOf(
   Object.assign(settings, movesOf(own, settings["home"]));
   // Drop the undefined settings.
   return JSON.parse(JSON.stringify(settings)) as ZoneSettings;
+}
+
+/** The home of a changed zone. A part of a group's zone is stored wherever that zone is. */
+function placeOf(same: ZoneSettings | undefined, change: ZoneChange): object {
+  const home = change.home ?? same?.home ?? "";
+  if (home === "" || home !== same?.home) return { home };
+  const mirrors = same.consistency === "strict" && {
+    replicate: change.replicate ?? same.replicate,
+  };
+  return { home, ...mirrors, copiedBy: same.copiedBy };
 }
 
 /** Returns the default consistency level for a new zone. */

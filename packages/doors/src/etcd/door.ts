@@ -1,5 +1,4 @@
 import { InputBudget, openChannel } from "@meridian/transport";
-import { globalCluster } from "@meridian/tree";
 import { RegionalRevisions } from "./relay/regional-revisions.ts";
 import { Relay, type RelayOptions } from "./relay/relay.ts";
 import { Port, type PortSecurity } from "./server/port.ts";
@@ -107,10 +106,8 @@ export class EtcdDoor {
   #chooseWay(): void {
     const { node, root, security, onRelayFailure: onFailure } = this.#options;
     const { tree, place } = node;
-    const isStrict =
-      place.cluster !== globalCluster &&
-      tree.cluster !== "" &&
-      tree.ownership(root).cluster === globalCluster;
+    const store = tree.holding.storeOf(root) ?? place.cluster;
+    const isStrict = store !== place.cluster && tree.cluster !== "" && tree.isGroup(store);
     const isRelayed = isStrict && !this.#regional.areInUse;
     if (isStrict && !isRelayed) this.#regional.handOver();
     const isChosen = this.#way !== undefined && this.#way instanceof Relay === isRelayed;
@@ -124,7 +121,8 @@ export class EtcdDoor {
       const far = { isFar: true, platformId: () => node.platform, tls, ...relayKeepalive };
       const connect = (to: string) => openChannel(to, far);
       const events = { onFailure, onUnsupported: () => this.#regional.keep() };
-      this.#way = new Relay({ ...this.#node, ...this.#settings, url, connect, ...events });
+      const group = (): string => node.tree.holding.storeOf(root) ?? store;
+      this.#way = new Relay({ ...this.#node, ...this.#settings, url, group, connect, ...events });
     } else {
       this.#way = new EtcdService(this.#node, this.#settings);
       this.#way.register(place.node, url);

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { OtherClusters } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
-import { globalCluster, guestMarks } from "@meridian/tree";
+import { guestMarks } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import type { NodeAccess } from "./access.ts";
 
@@ -15,7 +15,7 @@ export interface PlatformView {
   readonly clusters: readonly string[];
   /** The cluster that accepts writes to a path; undefined if every region accepts them. */
   ownerOf(path: string): string | undefined;
-  /** Whether the residency of a path allows a region to hold it. */
+  /** Whether a cluster is a region, and a path's residency permits it. */
   mayHold(path: string, region: string): boolean;
   /** A version that changes whenever the zones change. */
   zones(): unknown;
@@ -89,7 +89,7 @@ export class Clusters {
   regionsFor(path: string): readonly string[] {
     const { region, clusters } = this.#platform;
     return clusters
-      .filter((name) => name !== globalCluster && this.#platform.mayHold(path, name))
+      .filter((name) => this.#platform.mayHold(path, name))
       .toSorted((a, b) => Number(b === region) - Number(a === region));
   }
 

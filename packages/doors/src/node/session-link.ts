@@ -53,7 +53,7 @@ export class SessionLink {
     const { clusters } = ways;
     this.#ways = ways;
     this.#visitor = visitor;
-    this.#hello = { ...hello, awaitsAttachment: true };
+    this.#hello = { ...hello, awaitsAttachment: true, knowsGroups: true };
     this.#events = events;
     this.#home = hello.secret === undefined ? clusters.home : clusters.homeOf(hello.secret);
     this.#stream = this.#connect(this.#home, this.#hello, {

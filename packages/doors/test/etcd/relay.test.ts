@@ -46,7 +46,15 @@ async function relayed(certified = "") {
   const others = new OtherClusters({ ...place, ...parts, topology: () => topology, channelTo });
   const node = { place, others } as never;
   const { pipeline } = nodeOf(live.members[0]!);
-  const relay = new Relay({ ...parts, node, pipeline, root, progressMs: 200, url: "http://eu-1" });
+  const relay = new Relay({
+    ...parts,
+    node,
+    pipeline,
+    root,
+    group: () => "global",
+    progressMs: 200,
+    url: "http://eu-1",
+  });
   const port = new Port((it) => relay.adopt({ ...it, client: { ...it.client, certified } }));
   const number = await port.listen("127.0.0.1", 0);
   const connect = (): RawClient => {

@@ -1,14 +1,7 @@
-import type { GroupMember } from "@meridian/replica";
+import type { GroupMember, Puller } from "@meridian/replica";
 import { invariant, type Log, type RemoteTree } from "@meridian/serving";
-import {
-  type Absence,
-  absencesPath,
-  globalCluster,
-  parseAbsences,
-  type Position,
-} from "@meridian/tree";
+import { type Absence, absencesPath, parseAbsences, type Position } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import type { Puller } from "../puller.ts";
 
 /** Limits on the tombstones retained for an unreachable region. */
 export interface Retention {
@@ -83,8 +76,8 @@ export class Attendance {
 
   /** Returns the current mode for pulling another cluster's changes. */
   pullingOf(cluster: string): Pulling {
-    if (cluster === globalCluster) return "follow";
     const { tree } = this.#options.member;
+    if (tree.isGroup(cluster)) return "follow";
     const state = stateOf(tree.absences, cluster);
     if (state === "away" || state === "returning") return "no";
     if (this.#return?.step !== "copying") return "follow";

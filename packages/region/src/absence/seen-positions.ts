@@ -1,5 +1,5 @@
 import type { Position, Tree } from "@meridian/tree";
-import type { Puller } from "../puller.ts";
+import type { Puller } from "@meridian/replica";
 
 /**
  * Returns, for each region, the position up to which all other regions have replicated it;

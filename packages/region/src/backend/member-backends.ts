@@ -33,6 +33,8 @@ const tickMs = 250;
  * synchronizes them with the log.
  */
 export class MemberBackends {
+  /** Makes strict reads wait for the backends. Undefined without any. */
+  readonly reads: StrictReads | undefined;
   readonly #member: GroupMember;
   readonly #options: MemberBackendsOptions;
   readonly #plans: readonly RootPlan[];
@@ -45,7 +47,6 @@ export class MemberBackends {
     this.#member = member;
     this.#options = options;
     this.#plans = rootPlans(options.backends ?? []);
-    member.backendStatus = () => this.#leading?.status ?? [];
     replica.listen({ onSoftState: () => this.#resign() });
     if (this.#plans.length === 0) return;
     replica.listen({
@@ -63,9 +64,7 @@ export class MemberBackends {
       barrier: replica.barrier.bind(replica),
       submit: replica.submit.bind(replica),
     };
-    const reads = new StrictReads(reading, this.#plans);
-    member.backendIn = (path) => this.#backendIn(path);
-    member.barrier = (...read) => reads.barrier(...read);
+    this.reads = new StrictReads(reading, this.#plans);
     this.#cancel = inStep(clock, tickMs, () => clock.defer(() => this.#leading?.tick(tickMs)));
   }
 
@@ -93,7 +92,12 @@ export class MemberBackends {
     this.#leading?.stop();
   }
 
-  #backendIn(path: string): string | undefined {
+  get status(): Backends["status"] {
+    return this.#leading?.status ?? [];
+  }
+
+  /** See `ServingNode`. */
+  backendIn(path: string): string | undefined {
     const { tree, place } = this.#member;
     const { zone, cluster } = tree.ownership(path);
     if (cluster !== place.cluster) return undefined;

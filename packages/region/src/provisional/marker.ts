@@ -1,4 +1,4 @@
-import type { Settlement } from "@meridian/tree";
+import { globalCluster, groupsPath, type Settlement } from "@meridian/tree";
 import { CreateMode, type Encodable, type IMultiOperation, type INode } from "@meridian/wire";
 
 /**
@@ -13,9 +13,10 @@ export interface Marker {
   readonly version: number | undefined;
 }
 
-/** The path of a region's marker. */
-export function markerPath(region: string): string {
-  return `/meridian/provisional/${region}`;
+/** The path of a region's marker in a group. */
+export function markerPath(region: string, group: string): string {
+  const records = group === globalCluster ? "/meridian" : `${groupsPath}/${group}`;
+  return `${records}/provisional/${region}`;
 }
 
 /** Parses a marker. Markers written by earlier releases have no list of outcomes. */

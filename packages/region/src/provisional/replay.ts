@@ -1,6 +1,5 @@
 import { choosesValue, type ConflictPolicy, mergeLate } from "@meridian/merge";
 import {
-  globalCluster,
   type Loss,
   lossId,
   parentOf,
@@ -24,6 +23,8 @@ export interface OwnedNode {
 /** The region state that a replay reads. */
 export interface ReplayOptions {
   readonly region: string;
+  /** The owner of the nodes. */
+  readonly group: string;
   readonly policyOf: (path: string) => ConflictPolicy;
   /** Whether the owner can apply a write to a counter or a set as a delta. */
   readonly hasDifferences: boolean;
@@ -128,7 +129,7 @@ export class Replay {
     if (late.replaced) this.#replace(write, node, late.replaced, "later write");
     if (late.lost) {
       const { region } = this.#options;
-      const [stamp, lostTo] = [stampOf(ownMs, region), stampOf(otherMs, globalCluster)];
+      const [stamp, lostTo] = [stampOf(ownMs, region), stampOf(otherMs, this.#options.group)];
       const id = lossId(path, region, index);
       this.losses.push({ id, path, data: late.lost, stamp, lostTo, reason: "later write" });
     }
@@ -193,13 +194,13 @@ export class Replay {
   ): void {
     const { path, timeMs } = write;
     const [stamp, lostTo] = [
-      stampOf(node.mtimeMs, globalCluster),
+      stampOf(node.mtimeMs, this.#options.group),
       stampOf(timeMs, this.#options.region),
     ];
     // Several writes may each replace a different field of the same map.
     const name = node.isOurs ? `${path} ${write.index}` : path;
     this.losses.push({
-      id: lossId(name, globalCluster, node.mzxid),
+      id: lossId(name, this.#options.group, node.mzxid),
       path,
       data,
       stamp,

@@ -8,6 +8,9 @@ import {
   sleep,
 } from "@meridian/serving";
 import {
+  globalCluster,
+  groupOf,
+  isWithin,
   type Operation,
   parseRegions,
   partsOf,
@@ -16,19 +19,18 @@ import {
   type Settlement,
   stateIn,
 } from "@meridian/tree";
-import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
-import { markerAfter, markerOf, markerPath, outcomeIn } from "./marker.ts";
+import { Consistency, MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { type Marker, markerAfter, markerOf, markerPath, outcomeIn } from "./marker.ts";
 import { type OwnedNode, pathsOf, Replay } from "./replay.ts";
 
 /** Options for `Settler`. */
 export interface SettlerOptions {
   readonly region: string;
   readonly replica: Replica;
-  readonly owner: RemoteTree;
+  readonly treeOf: (group: string) => RemoteTree;
   readonly clock: Clock;
   readonly log: Log;
-  /** Whether the global tier is reachable. */
-  readonly isReachable: () => boolean;
+  readonly isReachable: (group: string) => boolean;
 }
 
 /**
@@ -47,7 +49,7 @@ const retryMs = 500;
 const attemptsMax = 8;
 
 /**
- * Replays a region's provisional writes to the global tier in order, once it is reachable, and
+ * Replays a region's provisional writes to their groups in order, once they are reachable, and
  * records each outcome. Runs only on the region's leader.
  *
  * Each transaction at the owner also updates a marker with the outcomes of its writes. A leader
@@ -82,7 +84,7 @@ export class Settler {
     this.wake();
   }
 
-  /** Starts settling if writes are pending and the global tier is reachable. */
+  /** Starts settling if writes are pending and the owner of the oldest is reachable. */
   wake(): void {
     if (this.#isBusy || !this.#hasWork) return;
     this.#isBusy = true;
@@ -98,7 +100,32 @@ export class Settler {
 
   get #hasWork(): boolean {
     const { replica, isReachable } = this.#options;
-    return !this.#isStopped && replica.tree.provisional.pendingCount > 0 && isReachable();
+    if (this.#isStopped || replica.tree.provisional.pendingCount === 0) return false;
+    const [oldest] = replica.tree.provisional.pending();
+    return isReachable(this.#groupOf(oldest));
+  }
+
+  #groupOf(write: { readonly path: string } | undefined): string {
+    return groupOf(this.#options.replica.tree.ownership(write?.path ?? "/").zone);
+  }
+
+  /**
+   * Reads this region's markers, that of `group` first. Once zones have moved, the last transaction
+   * may have been applied in any group.
+   */
+  #markers(group: string, path: string): Promise<readonly Marker[]> {
+    const { replica, treeOf, region } = this.#options;
+    const { regionList, holding } = replica.tree;
+    const hasMoved =
+      holding.isSelective &&
+      holding.zones.zones.some((zone) => {
+        return zone.moved !== undefined && isWithin(path, zone.prefix);
+      });
+    const listed = regionList.flatMap((it) => (it.voters && it.state === "added" ? it.region : []));
+    const groups = new Set(hasMoved ? [group, globalCluster, ...listed] : [group]);
+    return Promise.all(
+      [...groups].map(async (it) => markerOf(await treeOf(it).read(markerPath(region, it)))),
+    );
   }
 
   async #work(): Promise<void> {
@@ -134,19 +161,25 @@ export class Settler {
    * Replays the oldest writes. Returns their outcomes, or an empty list if they must be retried.
    */
   async #settleSome(): Promise<readonly Settlement[]> {
-    const { owner, region } = this.#options;
+    const { treeOf, region, replica } = this.#options;
     const writes = this.#nextWrites();
-    const path = markerPath(region);
-    const [marked, regions, nodes] = await Promise.all([
-      owner.read(path),
-      owner.read(regionsPath),
-      this.#read(writes).catch(asRefusal),
+    const group = this.#groupOf(writes[0]);
+    const [owner, path] = [treeOf(group), markerPath(region, group)];
+    const isOwned = writes
+      .flatMap(partsOf)
+      .every((it) => replica.tree.ownership(it.path).cluster === group);
+    const [[marker = markerOf(undefined), ...others], regions, nodes] = await Promise.all([
+      this.#markers(group, writes[0]?.path ?? "/"),
+      owner.read(regionsPath, group === globalCluster ? Consistency.STRICT : Consistency.EVENTUAL),
+      isOwned
+        ? this.#read(owner, writes).catch(asRefusal)
+        : new MeridianError("UNSUPPORTED", "its paths no longer belong to one group"),
     ]);
-    const marker = markerOf(marked);
+    const last = others.reduce((one, other) => (other.index > one.index ? other : one), marker);
     const taken: Settlement[] = [];
-    for (const { index } of this.#options.replica.tree.provisional.pending()) {
-      if (index > marker.index) break;
-      taken.push(outcomeIn(marker, index));
+    for (const { index } of replica.tree.provisional.pending()) {
+      if (index > last.index) break;
+      taken.push(outcomeIn(last, index));
     }
     if (taken.length > 0) return taken;
     // A region that was removed during a partition may not know it yet.
@@ -206,17 +239,20 @@ export class Settler {
       }
       for (const path of pathsOf(write)) paths.add(path);
       const isFull = parts > this.#partsMax || bytes > bytesMax || paths.size > pathsMax;
-      if (writes.length > 0 && isFull) break;
+      if (writes.length > 0 && (isFull || this.#groupOf(write) !== this.#groupOf(writes[0]))) break;
       writes.push(write);
     }
     return writes;
   }
 
   /** Reads the nodes that determine the outcomes of the given writes from the owner. */
-  async #read(writes: readonly ProvisionalWrite[]): Promise<ReadonlyMap<string, OwnedNode>> {
+  async #read(
+    owner: RemoteTree,
+    writes: readonly ProvisionalWrite[],
+  ): Promise<ReadonlyMap<string, OwnedNode>> {
     const nodes = new Map<string, OwnedNode>();
     const reads = [...new Set(writes.flatMap(pathsOf))].map(async (path) => {
-      const { data, stat } = (await this.#options.owner.read(path)) ?? {};
+      const { data, stat } = (await owner.read(path)) ?? {};
       if (data === undefined || stat === undefined) return;
       nodes.set(path, { ...stat, data, isOurs: this.#written.get(path) === stat.version });
     });
@@ -229,6 +265,7 @@ export class Settler {
     const { region, replica } = this.#options;
     const replay = new Replay(nodes, {
       region,
+      group: this.#groupOf(writes[0]),
       policyOf: (path) => replica.tree.ownership(path).zone.conflict,
       hasDifferences: !replica.lacking().has("conflicts"),
     });

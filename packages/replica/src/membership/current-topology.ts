@@ -1,6 +1,5 @@
 import { type Configuration, membersOf, votersOf } from "@meridian/consensus";
-import type { TopologyNode } from "@meridian/serving";
-import { globalCluster } from "@meridian/tree";
+import { isGroupMember, type TopologyNode } from "@meridian/serving";
 import { noteOf } from "./member-note.ts";
 
 /**
@@ -18,8 +17,8 @@ export function currentTopology(
     const note = known.get(node) ?? noteOf(configuration, node);
     if (note === undefined) return [];
     const { region, address, addressFrom } = note;
-    const role = roleOf(configuration, cluster, node, note.role);
-    const group = cluster === globalCluster ? groupOf(configuration, node, note.group) : "";
+    const role = roleOf(configuration, node, note.role);
+    const group = isGroupMember(note) ? groupOf(configuration, node, note.group) : "";
     return [{ node, region, role, group, address, addressFrom, cluster }];
   });
   // Keep the configured order, since some callers prefer the first node.
@@ -35,12 +34,11 @@ export function currentTopology(
 /** The current role of a member. `meant` is its configured role. */
 function roleOf(
   configuration: Configuration,
-  cluster: string,
   node: string,
   meant: TopologyNode["role"],
 ): TopologyNode["role"] {
   if (configuration.witnesses.includes(node) || meant === "witness") return "witness";
-  if (cluster === globalCluster) return "global-voter";
+  if (meant === "global-voter") return meant;
   return votersOf(configuration).includes(node) ? "regional-voter" : "regional-observer";
 }
 

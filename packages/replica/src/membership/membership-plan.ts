@@ -7,9 +7,8 @@ import {
   type VoterGroup,
   votersOf,
 } from "@meridian/consensus";
-import { globalCluster } from "@meridian/tree";
 import { noteOf, wasRemoved, withNote, withRemovals } from "./member-note.ts";
-import type { TopologyNode } from "@meridian/serving";
+import { isGroupMember, type TopologyNode } from "@meridian/serving";
 import { baseName } from "@meridian/transport/member-name";
 
 /** Members to add, remove, promote or demote, all in one step. */
@@ -137,8 +136,9 @@ class Draft {
     }
     const isWitness = member.role === "witness";
     const global = isWitness ? "witness" : "global-voter";
-    const role = cluster === globalCluster ? global : "regional-observer";
-    const group = cluster === globalCluster ? this.#groupFor(member, isWitness) : "";
+    const isGroup = topology.some((it) => it.cluster === cluster && isGroupMember(it));
+    const role = isGroup ? global : "regional-observer";
+    const group = isGroup ? this.#groupFor(member, isWitness) : "";
     this.#configuration = withNote(this.#configuration, node, { ...member, role, group });
     this.#learners = [...this.#learners, node];
     this.#isChanged = true;
@@ -246,7 +246,7 @@ class Draft {
   #groupFor({ node, region, group }: NewMember, isWitness: boolean): string {
     const { topology } = this.#surroundings;
     const near = topology
-      .filter((entry) => entry.cluster === globalCluster && entry.region === region)
+      .filter((entry) => entry.cluster === this.#surroundings.cluster && entry.region === region)
       .filter(({ role }) => (role === "witness") === isWitness);
     const wanted = group === "" ? (near[0]?.group ?? "") : group;
     if (!this.#voters.has(wanted)) throw this.#noGroup(node, wanted);

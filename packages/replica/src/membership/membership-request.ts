@@ -1,5 +1,5 @@
-import { globalCluster } from "@meridian/tree";
 import { type IChangeMembersRequest, type INodeAddress, MeridianError } from "@meridian/wire";
+import type { Place } from "@meridian/serving";
 import type { MembershipChange, NewMember } from "./membership-plan.ts";
 
 /** Maximum number of names in one change. */
@@ -13,7 +13,7 @@ const addressPattern = /^(?:\[[0-9a-fA-F:.]+\]|[^\s:[\]/]+):(?<port>\d{1,5})$/;
  * Parses a membership change from a request.
  * @throws {MeridianError} BAD_ARGUMENTS, stating the expected and the actual value.
  */
-export function changeOf(request: IChangeMembersRequest, cluster: string): MembershipChange {
+export function changeOf(request: IChangeMembersRequest, place: Place): MembershipChange {
   const { add, promote, demote, remove } = request;
   const promoted = promote.map(({ node }) => node);
   const names = [...add.map(({ node }) => node), ...promoted, ...demote, ...remove];
@@ -24,11 +24,11 @@ export function changeOf(request: IChangeMembersRequest, cluster: string): Membe
   for (const name of names) mustBeName(name, "for a member");
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined) throw bad(`${twice} appears twice in the change; list each member once`);
-  return { add: add.map((node) => newMember(node, cluster)), promote, demote, remove };
+  return { add: add.map((node) => newMember(node, place)), promote, demote, remove };
 }
 
-function newMember(node: INodeAddress, cluster: string): NewMember {
-  const isGlobal = cluster === globalCluster;
+function newMember(node: INodeAddress, { cluster, tier }: Place): NewMember {
+  const isGlobal = tier === "global";
   const { role, group, address, addressFrom } = node;
   const region = node.region === "" && !isGlobal ? cluster : node.region;
   if (node.cluster !== "" && node.cluster !== cluster) {

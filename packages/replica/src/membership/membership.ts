@@ -90,7 +90,7 @@ export class Membership implements MembershipHandlers {
     request: IChangeMembersRequest,
     caller: Caller,
   ): Promise<Encodable<IChangeMembersResponse>> {
-    const change = changeOf(request, this.#options.place.cluster);
+    const change = changeOf(request, this.#options.place);
     checkStrictResidency(this.#replica.tree, change.add);
     const planFor = (configuration: Configuration): Plan => this.#plan(change, configuration);
     const index = await this.#bring("members", logged(change), planFor, caller);

@@ -1,15 +1,15 @@
-import { globalCluster, type Tree } from "@meridian/tree";
+import type { Tree } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import type { NewMember } from "./membership-plan.ts";
 
 /**
- * Refuses new members in a region that is excluded by the residency rule of any strict zone. Every
- * member of the global tier, including a witness, keeps the log of all strict zones.
+ * Refuses new members in a region that is excluded by the residency rule of a group's zone. Every
+ * member of a group, including a witness, keeps the log of all its zones.
  * @throws {MeridianError} CHANGE_REFUSED, naming the zone.
  */
 export function checkStrictResidency(tree: Tree, members: readonly NewMember[]): void {
-  if (tree.cluster !== globalCluster || !tree.isRestricted) return;
-  const strict = tree.zones().zones.filter(({ consistency }) => consistency === "strict");
+  if (!tree.holding.isGroup || !tree.isRestricted) return;
+  const strict = tree.zones().zones.filter(({ prefix }) => tree.holding.has(prefix));
   for (const { node, region } of members) {
     const zone = strict.find(({ residency }) => residency?.includes(region) === false);
     if (zone === undefined) continue;

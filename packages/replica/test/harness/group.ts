@@ -338,12 +338,12 @@ export class Group {
     tree: GroupMemberOptions["tree"],
   ): GroupMemberOptions {
     const { topology, random, regions } = this.#scene;
-    const { cluster } = this.plan;
+    const { cluster, isGroup = false } = this.plan;
     const newcomer = this.#newcomers.get(name);
     const node = newcomer ?? topology.find((known) => known.node === name);
     if (node === undefined) throw new Error(`${name} is not in the plan`);
     const { region, role, group } = node;
-    const tier = cluster === "global" ? "global" : "regional";
+    const tier = isGroup || cluster === "global" ? "global" : "regional";
     return {
       place: {
         node: name,
@@ -376,6 +376,7 @@ export class Group {
       bootstrap: {
         kind: "bootstrap",
         cluster,
+        isGroup,
         regions,
         zones,
       },

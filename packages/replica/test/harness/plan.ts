@@ -13,8 +13,10 @@ export interface VotersPlan {
  * Describes a Raft group in a scene: the voters and observers of one region or of the global tier.
  */
 export interface GroupPlan {
-  /** "global" or the name of a region. */
+  /** The name of a group or a region. */
   readonly cluster: string;
+  /** Whether the cluster is a group other than the global tier. It then needs `groups`. */
+  readonly isGroup?: boolean;
   readonly voters: number;
   readonly observers?: number;
   /** The voter groups of a hierarchical quorum, used instead of `voters`. */
@@ -67,8 +69,8 @@ function groupsOf({ cluster, voters, groups }: GroupPlan): readonly VotersPlan[]
   return groups ?? [{ name: "voters", region, voters }];
 }
 
-function namesOf({ cluster }: GroupPlan, { name, voters }: VotersPlan): readonly string[] {
-  const stem = name === "voters" ? cluster : name;
+function namesOf({ cluster, isGroup }: GroupPlan, { name, voters }: VotersPlan): readonly string[] {
+  const stem = name === "voters" ? cluster : isGroup ? `${cluster}-${name}` : name;
   return Array.from({ length: voters }, (_, place) => `${stem}-${place + 1}`);
 }
 
@@ -77,12 +79,12 @@ function observersOf({ cluster, observers = 0 }: GroupPlan): readonly string[] {
 }
 
 function topologyNode(
-  { cluster }: GroupPlan,
+  { cluster, isGroup }: GroupPlan,
   node: string,
   voters: VotersPlan | undefined,
 ): TopologyNode {
   const { name = "", region = cluster, witness = false } = voters ?? {};
-  const voter = cluster === "global" ? "global-voter" : "regional-voter";
+  const voter = isGroup || cluster === "global" ? "global-voter" : "regional-voter";
   const role = witness ? "witness" : voters === undefined ? "regional-observer" : voter;
   return { node, region, role, group: name, address: node, addressFrom: {}, cluster };
 }

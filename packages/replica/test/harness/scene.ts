@@ -31,7 +31,7 @@ export class Scene implements Stage {
     this.random = randomOf(seed);
     this.network = new MemoryNetwork({ clock: this.clock, random: this.random, detectMs: 1_000 });
     this.topology = [...topologyOf(plans), ...others];
-    const clusters = plans.map(({ cluster }) => cluster);
+    const clusters = plans.flatMap(({ cluster, isGroup }) => (isGroup ? [] : cluster));
     this.regions = clusters.filter((cluster) => cluster !== globalCluster).sort();
     for (const { address } of this.topology) this.join(address);
   }

@@ -30,6 +30,10 @@ export interface NodeConfig {
   readonly region: string;
   readonly role: Role;
   readonly group: string | undefined;
+  /** The node's group, unless that is the global tier. */
+  readonly memberOf?: string | undefined;
+  /** Returns the lead to the primary after it has been current for `dwellMs`. Off by default. */
+  readonly failback?: { readonly dwellMs: number } | undefined;
   readonly listen: string;
   /** Address to listen on if the address in `listen` is not assigned to this machine. */
   readonly listenFallback?: string | undefined;
@@ -41,6 +45,8 @@ export interface NodeConfig {
   readonly cluster: readonly Member[];
   /** Seed members of the global tier. */
   readonly global: readonly Member[];
+  /** Seed members of the other groups, by name. */
+  readonly groups?: Readonly<Record<string, readonly Member[]>> | undefined;
   /** Seed members of the regional clusters, with the regions in order of preference. */
   readonly regions: Readonly<Record<string, readonly Member[]>>;
   /** Edges that clients may be directed to. */

@@ -1,7 +1,7 @@
 /** A node's role in the platform. */
 export type Role = "global-voter" | "witness" | "regional-voter" | "regional-observer" | "edge";
 
-/** The tier that a node serves. */
+/** The kind of cluster that a node serves. Every group is of the global tier's kind. */
 export type TierName = "global" | "regional" | "edge";
 
 /** All roles, for schemas and messages. */
@@ -27,7 +27,11 @@ export function tierOf(role: Role): TierName {
   }
 }
 
-/** The name of a node's cluster: `global`, or the name of its region. */
-export function clusterOf(node: { readonly role: Role; readonly region: string }): string {
-  return tierOf(node.role) === "global" ? "global" : node.region;
+/** The name of a node's cluster: its group, which defaults to `global`, or its region. */
+export function clusterOf(node: {
+  readonly role: Role;
+  readonly region: string;
+  readonly memberOf?: string | undefined;
+}): string {
+  return tierOf(node.role) === "global" ? (node.memberOf ?? "global") : node.region;
 }

@@ -25,6 +25,7 @@ import { tokensSchema } from "./token-schema.ts";
 import { address, name, reachable } from "./value-schema.ts";
 import { zoneFaults } from "./zone-rules.ts";
 import { zoneSchema } from "./zone-schema.ts";
+import { failbackSchema, rulesOfGroups } from "./group-rules.ts";
 
 /** A node's configuration as written in the file, before optional keys and paths are resolved. */
 export interface NodeDocument {
@@ -32,12 +33,15 @@ export interface NodeDocument {
   readonly region: string;
   readonly role: Role;
   readonly group?: string | undefined;
+  readonly memberOf?: string | undefined;
+  readonly failback?: { readonly dwellMs: number } | undefined;
   readonly listen: string;
   readonly listenFallback?: string | undefined;
   readonly advertise?: string | undefined;
   readonly data?: string | undefined;
   readonly cluster: readonly Member[];
   readonly global: readonly Member[];
+  readonly groups?: Readonly<Record<string, readonly Member[]>> | undefined;
   readonly regions: Readonly<Record<string, readonly Member[]>>;
   readonly edges: readonly Member[];
   readonly zones?: readonly ZoneConfig[] | undefined;
@@ -117,6 +121,10 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
       .enum(roles)
       .describe("Role of this node, which determines its tier and whether it votes."),
     group: name.optional().describe("Voter group. Required for global voters and witnesses only."),
+    memberOf: name
+      .optional()
+      .describe("Group of a global voter or witness. Defaults to the global tier."),
+    failback: failbackSchema.optional(),
     listen: address.describe("Address to listen on for clients and other nodes."),
     listenFallback: address
       .optional()
@@ -130,6 +138,12 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
       "Members of this node's Raft cluster, including itself. Required, except on edges.",
     ),
     global: members.describe("Members of the global tier, used as seeds."),
+    groups: z
+      .record(name, z.array(member))
+      .optional()
+      .describe(
+        "Members of further groups by name. The global tier adds those that it finds here.",
+      ),
     regions: z
       .record(name, z.array(member))
       .default({})
@@ -202,6 +216,7 @@ function brokenRules(config: NodeDocument): readonly BrokenRule[] {
     ...rulesOfTier(config),
     ...rulesOfCluster(config),
     ...rulesOfSeeds(config),
+    ...rulesOfGroups(config),
     ...rulesOfZones(config),
     ...rulesOfMetrics(config),
   ];

@@ -19,8 +19,10 @@ export interface TopologyNode {
   readonly region: string;
   readonly tier: TierName;
   readonly role: Role;
-  /** Voter group. Set only in the global tier. */
+  /** Voter group. Set only in groups, such as the global tier. */
   readonly group?: string;
+  /** The node's group, unless that is the global tier. */
+  readonly memberOf?: string;
   /** The process that hosts the node. Set only on a local platform. */
   readonly process?: string;
   /** PID file of the node's process. Set only on a local platform. */

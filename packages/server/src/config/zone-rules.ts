@@ -1,13 +1,10 @@
 import { globalCluster } from "@meridian/tree";
 import { tierOf } from "./role.ts";
 import type { Member, ZoneConfig } from "./settings.ts";
+import { type GroupedConfig, groupsIn } from "./group-rules.ts";
 
 /** The parts of a configuration that list nodes and zones. */
-interface PlacedZones {
-  readonly region: string;
-  readonly cluster: readonly Member[];
-  readonly global: readonly Member[];
-  readonly regions: Readonly<Record<string, readonly Member[]>>;
+interface PlacedZones extends GroupedConfig {
   readonly edges: readonly Member[];
   readonly zones?: readonly ZoneConfig[] | undefined;
 }
@@ -23,8 +20,7 @@ interface ZoneFault {
 /** The regions that appear in a configuration. */
 interface Places {
   readonly known: ReadonlySet<string>;
-  /** Regions that store the log of the strict zones. */
-  readonly global: ReadonlySet<string>;
+  readonly groups: ReadonlyMap<string, readonly Member[]>;
   /** Regions that have a regional cluster. */
   readonly regional: ReadonlySet<string>;
 }
@@ -37,11 +33,12 @@ const template = "{region}";
  */
 export function* zoneFaults(config: PlacedZones): Iterable<ZoneFault> {
   const { zones = [], regions, edges, cluster, region } = config;
-  const members = [...cluster, ...config.global, ...edges, ...Object.values(regions).flat()];
+  const groups = groupsIn(config);
+  const members = [cluster, ...groups.values(), edges, ...Object.values(regions)].flat();
   const regional = members.filter(({ role }) => tierOf(role) === "regional");
   const places = {
     known: new Set([region, ...Object.keys(regions), ...members.map((one) => one.region)]),
-    global: new Set(members.filter(isGlobal).map((one) => one.region)),
+    groups,
     regional: new Set([...Object.keys(regions), ...regional.map((one) => one.region)]),
   };
   for (const [zone, settings] of zones.entries()) {
@@ -51,27 +48,22 @@ export function* zoneFaults(config: PlacedZones): Iterable<ZoneFault> {
 
 function* faultsOf(zone: ZoneConfig, regions: Places): Iterable<Omit<ZoneFault, "zone">> {
   const { consistency, home, residency, replicate, acks } = zone;
-  const { known, global, regional } = regions;
+  const { known, regional } = regions;
   const unknownRegionIn = (names: readonly string[]): string | undefined => {
     const unknown = names.find((name) => name !== template && name !== "" && !known.has(name));
     if (unknown === undefined) return undefined;
     return `unknown region ${unknown}; this configuration has ${[...known].join(", ")}`;
   };
-  const copies = typeof replicate === "string" ? [] : replicate;
+  const copies = typeof replicate === "object" ? replicate : [];
   for (const [key, names] of [
-    ["home", [home]],
+    ["home", consistency === "strict" ? [] : [home]],
     ["residency", residency ?? []],
     ["replicate", copies],
   ] as const) {
     const message = unknownRegionIn(names);
     if (message !== undefined) yield { key, message };
   }
-  if (residency !== undefined && consistency === "strict") {
-    const missing = [...global].filter((name) => !residency.includes(name));
-    const places = missing.join(", ");
-    const message = `must include ${places}, where the ${globalCluster} tier stores strict zones`;
-    if (missing.length > 0) yield { key: "residency", message };
-  }
+  if (consistency === "strict") yield* faultsInGroup(zone, regions);
   const holders = [...regional].filter((name) => residency?.includes(name) ?? true);
   const others = Math.max(0, holders.length - 1);
   if (typeof acks === "number" && acks > others && residency?.includes(template) !== true) {
@@ -80,6 +72,18 @@ function* faultsOf(zone: ZoneConfig, regions: Places): Iterable<Omit<ZoneFault, 
   }
 }
 
-function isGlobal({ role }: Member): boolean {
-  return tierOf(role) === "global";
+function* faultsInGroup(zone: ZoneConfig, { groups }: Places): Iterable<Omit<ZoneFault, "zone">> {
+  const { home, residency, degraded, replicate } = zone;
+  const members = groups.get(home || globalCluster);
+  if (members === undefined) {
+    const names = [...groups.keys()].join(", ");
+    yield { key: "home", message: `unknown group ${home}; this configuration has ${names}` };
+  }
+  const sites = new Set(members?.map(({ region }) => region));
+  const missing = [...sites].filter((site) => residency?.includes(site) === false).join(", ");
+  const where = `where ${home ? `group ${home}` : "the global tier"} stores strict zones`;
+  if (missing !== "") yield { key: "residency", message: `must include ${missing}, ${where}` };
+  if (home !== "" && degraded === "provisional" && replicate === "none") {
+    yield { key: "replicate", message: "provisional writes need a mirror: name regions, or all" };
+  }
 }

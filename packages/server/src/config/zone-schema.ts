@@ -1,21 +1,24 @@
 import { conflictPolicies } from "@meridian/merge";
+import { defaultReplicate } from "@meridian/tree";
 import { z } from "zod";
 
 import { pathPrefix } from "./path-schema.ts";
 import type { ZoneConfig } from "./settings.ts";
 import { name } from "./value-schema.ts";
 
-/** One entry of `zones` in a node's configuration. */
-export const zoneSchema: z.ZodType<ZoneConfig> = z.strictObject({
+const written = z.strictObject({
   prefix: pathPrefix.describe(
     "Root of the zone. The longest matching prefix applies. It may contain `{region}`.",
   ),
   consistency: z
     .enum(["strict", "regional", "eventual"])
+    .describe("Where writes are ordered: in a group, in the home region, or in any region."),
+  home: z
+    .string()
+    .default("")
     .describe(
-      "Where writes are ordered: in the global tier, in the home region, or in any region.",
+      "Regional zones: a region, or `{region}`. Strict zones: a group, by default `global`.",
     ),
-  home: z.string().default("").describe("Regional zones: the home region, or `{region}`."),
   conflict: z
     .enum(conflictPolicies)
     .default("lww")
@@ -34,8 +37,11 @@ export const zoneSchema: z.ZodType<ZoneConfig> = z.strictObject({
     ),
   replicate: z
     .union([z.enum(["all", "none"]), z.array(name)], "all, none or a list of regions")
-    .default("all")
-    .describe("Regions whose mirrors serve reads. It does not restrict where data is stored."),
+    .optional()
+    .describe(
+      "Regions whose mirrors serve reads; all by default. A strict zone with a home defaults " +
+        "to none, and no other region stores it.",
+    ),
   residency: z
     .array(z.string().min(1))
     .min(1)
@@ -66,4 +72,13 @@ export const zoneSchema: z.ZodType<ZoneConfig> = z.strictObject({
     .describe(
       "What edges replicate: everything, only the data that their clients read, or nothing.",
     ),
+});
+
+/** One entry of `zones` in a node's configuration. */
+export const zoneSchema: z.ZodType<ZoneConfig> = written.transform((zone) => {
+  const { consistency, home, degraded = "refuse" } = zone;
+  return {
+    ...zone,
+    replicate: zone.replicate ?? defaultReplicate({ consistency, home, degraded }),
+  };
 });

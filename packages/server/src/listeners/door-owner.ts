@@ -31,7 +31,8 @@ export function platformOf(root: string, member: GroupMember, log: Log): Platfor
     region,
     zones: () => member.tree.zonesInForce,
     ownerOf,
-    mayHold: (path, holder) => mayHold(member.tree.ownership(path), holder),
+    mayHold: (path, holder) =>
+      !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     has: (path) => member.tree.stat(path) !== undefined,
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     others: { call },

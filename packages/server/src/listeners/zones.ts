@@ -66,6 +66,10 @@ export function withZones(services: Services, ways: ZoneWays): Services {
         return encodePlan(await client.zones.remove(changeOf({ prefix }).prefix));
       }),
     move: (request, caller) => actingFor(caller, (client) => move(client, request)),
+    addGroup: ({ group, voters }, caller) =>
+      actingFor(caller, (client) => client.groups.add(group, voters)),
+    removeGroup: ({ group, ...options }, caller) =>
+      actingFor(caller, (client) => client.groups.remove(group, options)),
     addRegion: ({ region, members }, caller) =>
       actingFor(caller, (client) => client.regions.add(region, members)),
     removeRegion: ({ region, ...options }, caller) =>
@@ -137,7 +141,7 @@ function changeOf(zone: (Partial<IZone> & Pick<IZone, "prefix">) | undefined): {
   if (zone === undefined || zone.prefix === "") {
     throw new MeridianError("BAD_ARGUMENTS", "prefix is required to identify the zone");
   }
-  const { prefix, moving: _, moved: __, ...settings } = zone;
+  const { prefix, moving: _, moved: __, copiedBy: ___, ...settings } = zone;
   const { acks = "", residency = [], replicate = [], ...others } = settings;
   const isCount = /^\d+$/.test(acks);
   const given = {

@@ -5,6 +5,7 @@ import { Consistency } from "@meridian/wire";
 import { defaultZones, hasGlobalTier, zonesOwnedBy } from "../config/default-zones.ts";
 import type { NodeConfig, ZoneConfig } from "../config/node-config.ts";
 import type { Log } from "../observability/log.ts";
+import { isFurtherGroup } from "./tier-options.ts";
 
 type Member = Pick<Channel, "execute" | "status" | "topology">;
 
@@ -37,6 +38,8 @@ export class FoundingZones {
   constructor(options: FoundingOptions) {
     this.#options = options;
     const { config } = options;
+    // A group's file may assign it a zone that the platform has given to another.
+    if (isFurtherGroup(config)) return;
     const known = config.zones ?? (hasGlobalTier(config) ? defaultZones : undefined);
     if (known !== undefined) this.#found = textOf(known);
     else if (this.#others().length === 0) this.#found = textOf(zonesOwnedBy(config.region));
@@ -60,8 +63,9 @@ export class FoundingZones {
 
   async #ask(): Promise<void> {
     const { config, log } = this.#options;
+    if (isFurtherGroup(config)) return await this.#askGlobal();
     const others = this.#others();
-    const answers = await Promise.all(others.map((region) => this.#askRegion(region)));
+    const answers = await Promise.all(others.map((region) => this.#askAny(config.regions[region])));
     const table = answers.find((answer) => typeof answer === "object");
     const isFirst = others.every((region) => config.region < region);
     if (table !== undefined) this.#found = table;
@@ -76,10 +80,19 @@ export class FoundingZones {
     this.#rounds += 1;
   }
 
-  /** Returns a region's table, "unfounded" if it has none yet, or undefined if no node responds. */
-  async #askRegion(region: string): Promise<Buffer | "unfounded" | undefined> {
+  async #askGlobal(): Promise<void> {
+    const { config, log } = this.#options;
+    const table = await this.#askAny(config.global.filter(({ role }) => role !== "witness"));
+    this.#rounds += 1;
+    if (typeof table === "object") this.#found = table;
+    else if (this.#rounds % (10 * logRounds) === 0)
+      log.warn({}, "waiting for the global tier's zones");
+  }
+
+  /** Returns a cluster's table, "unfounded" if it has none yet, or undefined if none responds. */
+  async #askAny(members: NodeConfig["global"] = []): Promise<Buffer | "unfounded" | undefined> {
     const { config, connect } = this.#options;
-    for (const { address, addressFrom } of config.regions[region] ?? []) {
+    for (const { address, addressFrom } of members) {
       try {
         const answer = await tableAt(connect(addressFrom[config.region] ?? address));
         if (answer !== undefined) return answer;

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 
 import type { GroupMember } from "@meridian/replica";
-import { identityPath } from "@meridian/tree";
+import { globalCluster, identityPath } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { type Connect, statusOfOtherClusters } from "./other-clusters.ts";
@@ -50,7 +50,7 @@ export class PlatformIdentity {
     if (this.#member.lacking.size > 0) return;
     if (tree.ownership(identityPath).cluster !== place.cluster) return;
     // A region hands its tables over to a global tier, which must not generate a second identity.
-    if (place.tier !== "global" && this.#config.global.length > 0) return;
+    if (place.cluster !== globalCluster && this.#config.global.length > 0) return;
     this.#isAsking = true;
     void this.#find().then((identity) => {
       this.#isAsking = false;

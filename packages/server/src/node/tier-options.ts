@@ -2,6 +2,7 @@ import type { Configuration, VoterGroup } from "@meridian/consensus";
 import { electionTiming, type GroupRank } from "@meridian/global";
 import { memberLimits, type ReplicaTiming } from "@meridian/replica";
 import type { TopologyNode } from "@meridian/serving";
+import { globalCluster } from "@meridian/tree";
 
 import type { Member, NodeConfig } from "../config/node-config.ts";
 import { clusterOf, tierOf } from "../config/role.ts";
@@ -15,6 +16,11 @@ export function placeOf(config: NodeConfig): MemberPlace {
     regions: regionsOf(config),
     configuration: configurationOf(cluster),
   };
+}
+
+/** Whether a node's cluster is a group that follows the global tier. */
+export function isFurtherGroup({ memberOf = globalCluster }: NodeConfig): boolean {
+  return memberOf !== globalCluster;
 }
 
 /** Regions whose znode exists in the initial tree. */
@@ -113,10 +119,16 @@ export function limitsOf({ limits, timeouts, backend = [] }: NodeConfig): typeof
 
 /** All nodes listed in a configuration, without duplicates. */
 export function topologyOf(config: NodeConfig): readonly TopologyNode[] {
-  const { cluster, global, regions, edges } = config;
-  const members = [...cluster, ...global, ...Object.values(regions).flat(), ...edges];
+  const { cluster, global, groups = {}, regions, edges } = config;
+  const members: readonly (Member & Pick<NodeConfig, "memberOf">)[] = [
+    ...cluster.map((member) => ({ ...member, memberOf: config.memberOf })),
+    ...global,
+    ...Object.entries(groups).flatMap(([memberOf, all]) => all.map((it) => ({ ...it, memberOf }))),
+    ...Object.values(regions).flat(),
+    ...edges,
+  ];
   const nodes = new Map<string, TopologyNode>();
-  for (const { node, region, role, group = "", address, addressFrom } of members) {
+  for (const { node, region, role, group = "", address, addressFrom, memberOf } of members) {
     nodes.set(node, {
       node,
       region,
@@ -124,7 +136,7 @@ export function topologyOf(config: NodeConfig): readonly TopologyNode[] {
       group,
       address: node === config.node ? config.advertise : address,
       addressFrom,
-      cluster: clusterOf({ role, region }),
+      cluster: clusterOf({ role, region, memberOf }),
     });
   }
   return [...nodes.values()];

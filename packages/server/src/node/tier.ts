@@ -36,7 +36,14 @@ import { EarlierHistory } from "./earlier-history.ts";
 import { FoundingZones } from "./founding.ts";
 import { memoryBudgetOf } from "./memory-budget.ts";
 import { PeerAddresses } from "./peer-addresses.ts";
-import { configurationOf, limitsOf, regionsOf, timingOf, topologyOf } from "./tier-options.ts";
+import {
+  configurationOf,
+  isFurtherGroup,
+  limitsOf,
+  regionsOf,
+  timingOf,
+  topologyOf,
+} from "./tier-options.ts";
 
 /** The interface through which a server uses a global member, a regional member or an edge. */
 export interface Tier {
@@ -94,7 +101,7 @@ export function startEdge(config: NodeConfig, context: TierContext): Tier {
   });
 }
 
-/** Starts a member of the global tier or of a region. */
+/** Starts a member of a group or of a region. */
 export function startMember(config: NodeConfig, data: MemberData, context: TierContext): Tier {
   const { log, fail, onIncarnation, tls, meter, audit, traces, backends, channels } = context;
   const { storage, tree } = data;
@@ -145,10 +152,12 @@ export function startMember(config: NodeConfig, data: MemberData, context: TierC
     bootstrap() {
       const zones = founding.table;
       if (zones === undefined || !earlier.isNone) return undefined;
-      return { kind: "bootstrap", cluster: name, regions: regionsOf(config), zones };
+      const isGroup = isFurtherGroup(config);
+      return { kind: "bootstrap", cluster: name, isGroup, regions: regionsOf(config), zones };
     },
   };
-  if (tier === "global") return new GlobalMember({ ...options, onIncarnation });
+  const failbackMs = config.failback?.dwellMs;
+  if (tier === "global") return new GlobalMember({ ...options, onIncarnation, follow, failbackMs });
   const { awayMs = defaultRetention.awayMs } = config.timeouts;
   const { deletionsMax = defaultRetention.deletionsMax } = config.limits;
   const retention = { awayMs, deletionsMax };

@@ -64,6 +64,8 @@ function auditedZones(zones: ZoneHandlers, recorded: Recorded): ZoneHandlers {
     put: recorded("putZone", zones.put.bind(zones), ({ zone }) => zone?.prefix ?? ""),
     remove: recorded("removeZone", zones.remove.bind(zones), prefixOf),
     move: recorded("moveZone", zones.move.bind(zones), prefixOf),
+    addGroup: recorded("addGroup", zones.addGroup.bind(zones), ({ group }) => group),
+    removeGroup: recorded("removeGroup", zones.removeGroup.bind(zones), ({ group }) => group),
     addRegion: recorded("addRegion", zones.addRegion.bind(zones), regionOf),
     removeRegion: recorded("removeRegion", zones.removeRegion.bind(zones), regionOf),
   };

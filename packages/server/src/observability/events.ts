@@ -17,10 +17,11 @@ const periodMs = 1_000;
 const notable: readonly string[] = ["violation", "note"];
 
 /** Opens a node's event journal, which is stored in its data directory. */
-export function openJournal({ node, region, role, data }: NodeConfig, log: Log): EventJournal {
+export function openJournal(config: NodeConfig, log: Log): EventJournal {
+  const { node, data } = config;
   return new EventJournal({
     node,
-    cluster: clusterOf({ role, region }),
+    cluster: clusterOf(config),
     file: data === undefined ? undefined : join(data, "events.jsonl"),
     wallMs: () => systemClock.wallMs(),
     onFailure: (error) => log.warn({ error: error.message }, "failed to write events to disk"),
@@ -77,7 +78,7 @@ function briefStatus(member: GroupMember): Parameters<StateWatch["look"]>[0]["st
   const { place, replica, tree } = member;
   const { node, region, cluster } = place;
   const { role: state } = replica.soft;
-  const partitionState = member.partitionState();
+  const partitionState = member.tier.partitionState?.() ?? "";
   const progress = state === "leader" ? [...replica.status().progress] : [];
   const others = progress.filter(([name]) => name !== node);
   const members = others.map(([name, { active }]) => ({ node: name, active }));

@@ -1,12 +1,11 @@
 import {
   decodeToken,
   encodeToken,
-  GLOBAL,
-  PositionMap,
   needsRegion,
+  PositionMap,
   watchSteps,
 } from "@meridian/client/rules";
-import { isRecursive, type SessionService } from "@meridian/serving";
+import { isRecursive, refuseUnheard, type SessionService } from "@meridian/serving";
 import type {
   CoordinationHandlers,
   ForwardedHandlers,
@@ -28,22 +27,75 @@ export function routedWatch(
 ): CoordinationHandlers["watch"] {
   return (given, out, caller, options) => {
     const { consistency = 0, token = "", after = [], region = "" } = options ?? {};
-    const start = new PositionMap();
-    start.addAll([...given.from, ...after, ...decodeToken(token)]);
-    const watch = { ...given, from: start.list() };
-    const { path } = watch;
-    const clusters = clustersOf(watch, consistency, view);
-    const mayChange = isRecursive(watch.kind) && isStrictPath(path, view);
-    const route = (): string => String(clustersOf(watch, consistency, view));
-    const stream = withTokens(mayChange ? whileRouted(out, route, view) : out, start);
-    if (clusters === undefined) return sessions.watch(watch, stream, caller, { region });
-    return sessions.watch(watch, stream, caller, {
-      region,
-      route: (principal, onEnd) => {
-        return new ForwardedWatch({ path, clusters, principal, stream, onEnd }, view, ways);
+    const reached = new PositionMap();
+    reached.addAll([...given.from, ...after, ...decodeToken(token)]);
+    const { path } = given;
+    const mayChange = isRecursive(given.kind) && isStrictPath(path, view);
+    const route = (): string =>
+      String(spans(path, view) ? clustersOf(given, consistency, view) : undefined);
+    return followingMoves(
+      withTokens(mayChange ? whileRouted(out, route, view) : out, reached),
+      (stream) => {
+        const watch = { ...given, from: reached.list() };
+        const clusters = clustersOf(watch, consistency, view);
+        if (clusters === undefined) return sessions.watch(watch, stream, caller, { region });
+        return sessions.watch(watch, stream, caller, {
+          region,
+          route: (principal, onEnd) => {
+            return new ForwardedWatch({ path, clusters, principal, stream, onEnd }, view, ways);
+          },
+        });
       },
-    });
+      ways.clock,
+    );
   };
+}
+
+/** Opens a watch again when the cluster that has served it ceases to store its zone. */
+function followingMoves(
+  out: WatchStream,
+  open: (stream: WatchStream) => WatchHandler,
+  clock: RouterWays["clock"],
+): WatchHandler {
+  let hasStarted = false;
+  let cancel: (() => void) | undefined;
+  const reopen = (): void => {
+    hasStarted = false;
+    try {
+      handler = open(stream);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      out.close(error);
+    }
+  };
+  const stream: WatchStream = {
+    get bufferedBytes() {
+      return out.bufferedBytes;
+    },
+    send(frame) {
+      hasStarted = true;
+      out.send(frame);
+    },
+    close(error) {
+      const isMoved = error instanceof MeridianError && error.code === "MOVED";
+      if (isMoved && hasStarted) cancel = clock.after(0, reopen);
+      else out.close(error);
+    },
+  };
+  let handler = open(stream);
+  return {
+    onDrain: () => handler.onDrain?.(),
+    onClose(error) {
+      cancel?.();
+      handler.onClose(error);
+    },
+  };
+}
+
+/** Whether a strict path has zones of other clusters below it. */
+function spans(path: string, { directory }: NodeView): boolean {
+  const { zones, regions } = directory;
+  return needsRegion(zones.policyOf(path), directory, zones.zonesBelow(path, regions));
 }
 
 /** Serves the watches that other nodes forward. */
@@ -91,10 +143,11 @@ function clustersOf(
   const steps = watchSteps(policy, isStrict ? "strict" : "regional", directory, below);
   const isAtRegion = needsRegion(policy, directory, below);
   const isHere =
-    isAtRegion && (isStrict || view.isMemberOf(GLOBAL))
+    isAtRegion && (isStrict || node.place.tier === "global")
       ? view.hopsOf(steps.slice(0, 1)).length === 0
       : view.serves(path, isStrict ? "strict" : "eventual");
-  if (isHere && node.reads?.(path) !== false) return undefined;
+  if (isHere && node.reads?.(path) !== false && !refuseUnheard(node, { path, kind }))
+    return undefined;
   return view.hopsOf(steps).flatMap(({ cluster }) => cluster ?? []);
 }
 

@@ -1,11 +1,4 @@
-import {
-  GLOBAL,
-  mayBeIn,
-  originsOf,
-  ownerOf,
-  type Position,
-  writeClusters,
-} from "@meridian/client/rules";
+import { mayBeIn, originsOf, ownerOf, type Position, writeClusters } from "@meridian/client/rules";
 import { MeridianError } from "@meridian/wire";
 import { codeOf, isUnavailable, type Reply } from "./forwarder.ts";
 import { isConditional } from "./operation.ts";
@@ -98,10 +91,11 @@ function clustersOf(
  */
 function mayBeProvisional(pass: Pass): boolean {
   const { policy, view } = pass;
-  if (!policy.isProvisional || ownerOf(policy, view.directory) !== GLOBAL) return false;
+  if (!policy.isProvisional || policy.consistency !== "strict") return false;
   if (!isBare(pass)) return false;
-  const { place, isCutOff = false } = view.node;
-  return mayBeIn(policy, view.directory.region) && (place.tier === "edge" || isCutOff);
+  const { node, directory } = view;
+  const isCutOff = node.isCutOff?.(ownerOf(policy, directory)) === true;
+  return mayBeIn(policy, directory.region) && (node.place.tier === "edge" || isCutOff);
 }
 
 /** Whether a write only changes nodes, without a request id or a session. */

@@ -1,4 +1,4 @@
-import { decodeToken, encodeToken, GLOBAL, ownerOf, PositionMap } from "@meridian/client/rules";
+import { decodeToken, encodeToken, ownerOf, PositionMap } from "@meridian/client/rules";
 import {
   type Clock,
   type Refusal,
@@ -144,11 +144,11 @@ export class Router {
   #givenUp(reply: Reply, { policy, path }: Pass): Reply {
     const { error } = reply.response;
     if (codeOf(reply) !== "MOVED") return reply;
-    const isGlobal = ownerOf(policy, this.#view.directory) === GLOBAL;
+    const { directory } = this.#view;
     const message = error?.retryAfterMs
       ? `${error.message}; the move did not finish in time`
       : `the clusters disagree about the owner of ${path}: ${error?.message}`;
-    const code = isGlobal ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
+    const code = directory.outageOf(ownerOf(policy, directory));
     return this.#forwarder.refused({ code, message });
   }
 }

@@ -1,5 +1,5 @@
 import { type FrameHandler, type FrameStream, unpack } from "@meridian/transport";
-import type { Position } from "@meridian/tree";
+import type { Position, ZoneSelection } from "@meridian/tree";
 import {
   ChangeFrame,
   type Encodable,
@@ -59,6 +59,8 @@ export interface FollowOptions {
    * consumer is an edge.
    */
   readonly onDemand?: (() => readonly string[]) | undefined;
+  /** The zones that the consumer stores, queried on every connect. Defaults to all. */
+  readonly selection?: () => ZoneSelection | undefined;
   /** Producers of the same cluster, nearest first. */
   readonly producers: readonly OpenFollow[];
   /** Returns the position to resume from; index 0 requests a snapshot. Called on every connect. */
@@ -202,6 +204,16 @@ export class ChangeFollower {
     this.#drop(reason);
   }
 
+  /** Reconnects to the same producer at once, because the consumer wants other zones. */
+  reopen(): void {
+    const attempt = this.#attempt;
+    if (this.#stream === undefined) return;
+    this.restart("the zones have changed");
+    this.#cancelRetry();
+    this.#attempt = attempt;
+    this.#connect();
+  }
+
   #drop(reason: string): void {
     const stream = this.#stream;
     if (stream === undefined) return;
@@ -259,6 +271,7 @@ export class ChangeFollower {
         copiedParts: copied?.parts ?? 0,
         chooses: parts !== undefined,
         prefixes: parts?.prefixes() ?? [],
+        selection: this.#options.selection?.(),
         edge: onDemand && { paths: onDemand() },
         from: this.#forked
           ? {

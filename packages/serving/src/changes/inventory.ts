@@ -1,4 +1,4 @@
-import { globalCluster, isWithin, type Loss, mayHold, type Zone, ZoneTable } from "@meridian/tree";
+import { isInGroup, isWithin, type Loss, mayHold, type Zone, ZoneTable } from "@meridian/tree";
 import type { Encodable, IInventory, IWithheld } from "@meridian/wire";
 import { hiddenBy } from "../access/visibility.ts";
 import { isHeldAt } from "../residency.ts";
@@ -73,12 +73,13 @@ export class Inventory {
     const { tree, place } = this.#member;
     const ownership = tree.ownership(path);
     const { cluster: home } = ownership;
-    if (place.tier === "global" && home !== globalCluster) return "tier";
+    if (isInGroup(ownership.zone) && !tree.holding.has(path)) return "group";
+    if (!tree.holding.has(path)) return "tier";
     if (!isHeldAt(place, ownership)) return "residency";
     if (!mayHold(ownership, this.#access.region)) return "caller";
     if (tree.copies.tornAt(path, false) !== undefined) return "uncopied";
     if (home === undefined || home === place.cluster) return undefined;
-    const exists = home === globalCluster || tree.regions.includes(home);
+    const exists = tree.isGroup(home) || tree.regions.includes(home);
     if (!exists) return undefined;
     const cursor = tree.cursors().get(home);
     // Index 0 means that the zone table requires a new snapshot from the home cluster.

@@ -7,6 +7,7 @@ import type { FrameContent } from "./change-packer.ts";
 import { frameBytesMax } from "./frame-sizes.ts";
 import { seedFrames } from "./seed-frames.ts";
 import type { StreamAccess } from "./stream-access.ts";
+import { keyOf as filterKey } from "./oversized-changes.ts";
 
 /** Maximum number of kept copies per node. Further copies are sent, but cannot be resumed. */
 const keptMax = 8;
@@ -184,17 +185,7 @@ export class OutgoingCopies {
 }
 
 function keyOf(open: IOpenChanges, { identities }: StreamAccess): string {
-  const { consumer, region, ownOnly, prefixes, edge, unpacks, skipsHidden } = open;
-  return JSON.stringify([
-    consumer,
-    region,
-    ownOnly,
-    prefixes,
-    edge,
-    unpacks,
-    skipsHidden,
-    identities,
-  ]);
+  return `${filterKey({ open, identities })} ${open.consumer}`;
 }
 
 function bytesOf({ nodes = [] }: Encodable<ISeedRemote>): number {

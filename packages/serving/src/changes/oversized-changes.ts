@@ -68,7 +68,9 @@ function fits({ ownOnly, unpacks }: IOpenChanges, transactions: readonly Transac
   return true;
 }
 
-function keyOf({ open, identities }: Following): string {
-  const { ownOnly, unpacks, prefixes, region, edge, skipsHidden } = open;
-  return JSON.stringify([ownOnly, unpacks, prefixes, region, edge, skipsHidden, identities]);
+/** Identifies the consumers that receive the same changes. */
+export function keyOf({ open, identities }: Following): string {
+  const { ownOnly, unpacks, prefixes, region, edge, skipsHidden, selection } = open;
+  const filter = [ownOnly, prefixes, region, edge, selection];
+  return JSON.stringify([filter, unpacks, skipsHidden, identities]);
 }

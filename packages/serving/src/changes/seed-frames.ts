@@ -18,14 +18,14 @@ export function* seedFrames(
   bytesMax: number,
 ): Generator<Encodable<ISeedRemote>, Refusal | undefined> {
   const { tree, place, incarnation } = member;
-  const { ownOnly, prefixes, region } = open;
+  const { ownOnly, prefixes, region, selection } = open;
   // Even a cluster's own snapshot has the eventual zones. A region gets them all the same, because
   // two regions that copy each other would wait forever.
   const isMixed = [...tree.copies.all.values()].some(({ torn }) => torn.includes("merged"));
   const isReader = !open.unpacks && !open.takesInventory;
   const torn = isMixed && isReader ? refuseTorn(member, access.roots, true) : undefined;
   if (torn !== undefined) return torn;
-  const filter = { ownOnly, prefixes, region, edge: edgeOf(open) };
+  const filter = { ownOnly, prefixes, region, selection, edge: edgeOf(open) };
   const index = tree.appliedIndex;
   const zonesSeen = 1 + tree.zones().version;
   let bound = { actual: "", sent: "" };

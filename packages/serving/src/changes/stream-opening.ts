@@ -1,8 +1,11 @@
 import { Consistency, type IOpenChanges, type IPartReads, MeridianError } from "@meridian/wire";
+import { isInGroup } from "@meridian/tree";
 import { planRead } from "../reads/read-plan.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { edgeOf } from "./edge-filter.ts";
 import type { Popularity } from "./popularity.ts";
+import type { Refusal } from "../refusal.ts";
+import { gapsBelow } from "../watches/unheard-watch.ts";
 
 /** Number of popular subtrees reported to an edge when it starts. */
 const popularMax = 1_000;
@@ -29,10 +32,26 @@ export function whereElse(
   const wanted = from?.cluster ?? "";
   if (wanted !== "" && wanted !== place.cluster) return wanted;
   for (const prefix of prefixes) {
-    const plan = planRead(place, tree.ownership(prefix), Consistency.EVENTUAL);
+    const ownership = tree.ownership(prefix);
+    if (ownership.zone.copiedBy?.includes(place.cluster) === true) continue;
+    const plan = planRead(place, ownership, Consistency.EVENTUAL);
     if (plan.kind === "refuse") return plan.refusal.hint ?? "";
   }
   return undefined;
+}
+
+/** Refuses a reader's prefix above a group's zone whose changes never reach this cluster. */
+export function refuseGaps({ tree, place }: ServingNode, open: IOpenChanges): Refusal | undefined {
+  if (open.unpacks || open.ownOnly || open.takesInventory) return undefined;
+  const [gap] = open.prefixes.flatMap((prefix) =>
+    gapsBelow(tree.holding, prefix).filter(isInGroup),
+  );
+  if (gap === undefined) return undefined;
+  const remedy = "follow that zone separately, or mirror it with `replicate`";
+  return {
+    code: "UNSUPPORTED",
+    message: `${place.cluster} does not store ${gap.prefix}: ${remedy}`,
+  };
 }
 
 /**

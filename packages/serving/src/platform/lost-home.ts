@@ -147,6 +147,10 @@ function lostZone(
     return open;
   });
   const known = zoneAt(settled, prefix);
+  if (known?.consistency === "strict") {
+    const remedy = "if it has lost its quorum, see `meridian global force-promote`";
+    throw refused(`${prefix} is strict, and its group fails over by itself: ${remedy}`);
+  }
   const any = regions.find((region) => region !== known?.home && mayHold(known ?? {}, region));
   if (to === "" && any === undefined && known?.consistency === "regional") {
     throw refused(`no region other than ${known.home} may hold ${prefix}, so there is no copy`);

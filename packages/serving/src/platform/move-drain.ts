@@ -93,6 +93,16 @@ export function drain(
   });
 }
 
+/**
+ * Refuses to part the nodes of a plain session. Its renewals would reach one home, which lacks the
+ * other nodes and so could not tell the client that they expire.
+ */
+export function refuseSplit({ splitsSession }: ZoneCopy): void {
+  if (!splitsSession) return;
+  const cause = "a session of plain gRPC calls owns nodes both in this zone and in another";
+  throw new MeridianError("BAD_ARGUMENTS", `${cause}: let its program open one for each zone`);
+}
+
 /** Whether a copy has everything that the original had when it was queried. */
 function isCaughtUp(copy: ZoneCopy, old: ZoneCopy, home: string): boolean {
   const { incarnation, index } = reachedBy(copy, home);

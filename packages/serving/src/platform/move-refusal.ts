@@ -1,13 +1,14 @@
-import { zonesPath } from "@meridian/tree";
+import { groupOf, isWithin, tablesPath, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { entryOf, template, zoneAt, type ZoneEntry } from "./zone-entries.ts";
+import { faultOfGroupSites, type Sites } from "../writes/zone-sites.ts";
 
-/** A regional zone that can move. */
+/** A zone that can move. */
 export type HomedZone = ZoneEntry & { readonly home: string };
 
 /**
- * Returns the zone at a prefix if its home can move to a region. The prefix may be an expansion of
- * a template.
+ * Returns the zone at a prefix if it can move to a region or to one of `groups`. The prefix may be
+ * an expansion of a template.
  * @throws {MeridianError} BAD_ARGUMENTS, or RESIDENCY_DENIED, with the reason.
  */
 export function movableZone(
@@ -15,37 +16,31 @@ export function movableZone(
   prefix: string,
   to: string,
   regions: readonly string[],
+  groups: Sites["groups"] = new Map(),
 ): HomedZone {
   const zone = zoneAt(zones, prefix);
   if (zone === undefined) {
     throw refused(`there is no zone ${prefix}${hintOf(zones, prefix, regions)}`);
   }
-  const { consistency, home = "", moving, residency } = zone;
-  if (consistency === "strict") {
-    throw refused(`${prefix} is strict: the global tier owns it, so it has no home to move`);
-  }
+  const { consistency, moving } = zone;
+  const home = homeOf(zone);
   if (consistency === "eventual") {
     throw refused(
       `${prefix} is eventual: every region accepts its writes, so it has no home to move`,
     );
   }
-  if (home.includes("{")) {
+  if (home.includes("{") || (prefix.includes("{") && (groups.has(home) || groups.has(to)))) {
     const one = oneOf(prefix, regions);
     throw refused(
       `the home of ${prefix} depends on the path: move one region's zone, such as ${one}`,
     );
   }
   const above = entryOf(zones, prefix);
-  if (above?.prefix !== prefix) checkExpansion(above, home, regions);
+  if (above?.prefix !== prefix) checkExpansion(above, home, groups.has(home) ? [home] : regions);
   if (above === entryOf(zones, zonesPath)) {
     throw refused(`${prefix} contains the zone table, which must stay in ${home}`);
   }
-  checkRegion(to, regions);
-  if (residency?.includes(to) === false) {
-    const message =
-      `the data of ${prefix} may be stored only in ${residency.join(", ")}, ` + `not in ${to}`;
-    throw new MeridianError("RESIDENCY_DENIED", message);
-  }
+  checkTarget(zone, to, regions, groups);
   if (to === home) throw refused(`the home of ${prefix} is already ${to}`);
   if (moving !== undefined && moving.to !== to) {
     const back = `cancel it with a move to ${home}`;
@@ -56,9 +51,40 @@ export function movableZone(
   return { ...zone, home };
 }
 
-function checkRegion(name: string, regions: readonly string[]): void {
-  if (regions.includes(name)) return;
-  throw refused(`there is no region ${name}; regions with a cluster are ${regions.join(", ")}`);
+/** The cluster that owns a zone; empty for an eventual zone, or if there is no zone. */
+export function homeOf(zone: ZoneEntry | undefined): string {
+  return zone?.consistency === "strict" ? groupOf(zone) : (zone?.home ?? "");
+}
+
+function checkTarget(
+  zone: ZoneEntry,
+  to: string,
+  regions: readonly string[],
+  groups: Sites["groups"],
+): void {
+  const { prefix, consistency, residency, degraded } = zone;
+  const isFixed = prefix === "/" || isWithin(prefix, tablesPath);
+  if (isFixed && (consistency === "strict" || groups.has(to))) {
+    throw refused(
+      `${prefix} must stay in ${homeOf(zone)}: create a zone for the data, and move that`,
+    );
+  }
+  if (groups.has(to)) {
+    const fault = faultOfGroupSites({ ...zone, copiedBy: [to] }, groups);
+    if (fault !== undefined) throw new MeridianError("RESIDENCY_DENIED", `${prefix}: ${fault}`);
+  } else if (!regions.includes(to)) {
+    const others = groups.size > 1 ? `, and the groups are ${[...groups.keys()].join(", ")}` : "";
+    throw refused(
+      `there is no region ${to}; regions with a cluster are ${regions.join(", ")}${others}`,
+    );
+  } else if (residency?.includes(to) === false) {
+    const message = `the data of ${prefix} may be stored only in ${residency.join(", ")}, not in ${to}`;
+    throw new MeridianError("RESIDENCY_DENIED", message);
+  } else if (degraded === "provisional") {
+    throw refused(
+      `a regional zone has no provisional writes: set ${prefix} to --degraded refuse first`,
+    );
+  }
 }
 
 /** Rejects a template's expansion if the template is being moved, or if `home` is not a region. */
@@ -88,11 +114,13 @@ function hintOf(zones: readonly ZoneEntry[], prefix: string, regions: readonly s
   }
   const above = entryOf(zones, prefix);
   if (above === undefined) return "";
-  if (above.consistency !== "regional") {
+  if (above.consistency === "eventual") {
     return `: it belongs to ${above.prefix}, which is ${above.consistency} and has no home`;
   }
   const whole = prefix.split("/").slice(0, above.prefix.split("/").length).join("/");
   const rest = `or first create a zone for ${prefix} with the same home`;
+  if (above.prefix === "/" && above.consistency === "strict")
+    return ": first create it, with `meridian zone put`";
   return `: it belongs to ${above.prefix}; move ${above.prefix === "/" ? "/" : whole}, ${rest}`;
 }
 

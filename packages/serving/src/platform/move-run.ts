@@ -1,11 +1,12 @@
 import { fenceAfter, fenceOf, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import type { AuditedCaller } from "../access/call-audit.ts";
-import { drain, type Drained, drainMaxMs, type Homes } from "./move-drain.ts";
+import { drain, type Drained, drainMaxMs, type Homes, refuseSplit } from "./move-drain.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
 import { type Tables, theNode } from "./tables.ts";
 import { zoneAt, zonesRejoined, zonesWith } from "./zone-entries.ts";
+import { arrived, uncopied } from "./move-copies.ts";
 
 /** The last completed step of a move. */
 export type MoveStep = "sealed" | "drained" | "switched" | "started" | "taken back";
@@ -120,8 +121,10 @@ export class MoveRun {
 
   /** Records the new home in the table, unless the move has already ended. */
   async #switch({ old, copy }: Drained): Promise<void> {
-    const { tables } = this.#context;
+    const { tables, member } = this.#context;
     const { prefix, from, to, id } = this.move;
+    const hasGroup = member.tree.isGroup(from) || member.tree.isGroup(to);
+    if (hasGroup) refuseSplit(old);
     this.#reach("drained");
     await tables.edit(theNode, () => {
       const { zones } = tables;
@@ -141,7 +144,10 @@ export class MoveRun {
         id,
         digest,
       };
-      return { [zonesPath]: zonesWith(zones, prefix, { ...zone, home: to, moved }) };
+      const there = hasGroup
+        ? arrived(zone, this.move, old, member.tree.isGroup(to))
+        : uncopied(zone, to);
+      return { [zonesPath]: zonesWith(zones, prefix, { ...there, home: to, moved }) };
     });
   }
 

@@ -8,7 +8,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { type Clock, inStep } from "../clock.ts";
-import { addressFor, type TopologyNode } from "../topology.ts";
+import { addressFor, isGroupMember, type TopologyNode } from "../topology.ts";
 import { healthTickMs, isSilence, MemberHealth } from "./member-health.ts";
 
 /** The dependencies of `OtherClusters`. */
@@ -134,7 +134,7 @@ export class OtherClusters {
     for (;;) {
       // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
       const member = await this.#next(cluster, tried, options);
-      if (member === undefined) throw doubt ?? unavailable(cluster, last);
+      if (member === undefined) throw doubt ?? unavailable(cluster, this.#options.topology(), last);
       tried.add(member.node);
       try {
         // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
@@ -355,8 +355,13 @@ function isUndone(error: MeridianError): boolean {
   return error.code === "NOT_LEADER" || error.code === "GLOBAL_UNAVAILABLE";
 }
 
-function unavailable(cluster: string, cause: MeridianError | undefined): MeridianError {
-  const code = cluster === globalCluster ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
+function unavailable(
+  cluster: string,
+  nodes: readonly TopologyNode[],
+  cause: MeridianError | undefined,
+): MeridianError {
+  const isGroup = nodes.some((node) => node.cluster === cluster && isGroupMember(node));
+  const code = isGroup || cluster === globalCluster ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
   const why = cause?.description ?? "none responds";
   const options = { cause, retryAfterMs: cause?.retryAfterMs ?? 0 };
   return new MeridianError(code, `no member of ${cluster} can serve the request: ${why}`, options);

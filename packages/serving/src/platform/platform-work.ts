@@ -14,6 +14,8 @@ import { RegionChanges } from "./region-changes.ts";
 import { RegionsAsked } from "./regions-asked.ts";
 import { Tables } from "./tables.ts";
 import { ZoneMoves } from "./zone-moves.ts";
+import { GroupChanges } from "./group-changes.ts";
+import { MoveCopies } from "./move-copies.ts";
 
 /** The dependencies of `PlatformWork`. */
 export interface PlatformWorkOptions {
@@ -29,12 +31,13 @@ const lookPeriodMs = 500;
 /** Fraction of a caller's deadline that the work may use. The rest is reserved for the response. */
 const workShare = 0.8;
 
-/** Moves zones and changes regions, on a member of the cluster that stores the zone table. */
+/** Moves zones and changes clusters, on a member of the cluster that stores the zone table. */
 export class PlatformWork {
   readonly #context: PlatformContext;
   readonly #pipeline: Pipeline;
   readonly #moves: ZoneMoves;
   readonly #regions: RegionChanges;
+  readonly #groups: GroupChanges;
   /** Stops the periodic work. */
   readonly stop: () => void;
 
@@ -45,10 +48,15 @@ export class PlatformWork {
     this.#pipeline = pipeline;
     this.#moves = new ZoneMoves(this.#context);
     this.#regions = new RegionChanges(this.#context);
+    this.#groups = new GroupChanges(this.#context);
+    const copies = new MoveCopies(this.#context);
     this.stop = inStep(clock, lookPeriodMs, () => {
       if (member.leader !== member.place.node || this.#refuseElsewhere() !== undefined) return;
       this.#moves.look();
       this.#regions.look();
+      if (!member.tree.holding.isGroup) return;
+      this.#groups.look();
+      copies.look();
     });
   }
 
@@ -65,9 +73,10 @@ export class PlatformWork {
       await tables.sync();
       const refusal = this.#refuseElsewhere() ?? this.#refuseCaller(request, caller);
       if (refusal !== undefined) return { error: encodeRefusal(refusal) };
+      const changes = changeRegion?.isGroup === true ? this.#groups : this.#regions;
       const platform = moveZone
         ? await this.#moves.answer(moveZone, caller, untilMs)
-        : { region: changeRegion && (await this.#regions.answer(changeRegion, caller)) };
+        : { region: changeRegion && (await changes.answer(changeRegion, caller)) };
       return { index: member.tree.appliedIndex, platform };
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;

@@ -1,4 +1,4 @@
-import { faultOfRegion, zonesPath } from "@meridian/tree";
+import { faultOfRegion, type RegionEntry, zonesPath } from "@meridian/tree";
 import {
   type Encodable,
   type IChangeRegion,
@@ -48,9 +48,10 @@ export class RegionChanges {
 
   /** Handles a caller's request. This node must have the current tables. */
   async answer(request: IChangeRegion, caller: AuditedCaller): Promise<Encodable<IRegionChange>> {
-    const { region, members } = request;
+    const { region, members, dryRun } = request;
+    const entry = { region, state: "added", members, isLost: false } as const;
     const found = await (members.length > 0
-      ? this.#add(request, caller)
+      ? addCluster(this.#context, entry, caller, dryRun)
       : this.#remove(request, caller));
     const others = this.#context.member.tree.regions.filter((name) => name !== region);
     return {
@@ -86,56 +87,77 @@ export class RegionChanges {
     await removal.finish(caller);
     return survey;
   }
+}
 
-  async #add(
-    { region, members, dryRun }: IChangeRegion,
-    caller: AuditedCaller,
-  ): Promise<Encodable<IRegionChange>> {
-    const { member, tables, clock, asking, log } = this.#context;
-    const refuse = (): void => {
-      const fault = faultOfRegion(region) ?? this.#faultOfNew(region, members);
-      if (fault !== undefined) throw refused(fault);
-    };
+/** Lists a running region or group. Returns the regions that have not confirmed it. */
+export async function addCluster(
+  context: PlatformContext,
+  entry: Omit<RegionEntry, "sinceMs">,
+  caller: AuditedCaller,
+  dryRun: boolean,
+): Promise<Encodable<IRegionChange>> {
+  const { member, tables, clock, asking, log } = context;
+  const { region } = entry;
+  const refuse = (): void => {
+    const fault =
+      faultOfRegion(region) ?? faultOfName(context, entry) ?? faultOfMembers(context, entry);
+    if (fault !== undefined) throw refused(fault);
+  };
+  refuse();
+  const way = context.others.among(topologyWith([], [{ ...entry, sinceMs: 0 }]));
+  // A response shows that the cluster is running and follows this platform.
+  const request = { zoneDigest: { path: zonesPath }, after: [tables.position] };
+  const { servedBy } = await asking(way)
+    .ask(region, request, clock.nowMs() + 3 * silentMs)
+    .finally(() => way.close());
+  if (servedBy?.cluster !== region) {
+    throw refused(`${servedBy?.node} belongs to ${servedBy?.cluster}, not to ${region}`);
+  }
+  if (dryRun) return {};
+  await tables.edit(caller, () => {
     refuse();
-    const entry = { region, state: "added", members, isLost: false } as const;
-    const way = this.#context.others.among(topologyWith([], [{ ...entry, sinceMs: 0 }]));
-    // A response shows that the cluster is running and follows this platform.
-    const request = { zoneDigest: { path: zonesPath }, after: [tables.position] };
-    const { servedBy } = await asking(way)
-      .ask(region, request, clock.nowMs() + 3 * silentMs)
-      .finally(() => way.close());
-    if (servedBy?.cluster !== region) {
-      throw refused(`${servedBy?.node} belongs to ${servedBy?.cluster}, not to ${region}`);
-    }
-    if (dryRun) return {};
-    await tables.edit(caller, () => {
-      refuse();
-      // A new version of the zone table makes all clients reload the topology.
-      return { ...listWith(this.#context, entry), [zonesPath]: tables.zones };
-    });
-    const others = member.tree.regions.filter((name) => name !== region);
-    const all = asking();
-    const copies = await Promise.all(others.map((name) => all.copyIfAny(name, zonesPath)));
-    log.info({ region }, "a region was added");
-    return { silent: others.filter((_, at) => copies[at] === undefined) };
-  }
+    // A new version of the zone table makes all clients reload the topology.
+    return { ...listWith(context, entry), [zonesPath]: tables.zones };
+  });
+  const others = member.tree.regions.filter((name) => name !== region);
+  const all = asking();
+  const copies = await Promise.all(others.map((name) => all.copyIfAny(name, zonesPath)));
+  log.info({ region }, entry.voters ? "a group was added" : "a region was added");
+  return { silent: others.filter((_, at) => copies[at] === undefined) };
+}
 
-  #faultOfNew(region: string, members: IChangeRegion["members"]): string | undefined {
-    const { member, topology } = this.#context;
-    const { state = "added" } = member.tree.regionList.find((at) => at.region === region) ?? {};
-    if (state === "leaving") return `${region} is being removed`;
-    if (state === "removed")
-      return `${region} was removed, and region names cannot be reused: choose another`;
-    if (members.length > membersMax) return `a region may have at most ${membersMax} members`;
-    if (members.every(({ isObserver }) => isObserver)) return `${region} needs a voter`;
-    const taken = new Set(topology().flatMap((at) => (at.cluster === region ? [] : [at.node])));
-    for (const { node, address } of members) {
-      if (node === "" || !/^\S+:\d+$/.test(address)) return "a member needs a name and host:port";
-      if (taken.has(node)) return `a node named ${node} already exists`;
-      taken.add(node);
-    }
-    return undefined;
+function faultOfName(
+  { member, topology }: PlatformContext,
+  { region, voters }: Omit<RegionEntry, "sinceMs">,
+): string | undefined {
+  const { state = "added" } = member.tree.regionList.find((at) => at.region === region) ?? {};
+  if (state === "leaving") return `${region} is being removed`;
+  if (state === "removed")
+    return `${region} was removed, and names cannot be reused: choose another`;
+  const isTaken = voters
+    ? [...topology(), ...voters].some((node) => node.region === region)
+    : member.tree.isGroup(region);
+  return isTaken
+    ? `${region} would name both a region and a group: choose another name`
+    : undefined;
+}
+
+function faultOfMembers(
+  { topology }: PlatformContext,
+  entry: Omit<RegionEntry, "sinceMs">,
+): string | undefined {
+  const { region, voters } = entry;
+  const members = voters ?? entry.members;
+  if (members.length > membersMax) return `a cluster may have at most ${membersMax} members`;
+  if (!voters && entry.members.every(({ isObserver }) => isObserver))
+    return `${region} needs a voter`;
+  const taken = new Set(topology().flatMap((at) => (at.cluster === region ? [] : [at.node])));
+  for (const { node, address } of members) {
+    if (node === "" || !/^\S+:\d+$/.test(address)) return "a member needs a name and host:port";
+    if (taken.has(node)) return `a node named ${node} already exists`;
+    taken.add(node);
   }
+  return undefined;
 }
 
 function refused(message: string): MeridianError {

@@ -1,6 +1,15 @@
-import { faultOfAcks, mayHold, type Zone, zonesPath, ZoneTable } from "@meridian/tree";
-import type { TopologyNode } from "../topology.ts";
+import {
+  faultOfAcks,
+  globalCluster,
+  isInGroup,
+  mayHold,
+  type Zone,
+  zonesPath,
+  ZoneTable,
+} from "@meridian/tree";
+import { isGroupMember, type TopologyNode } from "../topology.ts";
 import { template, zoneAt, type ZoneEntry } from "./zone-entries.ts";
+import { uncopied } from "./move-copies.ts";
 
 /** The platform as seen by the cluster that stores the tables. */
 export interface Platform {
@@ -14,9 +23,11 @@ export function obstaclesOf(region: string, { zones, regions, topology }: Platfo
   const others = regions.filter((name) => name !== region);
   if (others.length === 0) return [`${region} is the last region: add another one first`];
   const voters = topology.filter((node) => {
-    return node.region === region && (node.role === "global-voter" || node.role === "witness");
+    return node.region === region && isGroupMember(node);
   });
   const names = voters.map(({ node }) => node).join(", ");
+  const [{ cluster = "" } = {}] = voters;
+  const group = cluster === globalCluster ? "the global tier" : `group ${cluster}`;
   const keeper = new ZoneTable(zones).ownership(zonesPath).cluster;
   const acks = faultOfAcks(zones, others);
   return [
@@ -24,7 +35,7 @@ export function obstaclesOf(region: string, { zones, regions, topology }: Platfo
     ...(voters.length === 0
       ? []
       : [
-          `the global tier has members in this region (${names}): ` +
+          `${group} has members in this region (${names}): ` +
             "replace them with `meridian member` first",
         ]),
     ...zones.flatMap((zone) => obstaclesIn(zone, region, others)),
@@ -38,6 +49,7 @@ function obstaclesIn(zone: Zone, region: string, others: readonly string[]): rea
     return [`${prefix} is moving from ${home} to ${moving.to}: wait for the move to finish`];
   }
   if (home === region) return [adviceFor(zone, region, others)];
+  if (isInGroup(zone)) return [];
   const isOnlyThere = residency.includes(region) && !residency.includes(template);
   if (!isOnlyThere || others.some((other) => mayHold(zone, other))) return [];
   return [
@@ -75,7 +87,7 @@ export function zonesWithout(zones: readonly ZoneEntry[], region: string): reado
   return zones.map((zone) => {
     const { residency, priority, replicate } = zone;
     return {
-      ...zone,
+      ...uncopied(zone, region),
       ...(residency && { residency: without(residency) }),
       ...(priority && { priority: without(priority) }),
       ...(typeof replicate === "object" && { replicate: without(replicate) }),

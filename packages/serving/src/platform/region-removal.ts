@@ -144,13 +144,16 @@ export class RegionRemoval {
   }
 }
 
-/** Returns the region list with one region's entry replaced. */
+/** Returns the region list with some entries replaced. */
 export function listWith(
   { member, clock }: PlatformContext,
-  entry: Omit<RegionEntry, "sinceMs">,
+  ...entries: readonly Omit<RegionEntry, "sinceMs">[]
 ): TableEdit {
-  const others = member.tree.regionList.filter(({ region }) => region !== entry.region);
-  return { [regionsPath]: [...others, { ...entry, sinceMs: Math.floor(clock.wallMs()) }] };
+  const others = member.tree.regionList.filter((it) =>
+    entries.every(({ region }) => region !== it.region),
+  );
+  const sinceMs = Math.floor(clock.wallMs());
+  return { [regionsPath]: [...others, ...entries.map((entry) => ({ ...entry, sinceMs }))] };
 }
 
 /** @throws {MeridianError} BAD_ARGUMENTS if there are obstacles. */

@@ -33,9 +33,13 @@ const noZone = {
   strangers: 0,
   backend: "",
   isTorn: false,
+  stores: [],
+  isInUse: false,
+  splitsSession: false,
+  arrivingNodes: 0,
 };
 
-/** Queries regions. Each region responds once it has the current zone table. */
+/** Queries regions and groups. Each responds once it has the current zone table. */
 export class RegionsAsked {
   readonly #others: OtherClusters;
   readonly #table: () => Position;

@@ -40,10 +40,13 @@ export class RemoteTree {
     this.#cluster = cluster;
   }
 
-  /** Reads a znode with strict consistency. Returns undefined if it does not exist. */
-  async read(path: string): Promise<INode | undefined> {
+  /** Reads a znode. Returns undefined if it does not exist. */
+  async read(
+    path: string,
+    consistency: Consistency = Consistency.STRICT,
+  ): Promise<INode | undefined> {
     try {
-      const request = { get: { path }, consistency: Consistency.STRICT };
+      const request = { get: { path }, consistency };
       return (await this.#others.execute(this.#cluster, request)).response?.node;
     } catch (error) {
       if (error instanceof MeridianError && error.code === "NO_NODE") return undefined;

@@ -9,12 +9,14 @@ import {
 import type { AuditedCaller } from "../access/call-audit.ts";
 import { isPassing } from "../redirect.ts";
 import { moveLost } from "./lost-home.ts";
-import { approach, drainMaxMs } from "./move-drain.ts";
-import { movableZone } from "./move-refusal.ts";
+import { approach, drainMaxMs, type Homes, refuseSplit } from "./move-drain.ts";
+import { type HomedZone, movableZone } from "./move-refusal.ts";
 import { MoveRun, type SealedMove, takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
 import { zoneAt, zonesWith } from "./zone-entries.ts";
+import { arrived, copiedTo, firstCopy } from "./move-copies.ts";
+import { sitesOf } from "../writes/zone-sites.ts";
 
 /** Maximum time that a caller waits for the next step before receiving a response anyway. */
 const stepMaxMs = 2_000;
@@ -24,7 +26,7 @@ const clientMaxMs = drainMaxMs + 5_000;
 const runsMax = 1_024;
 
 /**
- * Moves regional zones to other homes. A move is recorded as `moving` in the zone table; while it
+ * Moves zones to other homes. A move is recorded as `moving` in the zone table; while it
  * is set, the zone's home rejects writes. Both the member that received the request and the leader
  * drive the move, so it completes even if a caller or a member dies.
  */
@@ -61,7 +63,7 @@ export class ZoneMoves {
   ): Promise<Encodable<IPlatformResult>> {
     const { lost, dryRun, step, prefix, to, id } = request;
     if (!lost && dryRun) return { move: await this.#plan(request, untilMs) };
-    if (!lost && step !== "") return await this.#follow(request, untilMs);
+    if (!lost && !["", "copying"].includes(step)) return await this.#follow(request, untilMs);
     const begin = (): Promise<Encodable<IZoneMove>> => {
       return lost
         ? moveLost(this.#context, request, caller, untilMs)
@@ -90,14 +92,53 @@ export class ZoneMoves {
     const run = known?.isBroken === false ? known : this.#drive({ prefix, from, to, id, nodes: 0 });
     await run.beyond(step, Math.min(stepMaxMs, untilMs - clock.nowMs()));
     const { copy, pauseMs = 0 } = run.outcome ?? {};
-    const move = { ...run.move, ...sizeOf(copy), step: run.step, pauseMs };
+    const move = {
+      ...run.move,
+      ...sizeOf(copy),
+      step: run.step,
+      pauseMs,
+      stores: member.tree.ownership(prefix).zone.stores,
+    };
     return { move, failure: run.isBroken ? undefined : run.failure?.toWire() };
   }
 
   async #plan({ prefix, to }: IMoveZone, untilMs: number): Promise<Encodable<IZoneMove>> {
-    const { tables, member, asking } = this.#context;
-    const { home: from } = movableZone(tables.zones, prefix, to, member.tree.regions);
-    return { prefix, from, to, ...sizeOf(await asking().copy(from, prefix, untilMs)) };
+    const { member, asking } = this.#context;
+    const zone = this.#movable(prefix, to);
+    const homes = { prefix, from: zone.home, to };
+    const old = await asking().copy(zone.home, prefix, untilMs);
+    if (!this.#hasGroup(homes)) return { ...homes, ...sizeOf(old) };
+    refuseSplit(old);
+    const { stores } = arrived(zone, homes, old, member.tree.isGroup(to));
+    return { ...homes, ...sizeOf(old), stores };
+  }
+
+  #movable(prefix: string, to: string): HomedZone {
+    const { tables, member, topology } = this.#context;
+    const { groups } = sitesOf(topology(), []);
+    return movableZone(tables.zones, prefix, to, member.tree.regions, groups);
+  }
+
+  #hasGroup({ from, to }: Pick<Homes, "from" | "to">): boolean {
+    return [from, to].some((home) => this.#context.member.tree.isGroup(home));
+  }
+
+  /** Has the new home copy a zone that moves to or from a group. See `firstCopy`. */
+  async #copy(homes: Homes, caller: AuditedCaller, untilMs: number): Promise<number | undefined> {
+    const { tables, member, clock } = this.#context;
+    const { prefix, from, to, asked } = homes;
+    // Half of the time is left for the comparison and the seal.
+    const copiedMs = (clock.nowMs() + untilMs) / 2;
+    refuseSplit(await asked.copy(from, prefix, untilMs));
+    await asked.ask(to, { zoneDigest: { path: prefix } }, copiedMs);
+    await tables.edit(caller, () => {
+      const [zone, { zones }] = [this.#movable(prefix, to), tables];
+      if (zone.copiedBy?.includes(to) === true) return undefined;
+      return {
+        [zonesPath]: zonesWith(zones, prefix, copiedTo(zone, zoneAt(zones, prefix) ?? zone, to)),
+      };
+    });
+    return await firstCopy(homes, member.tree.zones().version, copiedMs);
   }
 
   /** Seals the zone once the new home has nearly caught up, unless it is already sealed. */
@@ -106,7 +147,7 @@ export class ZoneMoves {
     caller: AuditedCaller,
     untilMs: number,
   ): Promise<Encodable<IZoneMove>> {
-    const { tables, member, clock, asking } = this.#context;
+    const { tables, clock, asking } = this.#context;
     const { prefix, to } = request;
     const { home, moving, moved } = zoneAt(tables.zones, prefix) ?? {};
     if (moving !== undefined && home === to) return await this.#cancel(request, moving.id, caller);
@@ -114,13 +155,18 @@ export class ZoneMoves {
     // The entry of a zone that has returned to its template is gone, with the record of the move.
     const done = this.#runs.get(request.id);
     if (done?.outcome !== undefined) return { ...done.move, step: "switched" };
-    const { home: from } = movableZone(tables.zones, prefix, to, member.tree.regions);
+    const { home: from } = this.#movable(prefix, to);
     if (moving !== undefined) {
       const { move } =
         this.#runs.get(moving.id) ?? this.#drive({ prefix, from, to, id: moving.id, nodes: 0 });
       return { ...move, ...sizeOf(await asking().copyIfAny(from, prefix)), step: "sealed" };
     }
     const homes = { prefix, from, to, asked: asking(), clock };
+    const hasGroup = this.#hasGroup(homes);
+    const nodes = hasGroup
+      ? await this.#copy(homes, caller, untilMs).catch(unmoved(homes))
+      : undefined;
+    if (nodes !== undefined) return { ...request, from, nodes, step: "copying" };
     const size = sizeOf(
       await approach(homes, Math.min(untilMs, clock.nowMs() + drainMaxMs)).catch(unmoved(homes)),
     );
@@ -130,7 +176,10 @@ export class ZoneMoves {
       const { zones } = tables;
       // A write whose outcome was unknown did apply, and the leader has completed the move.
       if (zoneAt(zones, prefix)?.moved?.id === id) return undefined;
-      const zone = movableZone(zones, prefix, to, member.tree.regions);
+      const zone = this.#movable(prefix, to);
+      if (zone.home !== from || (hasGroup && zone.copiedBy?.includes(to) !== true)) {
+        throw new MeridianError("BAD_VERSION", `${prefix} has changed meanwhile: try again`);
+      }
       id = zone.moving?.id ?? id;
       if (zone.moving !== undefined) return undefined;
       const isNew = !zones.some((each) => each.prefix === prefix);

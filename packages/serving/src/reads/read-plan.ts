@@ -1,4 +1,4 @@
-import type { Ownership } from "@meridian/tree";
+import { isInGroup, type Ownership } from "@meridian/tree";
 import { Consistency } from "@meridian/wire";
 import type { Place } from "../serving-node.ts";
 import type { Refusal } from "../refusal.ts";
@@ -28,11 +28,11 @@ export type ReadPlan =
  * response names the level that was delivered. That is never `quorum`, which a router gathers.
  */
 export function planRead(place: Place, ownership: Ownership, asked: number): ReadPlan {
-  const { cluster, zone } = ownership;
+  const { cluster } = ownership;
   if (cluster === place.cluster && place.tier !== "edge") return planOwn(place, asked);
   if (cluster === undefined) return planEventual(place, ownership, asked);
   if (!isHeldAt(place, ownership)) return moved(place, cluster);
-  const mirrored = zone.replicate !== "none" && place.tier !== "global";
+  const mirrored = isMirroredAt(place, ownership);
   if (mirrored && asked === Consistency.EVENTUAL) {
     return serve(false, Consistency.EVENTUAL, cluster, false);
   }
@@ -41,6 +41,18 @@ export function planRead(place: Place, ownership: Ownership, asked: number): Rea
   }
   const to = place.tier === "edge" && asked === Consistency.REGIONAL ? place.cluster : cluster;
   return moved(place, to);
+}
+
+/** Whether a node's copy of another cluster's zone serves reads. */
+function isMirroredAt({ tier, cluster }: Place, { zone }: Ownership): boolean {
+  const { replicate } = zone;
+  if (tier === "global" || replicate === "none") return false;
+  return replicate === "all" || !isInGroup(zone) || replicate.includes(cluster);
+}
+
+/** Plans a read of a group's copy of the system tables, which only the platform's nodes read. */
+export function planTableRead(cluster: string): ReadPlan {
+  return serve(false, Consistency.EVENTUAL, cluster, false);
 }
 
 function planOwn(place: Place, asked: number): ReadPlan {

@@ -1,4 +1,4 @@
-import { globalCluster, refuseByRules, type Tree, validatePath, zonesPath } from "@meridian/tree";
+import { isInGroup, refuseByRules, type Tree, validatePath, zonesPath } from "@meridian/tree";
 import { Consistency, type IPosition, type IRequest } from "@meridian/wire";
 import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
 import type { Clock } from "../clock.ts";
@@ -13,7 +13,7 @@ import type { PacedReads } from "./paced-reads.ts";
 import { aspectOf } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
-import { moved, planRead, type ReadPlan } from "./read-plan.ts";
+import { moved, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
 import { refuseTornRead } from "./torn-paths.ts";
 import { readZoneDigest } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
@@ -136,7 +136,8 @@ export class Reads {
   #report({ request, reader, deadlineAtMs, respond }: OpenRead): void {
     const { place } = this.#member;
     const { id, losses, receipts, fitZones } = request;
-    if (place.tier !== "regional" && fitZones?.everywhere !== true) {
+    const isServed = place.tier === "edge" ? fitZones?.everywhere : fitZones;
+    if (place.tier !== "regional" && !isServed) {
       const message =
         `${place.node} is not in a regional cluster: ` + "send this request to a regional node";
       return refuse(request, respond, { code: "UNSUPPORTED", message });
@@ -150,7 +151,7 @@ export class Reads {
         return;
       }
       const report =
-        (fitZones && listViolations(tree, fitZones)) ??
+        (fitZones && listViolations(this.#member, fitZones)) ??
         (receipts && listReceipts(tree, receipts, reader)) ??
         (losses && listLosses(tree, losses, reader));
       respond({ id, index: tree.appliedIndex, consistency: Consistency.REGIONAL, ...report });
@@ -221,8 +222,11 @@ export class Reads {
     const { place, tree } = this.#member;
     const ownership = tree.ownership(path);
     const plan = planRead(place, ownership, askedBy(request, ownership.cluster === undefined));
-    if (plan.kind === "refuse" || this.#member.reads?.(path) !== false) return plan;
-    return moved(place, place.cluster);
+    if (plan.kind === "serve")
+      return this.#member.reads?.(path) === false ? moved(place, place.cluster) : plan;
+    const isOwn = request.ownWork && request.consistency === Consistency.EVENTUAL;
+    const isTable = isOwn && tree.holding.isGroup && tree.holding.has(path);
+    return isTable ? planTableRead(ownership.cluster ?? "") : plan;
   }
 
   /**
@@ -263,7 +267,7 @@ export class Reads {
   ): void {
     const { cluster: owner } = this.#member.tree.ownership(path);
     const concerns = (cluster: string): boolean =>
-      owner === undefined ? cluster !== globalCluster : cluster === owner;
+      owner === undefined ? !this.#member.tree.isGroup(cluster) : cluster === owner;
     this.#await(after, concerns, deadlineAtMs, done);
   }
 
@@ -286,7 +290,7 @@ export class Reads {
     const { request, deadlineAtMs, respond, paced } = open;
     // Positions of clusters that this read does not touch must not delay it.
     const concerns = (cluster: string): boolean =>
-      plan.eventual ? cluster !== globalCluster : cluster === plan.ageOf;
+      plan.eventual ? !this.#member.tree.isGroup(cluster) : cluster === plan.ageOf;
     const lost = refuseLostHistory(this.#member, pathOf(request), request.after);
     if (lost !== undefined) return refuse(request, respond, lost);
     const after = positionsAfterMove(this.#member, pathOf(request), request.after);
@@ -339,8 +343,8 @@ export class Reads {
     if (tree.isRemoved(position.cluster)) return "yes";
     const cursor = tree.cursors().get(position.cluster);
     if (cursor === undefined) {
-      // On a global node, a cluster without a mirror cannot affect any readable path.
-      return place.tier === "global" ? "yes" : "behind";
+      // A cluster that is not followed cannot affect any readable path.
+      return tree.holding.follows(position.cluster) ? "behind" : "yes";
     }
     if (cursor.incarnation > position.incarnation) return "forked";
     const isReached =
@@ -349,9 +353,10 @@ export class Reads {
   }
 
   /** Returns a refusal if this node's data is missing, or staler than the request allows. */
-  #refuseStale({ maxStalenessMs }: IRequest, { ageOf }: Serve, ageMs: number): Refusal | undefined {
+  #refuseStale(request: IRequest, { ageOf }: Serve, ageMs: number): Refusal | undefined {
+    const { maxStalenessMs } = request;
     const { tree, place, holdsState = true } = this.#member;
-    if (!holdsState || (ageOf !== place.cluster && !tree.cursors().has(ageOf))) {
+    if (!holdsState || (ageOf !== place.cluster && lacksCopy(tree, ageOf, request))) {
       const message = `${place.node} does not have the data of ${ageOf} yet`;
       return { code: "STALE", message, hint: ageOf };
     }
@@ -415,6 +420,16 @@ export class Reads {
   deadlineAtMs(request: IRequest, defaultMs: number, nowMs: number = this.#clock.nowMs()): number {
     return nowMs + (request.deadlineMs === 0 ? defaultMs : request.deadlineMs);
   }
+}
+
+/** Whether a mirror has no copy of an owner, or may be awaiting its first copy of a zone. */
+function lacksCopy(tree: Tree, owner: string, request: IRequest): boolean {
+  const cursor = tree.cursors().get(owner);
+  if (cursor === undefined || !tree.handovers.awaitsCopy(cursor)) return cursor === undefined;
+  return (request.multiRead?.parts ?? [{ path: pathOf(request) }]).some(({ path }) => {
+    const { zone } = tree.ownership(path);
+    return isInGroup(zone) || tree.isGroup(zone.moved?.from ?? "");
+  });
 }
 
 /** The consistency that a read requests. A sync is strict, or regional in eventual zones. */

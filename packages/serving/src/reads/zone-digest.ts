@@ -19,6 +19,8 @@ export function readZoneDigest(
     stalenessMs: Math.min(ageMs, 2 ** 32 - 1),
     zoneDigest: {
       ...tree.zoneDigest(path),
+      ...tree.usersOf(path),
+      arrivingNodes: tree.copies.all.get(owner)?.nodes,
       zonesVersion: tree.zones().version,
       backend: member.backendIn?.(path),
       isTorn: tree.copies.tornAt(path, false) !== undefined,

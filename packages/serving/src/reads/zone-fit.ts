@@ -1,14 +1,29 @@
 import { utf8Text } from "@meridian/merge";
-import { parseZones, type Tree, zonesPath } from "@meridian/tree";
+import { parseZones, zonesPath } from "@meridian/tree";
 import type { Encodable, IFitZones, IResponse } from "@meridian/wire";
 import { encodeRefusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { faultOfGroupSites, sitesOf } from "../writes/zone-sites.ts";
 
-/** Lists the znodes in a region that conflict with a zone table. */
-export function listViolations(tree: Tree, { table: text }: IFitZones): Encodable<IResponse> {
+/** Lists a cluster's znodes that conflict with a zone table, and zones that exclude its sites. */
+export function listViolations(
+  { tree, place, topology = [] }: Pick<ServingNode, "tree" | "place" | "topology">,
+  { table: text }: IFitZones,
+): Encodable<IResponse> {
   const table = parseZones(utf8Text(text));
-  if (typeof table !== "string") return { zoneFit: { misfits: tree.zoneViolations(table) } };
-  return { error: encodeRefusal({ code: "BAD_ARGUMENTS", message: table }) };
+  if (typeof table === "string") {
+    return { error: encodeRefusal({ code: "BAD_ARGUMENTS", message: table }) };
+  }
+  // Only a group itself knows the members that it has gained.
+  const { groups } = sitesOf(
+    topology.filter(({ cluster }) => cluster === place.cluster),
+    [],
+  );
+  const excluding = table.zones.flatMap((zone) => {
+    const reason = faultOfGroupSites(zone, groups);
+    return reason === undefined ? [] : [{ path: zone.prefix, reason }];
+  });
+  return { zoneFit: { misfits: [...excluding, ...tree.zoneViolations(table)] } };
 }
 
 /** Validates a zone table with the same checks that a write would run. */

@@ -141,8 +141,11 @@ export class SessionService implements StreamHost {
    */
   onApplied(applied: Applied): void {
     const { tree } = this.member;
-    if (tree.rules !== this.#rules || tree.zonesInForce !== this.#residency) this.#revoke();
+    const hasZones = tree.zonesInForce !== this.#residency;
+    if (hasZones || tree.rules !== this.#rules) this.#revoke();
     this.watches.onApplied(applied.transactions, tree);
+    if (hasZones) this.member.onZones?.();
+    if (hasZones) this.#tellSealed();
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
     for (const session of applied.endedSessions) {
       const message = `session ${session} has ended`;
@@ -276,10 +279,10 @@ export class SessionService implements StreamHost {
 
   /** Ends watches that new access rules or zones no longer permit. */
   #revoke(): void {
-    const { rules, zonesInForce, isRestricted } = this.member.tree;
+    const { rules, zonesInForce, isRestricted, holding } = this.member.tree;
     this.#rules = rules;
     this.#residency = zonesInForce;
-    if (rules === undefined && !isRestricted && this.member.place.tier !== "global") return;
+    if (rules === undefined && !isRestricted && !holding.isGroup && !holding.isSelective) return;
     for (const stream of this.#streams) stream.revoke();
     for (const watcher of this.#watchers) watcher.revoke();
   }
@@ -347,6 +350,18 @@ export class SessionService implements StreamHost {
       if (stream === undefined) this.#untold = undefined;
       else stream.tellZones();
     }
+  }
+
+  /**
+   * A group's history of a zone begins with its copy, just before the zone is sealed. Watchers need
+   * a later position to resume there.
+   */
+  #tellSealed(): void {
+    const { tree } = this.member;
+    if (!tree.zonesInForce.some((it) => it.moving && it.copiedBy && it.home === tree.cluster))
+      return;
+    const progress = progressOf(tree, positionOf(this.member));
+    for (const stream of this.#allStreams()) stream.progress(progress);
   }
 
   #tellProgress(): void {

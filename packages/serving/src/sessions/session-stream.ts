@@ -7,7 +7,7 @@ import {
   type FrameHandler,
   largeMessageBytes,
 } from "@meridian/transport";
-import { globalCluster, type Zone } from "@meridian/tree";
+import type { Zone } from "@meridian/tree";
 import {
   type Encodable,
   type IClientFrame,
@@ -44,6 +44,7 @@ import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, isHeartbeat, SessionInput } from "./session-input.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
+import { withoutGroups } from "../earlier-clients.ts";
 
 /** The dependencies of a client stream. */
 export interface StreamHost {
@@ -543,7 +544,7 @@ export class SessionStream
 
   #addBranch(call: MeridianCall, branch: string): void {
     const { member, writes } = this.#host;
-    if (branch !== globalCluster && !member.tree.regions.includes(branch)) {
+    if (!member.tree.isGroup(branch) && !member.tree.regions.includes(branch)) {
       return this.#refuse(call, { code: "BAD_ARGUMENTS", message: "there is no such cluster" });
     }
     const { session, attachment } = this;
@@ -633,7 +634,9 @@ export class SessionStream
     call.end(response);
     if (this.#closed) return;
     const { id } = call.request;
-    this.#packer.respond(response.id === id ? response : { ...response, id }, rest);
+    const isPlain = response.error === undefined || this.#hello?.knowsGroups === true;
+    const told = isPlain ? response : withoutGroups(this.#host.member.tree, response);
+    this.#packer.respond(told.id === id ? told : { ...told, id }, rest);
     this.#flushSoon();
   }
 }

@@ -73,7 +73,9 @@ export class SessionWatches implements WatchSink {
     const fault = validatePath(path);
     if (fault !== undefined) return { code: "BAD_PATH", message: fault };
     if (isKnownKind(kind)) {
-      return refuseElsewhere(this.#source.member, path) ?? this.#refuseUnheard(watch);
+      return (
+        refuseElsewhere(this.#source.member, path) ?? refuseUnheard(this.#source.member, watch)
+      );
     }
     return {
       code: "UNSUPPORTED",
@@ -101,10 +103,6 @@ export class SessionWatches implements WatchSink {
     this.#watches.set(id, watch);
     this.#source.watches.begin(watch);
     return undefined;
-  }
-
-  #refuseUnheard(watch: Omit<IWatch, "from">): Refusal | undefined {
-    return watch.isUnresumable ? refuseUnheard(this.#source.member, watch) : undefined;
   }
 
   #refuseOneMore(id: number): Refusal | undefined {
@@ -204,7 +202,7 @@ export class SessionWatches implements WatchSink {
   }
 
   #refuseNow(watch: RegisteredWatch): Refusal | undefined {
-    return this.access.revoke(watch) ?? this.#refuseUnheard(watch);
+    return this.access.revoke(watch) ?? refuseUnheard(this.#source.member, watch);
   }
 
   fail({ id }: RegisteredWatch, refusal: Refusal): void {

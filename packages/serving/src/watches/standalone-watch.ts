@@ -12,6 +12,7 @@ import { isOnce } from "./watch-events.ts";
 import type { Progress } from "./watch-origins.ts";
 import type { WatchResume } from "./watch-resume.ts";
 import type { WatchReport } from "./watch-report.ts";
+import { refuseUnheard } from "./unheard-watch.ts";
 
 /** Maximum bytes of events that the client may leave unread. Beyond this, the stream is closed. */
 const bufferedBytesMax = 1024 * 1024;
@@ -59,7 +60,10 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
 
   open(request: IWatch): Refusal | undefined {
     const { watches, member } = this.#source;
-    const refused = refuseElsewhere(member, request.path) ?? this.access.refuse(request);
+    const refused =
+      refuseElsewhere(member, request.path) ??
+      refuseUnheard(member, request) ??
+      this.access.refuse(request);
     if (refused !== undefined) return refused;
     const own = positionOf(this.#source.member);
     const outcome = watches.open(watchId, request, member.tree, own, this);
@@ -70,9 +74,11 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     return undefined;
   }
 
-  /** Ends the watch if the caller has lost permission for it. */
+  /** Ends the watch if the caller has lost permission for it, or the node its zone. */
   revoke(): void {
-    const refused = this.#watch && this.access.revoke(this.#watch);
+    const watch = this.#watch;
+    const refused =
+      watch && (this.access.revoke(watch) ?? refuseUnheard(this.#source.member, watch));
     if (refused !== undefined) this.close(refused);
   }
 

@@ -1,24 +1,50 @@
-import { globalCluster, isWithin } from "@meridian/tree";
+import { Holding, isInGroup, type Zone } from "@meridian/tree";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { isRecursive, type WatchSubject } from "./watch-events.ts";
+import { beginsBelow } from "./watch-span.ts";
 
-/**
- * Redirects a watcher to a region if this node would miss some of its events. This happens because
- * the global tier does not mirror other clusters.
- */
+/** Redirects a watcher if this node would miss events, because it does not store their zone. */
 export function refuseUnheard(
   { place, tree }: Pick<ServingNode, "place" | "tree">,
-  { path, kind }: WatchSubject,
+  {
+    path,
+    kind,
+    isUnresumable,
+  }: Pick<WatchSubject, "path" | "kind"> & { readonly isUnresumable?: boolean },
 ): Refusal | undefined {
-  if (place.tier !== "global") return undefined;
-  const { cluster = "" } = tree.ownership(path);
-  const isMixed = (): boolean =>
-    tree.zonesInForce.some(({ prefix, consistency }) => {
-      return consistency !== "strict" && isWithin(prefix, path);
-    });
-  if (cluster === globalCluster && !(isRecursive(kind) && isMixed())) return undefined;
-  const message =
-    `${place.node} does not receive all changes to ${path}: ` + "watch it on a regional node";
-  return { code: "MOVED", message, hint: cluster === globalCluster ? "" : cluster };
+  const { holding } = tree;
+  if (!holding.isGroup && !holding.isSelective) return undefined;
+  const { cluster: owner = "", zone: own } = tree.ownership(path);
+  // Earlier SDKs expect the global tier to omit the zones that have always been the regions'.
+  const counts = (zone: Zone): boolean => {
+    return (
+      isUnresumable || isInGroup(own) || isInGroup(zone) || tree.isGroup(zone.moved?.from ?? "")
+    );
+  };
+  const gapsOf = (holder: Holding) =>
+    (isRecursive(kind) ? gapsBelow(holder, path) : []).filter(counts);
+  const hears = (holder: Holding): boolean => holder.has(path) && gapsOf(holder).length === 0;
+  if (hears(holding)) return undefined;
+  const hearing = [owner, ...tree.regions].filter((cluster) => {
+    return hears(new Holding(holding.zones, { cluster, isGroup: tree.isGroup(cluster) }));
+  });
+  const [first] = hearing;
+  if (first === undefined) {
+    const remedy = "watch each zone, or mirror them with `replicate`";
+    const message = `no cluster stores both ${path} and the zones below it: ${remedy}`;
+    return { code: "UNSUPPORTED", message };
+  }
+  const hint = first !== owner && hearing.length === tree.regions.length ? "" : first;
+  const where = hint === "" ? "on a regional node" : `in ${hint}`;
+  const message = `${place.node} does not receive all changes to ${path}: watch it ${where}`;
+  return { code: "MOVED", message, hint };
+}
+
+/** The zones below a path that a cluster does not store. */
+export function gapsBelow(holding: Holding, path: string): readonly Zone[] {
+  const above = path === "/" ? [] : path.slice(1).split("/");
+  return holding.zones.zones.filter(({ prefix }) => {
+    return beginsBelow(prefix.slice(1).split("/"), above) && !holding.has(prefix);
+  });
 }

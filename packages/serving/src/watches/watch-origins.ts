@@ -1,4 +1,4 @@
-import { globalCluster, type Position, type Tree, type Zone } from "@meridian/tree";
+import type { Position, Tree, Zone } from "@meridian/tree";
 import { isAtOrPast } from "./early-watches.ts";
 import type { WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
@@ -24,7 +24,7 @@ export function originsOf(
 ): Origins {
   if (spansZones(subject, tree)) return { includes: () => true, starts: seen };
   const { cluster: owner, zone } = tree.ownership(subject.path);
-  if (owner === undefined) return { includes: (it) => it !== globalCluster, starts: seen };
+  if (owner === undefined) return { includes: (it) => !tree.isGroup(it), starts: seen };
   const origins = new Set([owner]);
   let starts = seen;
   let isAhead = false;

@@ -42,8 +42,11 @@ function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
     prefixParts.set(zones, prefixes);
   }
   const above = path === "/" ? [] : path.slice(1).split("/");
-  return prefixes.some((parts) => {
-    if (parts.length <= above.length) return false;
-    return above.every((part, place) => part === parts[place] || parts[place] === "{region}");
-  });
+  return prefixes.some((parts) => beginsBelow(parts, above));
+}
+
+/** Whether a zone's prefix is below a path. Both are given as their components. */
+export function beginsBelow(parts: readonly string[], above: readonly string[]): boolean {
+  if (parts.length <= above.length) return false;
+  return above.every((part, place) => part === parts[place] || parts[place] === "{region}");
 }

@@ -2,6 +2,7 @@ import { defaultLimits } from "@meridian/consensus";
 import { unfitData } from "@meridian/merge";
 import {
   type Ability,
+  groupOf,
   identityPath,
   lackingFor,
   type Operation,
@@ -57,7 +58,6 @@ export function checkWrite(
       `${place.node} is an edge and does not accept writes: ` + `write to ${place.cluster}`;
     return { code: "MOVED", message, hint: place.cluster };
   }
-  const isProvisional = operation.kind === "provisional" && member.isCutOff === true;
   const paths = writtenPaths(operation);
   for (let part = 0; part < paths.length; part += 1) {
     const path = paths[part] ?? "";
@@ -67,6 +67,7 @@ export function checkWrite(
     const ownership = tree.ownership(path);
     const passing = refuseForNow(member, path, ownership);
     if (passing !== undefined) return { ...passing, part };
+    const isProvisional = operation.kind === "provisional" && takesProvisional(member, path, paths);
     const refusal =
       refuseOwner(place, ownership, path, isProvisional) ??
       (ownership.zone.conflict === "lww"
@@ -76,6 +77,17 @@ export function checkWrite(
     return tree.cluster === "" ? outside() : { ...refusal, part };
   }
   return refuseUnreadable(member, operation) ?? tree.refuseSize(operation);
+}
+
+/** Whether this region stands in for the owner of a path. One group must settle all of `paths`. */
+function takesProvisional(
+  member: Pick<ServingNode, "tree" | "isCutOff">,
+  path: string,
+  [first = path]: readonly string[],
+): boolean {
+  const { tree } = member;
+  const [group, same] = [groupOf(tree.ownership(path).zone), groupOf(tree.ownership(first).zone)];
+  return group === same && tree.holding.has(path) && member.isCutOff?.(group) === true;
 }
 
 /** Whether a part of a write modifies its znode. */
@@ -152,15 +164,16 @@ export function refuseLacking(
 
 /** Temporarily refuses a write that this cluster or another one will soon accept. */
 function refuseForNow(
-  { place, isReturning }: Pick<ServingNode, "place" | "isReturning">,
+  member: Pick<ServingNode, "place" | "isReturning">,
   path: string,
   { cluster, zone }: Ownership,
 ): Refusal | undefined {
+  const { place } = member;
   if (cluster === place.cluster && zone.moving !== undefined) {
     const message = `${path} is in a zone that is moving to ${zone.moving.to}`;
     return { code: "MOVED", message, retryAfterMs: movingMs };
   }
-  if (cluster !== undefined || isReturning !== true) return undefined;
+  if (cluster !== undefined || member.isReturning?.() !== true) return undefined;
   const { region } = place;
   const message =
     `${region} was disconnected for too long and ` +

@@ -1,17 +1,18 @@
 import { utf8Text } from "@meridian/merge";
 import {
-  type ZoneViolation,
+  groupOf,
   type Operation,
   parseZones,
   type Zone,
-  type ZoneTable,
   zonesPath,
+  type ZoneTable,
+  type ZoneViolation,
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
-import { faultOfSites, sitesOf } from "./zone-sites.ts";
+import { faultOfSites, groupsOf, type Sites, sitesOf } from "./zone-sites.ts";
 
 /** The dependencies of `ZoneCheck`. */
 export interface ZoneCheckOptions {
@@ -56,7 +57,23 @@ export class ZoneCheck {
     }
     const ended = [...known.values()];
     isRuledAnew ||= ended.some((zone) => !isRuledAlike(zone, rulesAt(table, zone)));
-    return isRuledAnew ? await this.#violation(table, bytes) : undefined;
+    const asked = this.#groupsAffected(table, sites).map((group) => this.#ask(group, bytes));
+    const found = await Promise.all([isRuledAnew ? this.#violation(table, bytes) : [], ...asked]);
+    return found.flat().find((violation) => violation !== undefined);
+  }
+
+  /** The groups that would drop a zone without a move, or that a residency would newly bind. */
+  #groupsAffected(table: ZoneTable, { groups }: Sites): readonly string[] {
+    const { tree } = this.#options.member;
+    const affected = [...tree.zonesInForce, ...table.zones].flatMap(({ prefix }) => {
+      const [old, now] = [tree.ownership(prefix), table.ownership(prefix)];
+      const isLeft = old.cluster !== now.cluster && now.zone.moved?.from !== old.cluster;
+      const bound =
+        String(old.residency) === String(now.residency) ? groupsOf(old.zone, groups) : [];
+      const binds = now.residency === undefined ? [] : groupsOf(now.zone, groups);
+      return [isLeft ? (old.cluster ?? "") : "", ...binds.filter((it) => !bound.includes(it))];
+    });
+    return [...new Set(affected)].filter((name) => groups.has(name) && name !== tree.cluster);
   }
 
   async #violation(table: ZoneTable, bytes: Uint8Array): Promise<ZoneViolation | undefined> {
@@ -67,15 +84,16 @@ export class ZoneCheck {
     return [own, ...(await Promise.all(asked))].flat()[0];
   }
 
-  /** The conflicts in another region; empty if none of its nodes responds. */
+  /** The conflicts in another cluster. A group must respond, since it may have the only copy. */
   async #ask(region: string, table: Uint8Array): Promise<readonly ZoneViolation[]> {
     try {
       const request = { fitZones: { table, everywhere: false } };
       const { response } = await this.#options.others.execute(region, request, answerMaxMs);
       return response?.zoneFit?.misfits ?? [];
     } catch (error) {
-      if (error instanceof MeridianError) return [];
-      throw error;
+      if (!(error instanceof MeridianError)) throw error;
+      const reason = `group ${region} must confirm the change, but does not respond: try again`;
+      return this.#options.member.tree.isGroup(region) ? [{ path: zonesPath, reason }] : [];
     }
   }
 }
@@ -91,17 +109,16 @@ function rulesAt(table: Pick<ZoneTable, "ownership">, { prefix }: Zone): Rules |
   if (prefix.includes("{region}")) return undefined;
   const { zone, cluster = "" } = table.ownership(prefix);
   const { consistency, conflict } = zone;
-  return { consistency, conflict, home: consistency === "regional" ? cluster : "" };
+  return { consistency, conflict, home: cluster };
 }
 
 /** Whether data that is compatible with one zone is guaranteed to be compatible with the other. */
 function isRuledAlike(before: Rules | undefined, after: Rules | undefined): boolean {
   if (before === undefined || after === undefined) return false;
-  const hasMoved = after.moved !== undefined && after.moved.from === before.home;
-  const isOwnedAlike = before.home === after.home || hasMoved;
-  return (
-    before.consistency === after.consistency && isOwnedAlike && before.conflict === after.conflict
+  const [old, now] = [before, after].map((it) =>
+    it.consistency === "strict" ? groupOf(it) : it.home,
   );
+  return (old === now || after.moved?.from === old) && before.conflict === after.conflict;
 }
 
 /** The zone table that a write installs, if any. */

@@ -1,13 +1,13 @@
-import type { Zone } from "@meridian/tree";
-import type { TopologyNode } from "../topology.ts";
+import { globalCluster, groupOf, isInGroup, type Zone } from "@meridian/tree";
+import { isGroupMember, type TopologyNode } from "../topology.ts";
 
 const template = "{region}";
 
 /** The regions of a platform, grouped by the roles of their nodes. */
-interface Sites {
+export interface Sites {
   readonly all: readonly string[];
-  /** Regions that hold the log of the strict zones. */
-  readonly global: readonly string[];
+  /** The regions that hold the log of each group, such as the global tier. */
+  readonly groups: ReadonlyMap<string, readonly string[]>;
   /** Regions with a cluster of their own. */
   readonly regional: readonly string[];
 }
@@ -24,9 +24,10 @@ export function sitesOf(topology: readonly TopologyNode[], known: readonly strin
     const regions = topology.filter(isMeant).map(({ region }) => region);
     return [...new Set([...others, ...regions])].sort();
   };
+  const groups = [...new Set(topology.filter(isGroupMember).map(({ cluster }) => cluster))].sort();
   return {
     all: where(known, () => true),
-    global: where([], ({ role }) => role === "global-voter" || role === "witness"),
+    groups: new Map(groups.map((name) => [name, where([], ({ cluster }) => cluster === name)])),
     regional: where(known, ({ role }) => role.startsWith("regional")),
   };
 }
@@ -35,7 +36,52 @@ export function sitesOf(topology: readonly TopologyNode[], known: readonly strin
  * Why the platform's regions cannot store a zone, as a phrase for an error message; undefined if
  * they can.
  */
-export function faultOfSites(zone: Zone, { all, global, regional }: Sites): string | undefined {
+export function faultOfSites(zone: Zone, sites: Sites): string | undefined {
+  const fault = isInGroup(zone) ? faultInGroup(zone, sites) : undefined;
+  return fault ?? faultOfRegions(zone, sites) ?? faultOfGroupSites(zone, sites.groups);
+}
+
+/** The groups whose logs hold a zone's data. */
+export function groupsOf(zone: Partial<Zone>, groups: Sites["groups"]): readonly string[] {
+  const own = zone.consistency === "strict" ? [groupOf(zone)] : [];
+  return [...own, ...(zone.copiedBy ?? [])].filter((name) => groups.has(name));
+}
+
+/** Why a zone's residency excludes a group that stores it. A witness's log holds the values too. */
+export function faultOfGroupSites(
+  zone: Partial<Zone>,
+  groups: Sites["groups"],
+): string | undefined {
+  for (const group of groupsOf(zone, groups)) {
+    const missing =
+      groups.get(group)?.filter((site) => zone.residency?.includes(site) === false) ?? [];
+    if (missing.length === 0) continue;
+    const name = group === globalCluster ? "the global tier" : `group ${group}`;
+    const remedy = "permit every site of it, witnesses included, or choose another home";
+    return `${name} also stores the log of strict zones in ${listOf(missing)}: ${remedy}`;
+  }
+  return undefined;
+}
+
+function faultInGroup(
+  { home, replicate, degraded }: Zone,
+  { groups, regional }: Sites,
+): string | undefined {
+  if (!groups.has(home)) {
+    const other = regional.includes(home)
+      ? "; a zone with its home in a region must be regional"
+      : "";
+    return `there is no group ${home}; the groups are ${listOf([...groups.keys()])}${other}`;
+  }
+  if (degraded === "provisional" && replicate === "none") {
+    return "provisional writes need a mirror: set replicate to all, or to the regions that write";
+  }
+  const absent =
+    typeof replicate === "string" ? undefined : replicate.find((it) => !regional.includes(it));
+  return absent && `there is no region ${absent}; the regions are ${listOf(regional)}`;
+}
+
+function faultOfRegions(zone: Zone, { all, regional }: Sites): string | undefined {
   const { consistency, home, priority = [], residency = [], degraded } = zone;
   if (degraded === "provisional" && consistency !== "strict") {
     return (
@@ -52,10 +98,6 @@ export function faultOfSites(zone: Zone, { all, global, regional }: Sites): stri
   const unknown = residency.find((name) => !isAmong(name, all));
   if (unknown !== undefined) {
     return `unknown region ${unknown} in the residency; the regions are ${listOf(all)}`;
-  }
-  const missing = global.filter((region) => !residency.includes(region));
-  if (consistency === "strict" && missing.length > 0) {
-    return `the global tier also stores the log of strict zones in ${listOf(missing)}`;
   }
   if (consistency !== "eventual" || residency.some((name) => isAmong(name, regional))) {
     return undefined;

@@ -15,7 +15,7 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
   const { membership, roster, events, usage, zones } = handlers;
   return [
     unaryCall(status, (_, caller) => handlers.status(caller)),
-    unaryCall(topology, (_, caller) => handlers.topology(caller)),
+    unaryCall(topology, ({ withGroups }, caller) => handlers.topology(caller, withGroups)),
     unaryCall(transferLeadership, (request, caller) =>
       handlers.transferLeadership(request, caller),
     ),
@@ -80,6 +80,8 @@ function zoneCalls(handlers: ZoneHandlers): readonly UnaryCall[] {
     unaryCall(moveZone, (request, caller) => handlers.move(request, caller)),
     unaryCall(addRegion, (request, caller) => handlers.addRegion(request, caller)),
     unaryCall(removeRegion, (request, caller) => handlers.removeRegion(request, caller)),
+    unaryCall(AdminService.addGroup, (request, caller) => handlers.addGroup(request, caller)),
+    unaryCall(AdminService.removeGroup, (request, caller) => handlers.removeGroup(request, caller)),
   ];
 }
 

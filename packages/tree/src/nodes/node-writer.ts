@@ -198,7 +198,7 @@ export function refuseForeign(
   if (cluster === state.cluster) {
     return zone.moving === undefined ? undefined : refuseMoving(path, zone.moving);
   }
-  if (cluster === undefined && state.cluster !== "global") {
+  if (cluster === undefined && !state.holding.isGroup) {
     if (state.mayKeep(path)) return undefined;
     return {
       code: "MOVED",

@@ -10,7 +10,7 @@ import { Znode } from "../nodes/znode.ts";
 import type { Applied, PartResult } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { type Loss, lossId, type LossReason } from "../zones/journal.ts";
-import { globalCluster } from "../zones/zone-table.ts";
+import { groupOf } from "../zones/zone-table.ts";
 import {
   lastOf,
   partsOf,
@@ -136,7 +136,7 @@ export function settleWrites(
         data,
         stamp: { ms: timeMs, counter: 0, region: state.cluster },
         reason,
-        lostTo: { ms: lostToMs, counter: 0, region: globalCluster },
+        lostTo: { ms: lostToMs, counter: 0, region: groupOf(state.zones.ownership(path).zone) },
       });
     }
   }
@@ -258,13 +258,13 @@ function refuseByList(
 }
 
 function refuseZone(state: State, path: string): Failure | undefined {
-  const { zone, cluster } = state.zones.ownership(path);
+  const { zone } = state.zones.ownership(path);
   const { prefix, conflict, degraded } = zone;
   if (!state.mayKeep(path)) {
     const message = `data of ${prefix} is not allowed in ${state.region}`;
     return { code: "RESIDENCY_DENIED", message };
   }
-  if (cluster !== globalCluster || degraded !== "provisional") {
+  if (zone.consistency !== "strict" || degraded !== "provisional" || !state.holding.has(path)) {
     const message = `${quote(path)} is in ${prefix}, which does not accept provisional writes`;
     return { code: "UNSUPPORTED", message };
   }

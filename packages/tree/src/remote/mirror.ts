@@ -164,6 +164,7 @@ function ruleFor(state: State, origin: string, change: Change): "mirror" | "merg
     state.residueIndex = state.appliedIndex;
     return undefined;
   }
+  if (state.holding.isSelective && !state.holding.has(path)) return undefined;
   if (cluster === undefined) return "merge";
   if (!isUncovered(ownership) || origin === globalCluster) {
     return cluster === origin ? "mirror" : undefined;

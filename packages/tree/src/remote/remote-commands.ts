@@ -6,7 +6,7 @@ import { takeSeed, takeTransaction } from "./mirror.ts";
 import { type PathBounds, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
-import { globalCluster, zonesPath } from "../zones/zone-table.ts";
+import { zonesPath } from "../zones/zone-table.ts";
 
 type ApplyRemote = Extract<Operation, { kind: "apply-remote" }>;
 type Forget = Extract<Operation, { kind: "forget" }>;
@@ -32,13 +32,17 @@ export function applyRemote(
   if (command.hasEarlierMerges === true) state.completeAfter.delete(origin);
   else if (!state.completeAfter.has(origin)) state.completeAfter.set(origin, from);
   const taken: Transaction[] = [];
+  const { isSelective } = state.holding;
   if (operation.transactions.length > 0) state.formerHomes.heardMs.set(origin, timeMs);
   for (const transaction of operation.transactions) {
     const draft = state.draft(index, timeMs);
     takeTransaction(state, draft, transaction);
     taken.push(...state.finish(draft, transaction, index).transactions);
   }
-  state.cursors.set(origin, { cluster: origin, incarnation, index: to });
+  // A table among these changes may require a new copy of the cluster that has sent it.
+  const isDue =
+    (isSelective || state.holding.isSelective) && state.cursors.get(origin)?.index === 0;
+  state.cursors.set(origin, { cluster: origin, incarnation, index: isDue ? 0 : to });
   return { ...unchanged(index), transactions: taken };
 }
 
@@ -115,7 +119,7 @@ export function forgetDeletions(
  */
 function copyOthersAnew(state: State, copied: string): void {
   for (const name of state.cursors.keys()) {
-    if (name !== globalCluster && name !== copied) state.copyAnew(name);
+    if (!state.isGroup(name) && name !== copied) state.copyAnew(name);
   }
 }
 

@@ -5,6 +5,7 @@ import type { State } from "../state.ts";
 import { type EdgeConsumer, mayCopy } from "../zones/edge-policy.ts";
 import { mayHold } from "../zones/residency.ts";
 import { zonesPath } from "../zones/zone-table.ts";
+import { selectedBy, type ZoneSelection } from "../groups/holding.ts";
 
 /** The part of the tree that a consumer starts from. */
 export interface SeedFilter {
@@ -12,6 +13,8 @@ export interface SeedFilter {
   readonly ownOnly: boolean;
   /** Limits the seed to paths at or below these prefixes; empty means all. */
   readonly prefixes: readonly string[];
+  /** Limits the seed to the zones that a consuming cluster stores. */
+  readonly selection?: ZoneSelection | undefined;
   /** Limits the seed to data allowed in this region. Unlimited by default. */
   readonly region?: string;
   /** Limits the seed to data that this edge may copy. Absent unless the consumer is an edge. */
@@ -47,11 +50,11 @@ export function seedRanges(
   bytesMax: number,
 ): Generator<SeedRange, undefined> {
   // Capture these values now, because a generator runs nothing before its first `next`.
-  const { zones, cluster } = state;
+  const { zones, cluster, holding } = state;
   const passes = passing(
     (path) => {
       const owner = zones.ownership(path).cluster;
-      return owner === undefined ? cluster !== "global" : owner === cluster;
+      return owner === undefined ? !holding.isGroup : owner === cluster;
     },
     permittedBy(state, filter),
     filter,
@@ -129,9 +132,11 @@ function permittedBy(state: State, { region, edge }: SeedFilter): Passes {
   };
 }
 
-function passing(isOwn: Passes, mayLeave: Passes, { ownOnly, prefixes }: SeedFilter): Passes {
+function passing(isOwn: Passes, mayLeave: Passes, filter: SeedFilter): Passes {
+  const { ownOnly, prefixes, selection } = filter;
+  const isSelected = selection && selectedBy(selection);
   return (path) => {
-    if (!mayLeave(path)) return false;
+    if (isSelected?.(path) === false || !mayLeave(path)) return false;
     if (prefixes.length > 0 && !prefixes.some((prefix) => isWithin(path, prefix))) return false;
     return !ownOnly || isOwn(path);
   };

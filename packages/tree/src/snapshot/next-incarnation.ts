@@ -5,9 +5,10 @@ import { comparePaths } from "../nodes/path.ts";
 import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
-import { globalCluster, isUncovered, parseZones, ZoneTable } from "../zones/zone-table.ts";
+import { isUncovered, parseZones, ZoneTable } from "../zones/zone-table.ts";
 import { mayHold } from "../zones/residency.ts";
 import type { SnapshotRecord } from "./snapshot.ts";
+import { Holding } from "../groups/holding.ts";
 
 /** The parameters with which a lost cluster restarts. */
 export interface NextIncarnation {
@@ -36,18 +37,16 @@ export function* nextIncarnation(
 ): Generator<SnapshotRecord, undefined> {
   const table = parseZones(utf8Text(founding.zones));
   const zones = typeof table === "string" ? new ZoneTable([]) : table;
+  const holding = new Holding(zones, founding);
   const roots = new Set(zones.roots(founding.regions));
   yield { kind: "header", founding, ...header };
   yield* quotaRecords(quotas);
   for (const record of withRoots(copy, roots)) {
-    if (isKeptBesideNodes(record, founding.cluster, zones)) yield record;
+    if (isKeptBesideNodes(record, holding)) yield record;
     if (record.kind !== "node" || record.change.stat.ephemeralOwner !== 0) continue;
     const { path } = record.change;
     const ownership = zones.ownership(path);
-    const isHeld =
-      founding.cluster === globalCluster
-        ? ownership.cluster === globalCluster || isUncovered(ownership)
-        : mayHold(ownership, founding.cluster);
+    const isHeld = holding.has(path) && (holding.isGroup || mayHold(ownership, founding.cluster));
     const isOwn = ownership.cluster === founding.cluster && !isUncovered(ownership);
     if (isHeld) yield isOwn ? skipping(record, sequenceGap) : record;
     else if (roots.has(path)) yield blank(path);
@@ -56,8 +55,8 @@ export function* nextIncarnation(
 }
 
 /** Whether a record is a tombstone, a lost value or a provisional write that the cluster keeps. */
-function isKeptBesideNodes(record: SnapshotRecord, cluster: string, zones: ZoneTable): boolean {
-  if (cluster === globalCluster) return false;
+function isKeptBesideNodes(record: SnapshotRecord, { cluster, isGroup, zones }: Holding): boolean {
+  if (isGroup) return false;
   if (record.kind === "loss") return mayHold(zones.ownership(record.loss.path), cluster);
   return record.kind === "tombstone" || record.kind === "provisional";
 }

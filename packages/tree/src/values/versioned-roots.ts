@@ -35,6 +35,10 @@ export class VersionedRoots {
     return this.#roots.size === 0;
   }
 
+  get roots(): readonly string[] {
+    return [...this.#roots.keys()];
+  }
+
   /** Whether versions are kept anywhere. */
   get isInUse(): boolean {
     return [...this.#roots].some(([root, isAsked]) => isAsked || this.heeds(root));

@@ -98,8 +98,8 @@ function rootsOf({ region, founding, nodes }: ResidentState, prefix: string): re
  * children that are allowed here, or if the zone table requires it. Returns true if a client had
  * written any of them.
  */
-function removeBelow(
-  { nodes, fixed }: ResidentState,
+export function removeBelow(
+  { nodes, fixed }: Pick<ResidentState, "nodes" | "fixed">,
   root: string,
   isAway: (path: string) => boolean,
 ): boolean {

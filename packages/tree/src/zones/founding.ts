@@ -25,7 +25,7 @@ export function found(
   if (fault !== undefined) return refused(index, fault);
   state.founding = founding;
   state.cluster = cluster;
-  state.zones = table;
+  state.useZones(table);
   ensureRoots(state, state.draft(index, timeMs));
   const node = state.nodes.get(zonesPath);
   if (node !== undefined) {

@@ -52,7 +52,7 @@ export interface Moved {
   readonly id?: string;
 }
 
-/** The settings of a regional zone that is moving or has moved to another home. */
+/** The settings of a zone that is moving or has moved to another home. */
 export interface HomeMoves {
   readonly moving?: Moving;
   readonly moved?: Moved;
@@ -61,6 +61,16 @@ export interface HomeMoves {
    * before.
    */
   readonly fence?: number;
+  /**
+   * Clusters that store the zone for a move to or from a group: the new home before the move, and
+   * the old one for as long as its clients need it.
+   */
+  readonly copiedBy?: readonly string[];
+  /**
+   * The former homes that serve the zone's etcd stores, by root. A store's revisions and leases are
+   * those of one log, so it stays behind and forwards its writes.
+   */
+  readonly stores?: Readonly<Record<string, string>>;
 }
 
 /** Returns the offset added to the owner's indexes to form a zone's fencing tokens. */
@@ -95,28 +105,47 @@ export function fenceAfter(zone: HomeMoves, old: LogPoint, now: LogPoint): numbe
 }
 
 /** The fields of a zone that determine where it can move. */
-interface Homed {
+interface Homed extends HomeMoves {
   readonly consistency: string;
   readonly home: string;
   readonly residency?: readonly string[];
 }
 
 /** The keys of a zone that describe moves. */
-export const moveKeys: readonly (keyof HomeMoves)[] = ["moving", "moved", "fence"];
+export const moveKeys: readonly (keyof HomeMoves)[] = [
+  "moving",
+  "moved",
+  "fence",
+  "copiedBy",
+  "stores",
+];
 
 /** Parses the keys of a zone that describe moves, or describes what is wrong with them. */
 export function parseMoves(fields: ReadonlyMap<string, unknown>, zone: Homed): HomeMoves | string {
   const fence = fields.get("fence");
   if (fence !== undefined && !isCount(fence)) return "fence must be a non-negative integer";
-  const moves = parseMove(fields, zone);
-  return typeof moves === "string" || fence === undefined ? moves : { ...moves, fence };
+  const copies = parseCopies(Object.fromEntries(fields));
+  if (typeof copies === "string") return copies;
+  const moves = parseMove(fields, { ...zone, ...copies });
+  if (typeof moves === "string") return moves;
+  return { ...moves, ...(fence !== undefined && { fence }), ...copies };
+}
+
+function parseCopies({ copiedBy, stores }: HomeMoves): HomeMoves | string {
+  if (copiedBy !== undefined && !(Array.isArray(copiedBy) && copiedBy.every(isName))) {
+    return "copiedBy must be an array of clusters";
+  }
+  if (stores !== undefined && !(stores instanceof Object && Object.values(stores).every(isName))) {
+    return "stores must map paths to clusters";
+  }
+  return { ...(copiedBy && { copiedBy }), ...(stores && { stores }) };
 }
 
 function parseMove(fields: ReadonlyMap<string, unknown>, zone: Homed): HomeMoves | string {
   const [moving, moved] = moveKeys.map((key) => fields.get(key));
   if (moving === undefined && moved === undefined) return {};
-  if (zone.consistency !== "regional" || zone.home.includes("{")) {
-    return "moving and moved require a regional zone with a named home";
+  if (zone.home === "" || zone.home.includes("{")) {
+    return "moving and moved require a zone with a named home";
   }
   if (moving !== undefined && !isMoving(moving)) {
     return "moving must have a region name in `to`, and an `id`";
@@ -132,8 +161,9 @@ function parseMove(fields: ReadonlyMap<string, unknown>, zone: Homed): HomeMoves
   return { ...(moving && { moving }), ...(moved && { moved }) };
 }
 
-function faultOfNewHome({ home, residency }: Homed, to: string): string | undefined {
-  if (residency !== undefined && !residency.includes(to)) {
+function faultOfNewHome({ home, residency, copiedBy = [] }: Homed, to: string): string | undefined {
+  // The table does not have the sites of a group. They are checked before it copies the zone.
+  if (residency?.includes(to) === false && !copiedBy.includes(to)) {
     return `the residency ${quote(residency.join(","))} excludes the new home, ${to}`;
   }
   return to === home ? `${quote(home)} is already the home of the zone` : undefined;

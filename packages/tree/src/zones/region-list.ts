@@ -1,6 +1,7 @@
 import { utf8Text } from "@meridian/merge";
+import type { GroupVoter } from "../groups/group-voters.ts";
 
-/** Path of the node that lists, as JSON, the regions that an operator has added or removed. */
+/** Path of the node that lists, as JSON, the groups and the added or removed regions. */
 export const regionsPath = "/meridian/regions";
 
 /** A member of an added region's cluster. */
@@ -13,7 +14,7 @@ export interface RegionMember {
 }
 
 /**
- * A region that was added or removed at runtime, overriding the nodes' configurations.
+ * A group, or a region that was added or removed at runtime. It overrides configurations.
  *
  * - `added`: the other clusters follow it at the addresses of `members`.
  * - `leaving`: it accepts no writes, and the others replicate its remaining ones.
@@ -27,6 +28,8 @@ export interface RegionEntry {
    */
   readonly sinceMs: number;
   readonly members: readonly RegionMember[];
+  /** Set if `region` names a group, which has these instead of `members`. */
+  readonly voters?: readonly GroupVoter[];
   /**
    * Whether the region was lost. The other regions may then have received different subsets of its
    * last writes, so they resync from each other.
@@ -56,7 +59,7 @@ export function stateIn(
 }
 
 function entryOf(entry: unknown): readonly RegionEntry[] {
-  const { region, state, sinceMs, members, isLost } = fieldsOf(entry);
+  const { region, state, sinceMs, members, voters, isLost } = fieldsOf(entry);
   if (typeof region !== "string" || !states.includes(state)) return [];
   return [
     {
@@ -64,6 +67,7 @@ function entryOf(entry: unknown): readonly RegionEntry[] {
       state: state as RegionEntry["state"],
       sinceMs: typeof sinceMs === "number" ? sinceMs : 0,
       members: Array.isArray(members) ? members.flatMap(memberOf) : [],
+      ...(Array.isArray(voters) && { voters: voters.flatMap(voterOf) }),
       isLost: isLost === true,
     },
   ];
@@ -76,6 +80,14 @@ function memberOf(member: unknown): readonly RegionMember[] {
     Object.entries(fieldsOf(others)).map(([region, other]) => [region, String(other)]),
   );
   return [{ node, address, addressFrom, isObserver: isObserver === true }];
+}
+
+function voterOf(voter: unknown): readonly GroupVoter[] {
+  const { region, group, isWitness } = fieldsOf(voter);
+  if (typeof region !== "string" || typeof group !== "string") return [];
+  return memberOf(voter).map(({ node, address, addressFrom }) => {
+    return { node, region, group, isWitness: isWitness === true, address, addressFrom };
+  });
 }
 
 function fieldsOf(value: unknown): Record<string, unknown> {

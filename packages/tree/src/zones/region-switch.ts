@@ -1,7 +1,6 @@
 import type { Draft } from "../nodes/draft.ts";
 import { parseRegions, type RegionEntry, regionsPath, stateIn } from "./region-list.ts";
 import { fixRoots, type ZonedState } from "./zone-switch.ts";
-import { globalCluster } from "./zone-table.ts";
 
 /** The part of a cluster's state that depends on the list of regions, and the list itself. */
 interface ListedState extends ZonedState {
@@ -32,5 +31,5 @@ export function switchRegions(state: ListedState, draft: Draft): void {
     if (node?.numChildren === 0 && node.dataLength === 0) draft.delete(node, node.deletion(0));
   }
   if (!removed.some(({ isLost }) => isLost)) return;
-  for (const name of state.cursors.keys()) if (name !== globalCluster) state.copyAnew(name);
+  for (const name of state.cursors.keys()) if (!state.isGroup(name)) state.copyAnew(name);
 }

@@ -1,7 +1,8 @@
 import type { Command, Operation } from "../command.ts";
 import { pathOf } from "../keys/key-path.ts";
 import { mayHold } from "./residency.ts";
-import { globalCluster, type ZoneTable } from "./zone-table.ts";
+import type { ZoneTable } from "./zone-table.ts";
+import type { Holding } from "../groups/holding.ts";
 
 /** The paths that a client's write touches, one for each part of a multi. */
 export function writtenPaths(operation: Operation): readonly string[] {
@@ -49,18 +50,16 @@ export function writtenPaths(operation: Operation): readonly string[] {
  * root, whose name all regions may hold.
  */
 export function standInFor(
-  zones: ZoneTable,
-  cluster: string,
+  { zones, cluster, isGroup }: Holding,
   command: Command,
 ): Command | undefined {
   if (!zones.isRestricted) return undefined;
   const { operation, session, sequence, acknowledged, timeMs, attachment = 0 } = command;
   for (const named of namedPaths(zones, operation)) {
     const ownership = zones.ownership(named);
-    const isHeld =
-      cluster === globalCluster
-        ? ownership.residency === undefined || ownership.cluster === globalCluster
-        : mayHold(ownership, cluster);
+    const isHeld = isGroup
+      ? ownership.residency === undefined || ownership.cluster === cluster
+      : mayHold(ownership, cluster);
     if (isHeld) continue;
     const path = named.split("/", ownership.zone.prefix.split("/").length).join("/");
     if (operation.kind === "delete" && named === path) return undefined;

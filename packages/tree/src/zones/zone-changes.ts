@@ -54,6 +54,7 @@ function settingsOf({ moving, moved, ...settings }: Zone): ReadonlyMap<string, s
   const all = {
     ...settings,
     prefix: undefined,
+    stores: settings.stores && JSON.stringify(settings.stores),
     moving: moving && `to ${moving.to}${moving.isLost === true ? " (takeover)" : ""}`,
     moved: moved && `from ${moved.from}${moved.isLost === true ? " (lost)" : ""}`,
   };

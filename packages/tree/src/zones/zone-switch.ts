@@ -3,12 +3,12 @@ import type { Draft } from "../nodes/draft.ts";
 import type { Position } from "../change.ts";
 import { noteFormerHomes, type RememberingState } from "../requests/former-homes.ts";
 import type { Admissions } from "./admissions.ts";
-import { evict, type ResidentState } from "./eviction.ts";
+import { evict } from "./eviction.ts";
 import { fetchTokens, keepTokens } from "./kept-tokens.ts";
 import { keepLostWrites, type LosingState } from "./lost-writes.ts";
 import { mayHold } from "./residency.ts";
 import { findStrays, type MovingState } from "./strays.ts";
-import type { Ownership, Zone } from "./zone.ts";
+import { isInGroup, type Ownership, type Zone } from "./zone.ts";
 import type { ZoneChanges } from "./zone-changes.ts";
 import { type DigestedState, digestZone } from "./zone-digest.ts";
 import {
@@ -21,18 +21,19 @@ import {
   zonesPath,
 } from "./zone-table.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
+import { type HoldingState, switchHolding } from "../groups/holding-switch.ts";
 
 /** The part of a cluster's state that depends on the zone table, and the table itself. */
 export interface ZonedState
-  extends MovingState, LosingState, ResidentState, DigestedState, RememberingState {
+  extends MovingState, LosingState, HoldingState, DigestedState, RememberingState {
   readonly cluster: string;
   readonly incarnation: number;
   readonly admissions: Admissions;
   readonly zoneChanges: ZoneChanges;
   readonly cursors: Map<string, Position>;
   readonly completeAfter: ReadonlyMap<string, number>;
-  copyAnew(cluster: string): void;
-  zones: ZoneTable;
+  isGroup(cluster: string): boolean;
+  useZones(zones: ZoneTable): void;
   fixed: ReadonlySet<string>;
 }
 
@@ -47,7 +48,7 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   if (!readZones(state)) return false;
   state.zoneChanges.note(state.appliedIndex, before, state.zones);
   state.admissions.note(state.appliedIndex, before, state.zones);
-  if (state.founding === undefined) return evict(state, before);
+  if (state.founding === undefined) return drop(state, before);
   const arrivals = arrivalsIn(state, before);
   const goesOn = (zone: Zone): boolean => arrivals.get(zone) === true && followsOn(state, zone);
   oustHolders(state, before);
@@ -65,14 +66,21 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   const isAhead = [...arrivals].some(([{ prefix, home }, isSame]) => {
     return !isSame && home === state.cluster && before.ownership(prefix).zone.moving?.to === home;
   });
-  return evict(state, before) || isAhead;
+  return drop(state, before) || isAhead;
+}
+
+/** Removes what this tree no longer stores. Returns whether a residency has evicted data. */
+function drop(state: ZonedState, before: ZoneTable): boolean {
+  const isEvicted = evict(state, before);
+  switchHolding(state, before);
+  return isEvicted;
 }
 
 /** Reads the table from its node. Returns false if it cannot be parsed. */
 export function readZones(state: ZonedState): boolean {
   const table = parseZones(utf8Text(state.nodes.get(zonesPath)?.data ?? nothing));
   if (typeof table === "string") return false;
-  state.zones = table;
+  state.useZones(table);
   return true;
 }
 
@@ -128,8 +136,8 @@ function endMovedEphemerals(state: ZonedState, before: ZoneTable, draft: Draft):
  * Suppose a path moves from cluster A to cluster B. Changes by B may have arrived before the table
  * did, and were ignored because B did not own the path yet. So B needs a new snapshot, unless
  * `followsOn` holds. The global cluster needs no snapshot, because it sends the table in order with
- * its own changes. Previously uncovered paths need none either, because their changes were accepted
- * from any origin.
+ * its own changes, unless the zone's data has come to it from another home. Previously uncovered
+ * paths need none either, because their changes were accepted from any origin.
  *
  * An eventual zone with a new policy is copied again as well. A value that lost under the old
  * policy may win under the new one, and other regions may still have it.
@@ -145,18 +153,22 @@ function forgetCursors(
   for (const prefix of changedPrefixes(before, state.zones)) {
     for (const path of expandPrefix(prefix, regions)) {
       const now = state.zones.ownership(path);
-      const { cluster } = now;
       const old = before.ownership(path);
       // A newly admitted region is missing the data that was withheld from it.
       const isAdmitted = !mayHold(old, state.region) && mayHold(now, state.region);
       const isUnchanged = before.isStructure(path) || isRuledAlike(old, now);
       if (!isAdmitted && (isUnchanged || goesOn(now.zone))) continue;
-      for (const name of state.cursors.keys()) {
-        if ((name === globalCluster && !isHandedOver) || (cluster ?? name) !== name) continue;
-        state.copyAnew(name);
-      }
+      if (!state.holding.has(path)) continue;
+      for (const name of writersOf(state, now, isHandedOver)) state.copyAnew(name);
     }
   }
+}
+
+/** The clusters whose writes to a path may have arrived under another table. */
+function writersOf(state: ZonedState, { cluster, zone }: Ownership, isHandedOver: boolean) {
+  if (cluster === globalCluster && !isHandedOver && !isInGroup(zone)) return [];
+  if (cluster !== undefined) return state.cursors.has(cluster) ? [cluster] : [];
+  return [...state.cursors.keys()].filter((name) => isHandedOver || !state.isGroup(name));
 }
 
 /**
@@ -165,7 +177,7 @@ function forgetCursors(
  */
 function copyReturned(state: ZonedState, before: ZoneTable): void {
   for (const { prefix, home, moved } of state.zones.zones) {
-    if (moved === undefined) continue;
+    if (moved === undefined || !state.holding.has(prefix)) continue;
     const old = before.ownership(prefix);
     if (old.cluster === home && old.zone.moved?.since !== moved.since) state.copyAnew(home);
   }

@@ -1,14 +1,14 @@
 import { conflictPolicies, isConflictPolicy } from "@meridian/merge";
-import { parentOf, quote, validatePrefix } from "../nodes/path.ts";
+import { isWithin, parentOf, quote, validatePrefix } from "../nodes/path.ts";
 import { accessPath } from "../access/access-table.ts";
 import { quotasPath } from "../quotas/quota-table.ts";
 import { parseResidency, residencyIn, residencyKeys } from "./residency.ts";
 import { acksKeys, parseAcks } from "./acks.ts";
 import { type EdgeCopies, edgeKeys, parseEdge } from "./edge-policy.ts";
 import { moveKeys, parseMoves, fenceOf } from "./home-move.ts";
-import type { Ownership, Zone } from "./zone.ts";
+import { isInGroup, type Ownership, type Zone } from "./zone.ts";
 
-/** Name of the cluster that owns the strict zones. */
+/** Name of the first group, which stores the system tables and strict zones without a home. */
 export const globalCluster = "global";
 /** Path of the zone table, stored as JSON. */
 export const zonesPath = "/meridian/zones";
@@ -25,6 +25,17 @@ const slash = 0x2f;
 const structure: Ownership = {
   zone: { prefix: "/", consistency: "strict", home: "", conflict: "lww", replicate: "all" },
   cluster: globalCluster,
+};
+
+/** Each group keeps its own records below this path, in a node with its name. */
+export const groupsPath = "/meridian/groups";
+
+/** The zone of those records. No table lists it. */
+export const groupRecords: Zone = {
+  ...structure.zone,
+  prefix: `${groupsPath}/${regionTemplate}`,
+  home: regionTemplate,
+  replicate: "none",
 };
 
 /**
@@ -55,6 +66,8 @@ export class ZoneTable {
   readonly isFenced: boolean;
   /** Whether any zone is moving to another home. */
   readonly isMoving: boolean;
+  /** Whether any zone is in a group, or is copied for a move to or from one. */
+  readonly usesGroups: boolean;
   /** Zones that edges do not fully copy, each given as the components of its prefix. */
   readonly #spared: readonly (readonly string[])[];
   readonly #root: Branch = newBranch();
@@ -76,7 +89,9 @@ export class ZoneTable {
     this.isMoving = zones.some(({ moving }) => moving !== undefined);
     const spared = zones.filter(({ edge }) => edge !== undefined);
     this.#spared = spared.map(({ prefix }) => prefix.split("/"));
+    this.usesGroups = zones.some((zone) => isInGroup(zone) || zone.copiedBy !== undefined);
     for (const zone of zones) this.#add(zone);
+    if (this.usesGroups) this.#add(groupRecords);
   }
 
   /** Whether some zone is not fully copied to edges. */
@@ -137,6 +152,7 @@ export class ZoneTable {
    */
   roots(regions: readonly string[]): readonly string[] {
     const roots = new Set<string>(["/", parentOf(zonesPath), zonesPath]);
+    if (this.usesGroups) roots.add(groupsPath);
     for (const { prefix } of this.zones) {
       for (const root of expandPrefix(prefix, regions)) {
         for (let path = root; path !== "/"; path = parentOf(path)) roots.add(path);
@@ -162,6 +178,11 @@ export class ZoneTable {
 /** Whether this is the ownership of the paths that no zone covers. */
 export function isUncovered(ownership: Ownership): boolean {
   return ownership === structure;
+}
+
+/** The group that owns a strict zone. */
+export function groupOf(zone: Partial<Zone>): string {
+  return (isInGroup(zone) && zone.home) || globalCluster;
 }
 
 /** Whether two zones assign the same owners to their paths. */
@@ -258,9 +279,8 @@ function ownedBy(zone: Zone, region: string): Ownership {
 }
 
 function ownerBy(zone: Zone, region: string): Ownership {
-  if (zone.consistency === "strict") return { zone, cluster: globalCluster };
   if (zone.consistency === "eventual") return { zone, cluster: undefined };
-  return { zone, cluster: zone.home === regionTemplate ? region : zone.home };
+  return { zone, cluster: zone.home === regionTemplate ? region : zone.home || globalCluster };
 }
 
 /** The ownership with the longer prefix, or the first if both are equally long. */
@@ -303,7 +323,8 @@ function parseZone(value: unknown): Zone | string {
   const consistency = fields.get("consistency");
   if (!isConsistency(consistency)) return "consistency must be strict, regional or eventual";
   const home = fields.get("home") ?? "";
-  if (typeof home !== "string") return `home must be the name of a region, or ${regionTemplate}`;
+  if (typeof home !== "string")
+    return `home must be the name of a region or group, or ${regionTemplate}`;
   const fault = faultOfPrefix(prefix, consistency) ?? faultOfHome(prefix, consistency, home);
   if (fault !== undefined) return fault;
   const conflict = fields.get("conflict") ?? "lww";
@@ -311,7 +332,7 @@ function parseZone(value: unknown): Zone | string {
     const found = JSON.stringify(conflict);
     return `conflict must be one of ${conflictPolicies.join(", ")}, found ${found}`;
   }
-  const replicate = parseReplicate(fields.get("replicate") ?? "all");
+  const replicate = parseReplicate(fields.get("replicate") ?? defaultReplicate(value));
   if (replicate === undefined) return "replicate must be all, none or an array of regions";
   const zone = { prefix, consistency, home, conflict, replicate };
   const options = parseOptions(fields, zone);
@@ -374,13 +395,24 @@ function faultOfHome(
   consistency: Zone["consistency"],
   home: string,
 ): string | undefined {
-  if ((consistency === "regional") !== (home !== "")) {
-    return "regional zones require a home, and other zones cannot have one";
+  if (consistency === (home === "" ? "regional" : "eventual")) {
+    return "regional zones require a home, and eventual zones cannot have one";
+  }
+  if (isInGroup({ consistency, home })) {
+    if (home === regionTemplate) return "the home of a strict zone must be the name of a group";
+    if (prefix === "/" || isWithin(prefix, parentOf(zonesPath))) {
+      return `${prefix} stays in the global tier: give a home to other zones`;
+    }
   }
   if (home === regionTemplate && !prefix.split("/").includes(regionTemplate)) {
     return `a home of ${regionTemplate} requires ${regionTemplate} as a component of the prefix`;
   }
   return undefined;
+}
+
+/** A group's zone is mirrored only where it asks to be. Provisional writes need a mirror. */
+export function defaultReplicate(zone: Partial<Zone>): "all" | "none" {
+  return isInGroup(zone) && zone.degraded !== "provisional" ? "none" : "all";
 }
 
 function parseReplicate(value: unknown): Zone["replicate"] | undefined {

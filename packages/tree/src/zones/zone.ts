@@ -10,8 +10,8 @@ export interface Zone extends ResidencyPolicy, AckRules, HomeMoves, EdgePolicy {
   readonly prefix: string;
   readonly consistency: "strict" | "regional" | "eventual";
   /**
-   * Region that owns a regional zone. `{region}` means the region named in the path. Empty for
-   * other zones.
+   * The region that owns a regional zone, or the group that owns a strict one. `{region}` means the
+   * region named in the path. A strict zone without a home belongs to the global tier.
    */
   readonly home: string;
   /** How an eventual zone resolves concurrent writes from different regions. */
@@ -26,8 +26,8 @@ export interface Zone extends ResidencyPolicy, AckRules, HomeMoves, EdgePolicy {
    */
   readonly degraded?: "refuse" | "provisional";
   /**
-   * Regions whose mirrors serve reads. This does not keep data out of other regions; only
-   * `residency` does.
+   * Regions whose mirrors serve reads. Other regions store the zone all the same, unless it is a
+   * strict zone with a home.
    */
   readonly replicate: "all" | "none" | readonly string[];
 }
@@ -35,8 +35,13 @@ export interface Zone extends ResidencyPolicy, AckRules, HomeMoves, EdgePolicy {
 /** The cluster that accepts writes to a path, and the path's zone. */
 export interface Ownership {
   readonly zone: Zone;
-  /** "global" or a region. Undefined in eventual zones, where every region accepts writes. */
+  /** A group or a region. Undefined in eventual zones, where every region accepts writes. */
   readonly cluster: string | undefined;
   /** Regions that may hold the path. Defaults to all regions. */
   readonly residency?: readonly string[];
+}
+
+/** Whether a zone is strict and names its group. Only the regions that mirror it store it. */
+export function isInGroup({ consistency, home = "" }: Partial<Zone>): boolean {
+  return consistency === "strict" && home !== "";
 }

@@ -9,12 +9,15 @@ import { readUint64 } from "../integers.ts";
 import {
   RegionChange,
   ZoneMove,
+  readGroupVoter,
   readRegionMember,
   readZoneMisfit,
+  type IGroupVoter,
   type IRegionChange,
   type IRegionMember,
   type IZoneMisfit,
   type IZoneMove,
+  writeGroupVoter,
   writeRegionMember,
   writeZoneMisfit,
 } from "./common.ts";
@@ -1257,7 +1260,13 @@ export function readMemberProgress(r: Reader): IMemberProgress {
 }
 
 /** Requests the nodes and zones. */
-export type ITopologyRequest = Readonly<Record<never, never>>;
+export interface ITopologyRequest {
+  /**
+   * Whether the caller can route to groups. If false, the response omits their members, which
+   * clients of earlier releases would take for regions, and the mirrors of their zones.
+   */
+  readonly withGroups: boolean;
+}
 /** Codec of TopologyRequest. */
 export const TopologyRequest: Codec<ITopologyRequest> = codec(
   "TopologyRequest",
@@ -1265,17 +1274,25 @@ export const TopologyRequest: Codec<ITopologyRequest> = codec(
   readTopologyRequest,
 );
 
-export function writeTopologyRequest(_m: Encodable<ITopologyRequest>, _w: Writer): void {}
+export function writeTopologyRequest(m: Encodable<ITopologyRequest>, w: Writer): void {
+  if (m.withGroups !== undefined && m.withGroups !== false) {
+    w.bool(8, m.withGroups);
+  }
+}
 
 export function readTopologyRequest(r: Reader): ITopologyRequest {
+  let withGroupsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
+      case 8:
+        withGroupsValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return {};
+  return { withGroups: withGroupsValue };
 }
 
 /** Nodes and zones of the platform. */
@@ -1478,7 +1495,10 @@ export interface IZone {
   readonly prefix: string;
   /** Consistency level: strict, regional or eventual. */
   readonly consistency: string;
-  /** Regional zones: the home region; may be {region}. */
+  /**
+   * The region that owns a regional zone, which may be {region}, or the group that owns a strict
+   * one.
+   */
   readonly home: string;
   /** Eventual zones: how concurrent writes are resolved. */
   readonly conflict: string;
@@ -1513,6 +1533,8 @@ export interface IZone {
    * covered the same paths.
    */
   readonly fence: number;
+  /** Clusters that keep a copy because the zone is moving to them, or has moved away from them. */
+  readonly copiedBy: readonly string[];
 }
 /** Codec of Zone. */
 export const Zone: Codec<IZone> = codec("Zone", writeZone, readZone);
@@ -1570,6 +1592,10 @@ export function writeZone(m: Encodable<IZone>, w: Writer): void {
   if (m.fence !== undefined && m.fence !== 0) {
     w.uint64(656, m.fence);
   }
+  if (m.copiedBy !== undefined)
+    for (const item of m.copiedBy) {
+      w.string(666, item);
+    }
 }
 
 export function readZone(r: Reader): IZone {
@@ -1588,6 +1614,7 @@ export function readZone(r: Reader): IZone {
   let movingValue: IZoneMoving | undefined;
   let movedValue: IZoneMoved | undefined;
   let fenceValue = 0;
+  const copiedByValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1636,6 +1663,9 @@ export function readZone(r: Reader): IZone {
       case 656:
         fenceValue = readUint64(r);
         break;
+      case 666:
+        copiedByValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1656,6 +1686,7 @@ export function readZone(r: Reader): IZone {
     moving: movingValue,
     moved: movedValue,
     fence: fenceValue,
+    copiedBy: copiedByValue,
   };
 }
 
@@ -4704,6 +4735,102 @@ export function readAddRegionRequest(r: Reader): IAddRegionRequest {
   return { region: regionValue, members: membersValue };
 }
 
+/** Adds a group to the platform. */
+export interface IAddGroupRequest {
+  /** Name of the group. */
+  readonly group: string;
+  /** Voters and witnesses of the group. */
+  readonly voters: readonly IGroupVoter[];
+}
+/** Codec of AddGroupRequest. */
+export const AddGroupRequest: Codec<IAddGroupRequest> = codec(
+  "AddGroupRequest",
+  writeAddGroupRequest,
+  readAddGroupRequest,
+);
+
+export function writeAddGroupRequest(m: Encodable<IAddGroupRequest>, w: Writer): void {
+  if (m.group !== undefined && m.group !== "") {
+    w.string(10, m.group);
+  }
+  if (m.voters !== undefined)
+    for (const item of m.voters) {
+      const start = w.begin(18);
+      writeGroupVoter(item, w);
+      w.end(start);
+    }
+}
+
+export function readAddGroupRequest(r: Reader): IAddGroupRequest {
+  let groupValue = "";
+  const votersValue: IGroupVoter[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        groupValue = readString(r);
+        break;
+      case 18:
+        votersValue.push(readNested(r, readGroupVoter));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { group: groupValue, voters: votersValue };
+}
+
+/** Removes a group from the platform. */
+export interface IRemoveGroupRequest {
+  /** Name of the group. */
+  readonly group: string;
+  /** Reports what prevents the removal, and changes nothing. */
+  readonly dryRun: boolean;
+  /** Proceeds even if the group still serves ZooKeeper or etcd clients of zones that have left it. */
+  readonly force: boolean;
+}
+/** Codec of RemoveGroupRequest. */
+export const RemoveGroupRequest: Codec<IRemoveGroupRequest> = codec(
+  "RemoveGroupRequest",
+  writeRemoveGroupRequest,
+  readRemoveGroupRequest,
+);
+
+export function writeRemoveGroupRequest(m: Encodable<IRemoveGroupRequest>, w: Writer): void {
+  if (m.group !== undefined && m.group !== "") {
+    w.string(10, m.group);
+  }
+  if (m.dryRun !== undefined && m.dryRun !== false) {
+    w.bool(16, m.dryRun);
+  }
+  if (m.force !== undefined && m.force !== false) {
+    w.bool(24, m.force);
+  }
+}
+
+export function readRemoveGroupRequest(r: Reader): IRemoveGroupRequest {
+  let groupValue = "";
+  let dryRunValue = false;
+  let forceValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        groupValue = readString(r);
+        break;
+      case 16:
+        dryRunValue = r.uint32() !== 0;
+        break;
+      case 24:
+        forceValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { group: groupValue, dryRun: dryRunValue, force: forceValue };
+}
+
 /** Removes a region from the platform. */
 export interface IRemoveRegionRequest {
   /** Name of the region. */
@@ -4781,7 +4908,7 @@ export const AdminService: {
   /** Deletes a zone. Its paths inherit the parent zone's policy. */
   readonly removeZone: Method<IRemoveZoneRequest, IZonePlan>;
   /**
-   * Moves a regional zone to another home region. The move continues if the caller disconnects;
+   * Moves a zone to another region or group. The move continues if the caller disconnects;
    * `Zones` reports it as `moving` until it ends.
    */
   readonly moveZone: Method<IMoveZoneRequest, IZoneMove>;
@@ -4792,6 +4919,10 @@ export const AdminService: {
   readonly addRegion: Method<IAddRegionRequest, IRegionChange>;
   /** Removes a region permanently. Fails, with the reasons, while the platform still depends on it. */
   readonly removeRegion: Method<IRemoveRegionRequest, IRegionChange>;
+  /** Adds a running group to the platform, so that strict zones can name it as their home. */
+  readonly addGroup: Method<IAddGroupRequest, IRegionChange>;
+  /** Removes a group permanently. Fails, with the reasons, while a zone depends on it. */
+  readonly removeGroup: Method<IRemoveGroupRequest, IRegionChange>;
   /** Transfers the leadership of this node's cluster to another member. Call it on the leader. */
   readonly transferLeadership: Method<ITransferLeadershipRequest, ITransferLeadershipResponse>;
   /** Lists the sessions of this node's cluster. Served by members that store the tree. */
@@ -4926,6 +5057,20 @@ export const AdminService: {
   removeRegion: {
     path: "/meridian.v1.Admin/RemoveRegion",
     request: RemoveRegionRequest,
+    response: RegionChange,
+    requestStream: false,
+    responseStream: false,
+  },
+  addGroup: {
+    path: "/meridian.v1.Admin/AddGroup",
+    request: AddGroupRequest,
+    response: RegionChange,
+    requestStream: false,
+    responseStream: false,
+  },
+  removeGroup: {
+    path: "/meridian.v1.Admin/RemoveGroup",
+    request: RemoveGroupRequest,
     response: RegionChange,
     requestStream: false,
     responseStream: false,

@@ -199,6 +199,8 @@ export interface IOpenChanges {
    * has the next part, it sends a new snapshot, whose first part has an empty `after_path`.
    */
   readonly copiedParts: number;
+  /** The zones that a consuming cluster stores. If unset, it stores all. */
+  readonly selection: IZoneSelection | undefined;
 }
 /** Codec of OpenChanges. */
 export const OpenChanges: Codec<IOpenChanges> = codec(
@@ -252,6 +254,11 @@ export function writeOpenChanges(m: Encodable<IOpenChanges>, w: Writer): void {
   if (m.copiedParts !== undefined && m.copiedParts !== 0) {
     w.uint64(104, m.copiedParts);
   }
+  if (m.selection !== undefined) {
+    const start = w.begin(114);
+    writeZoneSelection(m.selection, w);
+    w.end(start);
+  }
 }
 
 export function readOpenChanges(r: Reader): IOpenChanges {
@@ -268,6 +275,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
   let resumesCopiesValue = false;
   let copyValue = "";
   let copiedPartsValue = 0;
+  let selectionValue: IZoneSelection | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -310,6 +318,9 @@ export function readOpenChanges(r: Reader): IOpenChanges {
       case 104:
         copiedPartsValue = readUint64(r);
         break;
+      case 114:
+        selectionValue = readNested(r, readZoneSelection);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -328,6 +339,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
     resumesCopies: resumesCopiesValue,
     copy: copyValue,
     copiedParts: copiedPartsValue,
+    selection: selectionValue,
   };
 }
 
@@ -897,6 +909,50 @@ export function readOriginAge(r: Reader): IOriginAge {
     ageMs: ageMsValue,
     covers: coversValue,
   };
+}
+
+/** Selects paths by zone prefixes, which may contain {region}. The longest matching prefix decides. */
+export interface IZoneSelection {
+  /** Prefixes whose changes are streamed. */
+  readonly kept: readonly string[];
+  /** Prefixes whose changes are omitted. */
+  readonly skipped: readonly string[];
+}
+/** Codec of ZoneSelection. */
+export const ZoneSelection: Codec<IZoneSelection> = codec(
+  "ZoneSelection",
+  writeZoneSelection,
+  readZoneSelection,
+);
+
+export function writeZoneSelection(m: Encodable<IZoneSelection>, w: Writer): void {
+  if (m.kept !== undefined)
+    for (const item of m.kept) {
+      w.string(10, item);
+    }
+  if (m.skipped !== undefined)
+    for (const item of m.skipped) {
+      w.string(18, item);
+    }
+}
+
+export function readZoneSelection(r: Reader): IZoneSelection {
+  const keptValue: string[] = [];
+  const skippedValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        keptValue.push(readString(r));
+        break;
+      case 18:
+        skippedValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { kept: keptValue, skipped: skippedValue };
 }
 
 /**

@@ -757,9 +757,9 @@ export function readZoneMisfit(r: Reader): IZoneMisfit {
 export interface IZoneMove {
   /** Prefix of the zone. */
   readonly prefix: string;
-  /** Previous home region. */
+  /** Previous home. */
   readonly from: string;
-  /** New home region. */
+  /** New home. */
   readonly to: string;
   /** Number of znodes in the zone. */
   readonly nodes: number;
@@ -767,7 +767,10 @@ export interface IZoneMove {
   readonly bytes: number;
   /** Number of ephemeral nodes in the zone. */
   readonly ephemerals: number;
-  /** Last completed step: sealed, drained, switched, started or "taken back". Empty in a dry run. */
+  /**
+   * Last completed step: sealed, drained, switched, started or "taken back". It is copying while a
+   * new home receives its first copy, and empty in a dry run.
+   */
   readonly step: string;
   /** ID of the move, as in `Zone.moving.id`. */
   readonly id: string;
@@ -777,6 +780,8 @@ export interface IZoneMove {
   readonly kept: IPosition | undefined;
   /** Age of the new home's copy at `kept`, in milliseconds. */
   readonly keptAgeMs: number;
+  /** The etcd stores in the zone that the new home does not serve: their clusters, by root. */
+  readonly stores: Readonly<Record<string, string>>;
 }
 /** Codec of ZoneMove. */
 export const ZoneMove: Codec<IZoneMove> = codec("ZoneMove", writeZoneMove, readZoneMove);
@@ -817,6 +822,13 @@ export function writeZoneMove(m: Encodable<IZoneMove>, w: Writer): void {
   if (m.keptAgeMs !== undefined && m.keptAgeMs !== 0) {
     w.uint64(88, m.keptAgeMs);
   }
+  if (m.stores !== undefined)
+    for (const [key, value] of Object.entries(m.stores)) {
+      const start = w.begin(98);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
+    }
 }
 
 export function readZoneMove(r: Reader): IZoneMove {
@@ -831,6 +843,7 @@ export function readZoneMove(r: Reader): IZoneMove {
   let pauseMsValue = 0;
   let keptValue: IPosition | undefined;
   let keptAgeMsValue = 0;
+  const storesValue: Record<string, string> = Object.create(null);
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -867,6 +880,9 @@ export function readZoneMove(r: Reader): IZoneMove {
       case 88:
         keptAgeMsValue = readUint64(r);
         break;
+      case 98:
+        readNested(r, (r) => readMapEntry(r, storesValue));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -883,6 +899,7 @@ export function readZoneMove(r: Reader): IZoneMove {
     pauseMs: pauseMsValue,
     kept: keptValue,
     keptAgeMs: keptAgeMsValue,
+    stores: storesValue,
   };
 }
 
@@ -1023,5 +1040,90 @@ export function readRegionMember(r: Reader): IRegionMember {
     address: addressValue,
     addressFrom: addressFromValue,
     isObserver: isObserverValue,
+  };
+}
+
+/** A voter or witness of a group. */
+export interface IGroupVoter {
+  /** Name of the member. */
+  readonly node: string;
+  /** Region of the member. */
+  readonly region: string;
+  /** Voter group of the member, such as primary. */
+  readonly group: string;
+  /** Whether the member is a witness, which stores the log but serves no clients. */
+  readonly isWitness: boolean;
+  /** The member's default host:port. */
+  readonly address: string;
+  /** host:port for callers in specific regions, by region. */
+  readonly addressFrom: Readonly<Record<string, string>>;
+}
+/** Codec of GroupVoter. */
+export const GroupVoter: Codec<IGroupVoter> = codec("GroupVoter", writeGroupVoter, readGroupVoter);
+
+export function writeGroupVoter(m: Encodable<IGroupVoter>, w: Writer): void {
+  if (m.node !== undefined && m.node !== "") {
+    w.string(10, m.node);
+  }
+  if (m.region !== undefined && m.region !== "") {
+    w.string(18, m.region);
+  }
+  if (m.group !== undefined && m.group !== "") {
+    w.string(26, m.group);
+  }
+  if (m.isWitness !== undefined && m.isWitness !== false) {
+    w.bool(32, m.isWitness);
+  }
+  if (m.address !== undefined && m.address !== "") {
+    w.string(42, m.address);
+  }
+  if (m.addressFrom !== undefined)
+    for (const [key, value] of Object.entries(m.addressFrom)) {
+      const start = w.begin(50);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
+    }
+}
+
+export function readGroupVoter(r: Reader): IGroupVoter {
+  let nodeValue = "";
+  let regionValue = "";
+  let groupValue = "";
+  let isWitnessValue = false;
+  let addressValue = "";
+  const addressFromValue: Record<string, string> = Object.create(null);
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nodeValue = readString(r);
+        break;
+      case 18:
+        regionValue = readString(r);
+        break;
+      case 26:
+        groupValue = readString(r);
+        break;
+      case 32:
+        isWitnessValue = r.uint32() !== 0;
+        break;
+      case 42:
+        addressValue = readString(r);
+        break;
+      case 50:
+        readNested(r, (r) => readMapEntry(r, addressFromValue));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    node: nodeValue,
+    region: regionValue,
+    group: groupValue,
+    isWitness: isWitnessValue,
+    address: addressValue,
+    addressFrom: addressFromValue,
   };
 }

@@ -9,6 +9,7 @@ import { readSint64, readUint64 } from "../integers.ts";
 import {
   readAccessList,
   readError,
+  readGroupVoter,
   readJump,
   readNode,
   readPosition,
@@ -19,6 +20,7 @@ import {
   readZoneMove,
   type IAccessList,
   type IError,
+  type IGroupVoter,
   type IJump,
   type INode,
   type IPosition,
@@ -29,6 +31,7 @@ import {
   type IZoneMove,
   writeAccessList,
   writeError,
+  writeGroupVoter,
   writeJump,
   writeNode,
   writePosition,
@@ -270,6 +273,8 @@ export interface IHello {
    * `attachment` above that of every earlier stream, so this stream takes the session over.
    */
   readonly takesOver: boolean;
+  /** Whether the client can follow MOVED to a group. If false, it gets UNSUPPORTED instead. */
+  readonly knowsGroups: boolean;
 }
 /** Codec of Hello. */
 export const Hello: Codec<IHello> = codec("Hello", writeHello, readHello);
@@ -304,6 +309,9 @@ export function writeHello(m: Encodable<IHello>, w: Writer): void {
   if (m.takesOver !== undefined && m.takesOver !== false) {
     w.bool(72, m.takesOver);
   }
+  if (m.knowsGroups !== undefined && m.knowsGroups !== false) {
+    w.bool(80, m.knowsGroups);
+  }
 }
 
 export function readHello(r: Reader): IHello {
@@ -316,6 +324,7 @@ export function readHello(r: Reader): IHello {
   let visitorValue: IVisitor | undefined;
   let awaitsAttachmentValue = false;
   let takesOverValue = false;
+  let knowsGroupsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -346,6 +355,9 @@ export function readHello(r: Reader): IHello {
       case 72:
         takesOverValue = r.uint32() !== 0;
         break;
+      case 80:
+        knowsGroupsValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -360,6 +372,7 @@ export function readHello(r: Reader): IHello {
     visitor: visitorValue,
     awaitsAttachment: awaitsAttachmentValue,
     takesOver: takesOverValue,
+    knowsGroups: knowsGroupsValue,
   };
 }
 
@@ -3500,6 +3513,14 @@ export interface IZoneDigest {
   readonly backend: string;
   /** Whether the copy mixes two states of the zone, because a large snapshot has arrived in part. */
   readonly isTorn: boolean;
+  /** Roots of the etcd stores in the zone. */
+  readonly stores: readonly string[];
+  /** Whether the cluster serves sessions or etcd stores from its copy of the zone. */
+  readonly isInUse: boolean;
+  /** Whether a session of plain calls owns nodes both in the zone and outside of it. */
+  readonly splitsSession: boolean;
+  /** Number of nodes received of a snapshot of the zone's home that has not ended. */
+  readonly arrivingNodes: number;
 }
 /** Codec of ZoneDigest. */
 export const ZoneDigest: Codec<IZoneDigest> = codec("ZoneDigest", writeZoneDigest, readZoneDigest);
@@ -3529,6 +3550,19 @@ export function writeZoneDigest(m: Encodable<IZoneDigest>, w: Writer): void {
   if (m.isTorn !== undefined && m.isTorn !== false) {
     w.bool(64, m.isTorn);
   }
+  if (m.stores !== undefined)
+    for (const item of m.stores) {
+      w.string(74, item);
+    }
+  if (m.isInUse !== undefined && m.isInUse !== false) {
+    w.bool(80, m.isInUse);
+  }
+  if (m.splitsSession !== undefined && m.splitsSession !== false) {
+    w.bool(88, m.splitsSession);
+  }
+  if (m.arrivingNodes !== undefined && m.arrivingNodes !== 0) {
+    w.uint64(96, m.arrivingNodes);
+  }
 }
 
 export function readZoneDigest(r: Reader): IZoneDigest {
@@ -3540,6 +3574,10 @@ export function readZoneDigest(r: Reader): IZoneDigest {
   let strangersValue = 0;
   let backendValue = "";
   let isTornValue = false;
+  const storesValue: string[] = [];
+  let isInUseValue = false;
+  let splitsSessionValue = false;
+  let arrivingNodesValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3567,6 +3605,18 @@ export function readZoneDigest(r: Reader): IZoneDigest {
       case 64:
         isTornValue = r.uint32() !== 0;
         break;
+      case 74:
+        storesValue.push(readString(r));
+        break;
+      case 80:
+        isInUseValue = r.uint32() !== 0;
+        break;
+      case 88:
+        splitsSessionValue = r.uint32() !== 0;
+        break;
+      case 96:
+        arrivingNodesValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3580,6 +3630,10 @@ export function readZoneDigest(r: Reader): IZoneDigest {
     strangers: strangersValue,
     backend: backendValue,
     isTorn: isTornValue,
+    stores: storesValue,
+    isInUse: isInUseValue,
+    splitsSession: splitsSessionValue,
+    arrivingNodes: arrivingNodesValue,
   };
 }
 
@@ -4746,7 +4800,7 @@ export interface IMoveZone {
   /** Prefix of the zone. */
   readonly prefix: string;
   /**
-   * New home region. Naming the current home cancels a move in progress. With `lost`, defaults to
+   * New home. Naming the current home cancels a move in progress. With `lost`, defaults to
    * the region with the best copy.
    */
   readonly to: string;
@@ -4838,6 +4892,10 @@ export interface IChangeRegion {
   readonly dryRun: boolean;
   /** Removes the region even if it or another region is unreachable. */
   readonly force: boolean;
+  /** Whether `region` names a group. It is added with `voters`, or removed if there are none. */
+  readonly isGroup: boolean;
+  /** Voters and witnesses of the group to add. */
+  readonly voters: readonly IGroupVoter[];
 }
 /** Codec of ChangeRegion. */
 export const ChangeRegion: Codec<IChangeRegion> = codec(
@@ -4862,6 +4920,15 @@ export function writeChangeRegion(m: Encodable<IChangeRegion>, w: Writer): void 
   if (m.force !== undefined && m.force !== false) {
     w.bool(32, m.force);
   }
+  if (m.isGroup !== undefined && m.isGroup !== false) {
+    w.bool(40, m.isGroup);
+  }
+  if (m.voters !== undefined)
+    for (const item of m.voters) {
+      const start = w.begin(50);
+      writeGroupVoter(item, w);
+      w.end(start);
+    }
 }
 
 export function readChangeRegion(r: Reader): IChangeRegion {
@@ -4869,6 +4936,8 @@ export function readChangeRegion(r: Reader): IChangeRegion {
   const membersValue: IRegionMember[] = [];
   let dryRunValue = false;
   let forceValue = false;
+  let isGroupValue = false;
+  const votersValue: IGroupVoter[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4884,11 +4953,24 @@ export function readChangeRegion(r: Reader): IChangeRegion {
       case 32:
         forceValue = r.uint32() !== 0;
         break;
+      case 40:
+        isGroupValue = r.uint32() !== 0;
+        break;
+      case 50:
+        votersValue.push(readNested(r, readGroupVoter));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { region: regionValue, members: membersValue, dryRun: dryRunValue, force: forceValue };
+  return {
+    region: regionValue,
+    members: membersValue,
+    dryRun: dryRunValue,
+    force: forceValue,
+    isGroup: isGroupValue,
+    voters: votersValue,
+  };
 }
 
 /** The result of a zone move or a region change. */

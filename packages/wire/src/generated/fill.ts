@@ -64,6 +64,7 @@ import type {
   IKeptSession,
   IReadPart,
   IRegionMember,
+  IGroupVoter,
   IStat,
   ISibling,
   IMultiPart,
@@ -125,6 +126,7 @@ function fillHello(m: Encodable<IHello>): IHello {
     visitor: m.visitor && fillVisitor(m.visitor),
     awaitsAttachment: m.awaitsAttachment ?? false,
     takesOver: m.takesOver ?? false,
+    knowsGroups: m.knowsGroups ?? false,
   };
 }
 
@@ -425,6 +427,8 @@ function fillChangeRegion(m: Encodable<IChangeRegion>): IChangeRegion {
     members: m.members?.map(fillRegionMember) ?? [],
     dryRun: m.dryRun ?? false,
     force: m.force ?? false,
+    isGroup: m.isGroup ?? false,
+    voters: m.voters?.map(fillGroupVoter) ?? [],
   };
 }
 
@@ -512,6 +516,10 @@ function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
     strangers: m.strangers === undefined ? 0 : integerWithin(m.strangers, 0, Infinity),
     backend: m.backend ?? "",
     isTorn: m.isTorn ?? false,
+    stores: m.stores?.slice() ?? [],
+    isInUse: m.isInUse ?? false,
+    splitsSession: m.splitsSession ?? false,
+    arrivingNodes: m.arrivingNodes === undefined ? 0 : integerWithin(m.arrivingNodes, 0, Infinity),
   };
 }
 
@@ -575,6 +583,17 @@ function fillRegionMember(m: Encodable<IRegionMember>): IRegionMember {
     address: m.address ?? "",
     addressFrom: Object.assign(Object.create(null), m.addressFrom),
     isObserver: m.isObserver ?? false,
+  };
+}
+
+function fillGroupVoter(m: Encodable<IGroupVoter>): IGroupVoter {
+  return {
+    node: m.node ?? "",
+    region: m.region ?? "",
+    group: m.group ?? "",
+    isWitness: m.isWitness ?? false,
+    address: m.address ?? "",
+    addressFrom: Object.assign(Object.create(null), m.addressFrom),
   };
 }
 
@@ -664,6 +683,7 @@ function fillZoneMove(m: Encodable<IZoneMove>): IZoneMove {
     pauseMs: m.pauseMs === undefined ? 0 : integerWithin(m.pauseMs, 0, Infinity),
     kept: m.kept && fillPosition(m.kept),
     keptAgeMs: m.keptAgeMs === undefined ? 0 : integerWithin(m.keptAgeMs, 0, Infinity),
+    stores: Object.assign(Object.create(null), m.stores),
   };
 }
 

@@ -148,6 +148,10 @@ export {
   type IMoveZoneRequest,
   AddRegionRequest,
   type IAddRegionRequest,
+  AddGroupRequest,
+  type IAddGroupRequest,
+  RemoveGroupRequest,
+  type IRemoveGroupRequest,
   RemoveRegionRequest,
   type IRemoveRegionRequest,
   AdminService,
@@ -176,6 +180,8 @@ export {
   type IBookmark,
   OriginAge,
   type IOriginAge,
+  ZoneSelection,
+  type IZoneSelection,
   ChangesService,
 } from "./changes.ts";
 export {
@@ -208,6 +214,8 @@ export {
   type IRegionChange,
   RegionMember,
   type IRegionMember,
+  GroupVoter,
+  type IGroupVoter,
 } from "./common.ts";
 export {
   SessionStep,

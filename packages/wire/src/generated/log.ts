@@ -2477,6 +2477,8 @@ export interface IBootstrap {
   readonly regions: readonly string[];
   /** The zone table, as JSON. */
   readonly zones: Uint8Array;
+  /** Whether the cluster is a group other than the global tier. */
+  readonly isGroup: boolean;
 }
 /** Codec of Bootstrap. */
 export const Bootstrap: Codec<IBootstrap> = codec("Bootstrap", writeBootstrap, readBootstrap);
@@ -2492,12 +2494,16 @@ export function writeBootstrap(m: Encodable<IBootstrap>, w: Writer): void {
   if (m.zones !== undefined && m.zones.length > 0) {
     w.bytes(26, m.zones);
   }
+  if (m.isGroup !== undefined && m.isGroup !== false) {
+    w.bool(32, m.isGroup);
+  }
 }
 
 export function readBootstrap(r: Reader): IBootstrap {
   let clusterValue = "";
   const regionsValue: string[] = [];
   let zonesValue: Uint8Array = EMPTY;
+  let isGroupValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2510,11 +2516,14 @@ export function readBootstrap(r: Reader): IBootstrap {
       case 26:
         zonesValue = r.bytes();
         break;
+      case 32:
+        isGroupValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { cluster: clusterValue, regions: regionsValue, zones: zonesValue };
+  return { cluster: clusterValue, regions: regionsValue, zones: zonesValue, isGroup: isGroupValue };
 }
 
 /** The time and region of a write in an eventual zone. */

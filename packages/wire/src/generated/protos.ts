@@ -25,6 +25,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 MoveZone: { requestType: "MoveZoneRequest", responseType: "ZoneMove" },
                 AddRegion: { requestType: "AddRegionRequest", responseType: "RegionChange" },
                 RemoveRegion: { requestType: "RemoveRegionRequest", responseType: "RegionChange" },
+                AddGroup: { requestType: "AddGroupRequest", responseType: "RegionChange" },
+                RemoveGroup: { requestType: "RemoveGroupRequest", responseType: "RegionChange" },
                 TransferLeadership: {
                   requestType: "TransferLeadershipRequest",
                   responseType: "TransferLeadershipResponse",
@@ -194,7 +196,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 active: { type: "bool", id: 4 },
               },
             },
-            TopologyRequest: { fields: {} },
+            TopologyRequest: {
+              fields: { withGroups: { type: "bool", id: 1, protoName: "with_groups" } },
+            },
             TopologyResponse: {
               fields: {
                 nodes: { rule: "repeated", type: "NodeAddress", id: 1 },
@@ -239,6 +243,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 moving: { type: "ZoneMoving", id: 80 },
                 moved: { type: "ZoneMoved", id: 81 },
                 fence: { type: "uint64", id: 82 },
+                copiedBy: { rule: "repeated", type: "string", id: 83, protoName: "copied_by" },
               },
             },
             ZoneMoving: {
@@ -550,6 +555,19 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 members: { rule: "repeated", type: "RegionMember", id: 2 },
               },
             },
+            AddGroupRequest: {
+              fields: {
+                group: { type: "string", id: 1 },
+                voters: { rule: "repeated", type: "GroupVoter", id: 2 },
+              },
+            },
+            RemoveGroupRequest: {
+              fields: {
+                group: { type: "string", id: 1 },
+                dryRun: { type: "bool", id: 2, protoName: "dry_run" },
+                force: { type: "bool", id: 3 },
+              },
+            },
             RemoveRegionRequest: {
               fields: {
                 region: { type: "string", id: 1 },
@@ -682,6 +700,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 pauseMs: { type: "uint64", id: 9, protoName: "pause_ms" },
                 kept: { type: "Position", id: 10 },
                 keptAgeMs: { type: "uint64", id: 11, protoName: "kept_age_ms" },
+                stores: { rule: "repeated", type: "StoresEntry", id: 12 },
+              },
+              nested: {
+                StoresEntry: {
+                  options: { map_entry: true },
+                  fields: { key: { type: "string", id: 1 }, value: { type: "string", id: 2 } },
+                },
               },
             },
             RegionChange: {
@@ -698,6 +723,22 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 address: { type: "string", id: 2 },
                 addressFrom: { rule: "repeated", type: "AddressFromEntry", id: 3 },
                 isObserver: { type: "bool", id: 4, protoName: "is_observer" },
+              },
+              nested: {
+                AddressFromEntry: {
+                  options: { map_entry: true },
+                  fields: { key: { type: "string", id: 1 }, value: { type: "string", id: 2 } },
+                },
+              },
+            },
+            GroupVoter: {
+              fields: {
+                node: { type: "string", id: 1 },
+                region: { type: "string", id: 2 },
+                group: { type: "string", id: 3 },
+                isWitness: { type: "bool", id: 4, protoName: "is_witness" },
+                address: { type: "string", id: 5 },
+                addressFrom: { rule: "repeated", type: "AddressFromEntry", id: 6 },
               },
               nested: {
                 AddressFromEntry: {
@@ -743,6 +784,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 resumesCopies: { type: "bool", id: 11, protoName: "resumes_copies" },
                 copy: { type: "string", id: 12 },
                 copiedParts: { type: "uint64", id: 13, protoName: "copied_parts" },
+                selection: { type: "ZoneSelection", id: 14 },
               },
             },
             EdgeParts: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -812,6 +854,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 incarnation: { type: "uint64", id: 3 },
                 ageMs: { type: "uint64", id: 4, protoName: "age_ms" },
                 covers: { type: "uint64", id: 5 },
+              },
+            },
+            ZoneSelection: {
+              fields: {
+                kept: { rule: "repeated", type: "string", id: 1 },
+                skipped: { rule: "repeated", type: "string", id: 2 },
               },
             },
             EntryKind: {
@@ -1139,6 +1187,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 cluster: { type: "string", id: 1 },
                 regions: { rule: "repeated", type: "string", id: 2 },
                 zones: { type: "bytes", id: 3 },
+                isGroup: { type: "bool", id: 4, protoName: "is_group" },
               },
             },
             ChangeKind: {
@@ -1433,6 +1482,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 visitor: { type: "Visitor", id: 7 },
                 awaitsAttachment: { type: "bool", id: 8, protoName: "awaits_attachment" },
                 takesOver: { type: "bool", id: 9, protoName: "takes_over" },
+                knowsGroups: { type: "bool", id: 10, protoName: "knows_groups" },
               },
             },
             Visitor: { fields: { identities: { rule: "repeated", type: "string", id: 1 } } },
@@ -1831,6 +1881,10 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 strangers: { type: "uint64", id: 6 },
                 backend: { type: "string", id: 7 },
                 isTorn: { type: "bool", id: 8, protoName: "is_torn" },
+                stores: { rule: "repeated", type: "string", id: 9 },
+                isInUse: { type: "bool", id: 10, protoName: "is_in_use" },
+                splitsSession: { type: "bool", id: 11, protoName: "splits_session" },
+                arrivingNodes: { type: "uint64", id: 12, protoName: "arriving_nodes" },
               },
             },
             ZoneFit: { fields: { misfits: { rule: "repeated", type: "ZoneMisfit", id: 1 } } },
@@ -1977,6 +2031,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 members: { rule: "repeated", type: "RegionMember", id: 2 },
                 dryRun: { type: "bool", id: 3, protoName: "dry_run" },
                 force: { type: "bool", id: 4 },
+                isGroup: { type: "bool", id: 5, protoName: "is_group" },
+                voters: { rule: "repeated", type: "GroupVoter", id: 6 },
               },
             },
             PlatformResult: {

@@ -47,7 +47,7 @@ export class LeaseWrites {
 
   #write(session: Session, cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
     const way = wayTo(this.#node.others, cluster, this.#node.place.region);
-    const hello = { ...keptAbroad(session), create: true };
+    const hello = { ...keptAbroad(session), create: true, knowsGroups: true };
     let lastId = 0;
     const nextId = (): number => (lastId += 1);
     const options = { way, visitor, hello, nextId, responseTimeoutMs: undefined };

@@ -12,8 +12,8 @@ import type { KeyPlace } from "../store/present-keys.ts";
 import { zoneRoots } from "./foreign-zones.ts";
 
 /**
- * Guards the keys that a residency policy excludes from the door's region. The door serves reads
- * from its local copy, in which these keys would appear not to exist.
+ * Guards the keys that a residency policy excludes from the door's region, or that its cluster does
+ * not mirror. The door serves reads from its local copy, in which they would appear not to exist.
  */
 export class WithheldKeys {
   readonly #place: KeyPlace;
@@ -26,9 +26,10 @@ export class WithheldKeys {
     this.#region = region;
   }
 
-  /** Whether any zone has a residency policy. */
+  /** Whether any zone has a residency policy or a group. */
   get isAny(): boolean {
-    return this.#place.tree.isRestricted;
+    const { isRestricted, holding } = this.#place.tree;
+    return isRestricted || holding.isSelective;
   }
 
   /** A version that changes whenever the set of withheld keys may have changed. */
@@ -46,7 +47,12 @@ export class WithheldKeys {
     const paths = isOneKey(range) ? [pathOf(root, range.from)] : this.#meeting(range, isRead);
     for (const path of paths) {
       const ownership = tree.ownership(path);
-      if (mayHold(ownership, this.#region)) continue;
+      if (this.#isStored(path)) continue;
+      if (mayHold(ownership, this.#region)) {
+        const cause = `${tree.cluster} does not store zone ${ownership.zone.prefix}`;
+        const remedy = "use a door with its root in that zone";
+        throw new EtcdError(StatusCode.FAILED_PRECONDITION, `meridian: ${cause}: ${remedy}`);
+      }
       const message =
         `meridian: zone ${ownership.zone.prefix} is restricted to ` +
         `${ownership.residency?.join(", ")}: this door cannot serve its keys`;
@@ -54,14 +60,17 @@ export class WithheldKeys {
     }
   }
 
+  #isStored(path: string): boolean {
+    const { tree } = this.#place;
+    return tree.holding.has(path) && mayHold(tree.ownership(path), this.#region);
+  }
+
   /** The roots of the restricted zones that overlap a range. */
   #meeting({ from, to }: KeyRange, isRead: boolean): readonly string[] {
     const { tree, root } = this.#place;
     if (tree.zonesInForce !== this.#zones) {
       this.#zones = tree.zonesInForce;
-      this.#paths = zoneRoots(this.#place).filter((path) => {
-        return !mayHold(tree.ownership(path), this.#region);
-      });
+      this.#paths = zoneRoots(this.#place).filter((path) => !this.#isStored(path));
     }
     return this.#paths.filter((path) => {
       if (isWithin(root, path)) return true;

@@ -96,7 +96,7 @@ export class RelayHost {
     if (!serving || !isReadable) {
       return new MeridianError("NOT_LEADER", `${place.node} has no leader`);
     }
-    if (tree.ownership(root).cluster !== place.cluster) {
+    if (tree.holding.storeOf(root) !== place.cluster) {
       return new MeridianError("MOVED", `${root} does not belong to cluster ${place.cluster}`);
     }
     const outside = refuseOutside(tree, region, () => {

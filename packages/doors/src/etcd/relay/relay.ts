@@ -2,7 +2,6 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Attempt } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
-import { globalCluster } from "@meridian/tree";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
 import { errorOfRefusal, refusal } from "../protocol/status.ts";
 import type { Connection, Protocols } from "../server/protocols.ts";
@@ -17,6 +16,8 @@ export interface RelayOptions
   extends Pick<EtcdNode, "node" | "pipeline" | "input" | "clock">, EtcdSettings {
   /** The address at which clients reach the door. */
   readonly url: string;
+  /** Returns the group that serves the store. */
+  readonly group: () => string;
   readonly connect: (address: string) => RelayChannel;
   /**
    * Called when no member accepts a connection. Not called again until a member has accepted one.
@@ -36,7 +37,7 @@ const refusedMs = 1_000;
 const streamsMax = 500;
 
 /**
- * Relays the connections of a door's clients to the global tier, byte for byte. Each connection is
+ * Relays the connections of a door's clients to a group, byte for byte. Each connection is
  * routed to the nearest member that has a leader, and closes when that member is lost.
  */
 export class Relay {
@@ -109,7 +110,7 @@ export class Relay {
       });
     try {
       const options = { deadlineAtMs: Infinity, isRepeatable: true, signal: this.#closed.signal };
-      const bytes = await node.others.call(globalCluster, attempt, options);
+      const bytes = await node.others.call(this.#options.group(), attempt, options);
       this.#failure = undefined;
       this.#hasRelayed = true;
       return bytes;

@@ -1,7 +1,7 @@
 import type { Session, Tree } from "@meridian/tree";
 import type { Encodable, IRequest } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { SessionKeeper } from "../src/session-keeper.ts";
+import { SessionKeeper } from "../src/mirrors/session-keeper.ts";
 
 const timeoutMs = 4_000;
 

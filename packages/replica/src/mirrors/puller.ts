@@ -1,4 +1,3 @@
-import type { Replica } from "@meridian/replica";
 import {
   ChangeFollower,
   type Clock,
@@ -11,8 +10,11 @@ import {
 import {
   type CopyProgress,
   hasLongPath,
+  Holding,
   type Lacking,
+  parseZones,
   type Position,
+  type ZoneSelection,
   zonesPath,
 } from "@meridian/tree";
 import {
@@ -23,12 +25,13 @@ import {
   type ITransaction,
 } from "@meridian/wire";
 import { EarlyWrites } from "./early-writes.ts";
+import type { Replica } from "../replica.ts";
 
 /** The dependencies of `Puller`. */
 export interface PullerOptions {
   /** The cluster whose changes are pulled. */
   readonly origin: string;
-  /** The region that pulls the changes. */
+  /** The region of the member that pulls the changes. */
   readonly region: string;
   readonly producers: readonly OpenFollow[];
   /**
@@ -40,7 +43,7 @@ export interface PullerOptions {
   readonly lacking: () => Lacking;
   /** Whether the region has no room for changes from other clusters. Defaults to false. */
   readonly isExhausted?: () => boolean;
-  /** See `RegionalMemberOptions.copyHeldBytesMax`. */
+  /** See `PullingOptions.copyHeldBytesMax`. */
   readonly heldBytesMax?: number | undefined;
   readonly clock: Clock;
   readonly random: () => number;
@@ -95,7 +98,7 @@ const bareCursorIndexes = 10_000;
 const heldBytesDefault = 32 * 1024 * 1024;
 
 /**
- * Pulls the changes of one other cluster into this region's log. It runs on the region's leader,
+ * Pulls the changes of one other cluster into this cluster's log. It runs on the leader,
  * for one term. The cursor is replicated with the tree, and a proposal takes effect only if the
  * cursor is at the position that the proposal expects, so each change is applied exactly once, even
  * across leader changes.
@@ -109,6 +112,8 @@ export class Puller {
   readonly #follower: ChangeFollower;
   readonly #early: EarlyWrites;
   readonly #term: number;
+  /** The zones that the present stream was asked for. */
+  #selection: ZoneSelection | undefined;
   /**
    * Index up to which this leader has proposed changes. Equals the cursor if nothing is pending.
    */
@@ -150,9 +155,10 @@ export class Puller {
     this.#proposed = this.#cursor();
     this.#early = new EarlyWrites(origin, options.replica, clock);
     this.#follower = new ChangeFollower({
-      consumer: `${region} from ${origin}`,
+      consumer: `${options.replica.tree.cluster} from ${origin}`,
       region,
       ownOnly: true,
+      selection: () => (this.#selection = options.replica.tree.holding.selection()),
       producers,
       from: () => this.#begin(),
       copied: () => (this.#part === 0 ? undefined : this.#copy),
@@ -233,6 +239,23 @@ export class Puller {
     if (counted) this.#takeArrivals();
     else this.#broken = true;
     if (this.#broken) this.#follower.restart("the replication cursor does not match the stream");
+  }
+
+  /** Asks for the zones that a new table has this cluster store. Call this before `onTurnEnd`. */
+  onZones(): void {
+    if (!this.#selects(this.#options.replica.tree.holding)) this.#follower.reopen();
+  }
+
+  #selects(holding: Holding): boolean {
+    return JSON.stringify(holding.selection()) === JSON.stringify(this.#selection);
+  }
+
+  /** Whether the first part of a snapshot has a table under which the rest would lack zones. */
+  #bringsOtherZones({ afterPath, nodes }: ISeedRemote): boolean {
+    const node = afterPath === "" ? nodes.find(({ path }) => path === zonesPath) : undefined;
+    const table = node && parseZones(Buffer.from(node.data).toString());
+    if (typeof table !== "object") return false;
+    return !this.#selects(new Holding(table, this.#options.replica.tree.holding));
   }
 
   stop(): void {
@@ -366,8 +389,9 @@ export class Puller {
     else if (this.#part > 0) this.#part += 1;
     const numbering = this.#part === 0 ? { copy: "" } : { part: this.#part, heldBytesMax };
     const seedRemote = this.#readable({ ...seed, replaces, ...numbering });
-    if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes) || !seed.last)
-      return;
+    if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes)) return;
+    if (this.#bringsOtherZones(seed)) this.#broken = true;
+    if (!seed.last) return;
     if (replaces) this.#copiedAt = this.#unapplied.at(-1)?.logIndex ?? Infinity;
     this.#seeding = false;
     this.#proposed = { index: seed.index, incarnation: seed.incarnation };
@@ -392,11 +416,26 @@ export class Puller {
   #onBookmark(index: number, asOfMs: number): void {
     const { origin, replica } = this.#options;
     if (this.#seeding || this.#broken) return;
-    if (index - this.#proposed.index > bareCursorIndexes) this.#take(index, [], 0);
+    if (index - this.#proposed.index > bareCursorIndexes || this.#passesMove(index))
+      this.#take(index, [], 0);
     // All changes before this bookmark have been proposed. Once they are applied, the mirror is as
     // fresh as the bookmark.
     replica.contact.freshness.note(origin, this.#proposed.index, asOfMs);
     replica.contact.coverage.note({ cluster: origin, ...this.#proposed }, index);
+  }
+
+  /**
+   * Whether the cursor would pass a move to or from a group. Watchers get their positions from the
+   * cursors, and a group keeps none of the history before a zone came to it.
+   */
+  #passesMove(index: number): boolean {
+    if (this.#selection === undefined) return false;
+    const { origin, replica } = this.#options;
+    return replica.tree.zonesInForce.some(({ home, moved }) => {
+      if (moved === undefined || (home !== origin && moved.from !== origin)) return false;
+      const point = home === origin ? moved.since + 1 : moved.index;
+      return this.#proposed.index < point && point <= index;
+    });
   }
 
   #take(

@@ -33,7 +33,7 @@ interface Abroad {
 }
 
 /**
- * Keeps the copies of a region's sessions alive in other clusters. Runs on the region's leader.
+ * Keeps the copies of a cluster's sessions alive in other clusters. Runs on its leader.
  *
  * Suppose a lock moves from A to B. Its session is opened at B before B accepts writes, and kept
  * alive until its client has had time to resume it there. An etcd or ZooKeeper client connects to

@@ -1,7 +1,7 @@
-import type { Replica } from "@meridian/replica";
 import type { Clock } from "@meridian/serving";
 import { globalCluster, isUncovered, zonesPath } from "@meridian/tree";
 import type { IBookmark, ITransaction } from "@meridian/wire";
+import type { Replica } from "../replica.ts";
 
 /**
  * Detects the writes on one stream that may have overtaken their zone table.

@@ -1,0 +1,616 @@
+import type { Caller, FrameHandler, FrameStream } from "@meridian/transport";
+import {
+  type EdgeConsumer,
+  isWithin,
+  mayHold,
+  type Position,
+  selectedBy,
+  type Transaction,
+  validatePath,
+} from "@meridian/tree";
+import {
+  type Encodable,
+  type IChangeFrame,
+  type IFollowFrame,
+  type IOpenChanges,
+  MeridianError,
+  OpenOutcome,
+} from "@meridian/wire";
+import type { CallAudit } from "../access/call-audit.ts";
+import { refuseOutdated } from "../access/outdated-rules.ts";
+import { mayHide, refuseHidden } from "../access/visibility.ts";
+import type { CallerAccount } from "../callers/caller-account.ts";
+import type { CallerAccounts } from "../callers/caller-accounts.ts";
+import type { ChangePacker, FrameContent } from "./change-packer.ts";
+import { type Clock, inTurn } from "../clock.ts";
+import type { ServingNode } from "../serving-node.ts";
+import { edgeOf, withinEdge } from "./edge-filter.ts";
+import { costOf, frameBytesMax, isApart } from "./frame-sizes.ts";
+import { Inventory } from "./inventory.ts";
+import type { OversizedChanges } from "./oversized-changes.ts";
+import type { Popularity } from "./popularity.ts";
+import type { OutgoingCopies, OutgoingCopy } from "./outgoing-copies.ts";
+import { refuseTorn } from "../reads/torn-paths.ts";
+import { StreamAccess } from "./stream-access.ts";
+import {
+  lacks,
+  outside,
+  popularFor,
+  refuseGaps,
+  sharedIndex,
+  whereElse,
+  wholeRoots,
+} from "./stream-opening.ts";
+import type { Refusal } from "../refusal.ts";
+import { ageOf } from "../status.ts";
+import { stuckMs } from "../streams/stuck.ts";
+import type { TracedChange } from "../traces/traces.ts";
+
+/** Interval at which this region's replication positions are sent to another region. */
+const seenPeriodMs = 2_000;
+/** Period after a full bookmark in which small frames to other regions carry only the position. */
+const briefMs = 50;
+/**
+ * While another region lags by more than this many indexes, a frame that has reached
+ * `frameBytesMin` ends at the next aligned index (see `isApart`). Regions that resume from
+ * different indexes therefore soon receive identical frames, which are encoded only once.
+ */
+const backlogIndexes = 256;
+const frameBytesMin = 16 * 1024;
+/**
+ * How long a new stream to another region is paced. During this time, the node pauses after each
+ * backlog frame for several times as long as the frame took. The other region cannot merge any
+ * faster, and clients have priority in both regions.
+ */
+const gentleMs = 10_000;
+const restsPerFrame = 12;
+const restMsMax = 40;
+/** Maximum unused credit that a consumer may accumulate. */
+const creditBytesMax = 64 * 1024 * 1024;
+/** Maximum number of history parts read in one turn if none of their changes match. */
+const partsMax = 4;
+/** Timeout for a consumer to send its request. */
+const openMaxMs = 10_000;
+
+/** What the consumers of a node share. See `ChangeFeed`. */
+export interface Feed {
+  readonly packer: ChangePacker;
+  readonly copies: OutgoingCopies;
+  readonly oversized: OversizedChanges;
+  readonly popularity: Popularity;
+  readonly audit: CallAudit | undefined;
+  readonly accounts: CallerAccounts | undefined;
+  readonly windowBytes: number;
+  block(consumer: Consumer, isBlocked: boolean): void;
+  forget(consumer: Consumer): void;
+}
+
+/** The transactions that follow index `from`. */
+interface Batch {
+  readonly from: number;
+  readonly indexes: readonly number[];
+  readonly costBytes: number;
+  /** Whether consumers with the same filter share this batch. */
+  readonly isShared: boolean;
+}
+
+/** Changes for one frame. */
+interface NextTransactions {
+  readonly content: FrameContent;
+  readonly costBytes: number;
+  /** The changes that belong to recorded traces. */
+  readonly traces: readonly TracedChange[];
+}
+
+/**
+ * One consumer's stream. The history is read only as far as the consumer's credit allows, so no
+ * changes are buffered.
+ */
+export class Consumer implements FrameHandler<IFollowFrame> {
+  readonly #feed: Feed;
+  readonly #member: ServingNode;
+  readonly #clock: Clock;
+  readonly #stream: FrameStream<Encodable<IChangeFrame>>;
+  readonly #caller: Partial<Caller>;
+  #account: CallerAccount | undefined;
+  /** This stream's entry in the caller's account. */
+  readonly #use = { watchCount: 1 };
+  #open: IOpenChanges | undefined;
+  /** The edge's details; undefined unless the consumer is an edge. */
+  #edge: EdgeConsumer | undefined;
+  #access: StreamAccess | undefined;
+  /** The test for the paths that a consuming cluster stores, and the key of that selection. */
+  #selected: { readonly has: (path: string) => boolean; readonly key: string } | undefined;
+  /** The backup's inventory; undefined unless the consumer is a backup. */
+  #inventory: Inventory | undefined;
+  /** The index up to which the local history has been sent or filtered out. */
+  #cursor = 0;
+  #credit = 0;
+  #echoMs = 0;
+  #echoedAtMs = 0;
+  /** When the consumer was last sent a full bookmark. */
+  #toldAtMs = -Infinity;
+  #seenToldAtMs = -Infinity;
+  /** Whether clients in the consumer's region are waiting for confirmation of replicated writes. */
+  #isAwaited = false;
+  /** The snapshot that the consumer reads, or catches up from. */
+  #copy: OutgoingCopy | undefined;
+  #isSeeding = false;
+  /** Whether more data is scheduled for a later turn. Until then, only bookmarks are sent. */
+  #isScheduled = false;
+  #ended = false;
+  readonly #acceptedAtMs: number;
+  /** The number of unsent bytes, and when it last changed. */
+  #stuckBytes = 0;
+  #stuckSinceMs = 0;
+
+  constructor(
+    feed: Feed,
+    member: ServingNode,
+    clock: Clock,
+    stream: FrameStream<Encodable<IChangeFrame>>,
+    caller: Partial<Caller>,
+  ) {
+    this.#feed = feed;
+    this.#caller = caller;
+    this.#member = member;
+    this.#clock = clock;
+    this.#stream = stream;
+    this.#acceptedAtMs = clock.nowMs();
+  }
+
+  onFrame(frame: IFollowFrame): void {
+    if (this.#ended) return;
+    this.#credit = Math.min(this.#credit + frame.creditBytes, creditBytesMax);
+    if (this.#open?.chooses === true) {
+      for (const { path, reads } of frame.reads) this.#feed.popularity.add(path, reads);
+    }
+    if (frame.releasesCopy && !this.#isSeeding) this.#leaveCopy(true);
+    if (frame.sentAtMs > 0) {
+      this.#echoMs = frame.sentAtMs;
+      this.#echoedAtMs = this.#clock.nowMs();
+    }
+    if (this.#open === undefined) {
+      if (frame.open === undefined) return this.cut();
+      this.#access = new StreamAccess(this.#caller, frame.open);
+      this.#open = { ...frame.open, region: this.#access.region };
+      this.#edge = edgeOf(this.#open);
+      const { selection } = frame.open;
+      this.#selected = selection && { has: selectedBy(selection), key: JSON.stringify(selection) };
+      if (frame.open.takesInventory) this.#inventory = new Inventory(this.#member, this.#access);
+      this.#begin(this.#open, this.#access);
+    }
+    // The next periodic bookmark carries the echo for this probe.
+    this.pump(frame.open !== undefined);
+  }
+
+  onDrain(): void {
+    this.pump(false);
+  }
+
+  onClose(): void {
+    this.#ended = true;
+    this.#account?.leave(this.#use);
+    this.#leaveCopy(false);
+    this.#feed.forget(this);
+  }
+
+  /** Ends the stream if this node has ceased to store some of its paths. */
+  onZones(): void {
+    const open = this.#open;
+    if (open && (whereElse(this.#member, open) ?? refuseGaps(this.#member, open)) !== undefined)
+      this.cut();
+  }
+
+  /** Ends the stream. The consumer reconnects with its position. */
+  cut(): void {
+    this.#end(undefined);
+  }
+
+  /**
+   * Sends one frame if there is credit, and more in later turns, so a consumer that reconnects
+   * after a long time does not delay clients. With `bookmark`, sends at least the producer's
+   * position.
+   */
+  pump(bookmark: boolean): void {
+    if (this.#ended) return;
+    if (this.#isStuck()) return this.cut();
+    const access = this.#access;
+    if (this.#open === undefined || access === undefined) return this.#awaitOpen();
+    if (!this.#isPermitted(access) || !this.#goesOn(this.#open)) return;
+    const sent = !this.#isScheduled && this.#sendNext(access, bookmark);
+    if (this.#ended) return;
+    this.#feed.block(this, this.#roomBytes <= 0);
+    // Bookmarks would only accumulate for a consumer that is not reading.
+    const isOwed = this.#isAwaited && this.#cursor >= this.#member.tree.appliedIndex;
+    if (((bookmark && !sent) || isOwed) && this.#roomBytes > 0) this.#tellPlace();
+  }
+
+  /**
+   * Sends the position, or an empty frame if there is no position yet (during a snapshot, or before
+   * the resume position is reached). The consumer would treat silence as an error.
+   */
+  #tellPlace(): void {
+    const hasPosition = !this.#isSeeding && !this.#isAhead;
+    this.#stream.send(hasPosition ? { bookmark: this.#bookmark(false) } : {});
+  }
+
+  /** Sends the next snapshot or change frame. Returns false if there was none. */
+  #sendNext(access: StreamAccess, isPeriodic: boolean): boolean {
+    const startedMs = this.#clock.nowMs();
+    const sent =
+      this.#sendInventory(isPeriodic) ||
+      (this.#isSeeding ? this.#sendSeed() : this.#sendTransactions(access));
+    if (!this.#ended && this.#mayGoOn && this.#hasMore) this.#goOnLater(startedMs);
+    return sent;
+  }
+
+  /** Sends inventory updates. Returns true if more must be sent before the next change. */
+  #sendInventory(isPeriodic: boolean): boolean {
+    if (!this.#mayGoOn || !(this.#inventory?.isDue === true || isPeriodic)) return false;
+    const inventory = this.#inventory?.next();
+    if (inventory !== undefined) this.#stream.send({ inventory });
+    return this.#inventory?.isDue === true;
+  }
+
+  #goOnLater(startedMs: number): void {
+    const nowMs = this.#clock.nowMs();
+    const isBacklog = this.#isFar && !this.#isSeeding;
+    const isGentle = isBacklog && nowMs - this.#acceptedAtMs < gentleMs;
+    const restMs = isGentle ? Math.min((nowMs - startedMs) * restsPerFrame, restMsMax) : 0;
+    const goOn = (): void => {
+      this.#isScheduled = false;
+      this.pump(false);
+    };
+    this.#isScheduled = true;
+    if (restMs < 1) inTurn(this.#clock, goOn);
+    else this.#clock.after(restMs, goOn);
+  }
+
+  get #hasMore(): boolean {
+    return this.#isSeeding || this.#cursor < this.#member.tree.appliedIndex;
+  }
+
+  #sendTransactions(access: StreamAccess): boolean {
+    for (let part = 0; part < partsMax && this.#mayGoOn && this.#hasMore; part += 1) {
+      const next = this.#nextTransactions(access);
+      if (next === undefined || "code" in next) {
+        if (next === undefined) this.cut();
+        else this.#refuse(next);
+        return false;
+      }
+      const { content, costBytes, traces } = next;
+      if (costBytes === 0) continue;
+      this.#credit -= costBytes;
+      this.#account?.received(costBytes);
+      this.#stream.send({ ...content, costBytes, traces, bookmark: this.#bookmark(true) });
+      return true;
+    }
+    return false;
+  }
+
+  /** Bytes that may still be sent to the consumer. */
+  get #roomBytes(): number {
+    return this.#feed.windowBytes - this.#stream.bufferedBytes;
+  }
+
+  get #mayGoOn(): boolean {
+    return this.#credit > 0 && this.#roomBytes > 0 && this.#account?.mayReceive !== false;
+  }
+
+  #isStuck(): boolean {
+    const nowMs = this.#clock.nowMs();
+    const { bufferedBytes } = this.#stream;
+    if (bufferedBytes === 0 || bufferedBytes !== this.#stuckBytes) this.#stuckSinceMs = nowMs;
+    this.#stuckBytes = bufferedBytes;
+    return nowMs - this.#stuckSinceMs > stuckMs(bufferedBytes);
+  }
+
+  #end(error: Error | undefined): void {
+    this.#stream.close(error);
+    this.onClose();
+  }
+
+  #begin(open: IOpenChanges, access: StreamAccess): void {
+    const { tree, place, incarnation, takesPart } = this.#member;
+    // This node's tree is empty or stale, and must not be mistaken for the cluster's state.
+    if (!takesPart) return this.#end(outside(place));
+    const fault = open.prefixes.map(validatePath).find((each) => each !== undefined);
+    if (fault !== undefined) return this.#end(new MeridianError("BAD_PATH", fault));
+    const position = { cluster: place.cluster, incarnation, index: tree.appliedIndex };
+    if (this.#turnsAway(open, position) || !this.#mayEnter(access)) return;
+    const refusal =
+      refuseTorn(this.#member, wholeRoots(open), true) ?? refuseGaps(this.#member, open);
+    if (refusal === undefined) this.#start(open, access, position);
+    else this.#refuse(refusal);
+  }
+
+  /** Starts with the rest of a kept snapshot, with a new one, or at the consumer's position. */
+  #start(open: IOpenChanges, access: StreamAccess, position: Position): void {
+    const { tree, incarnation } = this.#member;
+    const from = open.from?.index ?? 0;
+    const kept = (this.#copy = this.#feed.copies.find(this, open, access));
+    const resumes =
+      kept?.rewind(open.copiedParts) === true && !lacks(this.#member, open, kept.index);
+    if (!resumes && from > 0 && open.from?.incarnation !== incarnation) return this.#fork(open);
+    const compacted = resumes || this.#needsSnapshot(open, access, from);
+    const outcome = compacted ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
+    this.#cursor = compacted ? tree.appliedIndex : from;
+    this.#isSeeding = compacted;
+    if (resumes) this.#cursor = kept.index;
+    else if (compacted) {
+      this.#leaveCopy(true);
+      this.#copy = this.#feed.copies.begin(this, open, access);
+    }
+    const popular = popularFor(this.#member, this.#feed.popularity, open);
+    this.#stream.send({ opened: { outcome, position, popular } });
+  }
+
+  #needsSnapshot(open: IOpenChanges, { identities }: StreamAccess, from: number): boolean {
+    if (from === 0 || !this.#member.tree.reaches(from) || lacks(this.#member, open, from))
+      return true;
+    return this.#feed.oversized.follows({ open, identities }, from);
+  }
+
+  /** Disconnects a consumer that sends no request. */
+  #awaitOpen(): void {
+    if (this.#clock.nowMs() - this.#acceptedAtMs > openMaxMs) this.cut();
+  }
+
+  /** Whether the caller may currently follow its paths. If not, ends the stream with the reason. */
+  #isPermitted(access: StreamAccess): boolean {
+    const { tree } = this.#member;
+    if (!mayHide(tree)) return true;
+    for (const root of access.roots) {
+      const refusal =
+        refuseOutdated(this.#member, access.identities) ??
+        refuseHidden(tree, access, "changes", { path: root });
+      if (refusal === undefined) continue;
+      this.#refuse(refusal, root);
+      return false;
+    }
+    return true;
+  }
+
+  #refuse({ code, message }: Refusal, path: string = this.#access?.roots[0] ?? "/"): void {
+    const caller = {
+      identities: this.#access?.identities ?? [],
+      address: this.#caller.address ?? "",
+    };
+    if (code === "PERMISSION_DENIED") this.#feed.audit?.refuse(caller, "follow", path);
+    this.#end(new MeridianError(code, message));
+  }
+
+  /** Whether the caller's permissions and limits allow this stream. If not, ends the stream. */
+  #mayEnter(access: StreamAccess): boolean {
+    if (!this.#isPermitted(access)) return false;
+    this.#account = this.#feed.accounts?.of(access.identities, this.#caller.address ?? "");
+    const refusal = this.#account?.refuseWatch() ?? this.#account?.enter(this.#use);
+    if (refusal === undefined) return true;
+    const { code, message, retryAfterMs = 0 } = refusal;
+    this.#end(new MeridianError(code, message, { retryAfterMs }));
+    return false;
+  }
+
+  /** Ends the stream if the consumer may not read its paths, or must use another cluster. */
+  #turnsAway(open: IOpenChanges, position: Position): boolean {
+    const { tree } = this.#member;
+    const isDenied = open.prefixes.some((prefix) => !mayHold(tree.ownership(prefix), open.region));
+    const elsewhere = whereElse(this.#member, open);
+    if (isDenied) this.#stream.send({ opened: { outcome: OpenOutcome.DENIED, position } });
+    else if (elsewhere === undefined) return false;
+    else {
+      const fork = { cluster: elsewhere, incarnation: 0, index: 0 };
+      this.#stream.send({ opened: { outcome: OpenOutcome.MOVED, position, fork } });
+    }
+    this.cut();
+    return true;
+  }
+
+  /** Whether an open stream may continue unchanged. If not, ends the stream. */
+  #goesOn(open: IOpenChanges): boolean {
+    if (this.#isUnheardOf) this.#fork(open);
+    // The consumer may now store more zones, so its next stream begins with a snapshot.
+    else if (lacks(this.#member, open, this.#cursor)) this.cut();
+    else return true;
+    return false;
+  }
+
+  /** Refuses a position that belongs to another history. */
+  #fork(open: IOpenChanges): void {
+    const { tree, place, incarnation } = this.#member;
+    const position = { cluster: place.cluster, incarnation, index: tree.appliedIndex };
+    const fork = { cluster: place.cluster, incarnation, index: sharedIndex(this.#member, open) };
+    this.#stream.send({ opened: { outcome: OpenOutcome.FORKED, position, fork } });
+    this.cut();
+  }
+
+  /**
+   * Whether a reader resumes from an index that this node has not reached, or never will. Regions
+   * that follow each other are exempt: they merge only positions that the cluster has reached.
+   */
+  get #isAhead(): boolean {
+    return this.#open?.unpacks !== true && this.#cursor > this.#member.tree.appliedIndex;
+  }
+
+  /**
+   * Whether the cluster had not reached the resume index when the reader connected. If so, the
+   * position belongs to another platform, and silence would wrongly suggest that nothing changed.
+   */
+  get #isUnheardOf(): boolean {
+    if (!this.#isAhead) return false;
+    const ageMs = this.#member.ageMs(this.#member.place.cluster);
+    return this.#clock.nowMs() - ageMs > this.#acceptedAtMs;
+  }
+
+  #sendSeed(): boolean {
+    const copy = this.#copy;
+    if (copy === undefined || !this.#mayGoOn) return false;
+    const next = copy.next((content) => this.#feed.packer.seed(content, this.#isFar));
+    this.#cursor = copy.index;
+    if (next === "end") this.#isSeeding = false;
+    else if (next === "lost") this.cut();
+    else if ("code" in next) this.#refuse(next);
+    else {
+      this.#credit -= next.costBytes;
+      this.#account?.received(next.costBytes);
+      this.#stream.send(next);
+      return true;
+    }
+    return false;
+  }
+
+  #leaveCopy(isDone: boolean): void {
+    if (this.#copy !== undefined) this.#feed.copies.leave(this.#copy, isDone);
+    this.#copy = undefined;
+  }
+
+  /**
+   * Reads the transactions for one frame, from at most one part of the history. The cost is zero if
+   * no change passes the filter. Returns undefined if the consumer needs a snapshot. All
+   * transactions of one local index stay together, because a cursor cannot point between them.
+   */
+  #nextTransactions(access: StreamAccess): NextTransactions | Refusal | undefined {
+    const from = this.#cursor;
+    const indexes: number[] = [];
+    const history = this.#member.tree.changesSince(from);
+    if (history.outcome !== "continue") return undefined;
+    const transactions: Transaction[] = [];
+    const bytesMax = Math.min(this.#credit, this.#roomBytes, frameBytesMax);
+    let costBytes = 0;
+    let read = this.#cursor;
+    let isShared = true;
+    let isAll = history.next === undefined;
+    const evenBytes = this.#isBacklogged ? Math.min(frameBytesMin, bytesMax) : bytesMax;
+    for (const { index, transaction } of history.transactions) {
+      if (index !== read && costBytes >= (isApart(read, index) ? evenBytes : bytesMax)) {
+        isAll = false;
+        break;
+      }
+      read = index;
+      const asked = this.#filter(transaction);
+      const passed = asked && access.pass(this.#member.tree, asked);
+      // The key includes the region, and residency treats all callers in a region alike.
+      isShared &&= passed === asked || access.isExempt;
+      if (passed === undefined) continue;
+      if ("code" in passed) return passed;
+      indexes.push(index);
+      costBytes += costOf(passed);
+      transactions.push(passed);
+    }
+    this.#cursor = isAll ? this.#member.tree.appliedIndex : read;
+    if (costBytes === 0) return { content: {}, costBytes, traces: [] };
+    return this.#pack(access, transactions, { from, indexes, costBytes, isShared });
+  }
+
+  /** Packs the transactions at `indexes` into a frame's content; undefined if they do not fit. */
+  #pack(
+    { identities }: StreamAccess,
+    transactions: readonly Transaction[],
+    { from, indexes, costBytes, isShared }: Batch,
+  ): NextTransactions | undefined {
+    const { packer, oversized } = this.#feed;
+    const following = this.#open && { open: this.#open, identities };
+    const end = { costBytes, index: indexes.at(-1) ?? from };
+    if (following && oversized.detect(following, transactions, end)) return undefined;
+    const content = isShared
+      ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)
+      : packer.unshared(transactions);
+    return { content, costBytes, traces: this.#tracesOf(from, indexes) };
+  }
+
+  get #isBacklogged(): boolean {
+    return this.#isFar && this.#member.tree.appliedIndex - this.#cursor > backlogIndexes;
+  }
+
+  /** The cache key for this consumer's changes between an index and the cursor. */
+  #keySince(from: number): string {
+    const { ownOnly, prefixes = [], region = "" } = this.#open ?? {};
+    const { tree } = this.#member;
+    const within = tree.isRestricted ? region : "";
+    const edge = tree.sparesEdges ? this.#edge : undefined;
+    // A path may contain spaces and commas.
+    return (
+      JSON.stringify([ownOnly, from, this.#cursor, prefixes, within, edge]) +
+      (this.#selected?.key ?? "")
+    );
+  }
+
+  /** The changes after index `from` that belong to recorded traces. */
+  #tracesOf(from: number, indexes: readonly number[]): readonly TracedChange[] {
+    const traces = this.#member.tracedSince?.(from, this.#open?.ownOnly === true) ?? [];
+    return traces.length === 0 ? traces : traces.filter(({ index }) => indexes.includes(index));
+  }
+
+  /** Whether the consumer is in another region and reads packed frames. */
+  get #isFar(): boolean {
+    const { region = "", unpacks = false } = this.#open ?? {};
+    return unpacks && region !== this.#member.place.region;
+  }
+
+  #filter(transaction: Transaction): Transaction | undefined {
+    const { ownOnly = false, prefixes = [] } = this.#open ?? {};
+    if (ownOnly && transaction.origin !== this.#member.place.cluster) {
+      if (this.#member.tree.asksAcks) this.#isAwaited ||= this.#isAwaiting(transaction);
+      return undefined;
+    }
+    const { tree } = this.#member;
+    const permitted = this.#edge ? withinEdge(tree, transaction, this.#edge) : transaction;
+    const selected = this.#selected;
+    if (permitted === undefined || (prefixes.length === 0 && !selected)) return permitted;
+    if (permitted.changes.length === 0) return permitted;
+    const changes = permitted.changes.filter(({ path }) => {
+      if (selected?.has(path) === false) return false;
+      return prefixes.length === 0 || prefixes.some((prefix) => isWithin(path, prefix));
+    });
+    return changes.length === 0 ? undefined : { ...permitted, changes };
+  }
+
+  /** Whether the consumer's region acknowledges a transaction only after it is replicated here. */
+  #isAwaiting({ origin, changes }: Transaction): boolean {
+    const { tree } = this.#member;
+    if (origin !== this.#open?.region) return false;
+    return changes.some(({ path }) => tree.ownership(path).zone.acks !== undefined);
+  }
+
+  /** The current bookmark. With `brief`, only the position, if a full one was sent recently. */
+  #bookmark(brief: boolean): NonNullable<Encodable<IChangeFrame>["bookmark"]> {
+    const { place, incarnation, tree } = this.#member;
+    const position = { cluster: place.cluster, incarnation, index: this.#cursor };
+    // The ages are valid only for a consumer that has received everything. A consumer that is ahead
+    // is following a history that this cluster has lost.
+    const isAll = this.#cursor === tree.appliedIndex;
+    // The ages of other clusters would dominate a small frame, and this consumer receives none of
+    // their data.
+    const { ownOnly = false } = this.#open ?? {};
+    if (brief && ownOnly && this.#isFar && this.#clock.nowMs() - this.#toldAtMs < briefMs) {
+      return { position };
+    }
+    this.#toldAtMs = this.#clock.nowMs();
+    const mirrored = ownOnly ? [] : tree.cursors().values();
+    const others = [...mirrored].map((cursor) => {
+      return { ...cursor, index: this.#member.reach(cursor) };
+    });
+    const ages = (isAll ? [position, ...others] : []).map(({ cluster, ...place }) => {
+      return { ...place, origin: cluster, ageMs: ageOf(this.#member, cluster) };
+    });
+    const heldMs = Math.ceil(this.#clock.nowMs() - this.#echoedAtMs);
+    const seen = isAll && ownOnly ? this.#seen() : [];
+    const provenMs = ownOnly && place.tier === "global" ? this.#member.quorumAgeMs : undefined;
+    const quorumAgeMs = provenMs === undefined ? 0 : Math.max(1, Math.ceil(provenMs));
+    const zonesSeen = seen.length === 0 ? 0 : 1 + tree.zones().version;
+    return { position, echoMs: this.#echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
+  }
+
+  /** Periodically reports how far other clusters are replicated. See `EventualZones.forget`. */
+  #seen(): readonly Position[] {
+    const nowMs = this.#clock.nowMs();
+    const { tree } = this.#member;
+    if (nowMs - this.#seenToldAtMs < seenPeriodMs && !tree.asksAcks) return [];
+    this.#seenToldAtMs = nowMs;
+    this.#isAwaited = false;
+    return [...tree.cursors().values()].map((cursor) => {
+      return { ...cursor, index: this.#member.reach(cursor) };
+    });
+  }
+}

@@ -1,0 +1,30 @@
+import { removeBelow, type ResidentState } from "../zones/eviction.ts";
+import type { ZoneTable } from "../zones/zone-table.ts";
+import { Holding } from "./holding.ts";
+
+/** A cluster, or a copy of one, whose zone table has just changed. */
+export interface HoldingState extends ResidentState {
+  readonly holding: Holding;
+  readonly edgeRegion: string | undefined;
+  copyAnew(cluster: string): void;
+}
+
+/**
+ * Drops the zones that a cluster has ceased to store, and requests those that it lacks. No
+ * transaction reports the dropped nodes, which still exist at their home.
+ */
+export function switchHolding(state: HoldingState, zones: ZoneTable): void {
+  const { holding: now, regions, nodes } = state;
+  const before = new Holding(zones, now);
+  if (!now.isSelective && !before.isSelective) return;
+  const fixed = new Set(now.zones.roots(regions));
+  const isAway = (path: string): boolean => !now.has(path);
+  for (const root of new Set([...fixed, ...zones.roots(regions)])) {
+    if (isAway(root)) {
+      if (before.has(root) || !fixed.has(root)) removeBelow({ nodes, fixed }, root, isAway);
+    } else if (!before.has(root) && state.edgeRegion === undefined) {
+      const { cluster } = now.zones.ownership(root);
+      for (const origin of cluster === undefined ? regions : [cluster]) state.copyAnew(origin);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+import { rulesInForce } from "../access/rules-in-force.ts";
+import type { Change, Position, Transaction } from "../change.ts";
+import type { Applied } from "../result.ts";
+import { type State, unchanged } from "../state.ts";
+import { switchRegions } from "../zones/region-switch.ts";
+import { switchZones } from "../zones/zone-switch.ts";
+import { mirrorChange, placeChange } from "./mirror.ts";
+
+/** Applies a transaction to a tree without a log. See `Tree.mirror`. */
+export function mirrorTransaction(state: State, transaction: Transaction): Applied {
+  const { origin, incarnation, index, timeMs, changes } = transaction;
+  const known = knownOf(state, origin);
+  const reached = known?.incarnation === incarnation ? known.index : 0;
+  if (index !== 0 && index <= reached) return unchanged(index);
+  const draft = state.draft(index, timeMs);
+  for (const change of changes) {
+    if (state.mayKeep(change.path)) mirrorChange(state, draft, change);
+  }
+  // Transactions before the next `mirrorProgress` belong after the current index.
+  const source = { origin, incarnation, index, timeMs, isKept: changes.length === 0 };
+  const applied = state.finish(draft, source, state.appliedIndex + 1);
+  const position = { cluster: origin, incarnation, index };
+  if (index === 0) {
+    state.history.interrupt(origin);
+  } else {
+    if (state.history.isInterrupted(origin)) state.history.resume(position);
+    else state.history.begin({ ...position, index: index - 1 });
+    if (origin !== state.cluster) state.advance(position);
+  }
+  state.nodes.settle();
+  return applied;
+}
+
+/** Adds nodes from a snapshot to a tree without a log. */
+export function mirrorNodes(state: State, nodes: readonly Change[]): void {
+  const draft = state.draft(0, 0);
+  for (const change of nodes) {
+    if (change.kind === "deleted" || !state.mayKeep(change.path)) continue;
+    placeChange(state, draft, change);
+  }
+  if (draft.regionsChanged) switchRegions(state, draft);
+  if (draft.zonesChanged) switchZones(state, draft);
+  if (draft.accessChanged) state.rules = rulesInForce(state.nodes);
+  state.nodes.settle();
+}
+
+/** Advances a tree without a log. See `Tree.mirrorProgress`. */
+export function mirrorProgress(state: State, index: number, cursors: Iterable<Position>): void {
+  const isFirst = state.appliedIndex === 0;
+  state.appliedIndex = Math.max(state.appliedIndex, index);
+  for (const position of cursors) {
+    state.advance(position);
+    state.history.begin(position);
+  }
+  if (isFirst) state.resetHistory();
+}
+
+/** The position up to which the mirror has a cluster's history. */
+function knownOf(state: State, origin: string): Omit<Position, "cluster"> | undefined {
+  const { cluster, incarnation, appliedIndex: index, cursors } = state;
+  return origin === cluster ? { incarnation, index } : cursors.get(origin);
+}
