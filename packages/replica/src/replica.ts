@@ -1,6 +1,5 @@
 import {
   type Configuration,
-  type Entry,
   membersOf,
   type Message,
   type NodeId,
@@ -21,32 +20,27 @@ import type {
 import type { Command, Lacking, Tree } from "@meridian/tree";
 import {
   crash,
-  decodeCommand,
   encodeCommand,
   every,
   inStep,
   invariant,
   type OfferedWrite,
 } from "@meridian/serving";
-import { ForwardInbox, type Intake } from "./forwarding/forward-inbox.ts";
-import { ForwardOutbox } from "./forwarding/forward-outbox.ts";
+import { Applier } from "./applier.ts";
+import { WritePath } from "./forwarding/write-path.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
 import type { Capacity } from "./health/capacity.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
-import { departedFrom } from "./membership/member-note.ts";
-import { LeaderWrites } from "./forwarding/leader-writes.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import { isRoutine } from "./peers/routine-frame.ts";
 import { PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
-import { configurationCodec, raftOptions } from "./raft-options.ts";
+import { raftOptions } from "./raft-options.ts";
 import { ReadBarriers } from "./read-barriers.ts";
 import { ReplicaListeners } from "./replica-listeners.ts";
 import type { Arbiter, ReplicaListener, ReplicaOptions } from "./replica-options.ts";
 import { type SnapshotAnswer, SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
-import { restoreTree } from "./snapshots/restore-tree.ts";
-import { type AppliedLog, SnapshotTaker } from "./snapshots/snapshot-taker.ts";
 import { SoftStateRecorder, softStateOf } from "./soft-state-recorder.ts";
 import { TracedEntries } from "./traced-entries.ts";
 import { PendingWrite, WriteQueue } from "./forwarding/write-queue.ts";
@@ -72,16 +66,11 @@ export class Replica implements PeerHandler {
   readonly peers: PeerTransport;
   readonly #persister: Persister;
   readonly #queue: WriteQueue;
-  readonly #leaderWrites: LeaderWrites;
-  readonly #forwards: ForwardOutbox;
-  /** The leader that received the last forward. */
-  #forwardedTo: NodeId | undefined;
-  readonly #inbox = new ForwardInbox();
+  readonly #writes: WritePath;
+  readonly #applier: Applier;
   readonly #outbox: PeerOutbox;
   readonly #barriers: ReadBarriers;
-  readonly #snapshots: SnapshotTaker;
   readonly #exchange: SnapshotExchange;
-  readonly #applied: AppliedLog;
   readonly #expiry: ExpiryProposer;
   readonly #recorder: SoftStateRecorder;
   /** Entries that belong to recorded traces; undefined if tracing is off. */
@@ -98,22 +87,8 @@ export class Replica implements PeerHandler {
   platform: () => string = () => "";
   /** The arbiter of writes. If undefined, all writes are appended directly to the log. */
   arbiter: Arbiter | undefined;
-  /** Size of the entries applied since startup. */
-  appliedBytes = 0;
-  /**
-   * The configuration at the applied index, or that of a snapshot being installed. It is committed,
-   * so it cannot be reverted.
-   */
-  configuration: Configuration;
-  /** The members that were removed from the group, according to `configuration`. */
-  departed: readonly NodeId[];
-  #tree: Tree;
   #soft: SoftState;
   #sweptAtMs: number;
-  /** Term of the newest applied entry. */
-  #appliedTerm = 0;
-  #committed: Entry[] = [];
-  #restoring = false;
   #scheduled = false;
   /** Whether the scheduled turn must run even if the core has nothing to do. */
   #isDue = false;
@@ -127,29 +102,23 @@ export class Replica implements PeerHandler {
     this.#dormant = options.dormant;
     const { storage, clock } = options;
     const fail = (error: unknown): void => this.#fail(error);
-    this.#tree = options.tree;
     this.#raft = new Raft(raftOptions(options));
     const status = this.#raft.status();
     checkReadable(status.configuration);
-    this.configuration = this.#raft.configurationAt(status.appliedIndex) ?? status.configuration;
-    this.departed = departedFrom(this.configuration);
     this.#soft = softStateOf(status, storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
     this.contact = new LeaderContact(options, clock, options.random);
     this.#expiry = new ExpiryProposer({
       clock,
-      tree: () => this.#tree,
+      tree: () => this.#applier.tree,
       liveness: this.contact.liveness,
       lacking: () => this.lacking(),
       term: () =>
-        this.isLeader && !this.#restoring && !this.#idle() ? this.#soft.term : undefined,
+        this.isLeader && !this.#applier.restoring && !this.#idle() ? this.#soft.term : undefined,
       propose: (command) => this.#expire(command),
     });
     this.#queue = new WriteQueue(options.limits, () => clock.nowMs());
-    this.#leaderWrites = new LeaderWrites(this.#queue, options.timing.appendsMax === 1);
     this.#outbox = new PeerOutbox(options.relays);
-    this.#forwards = new ForwardOutbox(this.#queue);
-    this.#forwards.restart(this.#soft.term);
     this.#barriers = new ReadBarriers(Math.floor(options.random() * 2 ** 40), (index, askedAtMs) =>
       this.contact.onProof(index, askedAtMs),
     );
@@ -165,7 +134,6 @@ export class Replica implements PeerHandler {
         for (const member of this.#others) this.#outbox.traces(member, entries);
       });
     this.#recorder = new SoftStateRecorder(options, fail);
-    this.#snapshots = new SnapshotTaker(options, () => this.#tree, fail);
     this.#exchange = new SnapshotExchange({
       ...options,
       raft: this.#raft,
@@ -174,11 +142,15 @@ export class Replica implements PeerHandler {
       wake: () => this.wake(),
       onFailure: fail,
     });
-    this.#applied = {
-      configurationAt: (index) => this.#raft.configurationAt(index),
-      termAt: (index) => this.#raft.termAt(index),
-      catchingUp: () => this.#exchange.catchingUp(),
-    };
+    this.#applier = this.#newApplier();
+    this.#writes = new WritePath(options, this, {
+      raft: this.#raft,
+      queue: this.#queue,
+      outbox: this.#outbox,
+      persister: this.#persister,
+      applier: this.#applier,
+    });
+    this.#writes.forwards.restart(this.#soft.term);
     this.peers = options.connect(this);
     this.#timers.push(
       every(clock, options.timing.tickMs, () => clock.defer(() => this.#tick())),
@@ -188,13 +160,46 @@ export class Replica implements PeerHandler {
     this.wake();
   }
 
+  #newApplier(): Applier {
+    return new Applier(this.#options, {
+      replica: this,
+      raft: this.#raft,
+      listeners: this.#listeners,
+      contact: this.contact,
+      queue: this.#queue,
+      expiry: this.#expiry,
+      exchange: this.#exchange,
+      traced: this.traced,
+      onRestored: () => {
+        this.#writes.forwards.resume();
+        this.wake();
+      },
+      onFailure: (error) => this.#fail(error),
+    });
+  }
+
   /** Name of this member. */
   get node(): NodeId {
     return this.#options.node;
   }
 
   get tree(): Tree {
-    return this.#tree;
+    return this.#applier.tree;
+  }
+
+  /** See `Applier.configuration`. */
+  get configuration(): Configuration {
+    return this.#applier.configuration;
+  }
+
+  /** See `Applier.departed`. */
+  get departed(): readonly NodeId[] {
+    return this.#applier.departed;
+  }
+
+  /** See `Applier.appliedBytes`. */
+  get appliedBytes(): number {
+    return this.#applier.appliedBytes;
   }
 
   get soft(): SoftState {
@@ -207,7 +212,7 @@ export class Replica implements PeerHandler {
 
   /** Whether this member is the leader and has applied all entries from earlier terms. */
   get isSettled(): boolean {
-    return this.isLeader && this.#appliedTerm === this.#soft.term;
+    return this.isLeader && this.#applier.appliedTerm === this.#soft.term;
   }
 
   /** Index of the last entry in the log. */
@@ -217,11 +222,11 @@ export class Replica implements PeerHandler {
 
   /** Whether the disk may still hold data that is no longer allowed in this region. */
   get holdsResidue(): boolean {
-    return this.#snapshots.holdsResidue;
+    return this.#applier.snapshots.holdsResidue;
   }
 
   /** Writes all files anew from memory; see `SnapshotTaker.rewrite`. */
-  readonly rewrite = (): Promise<void> => this.#snapshots.rewrite();
+  readonly rewrite = (): Promise<void> => this.#applier.snapshots.rewrite();
 
   /** Whether the disk has not completed a write for several seconds. */
   get isDiskFailing(): boolean {
@@ -230,8 +235,8 @@ export class Replica implements PeerHandler {
 
   /** Adapts log retention and the write queue's limit to the remaining disk space and memory. */
   fit({ disk, underWayBytesMax }: Capacity): void {
-    this.#snapshots.disk = disk;
-    this.#queue.narrow(underWayBytesMax, this.#snapshots.isReclaiming);
+    this.#applier.snapshots.disk = disk;
+    this.#queue.narrow(underWayBytesMax, this.#applier.snapshots.isReclaiming);
   }
 
   /** Sends a report to the leader immediately. */
@@ -252,7 +257,7 @@ export class Replica implements PeerHandler {
 
   /** Whether a node was removed from the group. */
   hasLeft(node: NodeId): boolean {
-    return this.departed.includes(node);
+    return this.#applier.departed.includes(node);
   }
 
   /** Appends a configuration, which takes effect immediately and is final once applied. */
@@ -294,7 +299,9 @@ export class Replica implements PeerHandler {
   /** Like `propose`, but atomically proposes encoded commands. Returns the index of the first. */
   proposeBytes(...commands: readonly Uint8Array[]): number | undefined {
     if (this.#persister.stalled) return undefined;
-    const outcome = this.#raft.propose(permittedCommands(commands, this.#tree, this.lacking()));
+    const outcome = this.#raft.propose(
+      permittedCommands(commands, this.#applier.tree, this.lacking()),
+    );
     this.wake();
     return outcome.accepted ? outcome.index : undefined;
   }
@@ -307,7 +314,7 @@ export class Replica implements PeerHandler {
   }
 
   get #others(): readonly NodeId[] {
-    return membersOf(this.configuration).filter((member) => member !== this.#options.node);
+    return membersOf(this.#applier.configuration).filter((member) => member !== this.#options.node);
   }
 
   /** Calls `done` with true once a read is linearizable, or with false at the deadline. */
@@ -342,21 +349,16 @@ export class Replica implements PeerHandler {
     this.#outbox.receive(from, frame.messages, (message) => this.#step(message));
     if (this.#idle()) return;
     if (frame.messages.some(({ type }) => type === "heartbeat")) this.#keepContact(contactMsMin);
-    for (const forward of frame.forwards) {
-      const answer = this.#inbox.offer(from, forward, this.#raft.status().term, this.#intake);
-      this.#outbox.forwardAnswer(from, answer);
-    }
-    for (const answer of frame.forwardAnswers) {
-      this.#forwards.answer(answer, this.#options.clock.nowMs());
-      this.traced?.answered(answer.number, answer.accepted ? undefined : "NOT_LEADER");
-    }
-    if (frame.traces !== undefined) this.traced?.hear(frame.traces, this.#tree.appliedIndex);
+    if (frame.forwards.length + frame.forwardAnswers.length > 0) this.#writes.onFrame(from, frame);
+    if (frame.traces !== undefined)
+      this.traced?.hear(frame.traces, this.#applier.tree.appliedIndex);
     if (frame.liveness !== undefined) this.contact.hear(from, frame.liveness);
     if (frame.livenessAnswer !== undefined && from === this.#soft.leader) {
       this.contact.onAnswer(frame.livenessAnswer);
     }
     // A turn is deferred only to batch input, and a lone entry has nothing to wait for.
-    const isAlone = this.#raft.lastIndex - this.#tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
+    const isAlone =
+      this.#raft.lastIndex - this.#applier.tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
     if (isRoutine(frame)) this.#goOn(isAlone);
     else this.wake();
   }
@@ -379,11 +381,7 @@ export class Replica implements PeerHandler {
     if (this.#idle()) return;
     if (isGone) this.#raft.reportGone(peer);
     for (const lost of this.#outbox.lose(peer)) this.#raft.reportUnreachable(lost);
-    if (peer === this.#forwardedTo) this.#forwards.resume();
-    if (this.isLeader && !isGone && !this.hasLeft(peer)) {
-      const answer = this.#inbox.lastAnswer(peer);
-      if (answer !== undefined) this.#outbox.forwardAnswer(peer, answer);
-    }
+    this.#writes.onPeerDown(peer, this.isLeader && !isGone && !this.hasLeft(peer));
     this.wake();
   }
 
@@ -411,7 +409,7 @@ export class Replica implements PeerHandler {
   stop(): void {
     this.#stopped = true;
     this.#persister.stop();
-    this.#snapshots.stop();
+    this.#applier.stop();
     for (const cancel of this.#timers) cancel();
     this.peers.close();
     this.#exchange.stop();
@@ -469,21 +467,21 @@ export class Replica implements PeerHandler {
     this.#isDue = false;
     if (hasInput) {
       const nowMs = this.#options.clock.nowMs();
-      this.#routeWrites(nowMs);
+      this.#writes.route(this.#soft, nowMs);
       this.#barriers.flush(nowMs, (id) => this.#raft.readIndex(id, this.contact.lease.nowMs()));
     }
     let ready = this.#raft.ready();
     // Most ticks and acknowledgements only update counters; sweeps handle what is overdue.
     if (ready === undefined && !hasInput && this.#outbox.isEmpty) return;
-    const turnEnd = this.#tree.appliedIndex + appliedMax;
+    const turnEnd = this.#applier.tree.appliedIndex + appliedMax;
     for (; ready !== undefined; ready = this.#raft.ready()) {
       this.#handle(ready);
-      if (this.#tree.appliedIndex >= turnEnd) break;
+      if (this.#applier.tree.appliedIndex >= turnEnd) break;
     }
     if (ready !== undefined) this.wake();
     // Before a cluster is bootstrapped, a read would miss its initial nodes.
-    const isReadable = !this.#restoring && this.#tree.cluster !== "";
-    if (isReadable) this.#barriers.applied(this.#tree.appliedIndex);
+    const isReadable = !this.#applier.restoring && this.#applier.tree.cluster !== "";
+    if (isReadable) this.#barriers.applied(this.#applier.tree.appliedIndex);
     if (this.contact.questions.hasNew) this.#keepContact(0);
     this.#answerReports();
     // Send the responses that writes are waiting for ahead of commit updates.
@@ -502,49 +500,17 @@ export class Replica implements PeerHandler {
     return index;
   }
 
-  /** Sends queued writes to the leader. */
-  #routeWrites(nowMs: number): void {
-    const { leader } = this.#soft;
-    if (leader === undefined) return;
-    if (leader !== this.#options.node) {
-      for (let next = this.#forwards.next(nowMs); next; next = this.#forwards.next(nowMs)) {
-        this.#forwardedTo = leader;
-        this.#outbox.forward(leader, next);
-        this.traced?.forwarded(next.number, next.traceparents);
-      }
-      return;
-    }
-    if (this.#leaderWrites.propose(this.#soft.term, this.#raft, this.#intake)) this.wake();
-  }
-
-  readonly #intake = (commands: readonly Uint8Array[], traces?: readonly string[]): Intake => {
-    // A leader accepts no writes while its own disk is stalled or the cluster is not bootstrapped.
-    if (!this.isFounded() || this.#persister.stalled) return "overloaded";
-    if (this.arbiter === undefined || !this.isLeader) return this.#append(commands, traces);
-    return this.arbiter.intake(commands, (now) => {
-      return this.#append(now, now.length === commands.length ? traces : undefined);
-    });
-  };
-
-  #append(commands: readonly Uint8Array[], traceparents?: readonly string[]): Intake {
-    const outcome = this.#raft.propose(permittedCommands(commands, this.#tree, this.lacking()));
-    if (!outcome.accepted) return outcome.reason === "overloaded" ? "overloaded" : "refused";
-    this.traced?.proposed(outcome.index, traceparents);
-    return "accepted";
-  }
-
   #handle(ready: Ready): void {
     const { soft, committed, reads, persist } = ready;
     this.#listeners.hasNews ||= committed.length + reads.length > 0;
     if (soft !== undefined) this.#onSoftState(soft);
     for (const message of ready.send) this.#send(message);
     if (persist?.reset !== undefined) this.#exchange.taken(persist.reset.index);
-    if (persist?.reset !== undefined) this.#configure(persist.reset.index);
+    if (persist?.reset !== undefined) this.#applier.configure(persist.reset.index);
     if (persist !== undefined) this.#persister.push(persist);
     for (const read of reads) this.#barriers.answer(read);
     this.traced?.committed(committed.at(-1)?.index ?? 0);
-    if (this.#restoring) this.#committed.push(...committed);
-    else if (committed.length > 0) this.#apply(committed);
+    if (committed.length > 0) this.#applier.apply(committed);
   }
 
   #send(message: Message): void {
@@ -556,7 +522,7 @@ export class Replica implements PeerHandler {
     this.#raft.persisted(batch.mark);
     this.traced?.stored(batch.mark.index);
     for (const message of batch.send) this.#send(message);
-    if (batch.reset) void this.#restore();
+    if (batch.reset) void this.#applier.restore();
     this.#goOn(true);
   }
 
@@ -564,76 +530,6 @@ export class Replica implements PeerHandler {
   #goOn(isPrompt: boolean): void {
     if (!isPrompt || this.#scheduled || this.#working) this.wake(false);
     else this.#turn(false);
-  }
-
-  /** Restores the tree from a snapshot that was installed from the leader. */
-  async #restore(): Promise<void> {
-    const { storage, witness, log } = this.#options;
-    const mark = storage.log.snapshot();
-    if (mark === undefined) return;
-    this.#restoring = true;
-    try {
-      if (witness) this.#tree.skip(mark.index);
-      else this.#tree = await restoreTree(storage, this.#options.clock, this.#tree);
-    } catch (error) {
-      return this.#fail(error);
-    }
-    this.#restoring = false;
-    if (this.#stopped) return;
-    log.info({ index: mark.index, term: mark.term }, "snapshot installed");
-    this.#raft.applied(mark.index);
-    const committed = this.#committed.filter((entry) => entry.index > mark.index);
-    this.#committed = [];
-    this.#exchange.restored();
-    for (const listener of this.#listeners.all) listener.onRestored?.();
-    if (committed.length > 0) this.#apply(committed);
-    // Some pending writes may be included in the snapshot without this member seeing them applied,
-    // so fail them and let the clients retry. Resending them all could fill the log and make this
-    // member fall behind repeatedly.
-    this.#queue.expire(Infinity);
-    this.#forwards.resume();
-    this.wake();
-  }
-
-  #apply(entries: readonly Entry[]): void {
-    let index = 0;
-    let bytes = 0;
-    this.#listeners.isUnusual ||= this.#tree.cluster === "";
-    for (const entry of entries) {
-      index = entry.index;
-      invariant(
-        index === this.#tree.appliedIndex + 1,
-        "entries are applied in order, without gaps",
-      );
-      bytes += entry.data.byteLength;
-      this.#appliedTerm = entry.term;
-      if (entry.kind === "configuration") checkReadable(configurationCodec.decode(entry.data));
-      if (entry.kind !== "command" || this.#options.witness) {
-        this.#tree.skip(index);
-        if (entry.kind !== "command") this.#configure(index);
-        continue;
-      }
-      const command = decodeCommand(entry.data);
-      const applied =
-        this.traced?.apply(entry, this.isLeader, this.#tree, command) ??
-        this.#tree.apply(index, entry.term, command);
-      for (const session of applied.endedSessions) this.contact.liveness.forget(session);
-      this.#listeners.applied(index, applied);
-      this.#queue.applied(command, applied);
-    }
-    invariant(index <= this.#raft.commitIndex, "only committed entries are applied");
-    this.#raft.applied(index);
-    this.appliedBytes += bytes;
-    this.#expiry.applied(index);
-    this.#snapshots.consider(this.#applied, this.contact.safeIndex, bytes);
-  }
-
-  /** Adopts the configuration at an index, unless a newer snapshot has taken its place. */
-  #configure(index: number): void {
-    this.#listeners.isUnusual = true;
-    const configuration = this.#raft.configurationAt(index) ?? this.configuration;
-    if (configuration !== this.configuration) this.departed = departedFrom(configuration);
-    this.configuration = configuration;
   }
 
   #onSoftState(soft: SoftState): void {
@@ -645,7 +541,7 @@ export class Replica implements PeerHandler {
     if (soft.term !== before.term) this.traced?.restart();
     // A term has one leader and one log. Within a term, accepted writes stay in the log and
     // in-flight writes arrive, even if this member briefly loses contact with the leader.
-    if (soft.term !== before.term) this.#forwards.restart(soft.term);
+    if (soft.term !== before.term) this.#writes.forwards.restart(soft.term);
     if (soft.leader !== before.leader || soft.term !== before.term) this.#barriers.restart();
     this.contact.lead(soft.role === "leader");
     if (soft.leader !== before.leader) this.#keepContact(0);
@@ -658,14 +554,15 @@ export class Replica implements PeerHandler {
     const { leader } = this.#soft;
     if (leader === undefined || this.isRemoved || !this.contact.isDue(againMs)) return;
     if (leader === this.#options.node) this.#barriers.probe();
-    else this.#outbox.liveness(leader, this.contact.report(this.#tree.appliedIndex));
+    else this.#outbox.liveness(leader, this.contact.report(this.#applier.tree.appliedIndex));
   }
 
   /** Responds to reports with the newest proof. A removed member notices the lack of a response. */
   #answerReports(): void {
     for (const [from, report] of this.contact.takeReports()) {
       if (!this.isLeader || this.hasLeft(from)) continue;
-      const exists = (session: number): boolean => this.#tree.session(session) !== undefined;
+      const exists = (session: number): boolean =>
+        this.#applier.tree.session(session) !== undefined;
       const answer = this.contact.answerTo(from, report, this.#raft.status().safeIndex, exists);
       this.#outbox.livenessAnswer(from, answer);
     }
@@ -684,8 +581,7 @@ export class Replica implements PeerHandler {
     this.#persister.check();
     this.#raft.reportStalled(this.#persister.isFailing);
     for (const listener of this.#listeners.all) listener.onSweep?.();
-    const { stalled } = this.#persister;
-    if (!this.#restoring) this.#snapshots.sweep(this.#applied, this.contact.safeIndex, stalled);
+    this.#applier.sweep(this.#persister.stalled);
     this.#keepContact(contactMsMax);
     this.wake();
   }

@@ -1,0 +1,154 @@
+import type { Configuration, Entry, NodeId, Raft } from "@meridian/consensus";
+import type { Tree } from "@meridian/tree";
+import { decodeCommand, invariant } from "@meridian/serving";
+import type { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
+import type { LeaderContact } from "./leader-contact/leader-contact.ts";
+import { checkReadable } from "./membership/abilities-note.ts";
+import { departedFrom } from "./membership/member-note.ts";
+import { configurationCodec } from "./raft-options.ts";
+import type { ReplicaListeners } from "./replica-listeners.ts";
+import type { ReplicaOptions } from "./replica-options.ts";
+import type { SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
+import { restoreTree } from "./snapshots/restore-tree.ts";
+import { type AppliedLog, SnapshotTaker } from "./snapshots/snapshot-taker.ts";
+import type { TracedEntries } from "./traced-entries.ts";
+import type { WriteQueue } from "./forwarding/write-queue.ts";
+
+/** The parts of a replica that an `Applier` depends on. */
+interface ApplierParts {
+  readonly replica: { readonly isLeader: boolean };
+  readonly raft: Raft;
+  readonly listeners: ReplicaListeners;
+  readonly contact: LeaderContact;
+  readonly queue: WriteQueue;
+  readonly expiry: ExpiryProposer;
+  readonly exchange: SnapshotExchange;
+  readonly traced: TracedEntries | undefined;
+  /** Called when the tree has caught up after the installation of a snapshot. */
+  readonly onRestored: () => void;
+  readonly onFailure: (error: unknown) => void;
+}
+
+/**
+ * Keeps the tree of a member: applies committed entries, takes snapshots, and restores the leader's
+ * snapshot. Only this class changes its public fields.
+ */
+export class Applier {
+  readonly #options: ReplicaOptions;
+  readonly #parts: ApplierParts;
+  readonly #applied: AppliedLog;
+  readonly snapshots: SnapshotTaker;
+  tree: Tree;
+  /** Size of the entries applied since startup. */
+  appliedBytes = 0;
+  /** Term of the newest applied entry. */
+  appliedTerm = 0;
+  /**
+   * The configuration at the applied index, or that of a snapshot being installed. It is committed,
+   * so it cannot be reverted.
+   */
+  configuration: Configuration;
+  /** The members that were removed from the group, according to `configuration`. */
+  departed: readonly NodeId[];
+  restoring = false;
+  #committed: Entry[] = [];
+  #stopped = false;
+
+  constructor(options: ReplicaOptions, parts: ApplierParts) {
+    this.#options = options;
+    this.#parts = parts;
+    const { raft, exchange, onFailure } = parts;
+    const status = raft.status();
+    this.tree = options.tree;
+    this.configuration = raft.configurationAt(status.appliedIndex) ?? status.configuration;
+    this.departed = departedFrom(this.configuration);
+    this.snapshots = new SnapshotTaker(options, () => this.tree, onFailure);
+    this.#applied = {
+      configurationAt: (index) => raft.configurationAt(index),
+      termAt: (index) => raft.termAt(index),
+      catchingUp: () => exchange.catchingUp(),
+    };
+  }
+
+  /** Applies committed entries, or keeps them until the snapshot is restored. */
+  apply(entries: readonly Entry[]): void {
+    if (this.restoring) return void this.#committed.push(...entries);
+    const { replica, raft, listeners, contact, queue, expiry, traced } = this.#parts;
+    let index = 0;
+    let bytes = 0;
+    listeners.isUnusual ||= this.tree.cluster === "";
+    for (const entry of entries) {
+      index = entry.index;
+      invariant(index === this.tree.appliedIndex + 1, "entries are applied in order, without gaps");
+      bytes += entry.data.byteLength;
+      this.appliedTerm = entry.term;
+      if (entry.kind === "configuration") checkReadable(configurationCodec.decode(entry.data));
+      if (entry.kind !== "command" || this.#options.witness) {
+        this.tree.skip(index);
+        if (entry.kind !== "command") this.configure(index);
+        continue;
+      }
+      const command = decodeCommand(entry.data);
+      const applied =
+        traced?.apply(entry, replica.isLeader, this.tree, command) ??
+        this.tree.apply(index, entry.term, command);
+      for (const session of applied.endedSessions) contact.liveness.forget(session);
+      listeners.applied(index, applied);
+      queue.applied(command, applied);
+    }
+    invariant(index <= raft.commitIndex, "only committed entries are applied");
+    raft.applied(index);
+    this.appliedBytes += bytes;
+    expiry.applied(index);
+    this.snapshots.consider(this.#applied, contact.safeIndex, bytes);
+  }
+
+  /** Adopts the configuration at an index, unless a newer snapshot has taken its place. */
+  configure(index: number): void {
+    const { raft, listeners } = this.#parts;
+    listeners.isUnusual = true;
+    const configuration = raft.configurationAt(index) ?? this.configuration;
+    if (configuration !== this.configuration) this.departed = departedFrom(configuration);
+    this.configuration = configuration;
+  }
+
+  /** Restores the tree from a snapshot that was installed from the leader. */
+  async restore(): Promise<void> {
+    const { storage, witness, log } = this.#options;
+    const { raft, listeners, queue, exchange, onRestored, onFailure } = this.#parts;
+    const mark = storage.log.snapshot();
+    if (mark === undefined) return;
+    this.restoring = true;
+    try {
+      if (witness) this.tree.skip(mark.index);
+      else this.tree = await restoreTree(storage, this.#options.clock, this.tree);
+    } catch (error) {
+      return onFailure(error);
+    }
+    this.restoring = false;
+    if (this.#stopped) return;
+    log.info({ index: mark.index, term: mark.term }, "snapshot installed");
+    raft.applied(mark.index);
+    const committed = this.#committed.filter((entry) => entry.index > mark.index);
+    this.#committed = [];
+    exchange.restored();
+    for (const listener of listeners.all) listener.onRestored?.();
+    if (committed.length > 0) this.apply(committed);
+    // Some pending writes may be included in the snapshot without this member seeing them applied,
+    // so fail them and let the clients retry. Resending them all could fill the log and make this
+    // member fall behind repeatedly.
+    queue.expire(Infinity);
+    onRestored();
+  }
+
+  /** Takes a snapshot if one is due. `isStalled` means that the disk takes no writes. */
+  sweep(isStalled: boolean): void {
+    if (!this.restoring)
+      this.snapshots.sweep(this.#applied, this.#parts.contact.safeIndex, isStalled);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.snapshots.stop();
+  }
+}

@@ -1,0 +1,104 @@
+import type { NodeId, Raft, SoftState } from "@meridian/consensus";
+import type { PeerFrame } from "@meridian/transport";
+import type { Lacking, Tree } from "@meridian/tree";
+import { ForwardInbox, type Intake } from "./forward-inbox.ts";
+import { ForwardOutbox } from "./forward-outbox.ts";
+import { LeaderWrites } from "./leader-writes.ts";
+import { permittedCommands } from "./permitted-commands.ts";
+import type { PeerOutbox } from "../peers/peer-outbox.ts";
+import type { Persister } from "../persister.ts";
+import type { Arbiter, ReplicaOptions } from "../replica-options.ts";
+import type { TracedEntries } from "../traced-entries.ts";
+import type { WriteQueue } from "./write-queue.ts";
+
+/** See `Replica`. */
+interface Member {
+  readonly isLeader: boolean;
+  readonly arbiter: Arbiter | undefined;
+  readonly traced: TracedEntries | undefined;
+  isFounded(): boolean;
+  lacking(): Lacking;
+  wake(): void;
+}
+
+/** The parts of a replica that a `WritePath` depends on. */
+interface WriteParts {
+  readonly raft: Raft;
+  readonly queue: WriteQueue;
+  readonly outbox: PeerOutbox;
+  readonly persister: Persister;
+  readonly applier: { readonly tree: Tree };
+}
+
+/** Takes writes to the log: a follower forwards them, and the leader appends them. */
+export class WritePath {
+  readonly #options: ReplicaOptions;
+  readonly #member: Member;
+  readonly #parts: WriteParts;
+  readonly #leaderWrites: LeaderWrites;
+  readonly forwards: ForwardOutbox;
+  /** The leader that received the last forward. */
+  #forwardedTo: NodeId | undefined;
+  readonly #inbox = new ForwardInbox();
+
+  constructor(options: ReplicaOptions, member: Member, parts: WriteParts) {
+    this.#options = options;
+    this.#member = member;
+    this.#parts = parts;
+    this.#leaderWrites = new LeaderWrites(parts.queue, options.timing.appendsMax === 1);
+    this.forwards = new ForwardOutbox(parts.queue);
+  }
+
+  /** Sends queued writes to the leader. */
+  route({ leader, term }: SoftState, nowMs: number): void {
+    if (leader === undefined) return;
+    if (leader !== this.#options.node) {
+      for (let next = this.forwards.next(nowMs); next; next = this.forwards.next(nowMs)) {
+        this.#forwardedTo = leader;
+        this.#parts.outbox.forward(leader, next);
+        this.#member.traced?.forwarded(next.number, next.traceparents);
+      }
+      return;
+    }
+    if (this.#leaderWrites.propose(term, this.#parts.raft, this.#intake)) this.#member.wake();
+  }
+
+  /** Handles the forwarded writes in a frame, and the answers to this member's own. */
+  onFrame(from: NodeId, frame: PeerFrame): void {
+    for (const forward of frame.forwards) {
+      const answer = this.#inbox.offer(from, forward, this.#parts.raft.status().term, this.#intake);
+      this.#parts.outbox.forwardAnswer(from, answer);
+    }
+    for (const answer of frame.forwardAnswers) {
+      this.forwards.answer(answer, this.#options.clock.nowMs());
+      this.#member.traced?.answered(answer.number, answer.accepted ? undefined : "NOT_LEADER");
+    }
+  }
+
+  /** Resends what a peer may have lost. `isServed` means that it still forwards to this member. */
+  onPeerDown(peer: NodeId, isServed: boolean): void {
+    if (peer === this.#forwardedTo) this.forwards.resume();
+    if (isServed) {
+      const answer = this.#inbox.lastAnswer(peer);
+      if (answer !== undefined) this.#parts.outbox.forwardAnswer(peer, answer);
+    }
+  }
+
+  readonly #intake = (commands: readonly Uint8Array[], traces?: readonly string[]): Intake => {
+    // A leader accepts no writes while its own disk is stalled or the cluster is not bootstrapped.
+    if (!this.#member.isFounded() || this.#parts.persister.stalled) return "overloaded";
+    const { arbiter } = this.#member;
+    if (arbiter === undefined || !this.#member.isLeader) return this.#append(commands, traces);
+    return arbiter.intake(commands, (now) => {
+      return this.#append(now, now.length === commands.length ? traces : undefined);
+    });
+  };
+
+  #append(commands: readonly Uint8Array[], traceparents?: readonly string[]): Intake {
+    const { raft, applier } = this.#parts;
+    const outcome = raft.propose(permittedCommands(commands, applier.tree, this.#member.lacking()));
+    if (!outcome.accepted) return outcome.reason === "overloaded" ? "overloaded" : "refused";
+    this.#member.traced?.proposed(outcome.index, traceparents);
+    return "accepted";
+  }
+}
