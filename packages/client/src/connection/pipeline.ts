@@ -6,7 +6,8 @@ import type { ClusterSession } from "../sessions/session.ts";
 import { type Subscription, Subscriptions } from "../watch/subscription.ts";
 import { CircuitBreaker } from "./circuit-breaker.ts";
 import { Connector } from "./connector.ts";
-import { DeadlineTimer } from "./deadline-timer.ts";
+import type { DeadlineTimer } from "./deadline-timer.ts";
+import { Deadlines } from "./deadlines.ts";
 import type { NodeStream } from "./node-stream.ts";
 import { largeBytesMin, Outbox } from "./outbox.ts";
 import { PendingRequest, type Submission } from "./pending-request.ts";
@@ -19,15 +20,12 @@ import {
   isUncertain,
   isWithoutEffect,
   lostError,
-  overloaded,
 } from "./request-error.ts";
-import { SendWindow } from "./send-window.ts";
 import { GLOBAL } from "../routing/route.ts";
+import { holdMinMs, Throttle } from "./throttle.ts";
 
 /** Ping interval without a session. */
 const pingMs = 2_000;
-const holdMinMs = 20;
-const holdMaxMs = 500;
 /** How long a pipeline counts as in use after its last request. */
 const wantedForMs = 10_000;
 const probeMs = 1_000;
@@ -36,17 +34,10 @@ const wireMax = 2 ** 32 - 1;
 /** Maximum request size. Servers refuse a frame of 4 MiB and end its stream. */
 const requestBytesMax = 3 << 20;
 const failuresMin = 3;
-/** A request that would wait longer than this for an overloaded cluster is refused. */
-const heldMaxMs = 500;
 /** Timeout for the servers to end a session when the client is closed. */
 const closeMs = 1_000;
 /** Time without a response after which the client asks its region whether it is cut off. */
 const doubtMs = 1_000;
-/**
- * How long a default deadline is extended after large requests last made progress. Nodes must still
- * forward those requests, possibly over other slow links.
- */
-const movedMs = 15_000;
 /**
  * With a default deadline, a node gets enough extra time to forward a request at 0.4 Mbit/s. If the
  * node timed out earlier, the whole request would have to be resent.
@@ -74,23 +65,12 @@ export class Pipeline {
   readonly #outbox: Outbox;
   readonly #subscriptions = new Subscriptions();
   readonly #deadlines: DeadlineTimer;
+  readonly #throttle: Throttle;
   #isClosed = false;
   #isExpiring = false;
   #wantedUntilMs = -Infinity;
-  readonly #window = new SendWindow();
-  /**
-   * Number of requests in flight that were sent after a refused one. The overloaded cluster will
-   * refuse them too.
-   */
-  #behind = 0;
-  #refusedOrder = Infinity;
-  #refusals = 0;
   /** A running score that is positive while more than a tenth of recent requests are writes. */
   #writeLead = 0;
-  #hold: MeridianError | undefined;
-  /** Set after a refusal. Requests are then sent one at a time until one succeeds. */
-  #isCautious = false;
-  #cancelHold: () => void = () => undefined;
   #onGoodbye: () => void = () => undefined;
   /** When a request last succeeded. */
   #workedAtMs = -Infinity;
@@ -112,7 +92,10 @@ export class Pipeline {
       forgetAfterMs: wantedForMs,
       probeMs,
     });
-    this.#deadlines = new DeadlineTimer(runtime, () => this.#onDeadline());
+    this.#throttle = new Throttle(runtime, this.#outbox, (error) => {
+      if (error.code === "NOT_LEADER") this.#connector.leave(error);
+      this.#pump();
+    });
     this.#session = options.hasSession
       ? new SessionKeeper(context, options.name, (reason) => this.#expire(reason), options.moved)
       : undefined;
@@ -149,6 +132,17 @@ export class Pipeline {
         onBarred: (refusal) => this.#onBarred(refusal),
       },
     });
+    this.#deadlines = new Deadlines({
+      name: this.name,
+      runtime,
+      outbox: this.#outbox,
+      connector: this.#connector,
+      breaker: this.#breaker,
+      throttle: this.#throttle,
+      unavailable: (why, cause) => this.#unavailable(why, cause),
+      giveUp: (pending, error) => this.#giveUp(pending, error),
+      pump: () => this.#pump(),
+    }).timer;
   }
 
   /** Whether the pipeline accepts requests: it is not closed, and its session has not expired. */
@@ -301,7 +295,7 @@ export class Pipeline {
     }
     this.#connector.close();
     this.#deadlines.clear();
-    this.#cancelHold();
+    this.#throttle.close();
     this.#cancelDoubt?.();
     this.#session?.close({ isLeft });
     this.#endAll(closed());
@@ -318,10 +312,8 @@ export class Pipeline {
       const bound = `${this.#outbox.count} requests to ${this.name} are outstanding`;
       return new MeridianError("OVERLOADED", bound, { retryAfterMs: holdMinMs });
     }
-    const held = this.#outbox.count - this.#outbox.inflight;
-    if (this.#window.waitMs(held, nowMs) > heldMaxMs) {
-      return overloaded(`${this.name}, with ${held} requests already queued,`, heldMaxMs);
-    }
+    const overload = this.#throttle.refusal(this.name, nowMs);
+    if (overload !== undefined) return overload;
     if (nowMs < this.#cutOffUntilMs) {
       this.#connector.attach();
       return this.#cutOff();
@@ -354,9 +346,7 @@ export class Pipeline {
   }
 
   #sendingStream(): NodeStream | undefined {
-    if (this.#hold !== undefined || this.#isExpiring || this.#behind > 0) return undefined;
-    if (this.#window.room(this.#outbox.inflight) === 0) return undefined;
-    if (this.#isCautious && !this.#outbox.isIdle) return undefined;
+    if (this.#isExpiring || this.#throttle.isBlocked) return undefined;
     if (this.#session === undefined) return this.#connector.openingStream;
     return this.#connector.stream ?? this.#connector.hopefulStream;
   }
@@ -371,7 +361,7 @@ export class Pipeline {
     this.#subscriptions.startAll(stream);
     if (!this.#outbox.hasWaiting) return;
     const nowMs = this.#context.runtime.nowMs();
-    const room = this.#isCautious ? 1 : this.#window.room(this.#outbox.inflight);
+    const { room } = this.#throttle;
     // A large frame would delay the welcome, which may name a better node.
     const sent = this.#outbox.takeWaiting(room, stream.welcome !== undefined);
     for (const pending of sent) this.#transmit(pending, stream, nowMs);
@@ -415,7 +405,7 @@ export class Pipeline {
       if (this.#outbox.hasWaiting) this.#pump();
       return;
     }
-    this.#leave(pending);
+    this.#throttle.leave(pending);
     const error = response.error === undefined ? undefined : MeridianError.fromWire(response.error);
     // A response with an index comes from the log, so a retry would return the same result.
     const isForgotten = error?.code === "UNKNOWN" && response.index > 0;
@@ -424,11 +414,6 @@ export class Pipeline {
     }
     if (this.#outbox.isIdle) this.#connector.idle();
     if (this.#outbox.hasWaiting) this.#pump();
-  }
-
-  /** Records that a request is no longer in flight. */
-  #leave({ order }: PendingRequest): void {
-    if (this.#behind > 0 && order > this.#refusedOrder) this.#behind -= 1;
   }
 
   #complete(
@@ -442,9 +427,7 @@ export class Pipeline {
       this.#breaker.succeeded();
       this.#workedAtMs = this.#context.runtime.nowMs();
       this.#cutOffUntilMs = -Infinity;
-      this.#refusals = 0;
-      this.#isCautious = false;
-      this.#window.answered();
+      this.#throttle.succeeded();
     }
     if (pending.sequence > 0) this.#session?.current.answered(pending);
     if (error?.code === "MOVED") this.#outbox.moved(pending);
@@ -480,33 +463,8 @@ export class Pipeline {
     pending.refusal = error;
     this.#outbox.refused(pending);
     if (error.code !== "OVERLOADED") this.#breaker.failed(this.#context.runtime.nowMs());
-    this.#holdBack(error, pending);
+    this.#throttle.holdBack(error, pending);
     return true;
-  }
-
-  /** Pauses sending, so that refused requests are resent before later ones. */
-  #holdBack(error: MeridianError, pending: PendingRequest): void {
-    if (this.#hold !== undefined) return;
-    const { runtime } = this.#context;
-    const isTooMuch = error.code === "OVERLOADED";
-    if (isTooMuch) {
-      this.#refusedOrder = pending.order;
-      this.#behind = this.#outbox.countBehind(pending);
-      this.#window.refused(this.#outbox.inflight, this.#behind, pending.sentAtMs, runtime.nowMs());
-    }
-    this.#refusals += 1;
-    const ceilingMs = Math.min(holdMaxMs, holdMinMs * 2 ** Math.min(this.#refusals, 8));
-    // Add jitter, so that clients that were refused together do not retry together.
-    const part = 0.5 + runtime.random() / 2;
-    const delayMs = Math.max(error.retryAfterMs * (0.5 + part), ceilingMs * part);
-    this.#hold = error;
-    this.#isCautious ||= !isTooMuch;
-    this.#cancelHold = runtime.after(delayMs, () => {
-      this.#hold = undefined;
-      this.#outbox.retryRefused();
-      if (error.code === "NOT_LEADER") this.#connector.leave(error);
-      this.#pump();
-    });
   }
 
   #onLost(stream: NodeStream, error: MeridianError | undefined): void {
@@ -521,7 +479,7 @@ export class Pipeline {
       }
     }
     this.#outbox.rewind();
-    this.#behind = 0;
+    this.#throttle.rewind();
     this.#onGoodbye();
     if (this.#isClosed || error === undefined) return;
     const end = endOfSession(error);
@@ -546,7 +504,7 @@ export class Pipeline {
     this.#isExpiring = false;
     if (session === undefined || session.isExpired || this.#isClosed) return;
     this.#outbox.rewind();
-    this.#behind = 0;
+    this.#throttle.rewind();
     if (!session.isReplaceable) {
       // Expire the session first, so that a caller that reacts immediately cannot reuse it.
       session.expire();
@@ -614,51 +572,6 @@ export class Pipeline {
     this.#subscriptions.refuseAll(refusal);
   }
 
-  #onDeadline(): void {
-    const nowMs = this.#context.runtime.nowMs();
-    let nextMs = Infinity;
-    for (const pending of this.#outbox.all()) {
-      if (pending.isSettled) continue;
-      if (pending.deadlineAtMs > nowMs || this.#extend(pending)) {
-        nextMs = Math.min(nextMs, pending.deadlineAtMs);
-      } else this.#giveUp(pending, this.#deadlineError(pending, nowMs));
-    }
-    this.#outbox.compact();
-    if (nextMs !== Infinity) this.#deadlines.setNoLaterThan(nextMs);
-    if (this.#outbox.hasWaiting) this.#pump();
-  }
-
-  /** Extends an elapsed default deadline while large requests are still making progress. */
-  #extend(pending: PendingRequest): boolean {
-    const { extensionMs = 0 } = pending;
-    const { stream } = this.#connector;
-    // The node reports progress while parts of a request arrive.
-    const heardAtMs = stream?.isSending === true ? stream.heardAtMs : -Infinity;
-    const endsAtMs = Math.max(heardAtMs, this.#outbox.movedAtMs) + movedMs;
-    const addedMs = Math.min(endsAtMs - pending.deadlineAtMs, extensionMs);
-    if (addedMs <= 0) return false;
-    pending.deadlineAtMs += addedMs;
-    pending.extensionMs = extensionMs - addedMs;
-    return pending.deadlineAtMs > this.#context.runtime.nowMs();
-  }
-
-  #deadlineError(pending: PendingRequest, nowMs: number): MeridianError {
-    const { stream } = this.#connector;
-    // On a slow link, a request that is still in transit does not indicate a cluster failure.
-    if (stream?.isSending !== true) this.#breaker.failed(nowMs);
-    const refusal = pending.refusal ?? this.#hold;
-    if (refusal?.code === "OVERLOADED") return refusal;
-    if (refusal !== undefined)
-      return this.#unavailable("the node is not accepting requests", refusal);
-    if (pending.id === 0 && this.#window.isNarrow) return overloaded(this.name, heldMaxMs);
-    // If nothing has arrived since the request was sent, the node is down rather than slow.
-    const isThere = stream !== undefined && stream.heardAtMs >= pending.sentAtMs;
-    // A node without a leader responds, but accepts no session requests.
-    if (!isThere)
-      return this.#unavailable("no node accepted the request in time; there may be no leader");
-    return new MeridianError("DEADLINE", `${this.name} did not respond before the deadline`);
-  }
-
   /**
    * Fails a request with the error, or with UNKNOWN if it is a write that may have been applied.
    */
@@ -671,7 +584,7 @@ export class Pipeline {
   }
 
   #end(pending: PendingRequest, error: MeridianError): void {
-    if (this.#outbox.finish(pending)) this.#leave(pending);
+    if (this.#outbox.finish(pending)) this.#throttle.leave(pending);
     if (!pending.isSettled) pending.fail(error);
   }
 

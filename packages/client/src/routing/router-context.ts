@@ -2,8 +2,10 @@ import type { PositionMap } from "../causality/position.ts";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Pipelines } from "../connection/pipelines.ts";
 import type { RegionHealth } from "../connection/region-health.ts";
+import type { DraftRequest } from "../operations/request.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Directory } from "./directory.ts";
+import type { ReadConsistency } from "./route.ts";
 
 /** Options common to all operations. */
 export interface OperationOptions {
@@ -25,6 +27,21 @@ export interface Pinned {
    * lost regions have.
    */
   readonly pinned?: string | undefined;
+}
+
+/** A read request and its freshness requirements. */
+export interface Reading extends OperationOptions, Pinned {
+  readonly path: string;
+  readonly consistency: ReadConsistency | undefined;
+  readonly maxStalenessMs: number | undefined;
+  /** Time after which an eventual read is also sent to the next destination. */
+  readonly hedgeMs?: number | "auto" | undefined;
+  /** Clusters whose history matters to the result. Defaults to those of the path's zone. */
+  readonly origins?: readonly string[] | undefined;
+  /** Whether only the cluster that takes the path's writes may respond. */
+  readonly isOfOwner?: boolean;
+  /** Creates a fresh request, because each step sends its own. */
+  draft(): DraftRequest;
 }
 
 /** The parts of the client that the router depends on. */

@@ -25,7 +25,7 @@ interface Write extends AskedWrite, ZonedWrite, Pick<EventualWrite, "basis"> {
 }
 
 /** See `Router`. */
-interface Owners {
+export interface Owners {
   policyOf(path: string): ZonePolicy;
   ownerOf(path: string): string;
 }

@@ -1,0 +1,275 @@
+import { MeridianError } from "@meridian/wire";
+import type { Settle } from "../connection/pending-request.ts";
+import { invalidArgument } from "../invalid-argument.ts";
+import { consistencyNumber, stalenessBound } from "../operations/receipt.ts";
+import type { DraftRequest } from "../operations/request.ts";
+import type { Answer } from "../operations/result.ts";
+import type { Failover } from "./failover.ts";
+import { type Attempt, Hedging } from "./hedging.ts";
+import { readQuorum } from "./quorum-query.ts";
+import type { Outcome } from "./quorum-read.ts";
+import { defaultConsistency, originsOf, quorumOf, type Step } from "./route.ts";
+import { errorAt, passedOn, reasonOf, unanswered, unheld, unowned, worse } from "./route-errors.ts";
+import type { Reading, RouterContext } from "./router-context.ts";
+import { pause, submitUntil } from "./submission.ts";
+import { type Owners, redirectsMax } from "./write-router.ts";
+import type { ZonePolicy } from "./zone-table.ts";
+
+/**
+ * Backoff while clusters disagree about the owner of a path, because a zone change takes time to
+ * propagate.
+ */
+const disagreementMinMs = 50;
+const disagreementMaxMs = 1_000;
+/**
+ * Maximum wait for any routing step but the last. A new mirror may take a long time to reach the
+ * caller's position, and the next step's destination is fresher.
+ */
+const stepMsMax = 2_000;
+
+/** Lists the destinations of a read under the current policy of its path. */
+type ReadPlan = (policy: ZonePolicy) => readonly Step[];
+
+/** Runs the read plans of a `Router`: tries their steps, hedges, and follows redirects. */
+export class ReadRunner {
+  readonly #context: RouterContext;
+  readonly #router: Owners;
+  readonly #failover: Failover;
+  readonly #hedging: Hedging;
+
+  constructor(context: RouterContext, router: Owners, failover: Failover) {
+    this.#context = context;
+    this.#router = router;
+    this.#failover = failover;
+    this.#hedging = new Hedging(context.runtime);
+  }
+
+  /** Like `readUntil`, but resolves the caller's own promise. */
+  start(
+    plan: ReadPlan,
+    policy: ZonePolicy,
+    reading: Reading,
+    deadlineAtMs: number,
+    resolve: (answer: Answer | Promise<Answer>) => void,
+  ): void {
+    const steps = plan(policy);
+    const [first] = steps;
+    if (first === undefined || this.#isHedged(steps, policy, reading)) {
+      resolve(this.readUntil(plan, reading, deadlineAtMs));
+      return;
+    }
+    // Almost all reads finish at the first step. This path needs one promise instead of six.
+    const limits = this.#limitsOf(steps.length, deadlineAtMs);
+    const settle: Settle = (error, response, stream) => {
+      if (error === undefined && response !== undefined && stream !== undefined) {
+        resolve({ response, stream, owner: this.#failover.clusterOf(policy) });
+      } else {
+        const begun = { steps, outcome: { error, response, stream } };
+        resolve(this.readUntil(plan, reading, deadlineAtMs, begun));
+      }
+    };
+    this.#submit(first, policy, reading, limits, settle);
+  }
+
+  /** Gives the clusters time to agree on an owner. Returns false when the deadline has passed. */
+  async #disagree(
+    pauseMs: number,
+    deadlineAtMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<boolean> {
+    const { runtime } = this.#context;
+    void this.#context.refreshTopology();
+    const waitMs = Math.min(pauseMs * (0.5 + runtime.random() / 2), deadlineAtMs - runtime.nowMs());
+    if (waitMs > 0 && signal?.aborted !== true) await pause(runtime, waitMs, signal);
+    return runtime.nowMs() < deadlineAtMs && signal?.aborted !== true;
+  }
+
+  /**
+   * Executes a read plan, and replans whenever clusters disagree about the owner. `begun` holds the
+   * outcome of a first step that has already run.
+   */
+  async readUntil(
+    plan: ReadPlan,
+    reading: Reading,
+    deadlineAtMs: number,
+    begun?: Begun,
+  ): Promise<Answer> {
+    let first = begun;
+    for (let pauseMs = disagreementMinMs; ; pauseMs = longer(pauseMs)) {
+      const policy = this.#router.policyOf(reading.path);
+      const outcome =
+        first === undefined
+          ? await this.#readHedged(plan(policy), policy, reading, deadlineAtMs)
+          : await this.readAlong(first.steps, policy, reading, deadlineAtMs, 0, first.outcome);
+      first = undefined;
+      if (!(outcome instanceof MeridianError)) return outcome;
+      // The default consistency is rejected only if the path now belongs to a different zone.
+      const isOther = outcome.code === "UNSUPPORTED" && reading.consistency === undefined;
+      if (outcome.code !== "MOVED" && !isOther) throw reasonOf(outcome, reading.signal);
+      if (!(await this.#disagree(pauseMs, deadlineAtMs, reading.signal))) {
+        throw reasonOf(unowned(this.#context.directory(), reading.path, outcome), reading.signal);
+      }
+    }
+  }
+
+  /** Runs the steps of a plan. If the first step is slow, the others start in parallel with it. */
+  async #readHedged(
+    steps: readonly Step[],
+    policy: ZonePolicy,
+    reading: Reading,
+    deadlineAtMs: number,
+  ): Promise<Answer | MeridianError> {
+    const { hedgeMs = this.#context.hedgeMs, signal } = reading;
+    const [first, ...others] = steps;
+    const isHedged = this.#isHedged(steps, policy, reading);
+    if (!isHedged || hedgeMs === undefined || first === undefined) {
+      return await this.readAlong(steps, policy, reading, deadlineAtMs);
+    }
+    if (hedgeMs !== "auto" && !(hedgeMs >= 0)) {
+      throw invalidArgument('hedgeMs must be a non-negative number or "auto"', hedgeMs);
+    }
+    const along = (some: readonly Step[], behind: number): Attempt<Answer> => {
+      return (end) => {
+        const both = signal === undefined ? end : AbortSignal.any([signal, end]);
+        const own = { ...reading, signal: both };
+        return this.readAlong(some, policy, own, deadlineAtMs, behind);
+      };
+    };
+    const delayMs = this.#hedging.delayMs(hedgeMs);
+    const attempts = [along([first], others.length), along(others, 0)] as const;
+    const isFinal = ({ code }: MeridianError): boolean => {
+      const isOver = signal?.aborted === true || this.#context.runtime.nowMs() >= deadlineAtMs;
+      return isOver || !passedOn.has(code);
+    };
+    return await this.#hedging.run(delayMs, attempts, { isFinal, worse });
+  }
+
+  #isHedged(steps: readonly Step[], policy: ZonePolicy, reading: Reading): boolean {
+    if ((reading.hedgeMs ?? this.#context.hedgeMs) === undefined || steps.length < 2) return false;
+    return (reading.consistency ?? defaultConsistency(policy)) === "eventual";
+  }
+
+  /** Limits for the first step of a plan with `steps` steps. */
+  #limitsOf(steps: number, deadlineAtMs: number): StepLimits {
+    if (steps === 1) return { deadlineAtMs, isFinal: true };
+    const nowMs = this.#context.runtime.nowMs();
+    const share = Math.min(stepMsMax, (deadlineAtMs - nowMs) / steps);
+    return { deadlineAtMs: nowMs + share, isFinal: false };
+  }
+
+  /**
+   * Runs the steps of a read plan. `behind` is the number of further steps that a parallel attempt
+   * runs. `begun` may hold the outcome of the first step. If no step succeeds, resolves with the
+   * failure to report.
+   */
+  async readAlong(
+    steps: readonly Step[],
+    policy: ZonePolicy,
+    reading: Reading,
+    deadlineAtMs: number,
+    behind: number = 0,
+    begun?: Outcome,
+  ): Promise<Answer | MeridianError> {
+    const { runtime } = this.#context;
+    let first = begun;
+    const owner = this.#failover.clusterOf(policy);
+    let open = steps;
+    let failure: MeridianError | undefined;
+    let redirects = redirectsMax;
+    for (let step = open[0]; step !== undefined; step = open[0]) {
+      open = open.slice(1);
+      const limits = this.#limitsOf(1 + open.length + behind, deadlineAtMs);
+      const outcome = first ?? (await this.#ask(step, policy, reading, limits));
+      first = undefined;
+      const { response, stream } = outcome;
+      if (outcome.error === undefined && response !== undefined && stream !== undefined) {
+        return { response, stream, owner };
+      }
+      const error = errorAt(step, outcome.error ?? unanswered());
+      failure = worse(failure, error);
+      if (!passedOn.has(error.code) || reading.signal?.aborted === true) break;
+      if (runtime.nowMs() >= deadlineAtMs) break;
+      const again = redirects > 0 ? this.#redirected(error, step) : undefined;
+      if (again === undefined) continue;
+      redirects -= 1;
+      open = [again, ...open];
+    }
+    return failure ?? unheld(reading.path);
+  }
+
+  /** The step to try after a step was sent to the wrong cluster. */
+  #redirected(error: MeridianError, step: Step): Step | undefined {
+    if (error.code === "SESSION_EXPIRED") return step;
+    if (error.code !== "MOVED") return undefined;
+    void this.#context.refreshTopology();
+    const cluster = error.hint;
+    if (!this.#context.directory().has(cluster)) return undefined;
+    return { destination: { kind: "cluster", cluster }, consistency: step.consistency };
+  }
+
+  /** Sends a request to one destination. Never rejects. */
+  #ask(step: Step, policy: ZonePolicy, reading: Reading, limits: StepLimits): Promise<Outcome> {
+    return new Promise((resolve) => {
+      const settle: Settle = (error, response, stream) => resolve({ error, response, stream });
+      this.#submit(step, policy, reading, limits, settle);
+    });
+  }
+
+  #submit(
+    step: Step,
+    policy: ZonePolicy,
+    reading: Reading,
+    limits: StepLimits,
+    settle: Settle,
+  ): void {
+    const pipeline = this.#context.pipelines.reader(step.destination);
+    const request = reading.draft();
+    request.consistency = consistencyNumber(step.consistency);
+    request.maxStalenessMs = stalenessBound(reading.maxStalenessMs);
+    const owners = reading.origins ?? originsOf(policy, this.#context.directory());
+    // The read must also include what the client wrote at the previous home.
+    const { movedFrom } = policy;
+    const origins = movedFrom === undefined ? owners : [...owners, movedFrom];
+    const isOfOwner = step.consistency === "strict" || reading.isOfOwner === true;
+    const ownedPath = isOfOwner ? reading.path : undefined;
+    const submission = { request, isWrite: false, ...limits, origins, ownedPath, settle };
+    submitUntil(reading.signal, pipeline, submission);
+  }
+
+  /** Reads from a majority of the regions that hold the path. */
+  async readQuorum(policy: ZonePolicy, reading: Reading, deadlineAtMs: number): Promise<Answer> {
+    const { regions, majority } = quorumOf(policy, this.#context.directory());
+    const limits = { deadlineAtMs, isFinal: true };
+    const isShared = policy.consistency === "eventual";
+    const ask = (draft: () => DraftRequest): readonly Promise<Outcome>[] => {
+      return regions.map((cluster) => {
+        const step: Step = { destination: { kind: "cluster", cluster }, consistency: "regional" };
+        // During a partition, the regions may cover the client's token only collectively.
+        const origins = isShared ? [cluster] : undefined;
+        return this.#ask(step, policy, { ...reading, draft, origins }, limits);
+      });
+    };
+    const seen = isShared ? this.#context.token.of(regions) : [];
+    try {
+      return await readQuorum(() => reading.draft(), { policy, majority, seen, ask });
+    } catch (error) {
+      throw error instanceof MeridianError ? reasonOf(error, reading.signal) : error;
+    }
+  }
+}
+
+/** How long a step may take, and whether it is the last. */
+interface StepLimits {
+  readonly deadlineAtMs: number;
+  readonly isFinal: boolean;
+}
+
+/** The steps of a plan, and the outcome of the first. */
+interface Begun {
+  readonly steps: readonly Step[];
+  readonly outcome: Outcome;
+}
+
+function longer(pauseMs: number): number {
+  return Math.min(2 * pauseMs, disagreementMaxMs);
+}
