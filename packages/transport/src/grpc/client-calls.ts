@@ -5,7 +5,7 @@ import { type AdmissionControl, type Flow, requestCost } from "../flow.ts";
 import { provedBy } from "../identity/proved-identities.ts";
 import type { ServerLimits } from "../limits.ts";
 import { proofOf } from "./admission/proof.ts";
-import { serverInternals } from "./internals.ts";
+import { serverInternals, takeListeners } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
 
@@ -58,8 +58,8 @@ export class ClientCalls {
    */
   watch(session: ServerHttp2Session, flow: Flow, bounds: StreamBounds): void {
     const streams = new OpenStreams(session, bounds, () => machineClock.nowMs());
-    const listeners = session.rawListeners("stream");
-    session.removeAllListeners("stream").on("stream", (...event: StreamEvent) => {
+    const pass = takeListeners(session, "stream");
+    session.on("stream", (...event: StreamEvent) => {
       const [stream, { ":path": path = "" }] = event;
       const isBrief = briefPaths.has(path);
       const isWatch = path === CoordinationService.watch.path;
@@ -67,7 +67,7 @@ export class ClientCalls {
       const begin = (): void => {
         if (stream.destroyed || stream.closed) return void stream.destroy();
         if (isWatch) streams.countGradually(stream);
-        for (const listener of listeners) listener.apply(session, event);
+        pass(event);
       };
       if (!isBrief && !isWatch) begin();
       else if (!flow.run(requestCost, begin)) stream.on("error", ignore);

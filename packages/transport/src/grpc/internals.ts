@@ -1,3 +1,4 @@
+import type { EventEmitter } from "node:events";
 import type {
   ClientHttp2Stream,
   Http2Server,
@@ -8,7 +9,7 @@ import type {
   Settings,
 } from "node:http2";
 import type { Socket } from "node:net";
-import type { Server } from "@grpc/grpc-js";
+import type { ChannelCredentials, experimental, Server } from "@grpc/grpc-js";
 
 /**
  * Types of the grpc-js internals that this package uses. The public interface of grpc-js cannot
@@ -164,4 +165,35 @@ export function resetCall(call: object, code: number): void {
   stream.close(code);
   // Otherwise the reset would wait behind the data for a reader that has stopped reading.
   stream.destroy();
+}
+
+type Connect = experimental.SecureConnector["connect"];
+
+/** Wraps the step in which credentials turn a new TCP socket into a client's connection. */
+export function wrapConnect(
+  credentials: ChannelCredentials,
+  wrap: (connect: Connect) => Connect,
+): void {
+  const newConnector = credentials._createSecureConnector.bind(credentials);
+  credentials._createSecureConnector = (...connecting) => {
+    const secure = newConnector(...connecting);
+    return {
+      connect: wrap((socket) => secure.connect(socket)),
+      waitForReady: () => secure.waitForReady(),
+      getCallCredentials: () => secure.getCallCredentials(),
+      destroy: () => secure.destroy(),
+    };
+  };
+}
+
+/**
+ * Removes the listeners that grpc-js or Node.js has for an event. The returned function passes an
+ * event on to them, so that the caller decides whether and when they see it.
+ */
+export function takeListeners(emitter: EventEmitter, name: string): (event: unknown[]) => void {
+  const listeners = emitter.rawListeners(name);
+  emitter.removeAllListeners(name);
+  return (event) => {
+    for (const listener of listeners) listener.apply(emitter, event);
+  };
 }

@@ -1,7 +1,7 @@
 import type { Server, Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { ServerLimits } from "../../limits.ts";
-import { socketBelow } from "../internals.ts";
+import { socketBelow, takeListeners } from "../internals.ts";
 import type { Explainer } from "./explainer.ts";
 import type { OnRefusal } from "./refusal.ts";
 
@@ -45,13 +45,8 @@ export class TlsPort {
     this.#limits = limits;
     this.#onRefusal = onRefusal;
     this.#explainer = explainer;
-    const accept = server.listeners("connection") as ((socket: Socket) => void)[];
-    server.removeAllListeners("connection");
-    server.on("connection", (socket: Socket) => {
-      this.#begin(socket, () => {
-        for (const listener of accept) listener.call(server, socket);
-      });
-    });
+    const accept = takeListeners(server, "connection");
+    server.on("connection", (socket: Socket) => this.#begin(socket, () => accept([socket])));
     server.on("secureConnection", (socket: TLSSocket) => {
       this.#unfinished.delete(socketBelow(socket));
     });

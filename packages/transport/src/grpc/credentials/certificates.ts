@@ -4,7 +4,7 @@ import grpc, { type ChannelOptions, type ServerCredentials } from "@grpc/grpc-js
 import { parseAddress } from "../../address.ts";
 import type { CertificatePolicy } from "../../identity/certificate-holder.ts";
 import { keepAlive } from "../../ports/tcp-keepalive.ts";
-import { wrapConnect } from "./connect-step.ts";
+import { wrapConnect } from "../internals.ts";
 import { preferTls } from "./preferred-tls.ts";
 import { shunRevoked } from "./revoked-servers.ts";
 

@@ -1,7 +1,7 @@
 import { connect, type Socket } from "node:net";
 import type grpc from "@grpc/grpc-js";
 import { keepAlive } from "../../ports/tcp-keepalive.ts";
-import { wrapConnect } from "./connect-step.ts";
+import { wrapConnect } from "../internals.ts";
 
 /** Makes credentials use TLS for nodes that accept it, and plaintext for all others. */
 export function preferTls(credentials: grpc.ChannelCredentials): void {

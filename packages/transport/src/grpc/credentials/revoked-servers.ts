@@ -5,7 +5,7 @@ import {
   holderOf,
   revokedFault,
 } from "../../identity/certificate-holder.ts";
-import { wrapConnect } from "./connect-step.ts";
+import { wrapConnect } from "../internals.ts";
 
 /**
  * Makes credentials reject servers with a revoked certificate, and closes open connections to such
