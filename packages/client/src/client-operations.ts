@@ -4,6 +4,7 @@ import { NearCaches } from "./cache/near-caches.ts";
 import { decodeToken, encodeToken } from "./causality/token.ts";
 import type { Changes, ChangesOptions } from "./changes/changes.ts";
 import type { ClientContext } from "./client-context.ts";
+import { closed } from "./connection/request-error.ts";
 import { invalidArgument } from "./invalid-argument.ts";
 import {
   childrenDraft,
@@ -51,7 +52,6 @@ import type {
   VersionOptions,
 } from "./options.ts";
 import type { RecipeClient } from "./recipes/recipe-context.ts";
-import { closedClient } from "./recipes/renewing-client.ts";
 import type { CachedSubtree } from "./recipes/subtree/cached-subtree.ts";
 import { GLOBAL } from "./routing/route.ts";
 import type { OperationOptions, Pinned } from "./routing/router.ts";
@@ -222,7 +222,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * with their outcomes.
    */
   receipts(options: ReceiptsOptions = {}): Promise<readonly WriteReceipt[]> {
-    if (this.#isClosed) return Promise.reject(closedClient());
+    if (this.#isClosed) return Promise.reject(closed());
     return listReceipts(this.#context, options);
   }
 
@@ -296,7 +296,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     request: ReturnType<typeof setRequest>,
     options: OperationOptions,
   ): Promise<Answer> {
-    if (this.#isClosed) return Promise.reject(closedClient());
+    if (this.#isClosed) return Promise.reject(closed());
     const { router, tracer } = this.#context;
     if (tracer === undefined) return router.write(path, request, options);
     return traced(tracer, request, (traceparent) => {
@@ -363,7 +363,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * @throws {MeridianError} SESSION_EXPIRED when the client has been closed.
    */
   protected assertOpen(): void {
-    if (this.#isClosed) throw closedClient();
+    if (this.#isClosed) throw closed();
   }
 
   /** Serves this client's reads from a copy of a subtree, once the copy is complete. */

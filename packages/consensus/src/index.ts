@@ -38,3 +38,4 @@ export type {
   TraceMessageType,
 } from "./trace.ts";
 export type { TransferAnswer } from "./election/transfer.ts";
+export { invariant } from "./invariant.ts";

@@ -1,9 +1,10 @@
 import type { Meridian } from "@meridian/client";
 import { type SourceEvent, startOf } from "@meridian/connectors";
 
+import { parentOf } from "@meridian/tree";
 import { isInternal, readRecord } from "./record.ts";
 import { type Move, sourceEvents } from "./move.ts";
-import { digestOf, parentOf, TargetCopy } from "./target-copy.ts";
+import { digestOf, TargetCopy } from "./target-copy.ts";
 
 /** A path where the target differs from the source. */
 export interface Difference {

@@ -1,7 +1,7 @@
 import type { AccessEntry, Meridian, MultiOperation } from "@meridian/client";
 import type { SourceEvent, SourceNode } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
-import { batchesOf, dataBytesMax, differences } from "@meridian/tree";
+import { batchesOf, dataBytesMax, differences, parentOf } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import { setAccessLists } from "./access-lists.ts";
@@ -14,7 +14,7 @@ import {
   recordPath,
   type StoredRecord,
 } from "./record.ts";
-import { digestOf, parentOf, TargetCopy, type TargetNode } from "./target-copy.ts";
+import { digestOf, TargetCopy, type TargetNode } from "./target-copy.ts";
 
 /** Options for `Mirror`. */
 export interface MirrorOptions {

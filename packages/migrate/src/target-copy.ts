@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import type { Changes, Meridian, NodeChange, Position, Stat } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 
+import { parentOf } from "@meridian/tree";
 import { type MoveRecord, recordPath, type StoredRecord } from "./record.ts";
 
 /** Cached metadata of a target node. */
@@ -213,9 +214,4 @@ export class TargetCopy implements AsyncDisposable {
 /** Returns the digest used to compare data. */
 export function digestOf(data: Uint8Array): string {
   return createHash("sha256").update(data).digest("base64").slice(0, 22);
-}
-
-/** Returns the parent of a path. */
-export function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/")) || "/";
 }

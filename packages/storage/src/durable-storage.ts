@@ -1,7 +1,13 @@
-import type { Entry, HardState, Log, NodeId, SnapshotMark } from "@meridian/consensus";
+import {
+  type Entry,
+  type HardState,
+  invariant,
+  type Log,
+  type NodeId,
+  type SnapshotMark,
+} from "@meridian/consensus";
 import { acquaintancesFile, acquaintancesMax, encodeBirths } from "./member/acquaintances.ts";
 import { encodeChecked } from "./member/checked-lines.ts";
-import { invariant } from "./invariant.ts";
 import { acquaintancesKey, identityKey, recordKey, snapshotKey, stateKey } from "./keys.ts";
 import type { Medium, Table, TableOperation } from "./medium.ts";
 import type { Member } from "./member/member.ts";

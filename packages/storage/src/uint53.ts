@@ -1,4 +1,4 @@
-import { invariant } from "./invariant.ts";
+import { invariant } from "@meridian/consensus";
 
 /** Size of an encoded number in bytes. */
 export const uint53Bytes = 8;

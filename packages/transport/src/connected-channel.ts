@@ -177,7 +177,8 @@ export function givenUp(signal: AbortSignal): MeridianError {
   return new MeridianError("UNKNOWN", "cancelled by the caller", { cause: signal.reason });
 }
 
-function isWrite(request: Encodable<IRequest>): boolean {
+/** Whether a request changes the tree. */
+export function isWrite(request: Encodable<IRequest>): boolean {
   const { create, set, delete: remove, multi, setAccess } = request;
   return (create ?? set ?? remove ?? multi ?? setAccess) !== undefined;
 }

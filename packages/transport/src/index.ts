@@ -108,7 +108,8 @@ export {
   type Ticket,
 } from "./flow.ts";
 export { admitBody, holdInput, isInputHeld } from "./grpc/input/held-input.ts";
-export { framedParts } from "./grpc/message-stream.ts";
+export { isWrite } from "./connected-channel.ts";
+export { framedParts, frameOf, prefixBytes } from "./grpc/message-stream.ts";
 export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";
 export { BegunMessage } from "./grpc/input/begun-message.ts";
 export { methodRefusal } from "./identity/method-guard.ts";

@@ -10,7 +10,7 @@ export {
   type MeridianErrorCode,
   type MeridianErrorOptions,
 } from "./errors.ts";
-export { fillClientFrame, fillServerFrame } from "./generated/fill.ts";
+export { fillClientFrame, fillResponse, fillServerFrame } from "./generated/fill.ts";
 export * from "./generated/index.ts";
 export { PlainNodeReader } from "./plain-node.ts";
 export { plainNodeBytesMax, type PlainNodeFields, PlainNodeWriter } from "./plain-node-writer.ts";

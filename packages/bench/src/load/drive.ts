@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { LoadResult } from "../workload.ts";
 import { ClosedLoop, type Send } from "./closed-loop.ts";
 import { OpenLoop } from "./open-loop.ts";
@@ -51,17 +52,5 @@ export async function drive(
 
 /** Resolves after `seconds`, or as soon as the signal is aborted. */
 function rest(seconds: number, signal: AbortSignal | undefined): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal?.aborted === true) {
-      resolve();
-      return;
-    }
-    const end = (): void => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = setTimeout(end, seconds * 1_000);
-    signal?.addEventListener("abort", end);
-  });
+  return sleep(seconds * 1_000, undefined, { signal }).catch(() => undefined);
 }

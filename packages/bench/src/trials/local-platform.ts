@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { join } from "node:path";
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type ConnectOptions, type Meridian } from "@meridian/client";
 import { type Channel, openChannel } from "@meridian/transport";
 import { type IInspectResponse, type IStatusResponse, Tier } from "@meridian/wire";
@@ -151,12 +152,15 @@ export class LocalPlatform implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     const closing = this.#clients.splice(0).map((client) => client.close());
-    await Promise.race([Promise.allSettled(closing), after(2_000)]);
+    await Promise.race([Promise.allSettled(closing), sleep(2_000, undefined, { ref: false })]);
     this.#control?.close();
     if (this.#child.exitCode === null && this.#child.signalCode === null) {
       const exit = once(this.#child, "exit");
       this.#child.kill("SIGTERM");
-      const isGone = await Promise.race([exit.then(() => true), after(stopMsMax)]);
+      const isGone = await Promise.race([
+        exit.then(() => true),
+        sleep(stopMsMax, undefined, { ref: false }),
+      ]);
       if (isGone !== true) {
         this.#child.kill("SIGKILL");
         await exit;
@@ -207,10 +211,4 @@ function isWhole({ tier, leader, partitionState, mirrors }: IStatusResponse): bo
   if (tier !== Tier.EDGE && leader === "") return false;
   if (mirrors.some(({ connected }) => !connected)) return false;
   return partitionState === "" || partitionState === "CONNECTED";
-}
-
-function after(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms).unref();
-  });
 }

@@ -1,5 +1,6 @@
 import { existsSync, rmdirSync } from "node:fs";
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { nodeConfig, readFleet } from "@meridian/fleet/file";
 import { defaultAddress, makeDirectory } from "@meridian/input";
 import { type RunningNode, startConfigured, startRestored } from "@meridian/server";
@@ -179,11 +180,5 @@ async function retire(
 
 async function close(nodes: readonly RunningNode[]): Promise<void> {
   const closing = Promise.allSettled(nodes.map((node) => node.close()));
-  await Promise.race([closing, after(closeMsMax)]);
-}
-
-function after(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms).unref();
-  });
+  await Promise.race([closing, sleep(closeMsMax, undefined, { ref: false })]);
 }

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { closed } from "../connection/request-error.ts";
 import type { RecipeContext, RenewingSessions } from "./recipe-context.ts";
 import { hasCode, mayPass } from "./waiting/retry.ts";
 
@@ -29,7 +29,7 @@ export class RenewingClient implements RenewingSessions {
    */
   get context(): RecipeContext {
     if (this.#made !== undefined) return this.#made.context;
-    if (this.#isClosed) throw closedClient();
+    if (this.#isClosed) throw closed();
     const made = this.#make();
     this.#made = made;
     const { client, runtime, pipelines } = made.context;
@@ -56,9 +56,4 @@ export class RenewingClient implements RenewingSessions {
     this.#isClosed = true;
     await this.#made?.close();
   }
-}
-
-/** The error for every operation on a closed client. */
-export function closedClient(): MeridianError {
-  return new MeridianError("SESSION_EXPIRED", "the client has been closed");
 }

@@ -2,9 +2,10 @@ import { MeridianError } from "@meridian/wire";
 import type { Settle } from "../connection/pending-request.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
+import { pause } from "../runtime.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, RouterContext } from "./router-context.ts";
-import { pause, submitUntil } from "./submission.ts";
+import { submitUntil } from "./submission.ts";
 import type { ZonePolicy } from "./zone-table.ts";
 
 /** A write to a strict zone that allows provisional writes. */
@@ -46,7 +47,8 @@ export async function writeEither(context: RouterContext, write: EitherWrite): P
   });
   void ended.finally(() => (isOpen = false));
   while (runtime.nowMs() < deadlineAtMs && !signal.aborted) {
-    const answer = await Promise.race([ended, pause(runtime, cutOffPollMs, ending.signal)]);
+    const paused = pause(runtime, cutOffPollMs, ending.signal).catch(() => undefined);
+    const answer = await Promise.race([ended, paused]);
     if (answer !== undefined) return answer;
     if (!isOpen && !isUnavailable(failure)) throw failure;
     // A counter update that was sent may have been applied, and must not be applied twice.

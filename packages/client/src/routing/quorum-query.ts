@@ -1,9 +1,16 @@
-import { compareVectors, type VersionVector } from "@meridian/merge";
-import type { IChildren, IChildrenResult, INode, IStat } from "@meridian/wire";
+import { compareVectors } from "@meridian/merge";
+import type { IChildren, IChildrenResult, INode } from "@meridian/wire";
 import { type DraftRequest, draftRequest } from "../operations/request.ts";
 import type { Answer } from "../operations/result.ts";
 import { withState } from "./merged-vote.ts";
-import { answerOf, firstVotes, electedVote, type Outcome, type Quorum } from "./quorum-read.ts";
+import {
+  answerOf,
+  electedVote,
+  firstVotes,
+  type Outcome,
+  type Quorum,
+  vectorOf,
+} from "./quorum-read.ts";
 import type { Vote } from "./vote.ts";
 import type { ZonePolicy } from "./zone-table.ts";
 
@@ -121,8 +128,4 @@ function isSame(a: INode | undefined, b: INode): boolean {
   const { origin, mtimeMs } = first;
   if (origin !== second.origin || mtimeMs !== second.mtimeMs) return false;
   return compareVectors(vectorOf(first), vectorOf(second)) === "equal";
-}
-
-function vectorOf(stat: IStat): VersionVector {
-  return new Map(stat.vector.map(({ region, counter }) => [region, counter]));
 }

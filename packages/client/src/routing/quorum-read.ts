@@ -136,7 +136,8 @@ function isNewer(a: IStat, b: IStat): boolean {
   return compareStamps(stampOf(a), stampOf(b)) > 0;
 }
 
-function vectorOf(stat: IStat): VersionVector {
+/** The version vector of a node. */
+export function vectorOf(stat: IStat): VersionVector {
   return new Map(stat.vector.map(({ region, counter }) => [region, counter]));
 }
 

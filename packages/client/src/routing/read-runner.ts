@@ -4,6 +4,7 @@ import { invalidArgument } from "../invalid-argument.ts";
 import { consistencyNumber, stalenessBound } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Answer } from "../operations/result.ts";
+import { pause } from "../runtime.ts";
 import type { Failover } from "./failover.ts";
 import { type Attempt, Hedging } from "./hedging.ts";
 import { readQuorum } from "./quorum-query.ts";
@@ -11,7 +12,7 @@ import type { Outcome } from "./quorum-read.ts";
 import { defaultConsistency, originsOf, quorumOf, type Step } from "./route.ts";
 import { errorAt, passedOn, reasonOf, unanswered, unheld, unowned, worse } from "./route-errors.ts";
 import type { Reading, RouterContext } from "./router-context.ts";
-import { pause, submitUntil } from "./submission.ts";
+import { submitUntil } from "./submission.ts";
 import { type Owners, redirectsMax } from "./write-router.ts";
 import type { ZonePolicy } from "./zone-table.ts";
 
@@ -80,7 +81,7 @@ export class ReadRunner {
     const { runtime } = this.#context;
     void this.#context.refreshTopology();
     const waitMs = Math.min(pauseMs * (0.5 + runtime.random() / 2), deadlineAtMs - runtime.nowMs());
-    if (waitMs > 0 && signal?.aborted !== true) await pause(runtime, waitMs, signal);
+    if (waitMs > 0) await pause(runtime, waitMs, signal).catch(() => undefined);
     return runtime.nowMs() < deadlineAtMs && signal?.aborted !== true;
   }
 

@@ -1,6 +1,6 @@
 import { type ITopologyResponse, MeridianError } from "@meridian/wire";
 import type { ChannelPool } from "../connection/channel.ts";
-import type { Runtime } from "../runtime.ts";
+import { pause, type Runtime } from "../runtime.ts";
 import { isAboutClient } from "../connection/refusals.ts";
 import { isBarring } from "../connection/request-error.ts";
 import { Directory, type TopologySnapshot } from "./directory.ts";
@@ -85,7 +85,7 @@ export class TopologySource {
           throw unreachable(endpoints, last);
         if (error instanceof MeridianError && isBarring(error.code)) throw error;
         if (runtime.nowMs() >= deadlineAtMs || this.#isClosed) throw unreachable(endpoints, last);
-        await new Promise<void>((resolve) => runtime.after(hedgeMs, resolve));
+        await pause(runtime, hedgeMs);
       }
       if (this.#isClosed) throw unreachable(endpoints, last);
     }
@@ -137,7 +137,7 @@ export class TopologySource {
   async #refresh(): Promise<void> {
     const { runtime } = this.#options;
     const waitMs = this.#refreshedAtMs + refreshMinMs - runtime.nowMs();
-    if (waitMs > 0) await new Promise<void>((resolve) => runtime.after(waitMs, resolve));
+    if (waitMs > 0) await pause(runtime, waitMs);
     this.#refreshedAtMs = runtime.nowMs();
     if (!this.#isClosed) await this.#refreshFrom(undefined);
   }

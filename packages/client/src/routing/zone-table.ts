@@ -29,23 +29,10 @@ export interface ZonePolicy extends PolicyResidency {
   readonly isKeptFromEdges?: boolean;
 }
 
-interface ZonePattern extends PolicyResidency {
+interface ZonePattern extends ZonePolicy {
   readonly components: readonly string[];
   /** Index of `{region}` among the path components, or -1 if the prefix has none. */
   readonly regionAt: number;
-  readonly consistency: ZoneConsistency;
-  readonly home: string;
-  readonly replicate: "all" | readonly string[];
-  readonly conflict: string;
-  readonly priority?: readonly string[];
-  readonly isProvisional: boolean;
-  /** The previous home of a regional zone that has moved. */
-  readonly movedFrom?: string | undefined;
-  /** Whether the zone is moving to another home. */
-  readonly isMoving?: boolean;
-  readonly lostBelow?: number | undefined;
-  readonly needsAcks?: boolean;
-  readonly isKeptFromEdges?: boolean;
 }
 
 /** Paths outside all zones belong to the global tier. */

@@ -2,6 +2,7 @@ import type { CallOptions, FrameHandler, FrameStream } from "@meridian/transport
 import {
   type Encodable,
   errorCodeName,
+  fillResponse,
   type IClientFrame,
   type IError,
   type IExecuteResponse,
@@ -10,7 +11,6 @@ import {
   type IServerFrame,
   MeridianError,
   type MeridianErrorCode,
-  Response,
 } from "@meridian/wire";
 
 /** The third-party client on whose behalf a door acts. */
@@ -57,16 +57,10 @@ export type Settle = (response: IResponse) => void;
 
 /** An error response that the door generates on behalf of a node. */
 export function refusalOf(code: MeridianErrorCode, message: string): IResponse {
-  return Response.decode(Response.encode({ error: new MeridianError(code, message).toWire() }));
+  return fillResponse({ error: new MeridianError(code, message).toWire() });
 }
 
 /** The name of an error's code, or undefined if there is no error. */
 export function nameOf(error: IError | undefined): MeridianErrorCode | undefined {
   return error && errorCodeName(error.code);
-}
-
-/** Whether a request modifies the tree. */
-export function isWrite(request: Encodable<IRequest>): boolean {
-  const { create, set, delete: remove, multi, setAccess } = request;
-  return (create ?? set ?? remove ?? multi ?? setAccess) !== undefined;
 }

@@ -1,3 +1,4 @@
+import { isWrite } from "@meridian/transport";
 import type { Jumps } from "@meridian/tree";
 import {
   type Encodable,
@@ -10,7 +11,7 @@ import {
   type IWelcome,
   MeridianError,
 } from "@meridian/wire";
-import { isWrite, nameOf, type NodeStream, type Settle, type Visitor } from "./access.ts";
+import { nameOf, type NodeStream, type Settle, type Visitor } from "./access.ts";
 import type { SessionNode, Way } from "./clusters.ts";
 import { OlderNode } from "./older-node.ts";
 

@@ -1,3 +1,4 @@
+import { isWrite } from "@meridian/transport";
 import {
   Consistency,
   CreateMode,
@@ -6,7 +7,7 @@ import {
   type IRequest,
   type IResponse,
 } from "@meridian/wire";
-import { isWrite, nameOf, refusalOf, type Settle } from "./access.ts";
+import { nameOf, refusalOf, type Settle } from "./access.ts";
 import type { Branches } from "./branches.ts";
 import type { ClusterStream } from "./cluster-stream.ts";
 import type { Clusters } from "./clusters.ts";

@@ -1,10 +1,10 @@
 import {
   type Encodable,
   errorCodeName,
+  fillResponse,
   type IRequest,
   type IResponse,
   type IStat,
-  Response,
 } from "@meridian/wire";
 import { errorCode } from "./protocol/error-code.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
@@ -91,17 +91,12 @@ function resultsOf(names: readonly string[]): Partial<IResponse> {
   const stat = { numChildren: names.length };
   return {
     error: undefined,
-    node: filled({ node: { stat } }).node,
-    exists: filled({ exists: { stat } }).exists,
-    children: filled({ children: { names, stat } }).children,
-    access: filled({ access: { access: readOnly, stat } }).access,
-    count: filled({ count: { count: names.length } }).count,
+    node: fillResponse({ node: { stat } }).node,
+    exists: fillResponse({ exists: { stat } }).exists,
+    children: fillResponse({ children: { names, stat } }).children,
+    access: fillResponse({ access: { access: readOnly, stat } }).access,
+    count: fillResponse({ count: { count: names.length } }).count,
   };
-}
-
-/** Encoding fills in the omitted fields. */
-function filled(response: Encodable<IResponse>): IResponse {
-  return Response.decode(Response.encode(response));
 }
 
 function counted<Result extends { readonly stat?: IStat | undefined }>(

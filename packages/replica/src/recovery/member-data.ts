@@ -1,7 +1,7 @@
 import type { Configuration } from "@meridian/consensus";
 import { type Identity, reasonOf, type Storage, StorageError } from "@meridian/storage";
 import type { Tree, TreeLimits } from "@meridian/tree";
-import type { Clock, Log } from "@meridian/serving";
+import { type Clock, type Log, sleep } from "@meridian/serving";
 import { checkReadable } from "../membership/abilities-note.ts";
 import { forkOf } from "../membership/fork-note.ts";
 import { restoreTree } from "../snapshots/restore-tree.ts";
@@ -92,7 +92,7 @@ async function awaitLeader(
     log.warn({ error: damage.message }, "the data is damaged: waiting for a leader to repair it");
   }
   while (leader === undefined && clock.nowMs() < untilMs) {
-    await new Promise<void>((resolve) => clock.after(askMs, resolve));
+    await sleep(clock, askMs);
     leader = await findLeader();
   }
   return leader;

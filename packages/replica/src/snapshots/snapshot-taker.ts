@@ -6,7 +6,7 @@ import {
   StorageError,
 } from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
-import { type Clock, invariant, type Log } from "@meridian/serving";
+import { type Clock, invariant, type Log, sleep } from "@meridian/serving";
 import type { Level } from "../health/capacity.ts";
 import { yieldTurn, labelOf } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
@@ -443,7 +443,7 @@ async function* records(
 
 /** Yields to the event loop for at least the given time. */
 function rest(clock: Clock, ms: number): Promise<void> {
-  return ms < 1 ? yieldTurn(clock) : new Promise((resolve) => clock.after(ms, resolve));
+  return ms < 1 ? yieldTurn(clock) : sleep(clock, ms);
 }
 
 /** Yields nothing, since a witness's snapshot has no records. */

@@ -1,6 +1,5 @@
-import type { Entry, Log, SnapshotMark } from "@meridian/consensus";
+import { type Entry, invariant, type Log, type SnapshotMark } from "@meridian/consensus";
 import { EntryCache } from "./entry-cache.ts";
-import { invariant } from "../invariant.ts";
 import { recordKey } from "../keys.ts";
 import type { Table, TableOperation } from "../medium.ts";
 import { fileOf, type LargeData, type LargeWrite } from "./large-data.ts";

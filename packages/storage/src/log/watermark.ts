@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
-import { invariant } from "../invariant.ts";
+import { invariant } from "@meridian/consensus";
 import type { Files, OpenFile } from "../medium.ts";
 import { StorageError } from "../storage.ts";
 import type { DurableState } from "../state.ts";

@@ -1,5 +1,4 @@
-import type { Random } from "@meridian/consensus";
-import { invariant } from "../invariant.ts";
+import { invariant, type Random } from "@meridian/consensus";
 import type { Crash, CrashOutcome, DiskPart } from "./damage.ts";
 import { partOfFile, partOfRecord } from "./damage.ts";
 import type { MemoryFile } from "./file.ts";

@@ -67,12 +67,8 @@ export class MessageStream {
 
   /** Writes a message. Does nothing if the stream has ended. */
   write(message: Buffer): void {
-    const { byteLength } = message;
-    if (byteLength >= largeMessageBytes) return this.writeParts([message]);
-    const bytes = Buffer.allocUnsafe(prefixBytes + byteLength);
-    putPrefix(bytes, byteLength);
-    bytes.set(message, prefixBytes);
-    this.#put(bytes);
+    if (message.byteLength >= largeMessageBytes) return this.writeParts([message]);
+    this.#put(frameOf(message));
   }
 
   /** Writes a message in several parts without copying them. */
@@ -136,6 +132,14 @@ export class MessageStream {
     this.#isReading = false;
     this.#events.refused(why);
   }
+}
+
+/** Copies a message behind its gRPC prefix. */
+export function frameOf(message: Uint8Array): Buffer {
+  const bytes = Buffer.allocUnsafe(prefixBytes + message.byteLength);
+  putPrefix(bytes, message.byteLength);
+  bytes.set(message, prefixBytes);
+  return bytes;
 }
 
 /** Prepends the gRPC prefix to the parts of a message, without copying them. */

@@ -6,16 +6,30 @@ import { integerWithin } from "../integers.ts";
 import type {
   IClientFrame,
   IServerFrame,
+  IResponse,
   IHello,
   IRequest,
   IVisitor,
   IWelcome,
-  IResponse,
   IWatchEvents,
   IError,
   IRenewal,
   IJump,
   IPosition,
+  INode,
+  IExistsResult,
+  IChildrenResult,
+  IMultiResult,
+  ILossList,
+  IReceiptList,
+  IAccessResult,
+  IPathsResult,
+  ICountResult,
+  IZoneDigest,
+  IZoneFit,
+  IReadResults,
+  IBranches,
+  IPlatformResult,
   IWatch,
   ICreate,
   ISetData,
@@ -44,40 +58,26 @@ import type {
   IAddition,
   ISessionCall,
   IRecall,
-  IBranches,
-  INode,
-  IExistsResult,
-  IChildrenResult,
-  IMultiResult,
-  ILossList,
-  IReceiptList,
-  IAccessResult,
-  IPathsResult,
-  ICountResult,
-  IZoneDigest,
-  IZoneFit,
-  IReadResults,
-  IPlatformResult,
   IWatchEvent,
-  IAccessList,
-  IMultiOperation,
-  IKeptSession,
-  IReadPart,
-  IRegionMember,
-  IGroupVoter,
   IStat,
   ISibling,
   IMultiPart,
   ILostValue,
   IWriteReceipt,
+  IAccessList,
   IZoneMisfit,
   IReadResult,
   IZoneMove,
   IRegionChange,
+  IMultiOperation,
+  IKeptSession,
+  IReadPart,
+  IRegionMember,
+  IGroupVoter,
+  IVectorEntry,
   IAccessEntry,
   ICheck,
   IBase,
-  IVectorEntry,
 } from "./index.ts";
 
 /**
@@ -112,6 +112,41 @@ export function fillServerFrame(m: Encodable<IServerFrame>): IServerFrame {
     jumps: m.jumps?.map(fillJump) ?? [],
     endIndex: m.endIndex === undefined ? 0 : integerWithin(m.endIndex, 0, Infinity),
     leader: m.leader ?? "",
+  };
+}
+
+/**
+ * Gives omitted fields their defaults, as encoding and decoding would.
+ * Bytes are not copied.
+ * @throws {WireError} BAD_INTEGER if a number does not fit its field.
+ */
+export function fillResponse(m: Encodable<IResponse>): IResponse {
+  return {
+    id: m.id === undefined ? 0 : integerWithin(m.id, 0, Infinity),
+    error: m.error && fillError(m.error),
+    index: m.index === undefined ? 0 : integerWithin(m.index, 0, Infinity),
+    positions: m.positions?.map(fillPosition) ?? [],
+    consistency: m.consistency === undefined ? 0 : integerWithin(m.consistency, 0, 0xffff_ffff),
+    stalenessMs: m.stalenessMs === undefined ? 0 : integerWithin(m.stalenessMs, 0, 0xffff_ffff),
+    provisional: m.provisional ?? false,
+    receiptId: m.receiptId ?? "",
+    acks: m.acks === undefined ? 0 : integerWithin(m.acks, 0, 0xffff_ffff),
+    state: m.state?.length ? m.state : EMPTY,
+    fence: m.fence === undefined ? 0 : integerWithin(m.fence, 0, Infinity),
+    node: m.node && fillNode(m.node),
+    exists: m.exists && fillExistsResult(m.exists),
+    children: m.children && fillChildrenResult(m.children),
+    multi: m.multi && fillMultiResult(m.multi),
+    losses: m.losses && fillLossList(m.losses),
+    receipts: m.receipts && fillReceiptList(m.receipts),
+    access: m.access && fillAccessResult(m.access),
+    paths: m.paths && fillPathsResult(m.paths),
+    count: m.count && fillCountResult(m.count),
+    zoneDigest: m.zoneDigest && fillZoneDigest(m.zoneDigest),
+    zoneFit: m.zoneFit && fillZoneFit(m.zoneFit),
+    reads: m.reads && fillReadResults(m.reads),
+    branches: m.branches && fillBranches(m.branches),
+    platform: m.platform && fillPlatformResult(m.platform),
   };
 }
 
@@ -200,36 +235,6 @@ function fillWelcome(m: Encodable<IWelcome>): IWelcome {
   };
 }
 
-function fillResponse(m: Encodable<IResponse>): IResponse {
-  return {
-    id: m.id === undefined ? 0 : integerWithin(m.id, 0, Infinity),
-    error: m.error && fillError(m.error),
-    index: m.index === undefined ? 0 : integerWithin(m.index, 0, Infinity),
-    positions: m.positions?.map(fillPosition) ?? [],
-    consistency: m.consistency === undefined ? 0 : integerWithin(m.consistency, 0, 0xffff_ffff),
-    stalenessMs: m.stalenessMs === undefined ? 0 : integerWithin(m.stalenessMs, 0, 0xffff_ffff),
-    provisional: m.provisional ?? false,
-    receiptId: m.receiptId ?? "",
-    acks: m.acks === undefined ? 0 : integerWithin(m.acks, 0, 0xffff_ffff),
-    state: m.state?.length ? m.state : EMPTY,
-    fence: m.fence === undefined ? 0 : integerWithin(m.fence, 0, Infinity),
-    node: m.node && fillNode(m.node),
-    exists: m.exists && fillExistsResult(m.exists),
-    children: m.children && fillChildrenResult(m.children),
-    multi: m.multi && fillMultiResult(m.multi),
-    losses: m.losses && fillLossList(m.losses),
-    receipts: m.receipts && fillReceiptList(m.receipts),
-    access: m.access && fillAccessResult(m.access),
-    paths: m.paths && fillPathsResult(m.paths),
-    count: m.count && fillCountResult(m.count),
-    zoneDigest: m.zoneDigest && fillZoneDigest(m.zoneDigest),
-    zoneFit: m.zoneFit && fillZoneFit(m.zoneFit),
-    reads: m.reads && fillReadResults(m.reads),
-    branches: m.branches && fillBranches(m.branches),
-    platform: m.platform && fillPlatformResult(m.platform),
-  };
-}
-
 function fillWatchEvents(m: Encodable<IWatchEvents>): IWatchEvents {
   return {
     watch: m.watch === undefined ? 0 : integerWithin(m.watch, 0, Infinity),
@@ -270,6 +275,90 @@ function fillPosition(m: Encodable<IPosition>): IPosition {
     cluster: m.cluster ?? "",
     incarnation: m.incarnation === undefined ? 0 : integerWithin(m.incarnation, 0, Infinity),
     index: m.index === undefined ? 0 : integerWithin(m.index, 0, Infinity),
+  };
+}
+
+function fillNode(m: Encodable<INode>): INode {
+  return {
+    path: m.path ?? "",
+    data: m.data?.length ? m.data : EMPTY,
+    stat: m.stat && fillStat(m.stat),
+    siblings: m.siblings?.map(fillSibling) ?? [],
+    isNull: m.isNull ?? false,
+  };
+}
+
+function fillExistsResult(m: Encodable<IExistsResult>): IExistsResult {
+  return { stat: m.stat && fillStat(m.stat) };
+}
+
+function fillChildrenResult(m: Encodable<IChildrenResult>): IChildrenResult {
+  return {
+    children: m.children?.map(fillNode) ?? [],
+    stat: m.stat && fillStat(m.stat),
+    more: m.more ?? false,
+    names: m.names?.slice() ?? [],
+  };
+}
+
+function fillMultiResult(m: Encodable<IMultiResult>): IMultiResult {
+  return { parts: m.parts?.map(fillMultiPart) ?? [] };
+}
+
+function fillLossList(m: Encodable<ILossList>): ILossList {
+  return { losses: m.losses?.map(fillLostValue) ?? [], more: m.more ?? false };
+}
+
+function fillReceiptList(m: Encodable<IReceiptList>): IReceiptList {
+  return { receipts: m.receipts?.map(fillWriteReceipt) ?? [], more: m.more ?? false };
+}
+
+function fillAccessResult(m: Encodable<IAccessResult>): IAccessResult {
+  return { access: m.access && fillAccessList(m.access), stat: m.stat && fillStat(m.stat) };
+}
+
+function fillPathsResult(m: Encodable<IPathsResult>): IPathsResult {
+  return { paths: m.paths?.slice() ?? [] };
+}
+
+function fillCountResult(m: Encodable<ICountResult>): ICountResult {
+  return { count: m.count === undefined ? 0 : integerWithin(m.count, 0, Infinity) };
+}
+
+function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
+  return {
+    digest: m.digest ?? "",
+    nodes: m.nodes === undefined ? 0 : integerWithin(m.nodes, 0, Infinity),
+    bytes: m.bytes === undefined ? 0 : integerWithin(m.bytes, 0, Infinity),
+    ephemerals: m.ephemerals === undefined ? 0 : integerWithin(m.ephemerals, 0, Infinity),
+    zonesVersion: m.zonesVersion === undefined ? 0 : integerWithin(m.zonesVersion, 0, 0xffff_ffff),
+    strangers: m.strangers === undefined ? 0 : integerWithin(m.strangers, 0, Infinity),
+    backend: m.backend ?? "",
+    isTorn: m.isTorn ?? false,
+    stores: m.stores?.slice() ?? [],
+    isInUse: m.isInUse ?? false,
+    splitsSession: m.splitsSession ?? false,
+    arrivingNodes: m.arrivingNodes === undefined ? 0 : integerWithin(m.arrivingNodes, 0, Infinity),
+  };
+}
+
+function fillZoneFit(m: Encodable<IZoneFit>): IZoneFit {
+  return { misfits: m.misfits?.map(fillZoneMisfit) ?? [] };
+}
+
+function fillReadResults(m: Encodable<IReadResults>): IReadResults {
+  return { parts: m.parts?.map(fillReadResult) ?? [] };
+}
+
+function fillBranches(m: Encodable<IBranches>): IBranches {
+  return { clusters: m.clusters?.slice() ?? [], coming: m.coming?.slice() ?? [] };
+}
+
+function fillPlatformResult(m: Encodable<IPlatformResult>): IPlatformResult {
+  return {
+    failure: m.failure && fillError(m.failure),
+    move: m.move && fillZoneMove(m.move),
+    region: m.region && fillRegionChange(m.region),
   };
 }
 
@@ -455,90 +544,6 @@ function fillRecall(m: Encodable<IRecall>): IRecall {
   return { key: m.key ?? "", fingerprint: m.fingerprint ?? "" };
 }
 
-function fillBranches(m: Encodable<IBranches>): IBranches {
-  return { clusters: m.clusters?.slice() ?? [], coming: m.coming?.slice() ?? [] };
-}
-
-function fillNode(m: Encodable<INode>): INode {
-  return {
-    path: m.path ?? "",
-    data: m.data?.length ? m.data : EMPTY,
-    stat: m.stat && fillStat(m.stat),
-    siblings: m.siblings?.map(fillSibling) ?? [],
-    isNull: m.isNull ?? false,
-  };
-}
-
-function fillExistsResult(m: Encodable<IExistsResult>): IExistsResult {
-  return { stat: m.stat && fillStat(m.stat) };
-}
-
-function fillChildrenResult(m: Encodable<IChildrenResult>): IChildrenResult {
-  return {
-    children: m.children?.map(fillNode) ?? [],
-    stat: m.stat && fillStat(m.stat),
-    more: m.more ?? false,
-    names: m.names?.slice() ?? [],
-  };
-}
-
-function fillMultiResult(m: Encodable<IMultiResult>): IMultiResult {
-  return { parts: m.parts?.map(fillMultiPart) ?? [] };
-}
-
-function fillLossList(m: Encodable<ILossList>): ILossList {
-  return { losses: m.losses?.map(fillLostValue) ?? [], more: m.more ?? false };
-}
-
-function fillReceiptList(m: Encodable<IReceiptList>): IReceiptList {
-  return { receipts: m.receipts?.map(fillWriteReceipt) ?? [], more: m.more ?? false };
-}
-
-function fillAccessResult(m: Encodable<IAccessResult>): IAccessResult {
-  return { access: m.access && fillAccessList(m.access), stat: m.stat && fillStat(m.stat) };
-}
-
-function fillPathsResult(m: Encodable<IPathsResult>): IPathsResult {
-  return { paths: m.paths?.slice() ?? [] };
-}
-
-function fillCountResult(m: Encodable<ICountResult>): ICountResult {
-  return { count: m.count === undefined ? 0 : integerWithin(m.count, 0, Infinity) };
-}
-
-function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
-  return {
-    digest: m.digest ?? "",
-    nodes: m.nodes === undefined ? 0 : integerWithin(m.nodes, 0, Infinity),
-    bytes: m.bytes === undefined ? 0 : integerWithin(m.bytes, 0, Infinity),
-    ephemerals: m.ephemerals === undefined ? 0 : integerWithin(m.ephemerals, 0, Infinity),
-    zonesVersion: m.zonesVersion === undefined ? 0 : integerWithin(m.zonesVersion, 0, 0xffff_ffff),
-    strangers: m.strangers === undefined ? 0 : integerWithin(m.strangers, 0, Infinity),
-    backend: m.backend ?? "",
-    isTorn: m.isTorn ?? false,
-    stores: m.stores?.slice() ?? [],
-    isInUse: m.isInUse ?? false,
-    splitsSession: m.splitsSession ?? false,
-    arrivingNodes: m.arrivingNodes === undefined ? 0 : integerWithin(m.arrivingNodes, 0, Infinity),
-  };
-}
-
-function fillZoneFit(m: Encodable<IZoneFit>): IZoneFit {
-  return { misfits: m.misfits?.map(fillZoneMisfit) ?? [] };
-}
-
-function fillReadResults(m: Encodable<IReadResults>): IReadResults {
-  return { parts: m.parts?.map(fillReadResult) ?? [] };
-}
-
-function fillPlatformResult(m: Encodable<IPlatformResult>): IPlatformResult {
-  return {
-    failure: m.failure && fillError(m.failure),
-    move: m.move && fillZoneMove(m.move),
-    region: m.region && fillRegionChange(m.region),
-  };
-}
-
 function fillWatchEvent(m: Encodable<IWatchEvent>): IWatchEvent {
   return {
     kind: m.kind === undefined ? 0 : integerWithin(m.kind, 0, 0xffff_ffff),
@@ -547,53 +552,6 @@ function fillWatchEvent(m: Encodable<IWatchEvent>): IWatchEvent {
     stat: m.stat && fillStat(m.stat),
     position: m.position && fillPosition(m.position),
     place: m.place === undefined ? 0 : integerWithin(m.place, 0, 0xffff_ffff),
-  };
-}
-
-function fillAccessList(m: Encodable<IAccessList>): IAccessList {
-  return { entries: m.entries?.map(fillAccessEntry) ?? [] };
-}
-
-function fillMultiOperation(m: Encodable<IMultiOperation>): IMultiOperation {
-  return {
-    check: m.check && fillCheck(m.check),
-    create: m.create && fillCreate(m.create),
-    set: m.set && fillSetData(m.set),
-    delete: m.delete && fillDelete(m.delete),
-    writtenMs: m.writtenMs === undefined ? 0 : integerWithin(m.writtenMs, 0, Infinity),
-    base: m.base && fillBase(m.base),
-  };
-}
-
-function fillKeptSession(m: Encodable<IKeptSession>): IKeptSession {
-  return {
-    sessionId: m.sessionId === undefined ? 0 : integerWithin(m.sessionId, 0, Infinity),
-    secret: m.secret?.length ? m.secret : EMPTY,
-    timeoutMs: m.timeoutMs === undefined ? 0 : integerWithin(m.timeoutMs, 0, 0xffff_ffff),
-  };
-}
-
-function fillReadPart(m: Encodable<IReadPart>): IReadPart {
-  return { path: m.path ?? "", isChildren: m.isChildren ?? false };
-}
-
-function fillRegionMember(m: Encodable<IRegionMember>): IRegionMember {
-  return {
-    node: m.node ?? "",
-    address: m.address ?? "",
-    addressFrom: Object.assign(Object.create(null), m.addressFrom),
-    isObserver: m.isObserver ?? false,
-  };
-}
-
-function fillGroupVoter(m: Encodable<IGroupVoter>): IGroupVoter {
-  return {
-    node: m.node ?? "",
-    region: m.region ?? "",
-    group: m.group ?? "",
-    isWitness: m.isWitness ?? false,
-    address: m.address ?? "",
-    addressFrom: Object.assign(Object.create(null), m.addressFrom),
   };
 }
 
@@ -658,6 +616,10 @@ function fillWriteReceipt(m: Encodable<IWriteReceipt>): IWriteReceipt {
   };
 }
 
+function fillAccessList(m: Encodable<IAccessList>): IAccessList {
+  return { entries: m.entries?.map(fillAccessEntry) ?? [] };
+}
+
 function fillZoneMisfit(m: Encodable<IZoneMisfit>): IZoneMisfit {
   return { path: m.path ?? "", reason: m.reason ?? "" };
 }
@@ -696,6 +658,56 @@ function fillRegionChange(m: Encodable<IRegionChange>): IRegionChange {
   };
 }
 
+function fillMultiOperation(m: Encodable<IMultiOperation>): IMultiOperation {
+  return {
+    check: m.check && fillCheck(m.check),
+    create: m.create && fillCreate(m.create),
+    set: m.set && fillSetData(m.set),
+    delete: m.delete && fillDelete(m.delete),
+    writtenMs: m.writtenMs === undefined ? 0 : integerWithin(m.writtenMs, 0, Infinity),
+    base: m.base && fillBase(m.base),
+  };
+}
+
+function fillKeptSession(m: Encodable<IKeptSession>): IKeptSession {
+  return {
+    sessionId: m.sessionId === undefined ? 0 : integerWithin(m.sessionId, 0, Infinity),
+    secret: m.secret?.length ? m.secret : EMPTY,
+    timeoutMs: m.timeoutMs === undefined ? 0 : integerWithin(m.timeoutMs, 0, 0xffff_ffff),
+  };
+}
+
+function fillReadPart(m: Encodable<IReadPart>): IReadPart {
+  return { path: m.path ?? "", isChildren: m.isChildren ?? false };
+}
+
+function fillRegionMember(m: Encodable<IRegionMember>): IRegionMember {
+  return {
+    node: m.node ?? "",
+    address: m.address ?? "",
+    addressFrom: Object.assign(Object.create(null), m.addressFrom),
+    isObserver: m.isObserver ?? false,
+  };
+}
+
+function fillGroupVoter(m: Encodable<IGroupVoter>): IGroupVoter {
+  return {
+    node: m.node ?? "",
+    region: m.region ?? "",
+    group: m.group ?? "",
+    isWitness: m.isWitness ?? false,
+    address: m.address ?? "",
+    addressFrom: Object.assign(Object.create(null), m.addressFrom),
+  };
+}
+
+function fillVectorEntry(m: Encodable<IVectorEntry>): IVectorEntry {
+  return {
+    region: m.region ?? "",
+    counter: m.counter === undefined ? 0 : integerWithin(m.counter, 0, Infinity),
+  };
+}
+
 function fillAccessEntry(m: Encodable<IAccessEntry>): IAccessEntry {
   return {
     permissions: m.permissions === undefined ? 0 : integerWithin(m.permissions, 0, 0xffff_ffff),
@@ -713,11 +725,4 @@ function fillCheck(m: Encodable<ICheck>): ICheck {
 
 function fillBase(m: Encodable<IBase>): IBase {
   return { data: m.data?.length ? m.data : EMPTY };
-}
-
-function fillVectorEntry(m: Encodable<IVectorEntry>): IVectorEntry {
-  return {
-    region: m.region ?? "",
-    counter: m.counter === undefined ? 0 : integerWithin(m.counter, 0, Infinity),
-  };
 }

@@ -1,7 +1,5 @@
-import { BegunMessage } from "@meridian/transport";
+import { BegunMessage, prefixBytes } from "@meridian/transport";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
-
-const headBytes = 5;
 
 /** Reassembles the messages of a gRPC request. */
 export class FrameReader {
@@ -35,32 +33,23 @@ export class FrameReader {
     const bytes = this.#begun?.isEmpty === false ? this.#begun.add(chunk) : chunk;
     if (bytes === undefined) return [];
     const found: Buffer[] = [];
-    let [at, wanted] = [0, headBytes];
-    while (bytes.byteLength - at >= headBytes) {
+    let [at, wanted] = [0, prefixBytes];
+    while (bytes.byteLength - at >= prefixBytes) {
       if (bytes[at] !== 0) throw compressed(this.#encoding);
       const length = bytes.readUInt32BE(at + 1);
       if (length > this.#bytesMax) throw tooLarge(length, this.#bytesMax);
       this.announcedBytes = length;
-      if (bytes.byteLength - at < headBytes + length) {
+      if (bytes.byteLength - at < prefixBytes + length) {
         wanted += length;
         break;
       }
-      found.push(bytes.subarray(at + headBytes, at + headBytes + length));
-      at += headBytes + length;
+      found.push(bytes.subarray(at + prefixBytes, at + prefixBytes + length));
+      at += prefixBytes + length;
     }
     if (at < bytes.byteLength)
       (this.#begun ??= new BegunMessage()).begin(bytes.subarray(at), wanted);
     return found;
   }
-}
-
-/** Wraps a message in a gRPC frame. */
-export function frameOf(message: Uint8Array): Buffer {
-  const frame = Buffer.allocUnsafe(headBytes + message.byteLength);
-  frame[0] = 0;
-  frame.writeUInt32BE(message.byteLength, 1);
-  frame.set(message, headBytes);
-  return frame;
 }
 
 function compressed(encoding: string): EtcdError {

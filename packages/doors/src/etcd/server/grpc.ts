@@ -4,6 +4,7 @@ import {
   admitBody,
   type Flow,
   framedParts,
+  frameOf,
   largeMessageBytes,
   requestCost,
   streamsAtFirst,
@@ -14,7 +15,7 @@ import { EtcdError, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type PortBounds } from "./client-connection.ts";
-import { frameOf, FrameReader } from "./frames.ts";
+import { FrameReader } from "./frames.ts";
 import { largeBytesOf } from "./large-values.ts";
 import { StreamInput } from "./stream-input.ts";
 import { inTurns } from "./turns.ts";

@@ -1,6 +1,7 @@
 import http2 from "node:http2";
+import { frameOf } from "@meridian/transport";
 import { loadMethods, type Method } from "../../../src/etcd/protocol/protocol.ts";
-import { frameOf, FrameReader } from "../../../src/etcd/server/frames.ts";
+import { FrameReader } from "../../../src/etcd/server/frames.ts";
 
 const methods = loadMethods();
 const json = { longs: String, enums: String, bytes: String, defaults: false };
