@@ -72,6 +72,8 @@ export class WatchHub implements WatchFeed {
     const stream = new WatchStream(this.#store, this, call, { calls, account });
     if (account?.enter(stream) !== undefined) throw refusal("tooManyRequests");
     this.#calls = calls;
+    // Otherwise the next turn would take rules from before this stream for a change.
+    this.#confirmPermits();
     this.#streams.add(stream);
     stream.listen();
   }
