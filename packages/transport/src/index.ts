@@ -108,6 +108,7 @@ export {
   type Ticket,
 } from "./flow.ts";
 export { admitBody, holdInput, isInputHeld } from "./grpc/input/held-input.ts";
+export { checkInvariant } from "./invariant.ts";
 export { isWrite } from "./connected-channel.ts";
 export { framedParts, frameOf, prefixBytes } from "./grpc/message-stream.ts";
 export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";

@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { checkInvariant } from "./invariant.ts";
 import { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 
 /** A partially received client message. */
@@ -100,6 +101,7 @@ export class InputBudget {
       }
     }
     if (this.#accounts.size > 0) return;
+    checkInvariant(this.#bytes === 0, "only unfinished messages use the input budget");
     clearInterval(this.#timer);
     this.#timer = undefined;
   }

@@ -1,4 +1,4 @@
-import type { FrameStream } from "@meridian/transport";
+import { checkInvariant, type FrameStream } from "@meridian/transport";
 import {
   type Encodable,
   type IBookmark,
@@ -141,6 +141,7 @@ export class Follower {
   }
 
   #connect(): void {
+    checkInvariant(this.#connection === undefined, "a follower has one change stream at a time");
     const { runtime, pool, cluster } = this.#options;
     const nowMs = runtime.nowMs();
     const place = this.#picker.next(this.#options.candidates(), nowMs);

@@ -1,4 +1,4 @@
-import { OpenRequests } from "@meridian/transport";
+import { checkInvariant, OpenRequests } from "@meridian/transport";
 import type { PendingRequest } from "./pending-request.ts";
 
 /** Requests of at least this size are large: they are queued until there is room to send them. */
@@ -204,6 +204,8 @@ export class Outbox {
     if (this.#inflight.size > 0 || this.#refused.length > 0) {
       this.#keep(this.#inSending().sort(byOrder));
     }
+    checkInvariant(this.#count > 0 || this.#bytes === 0, "only open requests count as bytes");
+    checkInvariant(!this.isIdle || this.#largeBytes === 0, "only sent requests fill the link");
     this.#inflight.clear();
     this.#largeBytes = 0;
     this.#leaving = undefined;

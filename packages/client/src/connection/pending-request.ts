@@ -1,3 +1,4 @@
+import { checkInvariant } from "@meridian/transport";
 import type { IResponse, MeridianError } from "@meridian/wire";
 import { type DraftRequest, requestBytes } from "../operations/request.ts";
 import type { NodeStream } from "./node-stream.ts";
@@ -102,6 +103,7 @@ export class PendingRequest implements Submission {
    * still wait in a stream, so the write gets its own copies. Later attempts send `resent`.
    */
   fail(error: MeridianError, resent: DraftRequest = this.request): void {
+    checkInvariant(!this.isSettled, "a request has one outcome");
     if (this.maybeApplied) copyBytes(this.request);
     this.request = resent;
     this.isSettled = true;

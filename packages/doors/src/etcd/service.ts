@@ -1,4 +1,4 @@
-import type { Clock, ClusterView, Pipeline } from "@meridian/serving";
+import { type Clock, type ClusterView, invariant, type Pipeline } from "@meridian/serving";
 import type { InputBudget } from "@meridian/transport";
 import { LeaderStreams } from "./calls/leader-streams.ts";
 import { Members } from "./cluster/members.ts";
@@ -106,6 +106,7 @@ export class EtcdService {
     const { address } = connection.client;
     this.#requests.set(address, 0);
     connection.stream.once("close", () => {
+      invariant(this.#connections > 0, "a connection that closes was counted");
       this.#connections -= 1;
       this.#requests.delete(address);
     });

@@ -1,3 +1,4 @@
+import { invariant } from "@meridian/serving";
 import type { Ticket } from "@meridian/transport";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
@@ -79,6 +80,7 @@ export class AnswerQueue {
   /** Sends an event. */
   tell(event: Buffer): void {
     if (this.#latest === undefined) return this.#write(event);
+    invariant(this.#latest.answer !== undefined, "an event waits only behind a ready response");
     this.#latest.after ??= [];
     this.#latest.after.push(event);
   }

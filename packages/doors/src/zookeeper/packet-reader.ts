@@ -1,3 +1,4 @@
+import { invariant } from "@meridian/serving";
 import { BegunMessage } from "@meridian/transport";
 
 /** A unit of client input: a complete packet, or the start of an oversized one. */
@@ -75,6 +76,7 @@ export class PacketReader {
     const length = this.#rest.readInt32BE(0);
     if (length < 0 || length > this.#bytesMax) return this.#refuse(length);
     if (this.#rest.length < length + 4) {
+      invariant(this.#begun.isEmpty, "a connection has one incomplete packet at a time");
       this.#begun.begin(this.#take(this.#rest.length), length + 4);
       return undefined;
     }

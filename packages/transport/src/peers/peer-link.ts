@@ -1,4 +1,5 @@
 import type { TransportClock } from "../clock.ts";
+import { checkInvariant } from "../invariant.ts";
 import { helloTo, type Introduction } from "./hello.ts";
 import type { EntryPacker } from "./entry-packer.ts";
 import { peerFrameToWire } from "./peer-codec.ts";
@@ -165,6 +166,7 @@ export class PeerLink {
 
   #failed(connection: PeerConnection, error: Error, isRefused = false): void {
     if (this.#connection !== connection) return;
+    checkInvariant(this.#cancelPause === undefined, "a link has no connection during its backoff");
     const isGone = isRefused && this.#broke;
     this.#broke = this.#open;
     if (this.#open || this.#takeWaiting().length > 0) this.#lost = true;

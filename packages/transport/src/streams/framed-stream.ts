@@ -1,5 +1,6 @@
 import { MeridianError, type Codec, type Encodable } from "@meridian/wire";
 import { framed } from "../grpc/message-stream.ts";
+import { checkInvariant } from "../invariant.ts";
 import type { ByteStream } from "./byte-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { AcceptedStream, FrameHandler } from "./stream.ts";
@@ -41,6 +42,7 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
 
   /** Starts delivering frames. Must be called once, before control returns to the network. */
   receive(handler: FrameHandler<In>): void {
+    checkInvariant(this.#handler === undefined, "a stream has one handler");
     this.#handler = handler;
     this.#bytes.listen({
       received: (bytes) => this.#received(bytes),

@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream";
+import { invariant } from "@meridian/serving";
 import { type Flow, holdInput, requestCost } from "@meridian/transport";
 import type { Method } from "../protocol/protocol.ts";
 
@@ -28,6 +29,7 @@ export class StreamInput {
   add(bytes: number, deliver: () => void): void {
     this.#waiting += 1;
     const work = (): void => {
+      invariant(this.#waiting > 0, "a message is admitted once");
       this.#waiting -= 1;
       deliver();
       this.update();

@@ -1,3 +1,5 @@
+import { checkInvariant } from "../../invariant.ts";
+
 /** Small parts share a block of this size, so that no part's overhead exceeds its content. */
 const blockBytes = 16 * 1024;
 /**
@@ -38,6 +40,7 @@ export class BegunMessage {
 
   /** Buffers the start of a message that needs `wantedBytes` in total. */
   begin(part: Buffer, wantedBytes: number): void {
+    checkInvariant(this.#bytes === 0, "a stream has one incomplete message at a time");
     this.#wantedBytes = wantedBytes;
     this.#append(part);
   }
