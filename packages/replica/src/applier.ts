@@ -1,10 +1,9 @@
-import type { Configuration, Entry, NodeId, Raft } from "@meridian/consensus";
+import type { Entry, Raft } from "@meridian/consensus";
 import type { Tree } from "@meridian/tree";
 import { decodeCommand, invariant } from "@meridian/serving";
 import type { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import type { LeaderContact } from "./leader-contact/leader-contact.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
-import { departedFrom } from "./membership/member-note.ts";
 import { configurationCodec } from "./raft-options.ts";
 import type { ReplicaListeners } from "./replica-listeners.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
@@ -24,6 +23,8 @@ interface ApplierParts {
   readonly expiry: ExpiryProposer;
   readonly exchange: SnapshotExchange;
   readonly traced: TracedEntries | undefined;
+  /** Adopts the configuration at an index. */
+  readonly configure: (index: number) => void;
   /** Called when the tree has caught up after the installation of a snapshot. */
   readonly onRestored: () => void;
   readonly onFailure: (error: unknown) => void;
@@ -43,13 +44,6 @@ export class Applier {
   appliedBytes = 0;
   /** Term of the newest applied entry. */
   appliedTerm = 0;
-  /**
-   * The configuration at the applied index, or that of a snapshot being installed. It is committed,
-   * so it cannot be reverted.
-   */
-  configuration: Configuration;
-  /** The members that were removed from the group, according to `configuration`. */
-  departed: readonly NodeId[];
   restoring = false;
   #committed: Entry[] = [];
   #stopped = false;
@@ -58,10 +52,7 @@ export class Applier {
     this.#options = options;
     this.#parts = parts;
     const { raft, exchange, onFailure } = parts;
-    const status = raft.status();
     this.tree = options.tree;
-    this.configuration = raft.configurationAt(status.appliedIndex) ?? status.configuration;
-    this.departed = departedFrom(this.configuration);
     this.snapshots = new SnapshotTaker(options, () => this.tree, onFailure);
     this.#applied = {
       configurationAt: (index) => raft.configurationAt(index),
@@ -85,7 +76,7 @@ export class Applier {
       if (entry.kind === "configuration") checkReadable(configurationCodec.decode(entry.data));
       if (entry.kind !== "command" || this.#options.witness) {
         this.tree.skip(index);
-        if (entry.kind !== "command") this.configure(index);
+        if (entry.kind !== "command") this.#parts.configure(index);
         continue;
       }
       const command = decodeCommand(entry.data);
@@ -101,15 +92,6 @@ export class Applier {
     this.appliedBytes += bytes;
     expiry.applied(index);
     this.snapshots.consider(this.#applied, contact.safeIndex, bytes);
-  }
-
-  /** Adopts the configuration at an index, unless a newer snapshot has taken its place. */
-  configure(index: number): void {
-    const { raft, listeners } = this.#parts;
-    listeners.isUnusual = true;
-    const configuration = raft.configurationAt(index) ?? this.configuration;
-    if (configuration !== this.configuration) this.departed = departedFrom(configuration);
-    this.configuration = configuration;
   }
 
   /** Restores the tree from a snapshot that was installed from the leader. */

@@ -28,6 +28,7 @@ import {
 } from "@meridian/serving";
 import { Applier } from "./applier.ts";
 import { WritePath } from "./forwarding/write-path.ts";
+import { departedFrom } from "./membership/member-note.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
 import type { Capacity } from "./health/capacity.ts";
@@ -87,6 +88,13 @@ export class Replica implements PeerHandler {
   platform: () => string = () => "";
   /** The arbiter of writes. If undefined, all writes are appended directly to the log. */
   arbiter: Arbiter | undefined;
+  /**
+   * The configuration at the applied index, or that of a snapshot being installed. It is committed,
+   * so it cannot be reverted.
+   */
+  configuration: Configuration;
+  /** The members that were removed from the group, according to `configuration`. */
+  departed: readonly NodeId[];
   #soft: SoftState;
   #sweptAtMs: number;
   #scheduled = false;
@@ -105,6 +113,8 @@ export class Replica implements PeerHandler {
     this.#raft = new Raft(raftOptions(options));
     const status = this.#raft.status();
     checkReadable(status.configuration);
+    this.configuration = this.#raft.configurationAt(status.appliedIndex) ?? status.configuration;
+    this.departed = departedFrom(this.configuration);
     this.#soft = softStateOf(status, storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
     this.contact = new LeaderContact(options, clock, options.random);
@@ -170,6 +180,7 @@ export class Replica implements PeerHandler {
       expiry: this.#expiry,
       exchange: this.#exchange,
       traced: this.traced,
+      configure: (index) => this.#configure(index),
       onRestored: () => {
         this.#writes.forwards.resume();
         this.wake();
@@ -185,16 +196,6 @@ export class Replica implements PeerHandler {
 
   get tree(): Tree {
     return this.#applier.tree;
-  }
-
-  /** See `Applier.configuration`. */
-  get configuration(): Configuration {
-    return this.#applier.configuration;
-  }
-
-  /** See `Applier.departed`. */
-  get departed(): readonly NodeId[] {
-    return this.#applier.departed;
   }
 
   /** See `Applier.appliedBytes`. */
@@ -257,7 +258,7 @@ export class Replica implements PeerHandler {
 
   /** Whether a node was removed from the group. */
   hasLeft(node: NodeId): boolean {
-    return this.#applier.departed.includes(node);
+    return this.departed.includes(node);
   }
 
   /** Appends a configuration, which takes effect immediately and is final once applied. */
@@ -314,7 +315,7 @@ export class Replica implements PeerHandler {
   }
 
   get #others(): readonly NodeId[] {
-    return membersOf(this.#applier.configuration).filter((member) => member !== this.#options.node);
+    return membersOf(this.configuration).filter((member) => member !== this.#options.node);
   }
 
   /** Calls `done` with true once a read is linearizable, or with false at the deadline. */
@@ -506,7 +507,7 @@ export class Replica implements PeerHandler {
     if (soft !== undefined) this.#onSoftState(soft);
     for (const message of ready.send) this.#send(message);
     if (persist?.reset !== undefined) this.#exchange.taken(persist.reset.index);
-    if (persist?.reset !== undefined) this.#applier.configure(persist.reset.index);
+    if (persist?.reset !== undefined) this.#configure(persist.reset.index);
     if (persist !== undefined) this.#persister.push(persist);
     for (const read of reads) this.#barriers.answer(read);
     this.traced?.committed(committed.at(-1)?.index ?? 0);
@@ -530,6 +531,14 @@ export class Replica implements PeerHandler {
   #goOn(isPrompt: boolean): void {
     if (!isPrompt || this.#scheduled || this.#working) this.wake(false);
     else this.#turn(false);
+  }
+
+  /** Adopts the configuration at an index, unless a newer snapshot has taken its place. */
+  #configure(index: number): void {
+    this.#listeners.isUnusual = true;
+    const configuration = this.#raft.configurationAt(index) ?? this.configuration;
+    if (configuration !== this.configuration) this.departed = departedFrom(configuration);
+    this.configuration = configuration;
   }
 
   #onSoftState(soft: SoftState): void {

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import type { MeridianError } from "@meridian/wire";
 import type { Runtime } from "../runtime.ts";
 import type { Outbox } from "./outbox.ts";
 import type { PendingRequest } from "./pending-request.ts";

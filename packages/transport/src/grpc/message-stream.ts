@@ -137,7 +137,9 @@ export class MessageStream {
 /** Copies a message behind its gRPC prefix. */
 export function frameOf(message: Uint8Array): Buffer {
   const bytes = Buffer.allocUnsafe(prefixBytes + message.byteLength);
-  putPrefix(bytes, message.byteLength);
+  // This repeats `putPrefix`, to save a call for each frame.
+  bytes[0] = 0;
+  for (let at = 1; at < prefixBytes; at += 1) bytes[at] = message.byteLength >>> (32 - 8 * at);
   bytes.set(message, prefixBytes);
   return bytes;
 }
