@@ -62,7 +62,8 @@ test("the platform takes encryption and tokens at a restart, and keeps its data"
 
 test("the checks of a fleet pass", async () => {
   await expectSteps("operating/production-checklist.md", "Check it");
-  await expectSteps("operating/fleet-file.md", "Check the file", "Upgrades");
+  await expectSteps("operating/fleet-file.md", "Check the file");
+  await expectSteps("operating/upgrading.md", "Steps");
 });
 
 test("access rules and revocations shut a client out", async () => {
