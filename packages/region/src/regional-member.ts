@@ -372,6 +372,16 @@ export class RegionalMember {
     return Math.min(this.member.ageMs(globalCluster), nowMs - contactAtMs);
   }
 
+  /** Age of the stalest connected mirror. A further group's outage is no partition of the region. */
+  #othersAgeMs(): number {
+    let ageMs = 0;
+    for (const [origin, puller] of this.#pullers) {
+      if (origin !== globalCluster && this.member.tree.isGroup(origin)) continue;
+      if (puller.connected) ageMs = Math.max(ageMs, this.member.ageMs(origin));
+    }
+    return ageMs;
+  }
+
   /** Restarts if the zone table has a new owner, or a region was added or removed. */
   #restartIfOutdated(): void {
     const { tree } = this.member;
@@ -397,11 +407,7 @@ export class RegionalMember {
       this.#monitor.adopt(partitionStates[replica.contact.partitionState] ?? "CONNECTED", nowMs);
       return;
     }
-    let othersAgeMs = 0;
-    for (const [origin, puller] of this.#pullers) {
-      if (origin !== globalCluster && this.member.tree.isGroup(origin)) continue;
-      if (puller.connected) othersAgeMs = Math.max(othersAgeMs, this.member.ageMs(origin));
-    }
+    const othersAgeMs = this.#othersAgeMs();
     const silentMs = this.#globalSilenceMs(nowMs);
     const event = this.#monitor.observe(silentMs, othersAgeMs, nowMs, clock.wallMs());
     replica.contact.partitionState = partitionStates.indexOf(this.#monitor.state);

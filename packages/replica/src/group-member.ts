@@ -263,10 +263,6 @@ export class GroupMember implements ServingNode {
       leader: this.leaderHeard,
       finalization: (configuration) => this.#abilities.plan(configuration),
     });
-    this.replica.platform = () => this.platform;
-    this.replica.isFounded = () => {
-      return this.tree.cluster !== "" || this.#foundedTerm === this.replica.soft.term;
-    };
     this.#transfer = new LeadershipTransfer(this.replica, this.#membership, options);
     const handOver = (unfit: readonly string[]): Promise<void> => this.handOver(unfit);
     this.health = new MemberHealth(this.replica, { ...options, handOver });
@@ -287,6 +283,10 @@ export class GroupMember implements ServingNode {
   }
 
   #listen(): void {
+    this.replica.platform = () => this.platform;
+    this.replica.isFounded = () => {
+      return this.tree.cluster !== "" || this.#foundedTerm === this.replica.soft.term;
+    };
     this.replica.listen({
       onApplied: (_index, applied) => {
         // A turn that applies an entry ends with `onTurnEnd`, which sends the responses.

@@ -179,7 +179,9 @@ test("bad input is refused with what to change", async () => {
     return { node: `x-${region}`, region, group: region, address: "x:1" };
   });
   const both = ["/z/a", "/j/a"].map((path) => ({ kind: "create", path }) as const);
-  const refused = (work: Promise<unknown>) => expect(done(work)).rejects;
+  const refused = (work: Promise<unknown>) => ({
+    toThrow: (message: RegExp) => expect(done(work)).rejects.toThrow(message),
+  });
   await refused(known.add("pair", voters)).toThrow(/would not survive the loss of apac: give it/);
   await refused(zones.put("/n", { consistency: "strict", home: "mars" })).toThrow(
     /no group mars; the groups are europe, global, jobs/,

@@ -113,13 +113,13 @@ export class Settler {
    * Reads this region's markers, that of `group` first. Once zones have moved, the last transaction
    * may have been applied in any group.
    */
-  #markers(group: string, path: string): Promise<readonly Marker[]> {
+  #markers(group: string, writes: readonly ProvisionalWrite[]): Promise<readonly Marker[]> {
     const { replica, treeOf, region } = this.#options;
     const { regionList, holding } = replica.tree;
     const hasMoved =
       holding.isSelective &&
       holding.zones.zones.some((zone) => {
-        return zone.moved !== undefined && isWithin(path, zone.prefix);
+        return zone.moved !== undefined && writes.some(({ path }) => isWithin(path, zone.prefix));
       });
     const listed = regionList.flatMap((it) => (it.voters && it.state === "added" ? it.region : []));
     const groups = new Set(hasMoved ? [group, globalCluster, ...listed] : [group]);
@@ -165,15 +165,10 @@ export class Settler {
     const writes = this.#nextWrites();
     const group = this.#groupOf(writes[0]);
     const [owner, path] = [treeOf(group), markerPath(region, group)];
-    const isOwned = writes
-      .flatMap(partsOf)
-      .every((it) => replica.tree.ownership(it.path).cluster === group);
     const [[marker = markerOf(undefined), ...others], regions, nodes] = await Promise.all([
-      this.#markers(group, writes[0]?.path ?? "/"),
+      this.#markers(group, writes),
       owner.read(regionsPath, group === globalCluster ? Consistency.STRICT : Consistency.EVENTUAL),
-      isOwned
-        ? this.#read(owner, writes).catch(asRefusal)
-        : new MeridianError("UNSUPPORTED", "its paths no longer belong to one group"),
+      this.#read(group, writes).catch(asRefusal),
     ]);
     const last = others.reduce((one, other) => (other.index > one.index ? other : one), marker);
     const taken: Settlement[] = [];
@@ -247,12 +242,18 @@ export class Settler {
 
   /** Reads the nodes that determine the outcomes of the given writes from the owner. */
   async #read(
-    owner: RemoteTree,
+    group: string,
     writes: readonly ProvisionalWrite[],
   ): Promise<ReadonlyMap<string, OwnedNode>> {
+    const { replica, treeOf } = this.#options;
+    if (
+      writes.flatMap(partsOf).some(({ path }) => replica.tree.ownership(path).cluster !== group)
+    ) {
+      throw new MeridianError("UNSUPPORTED", "its paths no longer belong to one group");
+    }
     const nodes = new Map<string, OwnedNode>();
     const reads = [...new Set(writes.flatMap(pathsOf))].map(async (path) => {
-      const { data, stat } = (await owner.read(path)) ?? {};
+      const { data, stat } = (await treeOf(group).read(path)) ?? {};
       if (data === undefined || stat === undefined) return;
       nodes.set(path, { ...stat, data, isOurs: this.#written.get(path) === stat.version });
     });

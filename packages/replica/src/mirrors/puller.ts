@@ -391,7 +391,10 @@ export class Puller {
     const seedRemote = this.#readable({ ...seed, replaces, ...numbering });
     if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes)) return;
     if (this.#bringsOtherZones(seed)) this.#broken = true;
-    if (!seed.last) return;
+    if (seed.last) this.#endSeed(seed, replaces);
+  }
+
+  #endSeed(seed: ISeedRemote, replaces: boolean): void {
     if (replaces) this.#copiedAt = this.#unapplied.at(-1)?.logIndex ?? Infinity;
     this.#seeding = false;
     this.#proposed = { index: seed.index, incarnation: seed.incarnation };

@@ -44,7 +44,7 @@ export class GroupChanges {
         const own = nodes.filter(({ cluster }) => cluster === group);
         return entryOf(
           group,
-          own.map(({ role, cluster: _, ...node }) => ({ ...node, isWitness: role === "witness" })),
+          own.map(({ role, ...node }) => ({ ...node, isWitness: role === "witness" })),
         );
       });
       this.#isListed = entries.length === 0;

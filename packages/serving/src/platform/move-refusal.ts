@@ -52,7 +52,7 @@ export function movableZone(
 }
 
 /** The cluster that owns a zone; empty for an eventual zone, or if there is no zone. */
-export function homeOf(zone: ZoneEntry | undefined): string {
+function homeOf(zone: ZoneEntry | undefined): string {
   return zone?.consistency === "strict" ? groupOf(zone) : (zone?.home ?? "");
 }
 

@@ -26,7 +26,7 @@ export function obstaclesOf(region: string, { zones, regions, topology }: Platfo
     return node.region === region && isGroupMember(node);
   });
   const names = voters.map(({ node }) => node).join(", ");
-  const [{ cluster = "" } = {}] = voters;
+  const cluster = voters[0]?.cluster;
   const group = cluster === globalCluster ? "the global tier" : `group ${cluster}`;
   const keeper = new ZoneTable(zones).ownership(zonesPath).cluster;
   const acks = faultOfAcks(zones, others);
