@@ -6,6 +6,7 @@ export {
   readNodeConfig,
   type ZoneConfig,
 } from "./config/node-config.ts";
+export { failbackSchema } from "./config/group-rules.ts";
 export { filePath, pathSchema } from "./config/path-schema.ts";
 export { literalPlaceholders } from "./config/placeholders.ts";
 export { nodeConfigSchema } from "./config/schema.ts";

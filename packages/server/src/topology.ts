@@ -1,5 +1,5 @@
 export { defaultZones, zonesOwnedBy } from "./config/default-zones.ts";
-export { type Role, type TierName, tierOf } from "./config/role.ts";
+export { clusterOf, type Role, type TierName, tierOf } from "./config/role.ts";
 export { baseName } from "@meridian/transport/member-name";
 export {
   addressOf,

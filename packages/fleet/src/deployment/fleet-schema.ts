@@ -1,5 +1,5 @@
 import { parseAddress } from "@meridian/input";
-import { filePath, nodeConfigSchema, pathSchema, type ZoneConfig } from "@meridian/server/config";
+import { failbackSchema, filePath, nodeConfigSchema, pathSchema, type ZoneConfig } from "@meridian/server/config";
 import { z } from "zod";
 
 /**
@@ -27,10 +27,19 @@ interface RegionPlan extends Settings {
   readonly edges: number;
 }
 
-/** Voters of one group of the global tier, all in one region. */
-interface GroupPlan {
+/** The voters of a primary or a secondary, all in one region. */
+interface SitePlan {
   readonly region: string;
   readonly voters: number;
+}
+
+/** The sites of a group, such as the global tier. */
+export interface GroupPlan {
+  readonly primary: SitePlan;
+  readonly secondary?: SitePlan | undefined;
+  /** One region for each witness. */
+  readonly witnesses?: readonly string[] | undefined;
+  readonly failback?: { readonly dwellMs: number } | undefined;
 }
 
 /** The contents of a fleet file: a whole platform, and settings for all of its nodes. */
@@ -39,14 +48,8 @@ export interface FleetDocument extends Settings {
   readonly address: string;
   readonly certificates: string;
   readonly data: string;
-  readonly global?:
-    | {
-        readonly primary: GroupPlan;
-        readonly secondary: GroupPlan;
-        /** One region for each witness. */
-        readonly witnesses: readonly string[];
-      }
-    | undefined;
+  readonly global?: GroupPlan | undefined;
+  readonly groups?: Readonly<Record<string, GroupPlan>> | undefined;
   readonly regions: Readonly<Record<string, RegionPlan>>;
   readonly zones?: readonly ZoneConfig[] | undefined;
   /** Settings for individual sets, by name. */
@@ -56,9 +59,10 @@ export interface FleetDocument extends Settings {
 }
 
 /** Node configuration keys that are derived from the layout of the fleet. */
-const derivedKeys = new Set(
-  "node region role group advertise cluster global regions edges zones".split(" "),
-);
+const derivedKeys = new Set([
+  ..."node region role group memberOf failback advertise".split(" "),
+  ..."cluster global groups regions edges zones".split(" "),
+]);
 /** Keys that a fleet file passes on to its nodes. New node keys are included automatically. */
 export const passedKeys: readonly string[] = Object.keys(
   (nodeConfigSchema as unknown as z.ZodObject).shape,
@@ -87,9 +91,19 @@ const template = z
   )
   .meta({ title: "host:port" });
 const count = (least: number, most: number) => z.int().min(least).max(most);
-const group = z.strictObject({
-  region: name.describe("Region of the group."),
+const site = z.strictObject({
+  region: name.describe("Region of the voters."),
   voters: count(1, 9).default(5).describe("Number of voters."),
+});
+const group = z.strictObject({
+  primary: site.describe("Voter group that normally leads."),
+  secondary: site.describe("Voter group that takes over if the primary is lost."),
+  witnesses: z
+    .array(name)
+    .min(1)
+    .max(9)
+    .describe("Region of each witness. A witness votes, and its log holds strict values."),
+  failback: failbackSchema.optional(),
 });
 const address = template.describe(
   "Address at which a node is reached, such as `{node}.example.net:7400`.",
@@ -130,18 +144,13 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
     address,
     data: data.default("/var/lib/meridian/{node}"),
     certificates: certificates.default("/etc/meridian/certificates"),
-    global: z
-      .strictObject({
-        primary: group.describe("Voter group that normally leads."),
-        secondary: group.describe("Voter group that takes over if the primary is lost."),
-        witnesses: z
-          .array(name)
-          .min(1)
-          .max(9)
-          .describe("Region of each witness. A witness votes, and its log holds strict values."),
-      })
+    global: group
       .optional()
       .describe("The global tier, which orders strict writes. Required with several regions."),
+    groups: z
+      .record(name, group.partial({ secondary: true, witnesses: true }))
+      .optional()
+      .describe("Further homes for strict zones, by name. One with only a primary adds capacity."),
     regions: z
       .record(
         name,
@@ -177,5 +186,13 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
     if (regions.includes("global")) say(["regions", "global"], "is reserved for the global tier");
     if (regions.length > 1 && fleet.global === undefined) {
       say(["regions"], "a platform with several regions requires a global tier: add `global`");
+    }
+    for (const [each, { secondary, failback }] of Object.entries(fleet.groups ?? {})) {
+      const at = ["groups", each];
+      if (each === "global") say(at, "is reserved for the global tier: choose another name");
+      else if (fleet.global === undefined) say(at, "a group requires a global tier: add `global`");
+      if (failback !== undefined && secondary === undefined) {
+        say([...at, "failback"], "requires a secondary: add one, or remove this key");
+      }
     }
   });

@@ -9,7 +9,7 @@ import {
 } from "@meridian/input";
 import { problemsIn, readDocument } from "@meridian/input/document";
 import { type NodeConfig, parseNodeConfig } from "@meridian/server/config";
-import { tierOf } from "@meridian/server/topology";
+import { clusterOf } from "@meridian/server/topology";
 
 import { type FleetDocument, fleetSchema, hasKnownNames, namesForm } from "./fleet-schema.ts";
 import { filesOf } from "./footprint.ts";
@@ -24,6 +24,9 @@ import {
 import { filled, isMap, originOf, settingsOf } from "./settings.ts";
 
 export type { Fleet, FleetNode } from "./layout.ts";
+
+/** Kubernetes cannot label the pods of a StatefulSet with a longer name. */
+const setLengthMax = 52;
 
 /**
  * Reads a fleet file.
@@ -40,6 +43,7 @@ export function parseFleet(file: string, text: string): Fleet {
   const document = readDocument(file, text, fleetSchema, substituted);
   const nodes = seatsOf(document).map((seat) => nodeAt(document, seat));
   const fleet = { file, text, document, nodes };
+  checkSets(fleet);
   checkNames(fleet);
   checkMirrors(fleet);
   const readsByCluster = new Map<string, string>();
@@ -51,7 +55,7 @@ export function parseFleet(file: string, text: string): Fleet {
     }
     if (node.role === "edge") continue;
     const { reads = "quorum" } = config;
-    const cluster = tierOf(node.role) === "global" ? "global" : node.region;
+    const cluster = clusterOf(node);
     if ((readsByCluster.get(cluster) ?? reads) !== reads) {
       const culprit = nodes.find((each) => each.name === config.cluster[0]?.node) ?? node;
       const message = `all members of cluster ${cluster} must have the same value`;
@@ -108,7 +112,7 @@ function sourceOf({ document }: Fleet, node: FleetNode, path: string): string {
   if (isAddress) return originOf(document, node, "address");
   const isDerived = key === "tls" && inner !== "" && !(isMap(tls) && inner in tls);
   if (isDerived && settings.certificates !== "off") return originOf(document, node, "certificates");
-  const [member] = /^(?:cluster|global|edges|regions\.[^[]+)\[\d+\]\.(?=address)/.exec(path) ?? [];
+  const [member] = /^(?:cluster|global|edges|(?:regions|groups)\.[^[]+)\[\d+\]\.(?=address)/.exec(path) ?? [];
   if (member !== undefined) return originOf(document, node, path.slice(member.length));
   // The node's schema converts a single store to a list.
   return originOf(document, node, isMap(backend) ? path.replace(/^backend\[0\]/, "backend") : path);
@@ -120,6 +124,18 @@ function errorAt(
 ): ConfigError {
   const unplaced = problems.map((problem) => ({ ...problem, line: 1, column: 1 }));
   return new ConfigError(file, problemsIn(text, unplaced));
+}
+
+/** Refuses a group whose nodes would be named like others, as those of a group `edge` would. */
+function checkSets(fleet: Fleet): void {
+  for (const { set, memberOf } of fleet.nodes) {
+    if (memberOf === undefined) continue;
+    const isTaken = fleet.nodes.some((it) => it.set === set && it.memberOf !== memberOf);
+    if (!isTaken && set.length <= setLengthMax) continue;
+    const fault = isTaken ? "is taken" : `has more than ${setLengthMax} characters`;
+    const message = `the name of its set ${set} ${fault}: rename the group`;
+    throw errorAt(fleet, [{ path: `groups.${memberOf}`, message }]);
+  }
 }
 
 function checkNames(fleet: Fleet): void {

@@ -1,6 +1,6 @@
 import type { Role } from "@meridian/server/topology";
 
-import type { FleetDocument } from "./fleet-schema.ts";
+import type { FleetDocument, GroupPlan } from "./fleet-schema.ts";
 
 /** The properties that determine a node's settings. */
 export interface Seat {
@@ -13,6 +13,8 @@ export interface Seat {
   readonly region: string;
   readonly role: Role;
   readonly group?: string | undefined;
+  /** The node's group, unless that is the global tier. */
+  readonly memberOf?: string | undefined;
 }
 
 /** A node of a fleet. */
@@ -32,8 +34,8 @@ export interface Fleet {
   readonly nodes: readonly FleetNode[];
 }
 
-/** Returns the nodes that a fleet file defines: the global tier first, then each region. */
-export function seatsOf({ global, regions }: FleetDocument): readonly Seat[] {
+/** Returns the nodes that a fleet file defines: the global tier first, then groups and regions. */
+export function seatsOf({ global, groups = {}, regions }: FleetDocument): readonly Seat[] {
   const numbers = new Map<string, number>();
   const add = (set: string, region: string, role: Role, group?: string): Seat => {
     const number = (numbers.get(set) ?? 0) + 1;
@@ -41,19 +43,23 @@ export function seatsOf({ global, regions }: FleetDocument): readonly Seat[] {
     return { name: `${set}-${number}`, set, region, role, group };
   };
   const many = <T>(count: number, make: () => T): T[] => Array.from({ length: count }, make);
-  const voters = (["primary", "secondary"] as const).flatMap((group) => {
-    const plan = global?.[group];
-    if (plan === undefined) return [];
-    const { region } = plan;
-    return many(plan.voters, () => add(`${region}-global`, region, "global-voter", group));
-  });
-  const witnesses = (global?.witnesses ?? []).map((region) =>
-    add(`${region}-witness`, region, "witness", "witness"),
-  );
+  const membersOf = (plan: GroupPlan | undefined, voter: string, witness: string): Seat[] => [
+    ...(["primary", "secondary"] as const).flatMap((group) => {
+      const { region = "", voters = 0 } = plan?.[group] ?? {};
+      return many(voters, () => add(`${region}-${voter}`, region, "global-voter", group));
+    }),
+    ...(plan?.witnesses ?? []).map((it) => add(`${it}-${witness}`, it, "witness", "witness")),
+  ];
+  const strict = [
+    ...membersOf(global, "global", "witness"),
+    ...Object.entries(groups).flatMap(([memberOf, plan]) =>
+      membersOf(plan, memberOf, `${memberOf}-witness`).map((seat) => ({ ...seat, memberOf })),
+    ),
+  ];
   const regional = Object.entries(regions).flatMap(([region, plan]) => [
     ...many(plan.voters, () => add(region, region, "regional-voter")),
     ...many(plan.observers, () => add(`${region}-observer`, region, "regional-observer")),
     ...many(plan.edges, () => add(`${region}-edge`, region, "edge")),
   ]);
-  return [...voters, ...witnesses, ...regional];
+  return [...strict, ...regional];
 }

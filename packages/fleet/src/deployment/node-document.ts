@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import { parseAddress } from "@meridian/input";
 import type { Member } from "@meridian/server/config";
-import { tierOf } from "@meridian/server/topology";
+import { clusterOf, tierOf } from "@meridian/server/topology";
 import { isLoopback } from "@meridian/transport/address";
 
 import type { Fleet, FleetNode } from "./layout.ts";
@@ -69,12 +69,15 @@ function etcdAdvertisement(doors: unknown, address: string): object {
 }
 
 /** Returns the other nodes and the zones, as they appear in one node's configuration. */
-function layoutOf({ document, nodes }: Fleet, { region, role }: FleetNode): object {
+function layoutOf({ document, nodes }: Fleet, node: FleetNode): object {
+  const { region, role, memberOf } = node;
   const tier = tierOf(role);
-  const members = (of: typeof tier, within?: string): readonly Member[] =>
+  const members = (of: typeof tier, cluster?: string): readonly Member[] =>
     nodes
-      .filter((each) => tierOf(each.role) === of && (within ?? each.region) === each.region)
-      .map(memberOf);
+      .filter((each) => tierOf(each.role) === of && (!cluster || clusterOf(each) === cluster))
+      .map(entryOf);
+  const groups = Object.keys(document.groups ?? {}).map((name) => [name, members("global", name)]);
+  const plan = memberOf === undefined ? document.global : document.groups?.[memberOf];
   const regions = Object.keys(document.regions);
   const order = [
     ...regions.filter((each) => each === region),
@@ -82,15 +85,18 @@ function layoutOf({ document, nodes }: Fleet, { region, role }: FleetNode): obje
   ];
   const { zones } = document;
   return {
-    ...(tier === "edge" ? {} : { cluster: members(tier, tier === "global" ? undefined : region) }),
-    global: members("global"),
+    ...(memberOf === undefined ? {} : { memberOf }),
+    ...(tier === "global" && plan?.failback && { failback: plan.failback }),
+    ...(tier === "edge" ? {} : { cluster: members(tier, clusterOf(node)) }),
+    global: members("global", "global"),
+    ...(groups.length === 0 ? {} : { groups: Object.fromEntries(groups) }),
     regions: Object.fromEntries(order.map((each) => [each, members("regional", each)])),
     edges: members("edge"),
     ...(zones === undefined || tier === "edge" ? {} : { zones }),
   };
 }
 
-function memberOf({ name, region, role, group, address, addressFrom = {} }: FleetNode): Member {
+function entryOf({ name, region, role, group, address, addressFrom = {} }: FleetNode): Member {
   const voters = group === undefined ? {} : { group };
   return { node: name, region, role, ...voters, address, addressFrom };
 }

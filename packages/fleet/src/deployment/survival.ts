@@ -19,9 +19,13 @@ export function weaknesses(fleet: Fleet): readonly string[] {
   }
   found.push(...collisions(fleet), ...unevenBackends(fleet));
   found.push(...(document.zones ?? []).flatMap(({ prefix }) => wildcardAdvice(prefix) ?? []));
-  const { global } = document;
-  if (global === undefined) return found;
-  const { primary, secondary, witnesses } = global;
+  for (const [name, { primary, secondary }] of Object.entries(document.groups ?? {})) {
+    if (secondary !== undefined) continue;
+    found.push(`group ${name} has one site: losing ${primary.region} stops its zones`);
+  }
+  // Only the global tier is accepted with the following weaknesses.
+  const { primary, secondary, witnesses = [] } = document.global ?? {};
+  if (primary === undefined || secondary === undefined) return found;
   if (primary.region === secondary.region) {
     found.push(
       `primary and secondary are both in ${primary.region}: losing that region stops strict writes`,
