@@ -58,8 +58,9 @@ export class FleetObserver {
   /** The regions that have a cluster. */
   async regions(): Promise<readonly string[]> {
     const { clusters } = this.#fleet ?? (await this.look());
-    const own = Object.values(clusters).filter(({ members }) => members.length > 0);
-    return own.map(({ name }) => name).filter((name) => name !== "global");
+    return Object.values(clusters)
+      .filter(({ members }) => members.some(({ role }) => role.startsWith("regional-")))
+      .map(({ name }) => name);
   }
 
   /** The open sessions of all clusters, and the members that did not list theirs. */

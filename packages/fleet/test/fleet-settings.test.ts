@@ -21,7 +21,7 @@ test("a fleet file passes on every key of a node that its layout does not decide
   const { shape } = nodeConfigSchema as unknown as z.ZodObject;
   const others = Object.keys(shape).filter((key) => !passedKeys.includes(key));
   expect(others.join(" ")).toBe(
-    "node region role group advertise cluster global regions edges zones",
+    "node region role group memberOf failback advertise cluster global groups regions edges zones",
   );
 });
 

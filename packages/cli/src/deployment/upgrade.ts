@@ -40,10 +40,10 @@ export async function upgrade(file: string, choice: UpgradeChoice): Promise<Exit
     if (choice.output === "json") await printJson({ done, order: order.map(({ name }) => name) });
     else {
       for (const node of order) {
-        const { name, region } = node;
+        const { name, region, memberOf } = node;
         const isAlone = !canHandOver(node, nodes);
         const how = isAlone
-          ? `${region} will be briefly unavailable: no other voter can take over`
+          ? `${memberOf ?? region} will be briefly unavailable: no other voter can take over`
           : "leader: transfers leadership first";
         await print(leaders.has(name) ? `${name}  (${how})\n` : `${name}\n`);
       }

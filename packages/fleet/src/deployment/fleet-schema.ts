@@ -1,5 +1,11 @@
 import { parseAddress } from "@meridian/input";
-import { failbackSchema, filePath, nodeConfigSchema, pathSchema, type ZoneConfig } from "@meridian/server/config";
+import {
+  failbackSchema,
+  filePath,
+  nodeConfigSchema,
+  pathSchema,
+  type ZoneConfig,
+} from "@meridian/server/config";
 import { z } from "zod";
 
 /**

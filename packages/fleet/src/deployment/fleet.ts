@@ -68,7 +68,16 @@ export function parseFleet(file: string, text: string): Fleet {
 
 /** Returns a line for each likely mistake in a valid fleet file, with its position. */
 export function warningsOf(fleet: Fleet): readonly string[] {
-  return unknownPlaceholders(fleet.document).map((remark) => errorAt(fleet, [remark]).message);
+  const remarks = [...unknownPlaceholders(fleet.document)];
+  const { groups, zones } = fleet.document;
+  // A list without `/` was probably meant to add the zones of groups to the defaults.
+  if (groups !== undefined && zones?.some(({ prefix }) => prefix === "/") === false) {
+    const message =
+      "replaces the default zones, such as /regions/{region} and /shared: list those that you " +
+      "need, and { prefix: /, consistency: strict } for all other paths";
+    remarks.push({ path: "zones", message });
+  }
+  return remarks.map((remark) => errorAt(fleet, [remark]).message);
 }
 
 /**
@@ -112,7 +121,8 @@ function sourceOf({ document }: Fleet, node: FleetNode, path: string): string {
   if (isAddress) return originOf(document, node, "address");
   const isDerived = key === "tls" && inner !== "" && !(isMap(tls) && inner in tls);
   if (isDerived && settings.certificates !== "off") return originOf(document, node, "certificates");
-  const [member] = /^(?:cluster|global|edges|(?:regions|groups)\.[^[]+)\[\d+\]\.(?=address)/.exec(path) ?? [];
+  const [member] =
+    /^(?:cluster|global|edges|(?:regions|groups)\.[^[]+)\[\d+\]\.(?=address)/.exec(path) ?? [];
   if (member !== undefined) return originOf(document, node, path.slice(member.length));
   // The node's schema converts a single store to a list.
   return originOf(document, node, isMap(backend) ? path.replace(/^backend\[0\]/, "backend") : path);

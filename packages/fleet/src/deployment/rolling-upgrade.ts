@@ -1,5 +1,5 @@
 import type { ClusterStatus, FleetStatus, NodeView } from "@meridian/admin";
-import { baseName, tierOf } from "@meridian/server/topology";
+import { baseName, clusterOf, tierOf } from "@meridian/server/topology";
 
 import type { FleetNode } from "./fleet.ts";
 import { hasCaughtUp } from "./readiness.ts";
@@ -24,9 +24,9 @@ export class UpgradeStopped extends Error {
 }
 
 /**
- * Orders the nodes for replacement: regions first, then the global tier, which their clients depend
- * on most, and edges last. Within a cluster, non-voters come first and the leader last, so that
- * leadership moves as rarely as possible.
+ * Orders the nodes for replacement: groups and regions first, then the global tier, which their
+ * clients depend on most, and edges last. Within a cluster, non-voters come first and the leader
+ * last, so that leadership moves as rarely as possible.
  */
 export function upgradeOrder(
   nodes: readonly FleetNode[],
@@ -39,7 +39,9 @@ export function upgradeOrder(
   };
   const clusters = [...new Set(nodes.map((node) => clusterOf(node)))];
   const order = (node: FleetNode): number =>
-    tierOf(node.role) === "regional" ? clusters.indexOf(clusterOf(node)) : clusters.length;
+    tierOf(node.role) === "regional" || node.memberOf !== undefined
+      ? clusters.indexOf(clusterOf(node))
+      : clusters.length;
   return nodes.toSorted((a, b) => order(a) - order(b) || rankOf(a) - rankOf(b));
 }
 
@@ -80,10 +82,6 @@ export function canHandOver(node: FleetNode, nodes: readonly FleetNode[]): boole
     const isBeside = other.name !== node.name && clusterOf(other) === clusterOf(node);
     return isBeside && other.role.endsWith("-voter");
   });
-}
-
-function clusterOf({ role, region }: FleetNode): string {
-  return tierOf(role) === "global" ? "global" : region;
 }
 
 /** Returns why it is unsafe to take a node down now, or undefined if it is safe. */
