@@ -39,6 +39,7 @@ function readyOf(states: readonly NodeState[]): Extract<DevEvent, { event: "read
   });
   return {
     event: "ready",
+    ...(states.some(({ node }) => node.memberOf) && { groups: { europe: "/europe" } }),
     strictDoors: regions.length === 1 ? {} : Object.fromEntries(strictDoors),
     endpoints: endpoints as unknown as Extract<DevEvent, { event: "ready" }>["endpoints"],
     topology: "/srv/meridian/topology.yaml",
@@ -54,20 +55,24 @@ function readyOf(states: readonly NodeState[]): Extract<DevEvent, { event: "read
   };
 }
 
-test.each(["compact", "full", "small"] as const)("the screen of profile %s fits", (profile) => {
-  const states = statesOf(profile);
-  const regions = [...new Set(states.map(({ node }) => node.region))];
-  const faults: IInspectResponse = {
-    processes: states.map(({ node }) => ({ name: node.name, region: "", nodes: [], pid: 0 })),
-    links: regions.map((to) => ({ from: "us-central", to, delayMs: 1, cut: true, bytes: 0 })),
-  };
-  const lines = [...welcome(readyOf(states), true).split("\n"), ...statusView(states, faults)].map(
-    (line) => stripVTControlCharacters(line),
-  );
-  // The cursor takes up one more line.
-  expect(lines.length).toBeLessThan(24);
-  expect(lines.filter((line) => line.length > 80)).toEqual([]);
-});
+test.each(["compact", "full", "small", "groups"] as const)(
+  "the screen of profile %s fits",
+  (profile) => {
+    const states = statesOf(profile);
+    const regions = [...new Set(states.map(({ node }) => node.region))];
+    const faults: IInspectResponse = {
+      processes: states.map(({ node }) => ({ name: node.name, region: "", nodes: [], pid: 0 })),
+      links: regions.map((to) => ({ from: "us-central", to, delayMs: 1, cut: true, bytes: 0 })),
+    };
+    const lines = [
+      ...welcome(readyOf(states), true).split("\n"),
+      ...statusView(states, faults),
+    ].map((line) => stripVTControlCharacters(line));
+    // The cursor takes up one more line.
+    expect(lines.length).toBeLessThan(24);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  },
+);
 
 test.each([3, 2, 0])("the screen with %i of three backends fits, and names all", (installed) => {
   const states = statesOf("backends");

@@ -79,7 +79,7 @@ export async function createDevnet(
   const wanMode = profile === "small" ? "none" : options.wan;
   const times = roundTripTimesOf(wanMode, picture.regions);
   const scenario = options.scenario === undefined ? undefined : scenarioOf(options.scenario);
-  if (scenario !== undefined && (profile === "small" || profile === "backends")) {
+  if (scenario !== undefined && profile !== "compact" && profile !== "full") {
     throw new InputError("--scenario requires seven regions: use --profile compact or full");
   }
   if (basePort + 400 > 65_535)

@@ -18,6 +18,8 @@ export async function placeRegionalDoors(nodes: PlacedNode[], take: Take): Promi
  */
 export async function placeStrictDoors(nodes: PlacedNode[], take: Take): Promise<void> {
   if (!nodes.some(({ tier }) => tier === "global")) return;
+  // The profile with groups has no spare voter in every region.
+  if (nodes.some(({ memberOf }) => memberOf !== undefined)) return;
   const chosen = firstOfRegions(
     nodes.filter(({ role, doors }) => role.endsWith("-voter") && doors === undefined),
   );

@@ -60,6 +60,8 @@ export type DevEvent =
   | {
       readonly event: "ready";
       readonly endpoints: Endpoints;
+      /** The prefix of each group's zone, by group. Only the `groups` profile has it. */
+      readonly groups?: Readonly<Record<string, string>>;
       readonly topology: string;
       readonly control: string;
       /** Process ids by process name. */

@@ -2,12 +2,17 @@ import { writeFileSync } from "node:fs";
 
 import { roundTripMs, type RoundTripTimes } from "@meridian/fleet/wan";
 import type { DoorsConfig, Member } from "@meridian/server/config";
-import { formatTopology, type Topology, type TopologyNode } from "@meridian/server/topology";
+import {
+  defaultZones,
+  formatTopology,
+  type Topology,
+  type TopologyNode,
+} from "@meridian/server/topology";
 
 import { type PlacedBackend, settingsOf } from "./backends/placement.ts";
 import type { PlatformDirectory } from "./directory.ts";
 import type { DoorAddresses } from "./event.ts";
-import type { PlannedNode } from "./picture.ts";
+import { groupZonesOf, type PlannedNode } from "./picture.ts";
 import type { PlatformCertificates } from "./platform-certificates.ts";
 
 /** The doors of a node. */
@@ -44,12 +49,23 @@ export function topologyOf(
     control,
     ...(certificates === undefined ? {} : { tls: certificates.operator }),
     nodes: nodes.map(
-      ({ name, region, tier, role, group, process, address, addressFrom }): TopologyNode => ({
+      ({
+        name,
+        region,
+        tier,
+        role,
+        group,
+        memberOf,
+        process,
+        address,
+        addressFrom,
+      }): TopologyNode => ({
         name,
         region,
         tier,
         role,
         ...(group === undefined ? {} : { group }),
+        ...(memberOf === undefined ? {} : { memberOf }),
         process,
         pidFile: directory.pid(name),
         address,
@@ -87,6 +103,9 @@ export function writeLayout(
 /** Smaller limits. All nodes share one disk, which would otherwise hold the defaults 33 times. */
 const limits = { reserveBytes: 0, historyBytes: 16 * 1024 * 1024 };
 
+/** Short enough to watch the lead return after `chaos restart`. */
+const failback = { dwellMs: 10_000 };
+
 /**
  * Generates configuration files in the JSON subset of YAML, which parses ten times faster. Text
  * common to all files is cached, because generating it delays startup.
@@ -118,6 +137,7 @@ export class ConfigWriter {
     region,
     role,
     group,
+    memberOf,
     tier,
     address,
     metrics,
@@ -129,6 +149,7 @@ export class ConfigWriter {
       region,
       role,
       ...(group === undefined ? {} : { group }),
+      ...(memberOf === undefined ? {} : { memberOf, failback }),
       listen: address,
       advertise: address,
       ...(metrics === undefined ? {} : { metrics: { listen: metrics } }),
@@ -142,11 +163,13 @@ export class ConfigWriter {
     };
     const parts = [
       inner(own),
-      tier === "global" ? this.#shared("cluster", () => ({ cluster: this.#global() })) : "",
+      tier === "global"
+        ? this.#shared(`group ${memberOf}`, () => ({ cluster: this.#group(memberOf) }))
+        : "",
       tier === "regional"
         ? this.#shared(`cluster ${region}`, () => ({ cluster: this.#members(region) }))
         : "",
-      this.#shared("global", () => ({ global: this.#global() })),
+      this.#shared("global", () => ({ global: this.#group(), ...this.#groups() })),
       this.#shared(`regions ${region}`, () => ({ regions: this.#regionsFrom(region) })),
       this.#shared("edges", () => ({ edges: this.#edges() })),
     ];
@@ -162,18 +185,28 @@ export class ConfigWriter {
     return text;
   }
 
-  #global(): readonly Member[] {
-    return this.#nodes.filter(({ tier }) => tier === "global").map(memberOf);
+  /** Returns the members of a group, or else of the global tier. */
+  #group(name?: string): readonly Member[] {
+    return this.#nodes.filter((it) => it.tier === "global" && it.memberOf === name).map(entryOf);
+  }
+
+  /** Returns the keys that declare further groups and their zones, if there are any. */
+  #groups(): object {
+    const zones = Object.entries(groupZonesOf(this.#nodes)).map(([home, prefix]) => {
+      return { prefix, consistency: "strict", home };
+    });
+    const groups = Object.fromEntries(zones.map(({ home }) => [home, this.#group(home)]));
+    return zones.length === 0 ? {} : { groups, zones: [...defaultZones, ...zones] };
   }
 
   #members(region: string): readonly Member[] {
     return this.#nodes
       .filter((other) => other.tier === "regional" && other.region === region)
-      .map(memberOf);
+      .map(entryOf);
   }
 
   #edges(): readonly Member[] {
-    return this.#nodes.filter(({ tier }) => tier === "edge").map(memberOf);
+    return this.#nodes.filter(({ tier }) => tier === "edge").map(entryOf);
   }
 
   /** Returns the members of every regional cluster, nearest region first. */
@@ -198,7 +231,7 @@ function inner(value: object): string {
   return JSON.stringify(value, undefined, 2).slice(2, -2);
 }
 
-function memberOf({ name, region, role, group, address, addressFrom }: PlacedNode): Member {
+function entryOf({ name, region, role, group, address, addressFrom }: PlacedNode): Member {
   return {
     node: name,
     region,

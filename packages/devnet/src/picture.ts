@@ -9,16 +9,19 @@ export interface PlannedNode {
   readonly region: string;
   readonly tier: TierName;
   readonly role: Role;
-  /** Voter group. Set only in the global tier. */
+  /** Voter group. Set only in groups, such as the global tier. */
   readonly group: string | undefined;
+  /** The node's group, unless that is the global tier. */
+  readonly memberOf?: string;
 }
 
 /**
  * The size and process layout of a local platform. `compact` runs seven regions with one process
  * per site or point of presence, and `full` with one per node. `small` runs one region inside the
  * `meridian dev` process. `backends` runs three small regions on etcd, ZooKeeper and Consul.
+ * `groups` runs four small regions with a group on each side of the Atlantic.
  */
-export type Profile = "compact" | "full" | "small" | "backends";
+export type Profile = "compact" | "full" | "small" | "backends" | "groups";
 
 /** The nodes of a platform, and the processes that host them. */
 export interface Picture {
@@ -75,6 +78,7 @@ export function pictureOf(
   { smallVoters = votersPerRegion, witnesses }: PictureChoices = {},
 ): Picture {
   if (profile === "backends") return backendsPicture();
+  if (profile === "groups") return groupsPicture();
   if (profile !== "small") {
     const nodes = plannedNodes(witnesses);
     return { regions, nodes, processes: plannedProcesses(nodes, profile), backends: [] };
@@ -104,6 +108,31 @@ function backendsPicture(): Picture {
     node("apac-witness", "apac", "witness", "witness"),
   ];
   return { regions: names, nodes, processes: plannedProcesses(nodes, "backends"), backends };
+}
+
+/** Plans four regions of one voter, a minimal global tier and two groups, with unique names too. */
+function groupsPicture(): Picture {
+  const names = ["us-east", "us-central", "eu-west", "eu-central"];
+  const group = (name: string, primary: string, secondary: string, witness: string) => [
+    node(`${primary}-${name}`, primary, "global-voter", "primary"),
+    node(`${secondary}-${name}`, secondary, "global-voter", "secondary"),
+    node(`${witness}-${name}-witness`, witness, "witness", "witness"),
+  ];
+  const further = (...plan: Parameters<typeof group>) =>
+    group(...plan).map((member) => ({ ...member, memberOf: plan[0] }));
+  const nodes = [
+    ...names.map((region) => node(`${region}-member`, region, "regional-voter")),
+    ...group("global", "us-east", "eu-central", "us-central"),
+    ...further("america", "us-central", "us-east", "eu-west"),
+    ...further("europe", "eu-west", "eu-central", "us-east"),
+  ];
+  return { regions: names, nodes, processes: plannedProcesses(nodes, "groups"), backends: [] };
+}
+
+/** The prefix of each group's zone, by group. */
+export function groupZonesOf(nodes: readonly PlannedNode[]): Readonly<Record<string, string>> {
+  const groups = nodes.flatMap(({ memberOf }) => memberOf ?? []);
+  return Object.fromEntries(groups.map((name) => [name, `/${name}`]));
 }
 
 /**

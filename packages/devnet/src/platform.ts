@@ -16,7 +16,7 @@ import { FleetWatch, waitingFor, type NodeState, type StatusSource } from "./fle
 import { clearLeftovers } from "./hosts/leftover.ts";
 import type { NodeHost, ProcessExit, ProcessObserver } from "./hosts/supervised-process.ts";
 import { writeLayout, type PlacedNode } from "./layout.ts";
-import type { Picture, PlannedProcess, Profile } from "./picture.ts";
+import { groupZonesOf, type Picture, type PlannedProcess, type Profile } from "./picture.ts";
 import type { PlatformCertificates } from "./platform-certificates.ts";
 import { holdersOf, PortBlock } from "./ports.ts";
 import { WanNetwork } from "./wan/network.ts";
@@ -329,6 +329,7 @@ export class Platform implements ProcessObserver {
     this.#options.onEvent({
       event: "ready",
       endpoints: endpointsOf(this.#nodes),
+      ...(this.#options.profile === "groups" && { groups: groupZonesOf(this.#nodes) }),
       topology: this.directory.topology,
       control: this.#controlAddress,
       pids: Object.fromEntries(this.#processes.map(({ plan, pid }) => [plan.name, pid])),
@@ -405,8 +406,8 @@ function endpointsOf(nodes: readonly PlacedNode[]): Endpoints {
     regional: {},
     edge: {},
   };
-  for (const { tier, region, address, role } of nodes) {
-    if (role !== "witness") (endpoints[tier][region] ??= []).push(address);
+  for (const { tier, region, address, role, memberOf } of nodes) {
+    if (role !== "witness" && !memberOf) (endpoints[tier][region] ??= []).push(address);
   }
   return endpoints;
 }

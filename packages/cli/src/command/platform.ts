@@ -36,9 +36,9 @@ export function addPlatformCommands(program: Command): void {
       new Option(
         "--profile <profile>",
         "compact: a process per site; full: a process per node; small: one region, one process; " +
-          "backends: three regions on etcd, ZooKeeper and Consul",
+          "backends: three regions on etcd, ZooKeeper and Consul; groups: four regions, two groups",
       )
-        .choices(["compact", "full", "small", "backends"])
+        .choices(["compact", "full", "small", "backends", "groups"])
         .default("compact"),
     )
     .option("--secure", "use mutual TLS, with certificates generated in the data directory")
@@ -59,6 +59,7 @@ Examples:
   $ meridian dev
   $ meridian dev --profile small
   $ meridian dev --profile backends
+  $ meridian dev --profile groups
   $ meridian dev --data /tmp/m --base-port 17400 --wan none
   $ meridian dev --headless | jq -c 'select(.event == "ready")'
   $ meridian dev --secure

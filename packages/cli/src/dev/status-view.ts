@@ -4,7 +4,7 @@ import colors from "picocolors";
 
 import { ports } from "./welcome.ts";
 
-/** Renders the live view for 80 columns: problems first, then one line per region. */
+/** Renders the live view for 80 columns: problems first, then one line per region and group. */
 export function statusView(
   states: readonly NodeState[],
   { processes, links }: IInspectResponse,
@@ -19,13 +19,19 @@ export function statusView(
       );
     });
   });
+  const groups = [...new Set(states.flatMap(({ node }) => node.memberOf ?? []))];
   const head = ["REGION", "UP", "LEADER", "APPLIED", "MIRRORS", "PORTS"];
+  const rowBy = (key: "region" | "memberOf") => (name: string) => {
+    const own = states.filter(({ node }) => node[key] === name);
+    return rowOf(name, own);
+  };
   return [
     ...(down.length > 0 ? [colors.red(`down: ${short(down)}`)] : []),
     ...(cuts.length > 0 ? [colors.red(`cut: ${short(cuts)}`)] : []),
     ...(alone.length > 0 ? [colors.red(`cut off: ${short(alone)}`)] : []),
     colors.bold(lineOf(head)),
-    ...regions.map((region) => rowOf(states.filter(({ node }) => node.region === region))),
+    ...regions.map(rowBy("region")),
+    ...(groups.length > 0 ? [colors.bold("GROUP"), ...groups.map(rowBy("memberOf"))] : []),
   ];
 }
 
@@ -38,8 +44,8 @@ function lineOf(cells: readonly string[]): string {
     .trimEnd();
 }
 
-/** Renders a region's row from its regional cluster, or else from its global tier members. */
-function rowOf(all: readonly NodeState[]): string {
+/** Renders a row from the regional cluster among some nodes, or else from all of them. */
+function rowOf(name: string, all: readonly NodeState[]): string {
   const regional = all.filter(({ node }) => node.tier === "regional");
   const cluster = regional.length > 0 ? regional : all;
   const up = all.filter(({ status }) => status !== undefined).length;
@@ -50,7 +56,7 @@ function rowOf(all: readonly NodeState[]): string {
   // Witnesses serve no clients.
   const serving = all.filter(({ node }) => node.role !== "witness");
   const line = lineOf([
-    all[0]?.node.region ?? "",
+    name,
     `${up}/${all.length}`,
     leading === undefined ? "not known" : leading.leader || "none",
     String(leading?.appliedIndex ?? "-"),

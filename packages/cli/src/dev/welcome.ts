@@ -111,7 +111,14 @@ function isDefault(topology: string): boolean {
   return resolve(".meridian/topology.yaml") === topology;
 }
 
-function suggestions({ topology, endpoints, doors, tls, backends }: Ready): readonly string[] {
+function suggestions({
+  topology,
+  endpoints,
+  doors,
+  tls,
+  backends,
+  groups,
+}: Ready): readonly string[] {
   const { cyan, dim } = colors;
   // In a checkout run through an npm script, the command is available only through npm.
   const command = process.env["npm_lifecycle_event"] === undefined ? "meridian" : "npx meridian";
@@ -122,6 +129,11 @@ function suggestions({ topology, endpoints, doors, tls, backends }: Ready): read
   const choice = isDefault(topology) ? [] : [`  ${cyan(`export MERIDIAN_TOPOLOGY=${topology}`)}`];
   if (backends.length > 0) {
     return [...choice, ...backendCommands(backends, command).map((line) => `  ${cyan(line)}`)];
+  }
+  if (groups !== undefined) {
+    const write = `put ${groups["europe"]}/hello world --region eu-central`;
+    const steps = ["zone ls", "chaos kill eu-west", write, "chaos restart eu-west"];
+    return [...choice, ...steps.map((line) => `  ${cyan(`${command} ${line}`)}`)];
   }
   return [
     ...choice,

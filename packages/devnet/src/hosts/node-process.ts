@@ -32,6 +32,7 @@ export class NodeProcess extends SupervisedProcess {
  */
 const heapFlags: Readonly<Record<Exclude<Profile, "small">, readonly string[]>> = {
   backends: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
+  groups: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
   compact: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
   full: ["--max-semi-space-size=4", "--max-old-space-size=512"],
 };
