@@ -3,6 +3,7 @@ title: A region is cut off from all others, and connected again
 
 # Clients write in these regions, below these paths. $primary is the region that leads, $leader its
 # leading node, $region and $other are other regions, and $edge is an edge. Real names work as well.
+# With groups, $zone is a zone of $group, $home is the region that leads it, and $away is another.
 writers: [$region, $other]
 paths: [/, "/regions/{region}", /shared] # {region}: that of the writer
 

@@ -1,3 +1,4 @@
+export { groupNames } from "./plan/region-loss.ts";
 export {
   bestPlacement,
   costOf,

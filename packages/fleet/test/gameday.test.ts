@@ -43,9 +43,10 @@ const scenario = (steps: string) => {
 };
 
 test("every scenario that comes with the command fits a platform", () => {
+  const grouped = { group: "g", zone: "/g", home: "a", away: "b" };
   expect(shippedScenarios()).toContain("primary-lost");
   for (const name of shippedScenarios()) {
-    const read = withNames(parseScenario(name, scenarioText(name)), names);
+    const read = withNames(parseScenario(name, scenarioText(name)), { ...names, ...grouped });
     expect(JSON.stringify(read)).not.toContain("$");
   }
 });

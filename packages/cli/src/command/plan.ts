@@ -27,17 +27,19 @@ function addLatency(plan: Command): void {
       "round-trip times between regions: built-in measurements, or a file",
       "real",
     )
-    .option("--from <region,...>", "regions that send writes (default: all)")
+    .option("--from <region,...>", "regions that send writes (default: all, or a group's primary)")
+    .option("--group <group>", "estimate only this group, and apply --from to it")
     .addHelpText(
       "after",
       `
 The best placement has the lowest mean latency among those that survive the loss
 of any one region. Estimates cover network round trips only, not processing
-time.
+time, and ignore residency.
 
 Examples:
   $ meridian plan latency
   $ meridian plan latency fleet.yaml --wan distances.yaml
+  $ meridian plan latency --group europe --from eu-west,eu-central
   $ meridian plan latency --from eu-west,eu-central -o json`,
     );
   outputOption(latency).action(async (file: string | undefined, options: LatencyOptions) => {

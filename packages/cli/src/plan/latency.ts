@@ -1,5 +1,6 @@
 import { readFleet } from "@meridian/fleet/file";
 import {
+  groupNames,
   type Placement,
   type PlannedNode,
   type WriteLatency,
@@ -27,33 +28,49 @@ export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
   readonly wan: string;
   /** Comma-separated list of the regions that writes come from. Defaults to all regions. */
   readonly from?: string | undefined;
+  /** The only group to estimate. */
+  readonly group?: string | undefined;
   readonly output: Output;
 }
 
 /**
  * `meridian plan latency`: estimates strict write latency from each region, for the current and the
- * optimal placement of the global tier. Without a fleet file it asks the nodes too, because an
- * outage changes the leader and the quorum.
+ * optimal placement of each group. Without a fleet file it asks the nodes too, because an outage
+ * changes the leader and the quorum.
  */
 export async function latency(
   file: string | undefined,
-  { topology, wan, from, output }: LatencyOptions,
+  { topology, wan, from, group, output }: LatencyOptions,
 ): Promise<ExitCode> {
   if (file !== undefined && topology !== undefined) {
     throw usageError("specify a fleet file or --topology FILE, not both");
   }
   const nodes = file === undefined ? nodesOf(topology) : readFleet(file).nodes;
   const { platform, problems, unknown } = file === undefined ? await stateOf(topology) : planned;
-  const found = writeLatency(nodes, wan, from === undefined ? from : listOf(from), platform);
-  const { source, now, best = null, presentMs = null } = found;
-  if (output === "json") await printJson({ source, now, best, presentMs, problems, unknown });
-  else {
+  const callers = from === undefined ? from : listOf(from);
+  const found = writeLatency(nodes, wan, callers, platform, group === "global" ? undefined : group);
+  const others = (group === undefined ? groupNames(nodes) : []).map((name) => {
+    return [name, writeLatency(nodes, wan, undefined, platform, name)] as const;
+  });
+  if (output === "json") {
+    const groups = Object.fromEntries(others.map(([name, each]) => [name, jsonOf(each)]));
+    const costs = { source: found.source, ...jsonOf(found), ...(others.length > 0 && { groups }) };
+    await printJson({ ...costs, problems, unknown });
+  } else {
     const width = terminalWidth();
     const notes = [section("Wrong already", problems, width), section("Not known", unknown, width)];
-    const parts = [...notes, textOf(found, file === undefined)];
+    const parts = [
+      ...notes,
+      textOf(found, file === undefined),
+      ...others.map(([name, each]) => `Group ${name}:\n${textOf(each, file === undefined)}`),
+    ];
     await print(parts.filter((part) => part !== "").join("\n"));
   }
   return exitCodes.ok;
+}
+
+function jsonOf({ now, best, presentMs }: WriteLatency): object {
+  return { now, best: best ?? null, presentMs: presentMs ?? null };
 }
 
 type State = Pick<FoundPlatform, "problems" | "unknown"> & Partial<Pick<FoundPlatform, "platform">>;

@@ -124,11 +124,14 @@ export function textOf(
 }
 
 function sentenceOf(loss: ToldLoss, hasGlobal: boolean): string {
-  const { region, leader, nodes, clients, critical } = loss;
+  const { region, leader, leaders = {}, nodes, clients, critical } = loss;
   const leads = hasGlobal ? `${leader ?? "no region"} leads and ` : "";
   const left = `${nodes.after} of ${counted(nodes.all, "node")} remain`;
   const moved = clients ? ` to serve ${counted(clients, "additional client")}` : "";
   const next = critical.join(" or ");
   const then = next === "" ? "" : `; losing ${next} as well would stop strict writes`;
-  return `Without ${region}, ${leads}${left}${moved}${then}.`;
+  const groups = Object.entries(leaders).map(([name, at]) => {
+    return ` Group ${name} ${at === null ? "has no leader" : `is led from ${at}`}.`;
+  });
+  return `Without ${region}, ${leads}${left}${moved}${then}.${groups.join("")}`;
 }

@@ -1,6 +1,7 @@
 import type { FleetStatus } from "@meridian/admin";
 import { InputError } from "@meridian/input";
 
+import { groupOf } from "../plan/placed-platform.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** Values of scenario variables, such as `$primary`, on one platform. */
@@ -9,20 +10,40 @@ export type Names = Readonly<Record<string, string>>;
 /**
  * Resolves the variables that make scenarios portable: the leading region (`$primary`), its leader
  * (`$leader`), two other regions with their own clusters (`$region` and `$other`) and an edge
- * (`$edge`).
+ * (`$edge`). With groups, `$zone` is a zone of `$group`, led from `$home` and not from `$away`.
  */
-export function namesOf({ clusters, nodes }: FleetStatus): Names {
-  const [cluster] = Object.values(clusters);
+export function namesOf(fleet: FleetStatus): Names {
+  const { clusters, nodes } = fleet;
+  const cluster = clusters["global"] ?? Object.values(clusters)[0];
   const { leader = "", leaderRegion: primary = "" } = cluster ?? {};
   const regional = nodes.filter(({ role }) => role === "regional-voter").map((node) => node.region);
-  const global = nodes.filter(({ cluster: name }) => name === "global").map((node) => node.region);
+  const sites = nodes.filter((it) => it.cluster === "global" || groupOf(it) !== undefined);
   const others = regional.filter((region) => region !== primary);
-  // Prefer a region without global voters, because its loss affects no other region.
-  const region = others.find((name) => !global.includes(name)) ?? others[0] ?? primary;
+  // Prefer a region without voters of groups, because its loss affects no other region.
+  const region =
+    others.find((name) => sites.every((it) => it.region !== name)) ?? others[0] ?? primary;
   const other = others.find((name) => name !== region) ?? primary;
   const edges = nodes.filter(({ role }) => role === "edge");
   const edge = (edges.find((node) => node.region === region) ?? edges[0])?.node;
-  return { primary, leader, region, other, ...(edge === undefined ? {} : { edge }) };
+  const group = namesOfGroup(fleet, regional);
+  return { primary, leader, region, other, ...(edge === undefined ? {} : { edge }), ...group };
+}
+
+function namesOfGroup(fleet: FleetStatus, regions: readonly string[]): Names {
+  const groups = spreadGroups(fleet);
+  const zone = fleet.zones?.find(({ home }) => groups.includes(home));
+  if (zone === undefined) return {};
+  const home = fleet.clusters[zone.home]?.leaderRegion ?? "";
+  const away = regions.find((name) => name !== home) ?? home;
+  return { group: zone.home, zone: zone.prefix, home, away };
+}
+
+/** The groups with several sites, which survive the loss of one. Omits the global tier. */
+export function spreadGroups({ nodes }: FleetStatus): readonly string[] {
+  const spread = nodes.filter(({ cluster, region }) => {
+    return nodes.some((other) => other.cluster === cluster && other.region !== region);
+  });
+  return [...new Set(spread.flatMap((node) => groupOf(node) ?? []))];
 }
 
 /**
@@ -59,6 +80,10 @@ function filled(text: string, names: Names): string {
   return text.replaceAll(/\$([a-z]+)/g, (whole, name: string) => {
     const value = names[name] ?? "";
     if (value !== "") return value;
+    if (["group", "zone", "home", "away"].includes(name)) {
+      const need = "requires a zone in a group with several sites";
+      throw new InputError(`${whole} ${need}; try \`meridian dev --profile groups\``);
+    }
     throw new InputError(
       `${whole}: not found on this platform; available names: ${Object.keys(names).join(", ")}`,
     );

@@ -7,7 +7,7 @@ import type { PlatformCalls } from "@meridian/transport";
 import type { FleetAccess } from "../access.ts";
 import { FleetError } from "../fleet-error.ts";
 import { runCommand } from "../node-command.ts";
-import type { Names } from "./names.ts";
+import { type Names, spreadGroups } from "./names.ts";
 import type { Stage } from "./play.ts";
 import type { Step } from "./scenario.ts";
 
@@ -124,10 +124,13 @@ export class PlatformStage implements Stage {
   }
 }
 
-/** Whether the first cluster (the global tier, if there is one) has a reachable leader. */
-function isLed({ clusters, nodes }: FleetStatus): boolean {
-  const [cluster] = Object.values(clusters);
-  return nodes.some(({ node, status }) => node === cluster?.leader && status?.state === "leader");
+/** Whether the global tier (or the first region) and each group that fails over have a leader. */
+export function isLed(fleet: FleetStatus): boolean {
+  const { clusters, nodes } = fleet;
+  const first = clusters["global"] ?? Object.values(clusters)[0];
+  return [first, ...spreadGroups(fleet).map((name) => clusters[name])].every((cluster) =>
+    nodes.some(({ node, status }) => node === cluster?.leader && status?.state === "leader"),
+  );
 }
 
 function isWhole(fleet: FleetStatus): boolean {

@@ -121,7 +121,9 @@ const schema = z.strictObject({
   title: text,
   writers: z.array(text).min(1).max(7).default(["$region"]),
   paths: z
-    .array(text.startsWith("/"))
+    .array(
+      text.refine((path) => /^(?:\/|\$zone\b)/.test(path), "a path that begins with / or $zone"),
+    )
     .min(1)
     .max(10)
     .default(["/", "/regions/{region}", "/shared"]),

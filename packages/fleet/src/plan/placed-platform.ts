@@ -1,12 +1,12 @@
-import { fleetHealth, type FleetStatus, isInService } from "@meridian/admin";
-import { defaultZones, zonesOwnedBy } from "@meridian/server/topology";
+import { fleetHealth, type FleetStatus, isInService, type NodeView } from "@meridian/admin";
+import { clusterOf, defaultZones, zonesOwnedBy } from "@meridian/server/topology";
 import type { IZone } from "@meridian/wire";
 
 import type { FleetAccess } from "../access.ts";
 import { nodeConfig, readFleet } from "../deployment/fleet.ts";
 import { roundTripMs } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
-import type { PlacedPlatform } from "./region-loss.ts";
+import { groupNames, type PlacedPlatform } from "./region-loss.ts";
 
 /** A platform model and the assumptions behind it. */
 export interface FoundPlatform {
@@ -32,14 +32,14 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
   const config = member === undefined ? undefined : nodeConfig(fleet, member.name);
   const founding = document.global === undefined ? zonesOwnedBy(regions[0] ?? "") : defaultZones;
   const zones = config?.zones ?? founding;
-  // A mirror follows the nearest global voter, or the region of a regional cluster.
+  // A mirror follows the nearest voter.
   const sources = (cluster: string): readonly string[] => {
-    const voters = nodes.filter(({ role }) => role === "global-voter");
-    return cluster === "global" ? voters.map(({ region }) => region) : [cluster];
+    const voters = nodes.filter((it) => it.role === "global-voter" && clusterOf(it) === cluster);
+    return voters.length > 0 ? voters.map(({ region }) => region) : [cluster];
   };
   return {
     platform: {
-      nodes: nodes.map(({ name, region, role, group }) => ({ node: name, region, role, group })),
+      nodes: nodes.map((node) => ({ ...node, node: node.name })),
       zones: zones.map(({ acks = "async", ...zone }) => ({ ...zone, acks: acksOf(acks) })),
       copyAgeMs(cluster, region) {
         const ways = sources(cluster).map((from) => roundTripMs(times, from, region) ?? Infinity);
@@ -57,37 +57,54 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
 /** Builds a model of a running platform, with its current leader, failed nodes and lag. */
 export async function runningPlatform(access: FleetAccess): Promise<FoundPlatform> {
   const polled = await access.look();
-  const [zones, heldBy] = await Promise.all([
+  const groups = new Set(polled.nodes.flatMap((node) => groupOf(node) ?? []));
+  const [zones, heldBy, ...holds] = await Promise.all([
     polled.zones ?? access.topology().then((topology) => topology.zones),
-    holderOf(access, polled),
+    holderOf(access, polled, "global"),
+    ...[...groups].map(async (name) => [name, await holderOf(access, polled, name)] as const),
   ]);
-  return platformOfFleet({ ...polled, zones }, heldBy);
+  return platformOfFleet({ ...polled, zones }, heldBy, new Map(holds));
 }
 
 /**
  * Builds a model from a poll, as the health model judges it. `heldBy` is the voter group that holds
- * leadership: "" if none does, and undefined if that is not known.
+ * leadership: "" if none does, and undefined if that is not known. `holds` tells the same of each
+ * further group.
  */
-export function platformOfFleet(fleet: FleetStatus, heldBy: string | undefined): FoundPlatform {
+export function platformOfFleet(
+  fleet: FleetStatus,
+  heldBy: string | undefined,
+  holds: ReadonlyMap<string, string | undefined> = new Map(),
+): FoundPlatform {
   const health = fleetHealth(fleet);
   const global = health.clusters.find(({ name }) => name === "global");
   const nodes = fleet.nodes.flatMap(({ node, region, role, group, cluster, status }, at) => {
     const judged = health.nodes[at];
     if (role === "removed" || role === "waiting" || judged === undefined) return [];
     const isDown = !isInService(judged, fleet.clusters[cluster]);
-    return [{ node, region, group, isDown, role: status?.state === "learner" ? "learner" : role }];
+    const place = { node, region, group, memberOf: groupOf({ role, cluster }) };
+    return [{ ...place, isDown, role: status?.state === "learner" ? "learner" : role }];
   });
   // The plan's own table tells of the zones.
   const findings = health.findings.filter(({ kind, isNotice }) => !isNotice && kind !== "zone");
   const texts = (wanted: string) =>
     findings.flatMap((it) => (it.verdict === wanted ? it.text : []));
-  const hold = "no global voter told whether leadership is held; the plan assumes that it is not";
+  const leadOf = (cluster: string, holder: string | undefined) => {
+    const { leader } = health.clusters.find(({ name }) => name === cluster) ?? {};
+    const { region } = fleet.nodes.find(({ node }) => node === leader) ?? {};
+    return { leader: region, heldBy: holder || undefined };
+  };
+  const groups = groupNames(nodes);
+  const untold = [
+    ...(global !== undefined && heldBy === undefined ? [global.name] : []),
+    ...groups.filter((name) => holds.get(name) === undefined),
+  ].map((it) => `no ${it} voter told whether leadership is held; the plan assumes that it is not`);
   return {
     platform: {
       nodes,
       zones: (fleet.zones ?? []).map(placedZone),
-      leader: fleet.nodes.find(({ node }) => node === global?.leader)?.region,
-      heldBy: heldBy || undefined,
+      ...leadOf("global", heldBy),
+      groups: Object.fromEntries(groups.map((name) => [name, leadOf(name, holds.get(name))])),
       copyAgeMs: (cluster, region) => {
         return health.mirrors.find((it) => it.origin === cluster && it.region === region)?.ageMs;
       },
@@ -106,13 +123,18 @@ export function platformOfFleet(fleet: FleetStatus, heldBy: string | undefined):
       }),
     ],
     problems: texts("bad"),
-    unknown: [...texts("unknown"), ...(global !== undefined && heldBy === undefined ? [hold] : [])],
+    unknown: [...texts("unknown"), ...untold],
     clientsIn: (region) => {
       const own = fleet.nodes.filter((node) => node.region === region);
       if (own.some(({ status }) => status === undefined)) return undefined;
       return own.reduce((sum, { status }) => sum + (status?.connections ?? 0), 0);
     },
   };
+}
+
+/** The group of a polled node, unless that is the global tier. */
+export function groupOf({ role, cluster }: Pick<NodeView, "role" | "cluster">): string | undefined {
+  return ["global-voter", "witness"].includes(role) && cluster !== "global" ? cluster : undefined;
 }
 
 function placedZone({ residency, acks, ...zone }: IZone): PlacedPlatform["zones"][number] {
@@ -124,8 +146,12 @@ function acksOf(acks: string | number): number {
 }
 
 /** Asks for the voter group that holds leadership. A hold matters most when there is no leader. */
-async function holderOf(access: FleetAccess, fleet: FleetStatus): Promise<string | undefined> {
-  const up = fleet.clusters["global"]?.members.filter(({ isReachable }) => isReachable) ?? [];
+async function holderOf(
+  access: FleetAccess,
+  fleet: FleetStatus,
+  cluster: string,
+): Promise<string | undefined> {
+  const up = fleet.clusters[cluster]?.members.filter(({ isReachable }) => isReachable) ?? [];
   const [newest] = up.toSorted((a, b) => b.appliedIndex - a.appliedIndex);
   const address = fleet.nodes.find(({ node }) => node === newest?.node)?.address;
   if (address === undefined) return undefined;

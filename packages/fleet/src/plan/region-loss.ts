@@ -8,6 +8,8 @@ export interface PlacedNode {
   readonly region: string;
   readonly role: string;
   readonly group?: string | undefined;
+  /** The node's group, unless that is the global tier. */
+  readonly memberOf?: string | undefined;
   /** Whether the node is already out of service, in which case it also counts as lost. */
   readonly isDown?: boolean;
 }
@@ -16,8 +18,10 @@ export interface PlacedNode {
 export interface PlacedZone {
   readonly prefix: string;
   readonly consistency: string;
-  /** Home of a regional zone. `{region}` means that each region has a zone of its own. */
+  /** A region or a group. `{region}` means that each region has a zone of its own. */
   readonly home: string;
+  /** Regions that mirror the zone, `all` or `none`. */
+  readonly replicate?: string | readonly string[];
   /** Regions that may hold the data, or undefined for all. */
   readonly residency?: readonly string[] | undefined;
   /** Number of other regions that must have a write before it is acknowledged; Infinity for all. */
@@ -32,6 +36,8 @@ export interface PlacedPlatform {
   readonly leader?: string | undefined;
   /** Voter group that an operator has pinned leadership to. */
   readonly heldBy?: string | undefined;
+  /** The same two facts for each further group. */
+  readonly groups?: Readonly<Record<string, Pick<PlacedPlatform, "leader" | "heldBy">>>;
   /** Age of a region's copy of a cluster in milliseconds, or undefined if unknown. */
   copyAgeMs(cluster: string, region: string): number | undefined;
   /** Whether a zone accepts writes at present. Only a running platform has this. */
@@ -39,6 +45,9 @@ export interface PlacedPlatform {
   /** Whether the link between two regions is broken in either direction, likewise. */
   isCut?(one: string, other: string): boolean;
 }
+
+/** A group, such as the global tier, in the region loss model. */
+export type PlacedGroup = Pick<PlacedPlatform, "nodes" | "leader" | "heldBy">;
 
 /** The effect of a region's loss on a zone. */
 export interface ZoneLoss {
@@ -69,6 +78,8 @@ export interface RegionLoss {
   readonly region: string;
   /** Region of the global leader after the loss; undefined without a leader or a global tier. */
   readonly leader: string | undefined;
+  /** Region of each further group's leader after the loss, or null; absent without groups. */
+  readonly leaders?: Readonly<Record<string, string | null>>;
   readonly zones: readonly ZoneLoss[];
   /** Number of nodes that are up, before and after the loss, and the number of all nodes. */
   readonly nodes: { readonly before: number; readonly after: number; readonly all: number };
@@ -99,9 +110,14 @@ export function loseRegion(
   const then = new Survivors(platform, [region]);
   const elected = then.leader();
   const others = [...new Set(nodes.map((node) => node.region))].filter((name) => name !== region);
+  const groups = groupNames(nodes);
+  const led = [undefined, ...groups].filter((group) => then.in(group).leader() !== undefined);
   const critical = others.filter((name) => {
-    return elected !== undefined && !new Survivors(platform, [region, name]).hasQuorum;
+    return led.some((group) => !new Survivors(platform, [region, name], group).hasQuorum);
   });
+  const leaders = Object.fromEntries(
+    groups.map((it) => [it, then.in(it).leader()?.region ?? null]),
+  );
   const zones = zonesOf(platform).flatMap(({ entry, of, zone }) => {
     if (prefixes?.some((prefix) => prefix === entry || prefix === zone.prefix) === false) return [];
     const loss = zoneLoss(zone, platform, now, then);
@@ -110,7 +126,22 @@ export function loseRegion(
     return isListed || loss.downtimeMs > 0 ? [loss] : [];
   });
   const counts = { before: now.nodes.length, after: then.nodes.length, all: nodes.length };
-  return { region, leader: elected?.region, zones, nodes: counts, critical };
+  const loss = { region, leader: elected?.region, zones, nodes: counts, critical };
+  return groups.length === 0 ? loss : { ...loss, leaders };
+}
+
+/** The groups of some nodes, other than the global tier. */
+export function groupNames(nodes: readonly Pick<PlacedNode, "memberOf">[]): readonly string[] {
+  return [...new Set(nodes.flatMap(({ memberOf }) => memberOf ?? []))];
+}
+
+/** The voters, the witnesses and the leadership of a group, or else of the global tier. */
+export function groupIn(platform: PlacedPlatform, group: string | undefined): PlacedGroup {
+  const { leader, heldBy } = group === undefined ? platform : (platform.groups?.[group] ?? {});
+  const nodes = platform.nodes.filter(({ role, memberOf }) => {
+    return memberOf === group && (role === "global-voter" || isWitness(role));
+  });
+  return { nodes, leader, heldBy };
 }
 
 /** A zone, the prefix of its entry in the zone table, and the region that `{region}` stands for. */
@@ -142,9 +173,10 @@ function zoneLoss(
   then: Survivors,
 ): ZoneLoss {
   const { prefix, consistency, home } = zone;
+  const group = home === "" || home === "global" ? undefined : home;
   const [pause, loss] =
     consistency === "strict"
-      ? [then.strictPause(before), then.hasAll ? noLoss : then.lossOf("global", zone)]
+      ? [then.in(group).strictPause(before.in(group)), then.in(group).strictLoss(zone)]
       : consistency === "eventual"
         ? eventualLoss(zone, then)
         : regionalLoss(zone, platform, then);
@@ -206,10 +238,10 @@ function clustersOf(nodes: readonly PlacedNode[]): readonly string[] {
   ];
 }
 
-/** The part of a platform that survives the loss of some regions. */
+/** The part of a platform that survives the loss of some regions, and one group's quorum in it. */
 class Survivors {
   readonly nodes: readonly PlacedNode[];
-  /** Whether the surviving voters can elect a global leader and commit. */
+  /** Whether the surviving voters can elect a leader and commit. */
   readonly hasQuorum: boolean;
   /**
    * Whether every acknowledged strict write survives, because the lost voters were not a quorum.
@@ -217,12 +249,17 @@ class Survivors {
   readonly hasAll: boolean;
   readonly #platform: PlacedPlatform;
   readonly #groups: readonly VoterGroup[];
+  readonly #lost: readonly string[];
+  /** The group's name; undefined for the global tier. */
+  readonly #name: string | undefined;
 
-  constructor(platform: PlacedPlatform, lost: readonly string[]) {
+  constructor(platform: PlacedPlatform, lost: readonly string[], group?: string) {
+    this.#lost = lost;
+    this.#name = group;
     this.#platform = platform;
     const isLeft = ({ region, isDown }: PlacedNode) => isDown !== true && !lost.includes(region);
     this.nodes = platform.nodes.filter(isLeft);
-    this.#groups = groupsOf(platform.nodes);
+    this.#groups = groupsOf(groupIn(platform, group).nodes);
     const left = new Set(this.nodes.map(({ node }) => node));
     const rest = { learners: [], witnesses: [], outgoingGroups: [], autoLeave: false };
     const quorum = new Quorum({ groups: this.#groups, ...rest });
@@ -230,10 +267,15 @@ class Survivors {
     this.hasAll = !quorum.reached((voter) => !left.has(voter));
   }
 
-  /** Predicts the global leader's region. Voter groups campaign in rank order. */
+  /** The same survivors, with the quorum of another group. */
+  in(group: string | undefined): Survivors {
+    return new Survivors(this.#platform, this.#lost, group);
+  }
+
+  /** Predicts the leader's region. Voter groups campaign in rank order. */
   leader(): { readonly region: string; readonly rank: number } | undefined {
     if (!this.hasQuorum) return undefined;
-    const { leader, heldBy } = this.#platform;
+    const { leader, heldBy } = groupIn(this.#platform, this.#name);
     const candidates = this.#groups.flatMap(({ name, voters }, rank) => {
       if (heldBy !== undefined && heldBy !== name) return [];
       const able = this.nodes.filter(({ node, role }) => voters.includes(node) && !isWitness(role));
@@ -242,7 +284,7 @@ class Survivors {
     return candidates.find(({ region }) => region === leader) ?? candidates[0];
   }
 
-  /** Whether the global tier has a leader, or a command can give it one. */
+  /** Whether the group has a leader, or a command can give it one. */
   get canLead(): boolean {
     return this.leader() !== undefined || this.#rescue() !== "";
   }
@@ -257,6 +299,16 @@ class Survivors {
     }
     if (elected.region === before.leader()?.region) return noPause;
     return { ...noPause, downtimeMs: electionMsMax(elected.rank) };
+  }
+
+  /** Estimates a strict zone's data loss. Only the regions in `replicate` copy a group's zone. */
+  strictLoss(zone: PlacedZone): Loss {
+    if (this.hasAll) return noLoss;
+    if (this.#name === undefined) return this.lossOf("global", zone);
+    const mirrors = [zone.replicate ?? []].flat();
+    const residency = mirrors.includes("all") ? zone.residency : mirrors;
+    const loss = this.lossOf(this.#name, { ...zone, residency });
+    return this.canLead ? { ...loss, loss: "last" } : loss;
   }
 
   /** Whether a majority of the voters of a region's own cluster survives. */
@@ -292,7 +344,7 @@ class Survivors {
     if (left.length === 0) return { loss: "all", lossMs: Infinity };
     // The regions that acknowledged a write may be the ones that are lost too.
     const othersLost = lost.filter((region) => region !== cluster).length;
-    if (cluster !== "global" && zone.acks > othersLost) return noLoss;
+    if (zone.consistency !== "strict" && zone.acks > othersLost) return noLoss;
     const ages = left.map((region) => this.#platform.copyAgeMs(cluster, region) ?? Infinity);
     // However close the mirror is, an unreplicated write can be lost with its region.
     return { loss: "last", lossMs: Math.max(1, Math.ceil(Math.min(...ages))) };
@@ -300,20 +352,20 @@ class Survivors {
 
   /** Returns the command that restores strict writes when no leader can be elected. */
   #rescue(): string {
-    if (this.hasQuorum) return "meridian global release";
+    const which = this.#name === undefined ? "" : ` --cluster ${this.#name}`;
+    if (this.hasQuorum) return `meridian global release${which}`;
     const whole = this.#groups.find(({ voters }) => {
       const left = this.nodes.filter(({ node }) => voters.includes(node));
       return left.length * 2 > voters.length && !left.every(({ role }) => isWitness(role));
     });
     const region = this.nodes.find(({ node }) => whole?.voters.includes(node))?.region;
     const command = "meridian global force-promote --accept-loss --region";
-    return region === undefined ? "" : `${command} ${region}`;
+    return region === undefined ? "" : `${command} ${region}${which}`;
   }
 }
 
-/** Voter groups of the global tier, in the order in which they campaign. */
-function groupsOf(nodes: readonly PlacedNode[]): readonly VoterGroup[] {
-  const voters = nodes.filter(({ role }) => role === "global-voter" || isWitness(role));
+/** A group's voter groups, in the order in which they campaign. */
+function groupsOf(voters: readonly PlacedNode[]): readonly VoterGroup[] {
   const names = [...new Set(voters.map(({ group = "" }) => group))];
   return names.map((name) => {
     const own = voters.filter(({ group = "" }) => group === name);

@@ -1,9 +1,10 @@
 import { roundTripMs, type RoundTripTimes } from "../wan/round-trip-times.ts";
 
-/** The regions of the global tier's voters. */
+/** The regions of a group's voters. */
 export interface Placement {
   /** Region of the primary group, which leads. */
   readonly primary: string;
+  /** Empty if the group has one site. */
   readonly secondary: string;
   /** Region of each witness. */
   readonly witnesses: readonly string[];
@@ -22,6 +23,7 @@ export interface PlacementCost extends Placement {
  */
 export function strictWriteMs(times: RoundTripTimes, placement: Placement, from: string): number {
   const { primary, secondary, witnesses } = placement;
+  if (secondary === "") return distance(times, from, primary);
   const distances = witnesses.map((region) => distance(times, primary, region));
   const majority = Math.floor(distances.length / 2);
   const toWitnesses = distances.toSorted((a, b) => a - b)[majority] ?? Infinity;

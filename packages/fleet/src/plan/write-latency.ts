@@ -3,7 +3,7 @@ import { InputError } from "@meridian/input";
 
 import { roundTripMs, type RoundTripTimes } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
-import type { PlacedPlatform } from "./region-loss.ts";
+import { groupIn, groupNames, type PlacedGroup, type PlacedPlatform } from "./region-loss.ts";
 import { bestPlacement, costOf, type Placement, type PlacementCost } from "./strict-writes.ts";
 
 /** A node of a fleet file or of a topology file. */
@@ -11,9 +11,10 @@ export interface PlannedNode {
   readonly region: string;
   readonly role: string;
   readonly group?: string | undefined;
+  readonly memberOf?: string | undefined;
 }
 
-/** Strict write latency for the current and the optimal placement of the global tier. */
+/** Strict write latency for the current and the optimal placement of a group. */
 export interface WriteLatency {
   /** Where the round-trip times come from. */
   readonly source: string;
@@ -28,44 +29,48 @@ export interface WriteLatency {
 }
 
 /**
- * Estimates the latency of strict writes from the regions in `from` (default: all).
- * @throws {InputError} if there is no global tier, or a region or a round trip is unknown.
+ * Estimates the latency of strict writes to a group, or else to the global tier. The regions in
+ * `from` write: by default, the primary of a group, and all regions for the global tier.
+ * @throws {InputError} if there is no such group, or a region or a round trip is unknown.
  */
 export function writeLatency(
   nodes: readonly PlannedNode[],
   wan: string,
   from?: readonly string[],
   running?: PlacedPlatform,
+  group?: string,
 ): WriteLatency {
   const regions = [...new Set(nodes.map(({ region }) => region))];
   const times = roundTripTimesOf(wan, regions);
   checkPairs(regions, (a, b) => roundTripMs(times, a, b) !== undefined);
-  const callers = from ?? regions;
+  const placement = placementOf(nodes, group);
+  const callers = from ?? (group === undefined ? regions : [placement.primary]);
   const unknown = callers.find((region) => !regions.includes(region));
   if (unknown !== undefined) {
     throw new InputError(`there is no region ${unknown}; the regions are ${regions.join(", ")}`);
   }
-  const now = costOf(times, placementOf(nodes), callers);
+  const now = costOf(times, placement, callers);
   const best = bestPlacement(times, regions, callers);
   return {
     source: times.source,
     now,
     best,
-    presentMs: running && present(times, running, callers),
+    presentMs: running && present(times, groupIn(running, group), callers),
   };
 }
 
 /** A write commits once the nearest voters that are in service form a quorum. */
 function present(
   times: RoundTripTimes,
-  { nodes, leader }: PlacedPlatform,
+  { nodes, leader }: PlacedGroup,
   callers: readonly string[],
 ): WriteLatency["presentMs"] {
   if (leader === undefined) return undefined;
   const awayMs = (region: string): number => roundTripMs(times, leader, region) ?? Infinity;
-  const voters = nodes
-    .filter(({ role }) => role === "global-voter" || role === "witness")
-    .map(({ group = "", region, isDown }) => ({ group, ms: isDown ? Infinity : awayMs(region) }));
+  const voters = nodes.map(({ group = "", region, isDown }) => ({
+    group,
+    ms: isDown ? Infinity : awayMs(region),
+  }));
   const enough = voters.filter(({ ms }) => isQuorum(voters, (voter) => voter.ms <= ms));
   const commitMs = Math.min(...enough.map(({ ms }) => ms));
   if (commitMs === Infinity) return undefined;
@@ -74,19 +79,24 @@ function present(
   );
 }
 
-/** Derives the placement of the global tier from its voter groups. */
-function placementOf(nodes: readonly PlannedNode[]): Placement {
+/** Derives the placement of a group, or else of the global tier, from its voter groups. */
+function placementOf(all: readonly PlannedNode[], name: string | undefined): Placement {
+  const nodes = all.filter(({ memberOf }) => memberOf === name);
+  if (name !== undefined && nodes.length === 0) {
+    const known = ["global", ...groupNames(all)].join(", ");
+    throw new InputError(`there is no group ${name}; the groups are ${known}`);
+  }
   const voters = nodes.filter(({ role }) => role === "global-voter");
-  const [primary] = voters.filter(({ group }) => group === "primary");
-  const [secondary] = voters.filter(({ group }) => group === "secondary");
-  if (primary === undefined || secondary === undefined) {
+  const primary = voters.find(({ group }) => group === "primary") ?? voters[0];
+  const secondary = voters.find(({ group }) => group !== primary?.group);
+  if (primary === undefined || (secondary === undefined && name === undefined)) {
     throw new InputError(
       "the platform has no global tier with a primary and a secondary, " +
         "so there are no strict writes to estimate",
     );
   }
   const witnesses = nodes.filter(({ role }) => role === "witness").map(({ region }) => region);
-  return { primary: primary.region, secondary: secondary.region, witnesses };
+  return { primary: primary.region, secondary: secondary?.region ?? "", witnesses };
 }
 
 function checkPairs(regions: readonly string[], isKnown: (a: string, b: string) => boolean): void {
