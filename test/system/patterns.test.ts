@@ -144,37 +144,43 @@ test("read-local, write-global: without the writers, reads go on and tell their 
   await until("writes are possible again", 60_000, () => reader.set("/settings/theme", "blue"));
 });
 
-test("by geography: a lost region stops its own writes, until another takes over", async () => {
+test("by geography: a group fails over by itself, and a regional zone when told to", async () => {
   await using pattern = await Pattern.start("by-geography");
   const [europe, america] = [await pattern.from("eu-west"), await pattern.from("us-east")];
-  const { receipt } = await europe.create("/users/eu-west/ada", "Ada");
+  const { receipt } = await europe.create("/devices/eu-west/ada", "Ada");
   expect(receipt.acks).toBeGreaterThanOrEqual(1);
+  await untilCreated(europe, 60_000, "/users/eu/before");
   await pattern.lose("eu-west");
+  await untilCreated(america, 60_000, "/users/eu/after");
+  const { names } = await america.children("/users/eu", { consistency: "strict" });
+  expect(names.toSorted()).toEqual(["after", "before"]);
   // At least one of the other two regions has it, whichever was faster.
   const others = [america, await pattern.from("us-west")];
   const near = { consistency: "regional" } as const;
-  const copies = await Promise.all(others.map((each) => each.exists("/users/eu-west/ada", near)));
+  const copies = await Promise.all(others.map((each) => each.exists("/devices/eu-west/ada", near)));
   expect(copies.some(({ exists }) => exists)).toBe(true);
-  await america.create("/users/us-east/bob", "Bob");
-  const write = america.set("/users/eu-west/ada", "A.", { deadlineMs: 2_000 });
+  await america.create("/devices/us-east/bob", "Bob");
+  const write = america.set("/devices/eu-west/ada", "A.", { deadlineMs: 2_000 });
   await expect(write).rejects.toMatchObject({ code: expect.stringMatching(/UNAVAILABLE|UNKNOWN/) });
   // The zone is listed with its repair, whichever loss the plan is asked about.
   for (const region of ["eu-west", "us-west"]) {
     const plan = await until("a plan", 60_000, () => pattern.command("plan", "lose", region));
-    expect(plan).toMatch(/ \/users\/eu-west +regional +until repaired /);
+    expect(plan).toMatch(/ \/devices\/eu-west +regional +until repaired /);
     expect(plan).toContain("eu-west-1 is not responding and is treated as lost");
   }
   pattern.run("eu-west");
-  await until("its home takes writes again", 60_000, () => america.set("/users/eu-west/ada", "A."));
+  await until("its home takes writes again", 60_000, () =>
+    america.set("/devices/eu-west/ada", "A."),
+  );
   await pattern.lose("eu-west");
-  const { to } = await takeOver(america, "/users/eu-west", "eu-west");
-  const { receipt: moved } = await america.set("/users/eu-west/ada", "Ada L.");
+  const { to } = await takeOver(america, "/devices/eu-west", "eu-west");
+  const { receipt: moved } = await america.set("/devices/eu-west/ada", "Ada L.");
   expect(moved.position.cluster).toBe(to);
   pattern.run("eu-west");
   const returned = await pattern.from("eu-west");
   await until("the lost region is back, as a copy", 60_000, async () => {
-    const { text, receipt: read } = await returned.get("/users/eu-west/ada", near);
+    const { text, receipt: read } = await returned.get("/devices/eu-west/ada", near);
     return text === "Ada L." && read.servedBy.region === "eu-west" ? true : undefined;
   });
-  expect((await returned.set("/users/eu-west/ada", "A.")).receipt.position.cluster).toBe(to);
+  expect((await returned.set("/devices/eu-west/ada", "A.")).receipt.position.cluster).toBe(to);
 });

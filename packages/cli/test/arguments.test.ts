@@ -256,6 +256,17 @@ test("plan latency tells what strict writes cost under a fleet file, and at best
   expect(await run("plan", "latency", pathname, "--topology", file)).toBe(2);
 });
 
+test("plan latency covers every group, or the one that is named", async () => {
+  const example = "../../../deploy/examples/patterns/by-geography.yaml";
+  const plan = ["plan", "latency", new URL(example, import.meta.url).pathname, "-o", "json"];
+  expect(await run(...plan)).toBe(0);
+  expect(JSON.parse(written.out)).toMatchObject({ groups: { europe: { now: { meanMs: 70.5 } } } });
+  written.out = "";
+  expect(await run(...plan, "--group", "america", "--from", "us-east")).toBe(0);
+  const moved = { now: { primary: "us-west" }, best: { primary: "us-east" } };
+  expect(JSON.parse(written.out)).toMatchObject(moved);
+});
+
 test("plan lose refuses a fleet file that breaks a goal", async () => {
   const example = "../../../deploy/examples/patterns/by-geography.yaml";
   const { pathname } = new URL(example, import.meta.url);
@@ -265,8 +276,18 @@ test("plan lose refuses a fleet file that breaks a goal", async () => {
   written.out = "";
   expect(await run("plan", "lose", "eu-west", "--fleet", pathname, ...goals)).toBe(1);
   expect(JSON.parse(written.out)).toMatchObject({
-    losses: [{ region: "eu-west", zones: [{ prefix: "/", lossMs: 0 }, { downtimeMs: null }] }],
-    broken: ["without eu-west, /users/eu-west cannot accept writes until repaired"],
+    losses: [
+      {
+        region: "eu-west",
+        zones: [
+          { prefix: "/", lossMs: 0 },
+          { downtimeMs: 7_400 },
+          { downtimeMs: 0 },
+          { downtimeMs: null },
+        ],
+      },
+    ],
+    broken: ["without eu-west, /devices/eu-west cannot accept writes until repaired"],
   });
   expect(await run("plan", "lose", "mars", "--fleet", pathname)).toBe(2);
   expect(written.err).toContain("unknown region mars; expected one of eu-west, us-east, us-west");

@@ -13,9 +13,11 @@ test("at 80 columns, a plan keeps its repairs whole, and says what it does not k
   const losses = [{ ...loseRegion(found.platform, "eu-west"), clients: undefined }];
   const text = textOf(losses, found, 80);
   expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
-  expect(text).toContain("Repairs:\n- meridian zone move /users/eu-west --lost --yes\n");
+  expect(text).toContain("Repairs:\n- meridian zone move /devices/eu-west --lost --yes\n");
   expect(text).toContain("Not known:\n- the state of us-west");
-  expect(textOf(losses, found, undefined)).toMatch(/^eu-west +\/users\/eu-west .* --lost --yes$/m);
+  expect(textOf(losses, found, undefined)).toMatch(
+    /^eu-west +\/devices\/eu-west .* --lost --yes$/m,
+  );
 });
 
 test("a forecast is not known beyond its horizon, without bounds, or for a silent node", () => {
