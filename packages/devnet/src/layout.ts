@@ -48,7 +48,7 @@ export function topologyOf(
   return {
     control,
     ...(certificates === undefined ? {} : { tls: certificates.operator }),
-    nodes: nodes.map(
+    nodes: ranked(nodes).map(
       ({
         name,
         region,
@@ -126,7 +126,7 @@ export class ConfigWriter {
   ) {
     this.#certificates = certificates;
     this.#traces = traces;
-    this.#nodes = nodes;
+    this.#nodes = ranked(nodes);
     this.#times = times;
     this.#directory = directory;
   }
@@ -217,6 +217,13 @@ export class ConfigWriter {
     const byDistance = regions.toSorted((a, b) => distance(a) - distance(b));
     return Object.fromEntries(byDistance.map((each) => [each, this.#members(each)]));
   }
+}
+
+/** Voter groups campaign in list order. Without groups, the sites are in that order already. */
+function ranked(nodes: readonly PlacedNode[]): readonly PlacedNode[] {
+  if (nodes.every(({ memberOf }) => memberOf === undefined)) return nodes;
+  const rankOf = ({ group = "" }: PlacedNode) => ["primary", "secondary", "witness"].indexOf(group);
+  return nodes.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 function doorsOf(doors: PlacedDoors): DoorsConfig {

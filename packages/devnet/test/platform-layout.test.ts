@@ -47,10 +47,11 @@ test("the profile with groups adds a zone for each to the default zones", () => 
   const nodes = pictureOf("groups").nodes.map((node, index) => {
     return { ...node, process: "any", address: `127.0.0.1:${7401 + index}`, addressFrom: {} };
   });
-  const writer = new ConfigWriter(nodes, measuredRoundTripTimes, directory);
+  const writer = new ConfigWriter(nodes.toReversed(), measuredRoundTripTimes, directory);
   const last = nodes.map((node) => parseNodeConfig("it.yaml", writer.textOf(node))).at(-1);
   expect(last?.cluster).toEqual(last?.groups?.["europe"]);
-  expect(last?.zones?.slice(-3).map((it) => it.prefix)).toEqual(["/shared", "/america", "/europe"]);
+  expect(last?.cluster.map(({ group }) => group)).toEqual(["primary", "secondary", "witness"]);
+  expect(last?.zones?.slice(-3).map((it) => it.prefix)).toEqual(["/shared", "/europe", "/america"]);
   expect(topologyOf(nodes, "", directory).nodes.at(-1)?.memberOf).toBe("europe");
   // Profiles share a data directory.
   const taken = [...plannedNodes(), ...pictureOf("backends").nodes].map(({ name }) => name);
