@@ -15,6 +15,8 @@ export interface HoldingState extends ResidentState {
  */
 export function switchHolding(state: HoldingState, zones: ZoneTable): void {
   const { holding: now, regions, nodes } = state;
+  // The mirror into which a backup is read belongs to no cluster, and keeps every zone.
+  if (now.cluster === "") return;
   const before = new Holding(zones, now);
   if (!now.isSelective && !before.isSelective) return;
   const fixed = new Set(now.zones.roots(regions));
