@@ -53,6 +53,16 @@ export function clusterStatuses(
   );
 }
 
+/** Whether a node is a member of a group, such as the global tier. */
+export function isGroupMember({ role }: { readonly role: string }): boolean {
+  return role === "global-voter" || role === "witness";
+}
+
+/** Whether a cluster is a group, such as the global tier, and not a region. */
+export function isGroup(cluster: ClusterStatus | undefined): boolean {
+  return cluster?.name === "global" || cluster?.members.some(isGroupMember) === true;
+}
+
 function clusterStatus(
   name: string,
   members: readonly NodeView[],

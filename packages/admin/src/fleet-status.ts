@@ -6,7 +6,7 @@ import {
   TopologyResponse,
 } from "@meridian/wire";
 import { addressFor } from "./address.ts";
-import { clusterStatuses, type ClusterStatus } from "./cluster-status.ts";
+import { clusterStatuses, type ClusterStatus, isGroupMember } from "./cluster-status.ts";
 import type { NodeView } from "./node-view.ts";
 
 /** A connection for reading one node's status and topology. */
@@ -63,11 +63,20 @@ export async function fleetStatus(
   const members = leaders.flatMap(({ cluster }, at) => {
     return (answers[at]?.nodes ?? []).filter((it) => it.cluster === cluster && it.role !== "edge");
   });
+  // A topology file lacks the groups that were added after it was written.
+  const listing = answers[leaders.findIndex(({ cluster }) => cluster === "global")];
+  const added = ((listing ?? answers.find(Boolean))?.nodes ?? []).filter((it) => {
+    return (
+      isGroupMember(it) &&
+      it.cluster !== "global" &&
+      !places.some(({ cluster }) => cluster === it.cluster)
+    );
+  });
   const given = TopologyResponse.decode(TopologyResponse.encode(topology));
   const [nodes, zones] = await Promise.all([
     asLeadersSay(
       views,
-      members.map((node) => placeOf(node, options.region)),
+      [...members, ...added].map((node) => placeOf(node, options.region)),
       options,
     ),
     newestZones([...answers, given]) ?? askZones(views, options),

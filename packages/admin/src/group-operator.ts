@@ -39,6 +39,8 @@ export interface Release extends IHoldLeadershipResponse {
 /** Options for `GroupOperator`. */
 export interface GroupOperatorOptions {
   readonly cluster: string;
+  /** Whether the cluster is a group, and not a region. By default, only "global" is. */
+  readonly isGroup?: boolean;
   /** Addresses (host:port) of current or former members, in the order in which to try them. */
   readonly seeds: readonly string[];
   /** Opens a channel to `host:port`. It is closed after each call. */
@@ -254,8 +256,8 @@ export class GroupOperator {
   }
 
   #unreachable(cause: MeridianError | undefined): MeridianError {
-    const { cluster } = this.#options;
-    const code = cluster === "global" ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
+    const { cluster, isGroup = cluster === "global" } = this.#options;
+    const code = isGroup ? "GLOBAL_UNAVAILABLE" : "REGION_UNAVAILABLE";
     const why = cause === undefined ? "no members are known" : cause.description;
     return new MeridianError(code, `no member of ${cluster} is responding: ${why}`, { cause });
   }

@@ -20,7 +20,12 @@ export {
 } from "./audit-trail.ts";
 export { addressFor, type TopologyNode } from "./address.ts";
 export { type BackendRoot, backendRoots, type RootStore } from "./backend-roots.ts";
-export type { ClusterMember, ClusterStatus } from "./cluster-status.ts";
+export {
+  type ClusterMember,
+  type ClusterStatus,
+  isGroup,
+  isGroupMember,
+} from "./cluster-status.ts";
 export {
   fleetStatus,
   type FleetStatus,

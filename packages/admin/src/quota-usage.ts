@@ -76,7 +76,12 @@ export async function quotaUsages(
       if (known === undefined || isBetter) quotas.set(usage.path, usageOf(usage, cluster));
     }
   }
-  return { quotas: [...quotas.values()], unreachable: unreachable.sort() };
+  // An owner that the topology lacks was not asked, and may be the only cluster with the data.
+  const unasked = [...quotas.values()].filter(
+    (it) => it.owner !== "" && !told.some(({ cluster }) => cluster === it.owner),
+  );
+  const lacking = new Set([...unreachable, ...unasked.map(({ owner }) => owner)]);
+  return { quotas: [...quotas.values()], unreachable: [...lacking].sort() };
 }
 
 /** Members that store a tree, grouped by cluster. */

@@ -153,3 +153,12 @@ test("members that came and went since are known from the leader", async () => {
   expect(later.nodes.map(({ node }) => node)).not.toContain("r1");
   expect(later.unreachable).toEqual([]);
 });
+
+test("a group that the topology file lacks is polled too", async () => {
+  const added = { node: "j1", role: "global-voter", cluster: "jobs", address: "j1:1" };
+  const nodes = saying(
+    { g1: { state: "leader", leader: "g1" } },
+    { g1: [...topology.nodes, added] },
+  );
+  expect((await fleetStatus(topology, nodes)).unreachable).toContain("j1");
+});

@@ -15,6 +15,8 @@ export type Said = Encodable<IStatusResponse>;
 
 /** The differences from a healthy platform. Keys and lists are prefixes of node names. */
 export interface Faults {
+  /** Adds the groups eu (u1 to u3, laid out as the global tier) and jobs (j1), each with a zone. */
+  readonly hasGroups?: boolean;
   /** Nodes whose machines refuse the connection. */
   readonly killed?: readonly string[];
   /** Nodes that do not respond in time. */
@@ -37,6 +39,11 @@ const places = [
   }),
   { node: "e1", region: "a", role: "edge", group: "", cluster: "a" },
 ];
+const groupPlaces = [
+  ...places.slice(0, 3).map((place, at) => ({ ...place, node: `u${at + 1}`, cluster: "eu" })),
+  { node: "j1", region: "a", role: "global-voter", group: "primary", cluster: "jobs" },
+];
+const groups = ["eu", "jobs"];
 const { zones } = TopologyResponse.decode(
   TopologyResponse.encode({
     zones: [
@@ -45,6 +52,12 @@ const { zones } = TopologyResponse.decode(
       { prefix: "/kept", consistency: "regional", home: "b", residency: ["b"] },
       { prefix: "/safe", consistency: "regional", home: "c", acks: "1" },
       { prefix: "/shared", consistency: "eventual" },
+      ...groups.map((home) => ({
+        prefix: `/${home}`,
+        consistency: "strict",
+        home,
+        replicate: ["none"],
+      })),
     ],
   }),
 );
@@ -54,7 +67,7 @@ const { zones } = TopologyResponse.decode(
  * an edge of a (e1). The first member of each cluster leads it.
  */
 export function polledFleet(faults: Faults = {}): FleetStatus {
-  const nodes = places.map((place): NodeView => {
+  const nodes = [...places, ...(faults.hasGroups ? groupPlaces : [])].map((place): NodeView => {
     const known = { ...place, address: `${place.node}:1` };
     const failure = isIn(faults.killed, place.node)
       ? new MeridianError("REGION_UNAVAILABLE", "no connection to x:1: connection refused")
@@ -66,14 +79,20 @@ export function polledFleet(faults: Faults = {}): FleetStatus {
   const clusters = clusterStatuses(nodes);
   const unreachable = nodes.flatMap(({ node, status }) => (status === undefined ? [node] : []));
   const failoverReady = clusters["global"]?.failoverReady ?? false;
-  return { nodes, clusters, unreachable, failoverReady, zones };
+  const listed = zones.filter(({ home }) => faults.hasGroups || !groups.includes(home));
+  return { nodes, clusters, unreachable, failoverReady, zones: listed };
 }
 
 function statusOf(place: (typeof places)[number], faults: Faults): IStatusResponse {
   const { node, cluster, role } = place;
-  const members = places.filter((it) => it.cluster === cluster && it.role !== "edge");
+  const members = [...places, ...groupPlaces].filter(
+    (it) => it.cluster === cluster && it.role !== "edge",
+  );
   const leader = members[0]?.node ?? "";
-  const origins = cluster === "global" ? [] : ["global", ...regions].filter((it) => it !== cluster);
+  const followed = regions.includes(cluster)
+    ? [...regions, ...(faults.hasGroups ? groups : [])]
+    : [];
+  const origins = ["global", ...followed].filter((it) => it !== cluster);
   const changes = Object.entries(faults.said ?? {}).filter(([prefix]) => node.startsWith(prefix));
   const healthy: Said = {
     ...place,

@@ -1,6 +1,6 @@
 import type { IStatusResponse } from "@meridian/wire";
 
-import type { ClusterMember, ClusterStatus } from "../cluster-status.ts";
+import { type ClusterMember, type ClusterStatus, isGroupMember } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import type { NodeView } from "../node-view.ts";
 import { ageOf, durationText, good, healthLimits, type Judgement } from "./finding.ts";
@@ -41,10 +41,14 @@ export function clusterHealth(cluster: ClusterStatus, { nodes }: FleetStatus): C
   return { name, leader: "", heardMs, isLost, ...judged };
 }
 
-/** Whether a node leads another region, and is in contact with the global tier if there is one. */
+/** Whether a node leads another cluster, and is in contact with the global tier if there is one. */
 function isConnectedBeside(name: string, status: IStatusResponse): boolean {
   const { cluster, state, partitionState } = status;
-  return cluster !== name && state === "leader" && ["", "CONNECTED"].includes(partitionState);
+  if (cluster === name || state !== "leader") return false;
+  if (cluster === "global" || !isGroupMember(status))
+    return ["", "CONNECTED"].includes(partitionState);
+  // A group has no partition state, and one with a single site keeps its leader when cut off.
+  return agesOf("global", status).some((ageMs) => ageMs <= healthLimits.aliveMs);
 }
 
 /** Whether a node's machine answered that no process listens. A timeout proves nothing. */

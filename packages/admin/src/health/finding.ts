@@ -99,6 +99,11 @@ export function ageOf(reportedMs: number): number {
   return reportedMs >= 2 ** 40 ? Infinity : reportedMs;
 }
 
+/** The command line of a `meridian global` subcommand for a group. */
+export function groupCommand(verb: string, group: string): string {
+  return `meridian global ${verb}${group === "global" ? "" : ` --cluster ${group}`}`;
+}
+
 /** Formats a duration, such as "42 s" or "7 min". */
 export function durationText(ms: number): string {
   if (ms < 120_000) return `${Math.round(ms / 1000)} s`;

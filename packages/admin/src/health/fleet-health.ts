@@ -1,6 +1,7 @@
+import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import { type ClusterHealth, clusterHealth, isQuorum, votersOf } from "./cluster-health.ts";
-import { type Finding, good, type Judgement, judgementOf, worst } from "./finding.ts";
+import { type Finding, good, groupCommand, type Judgement, judgementOf, worst } from "./finding.ts";
 import { fleetFindings } from "./fleet-findings.ts";
 import { type MirrorHealth, mirrorHealths } from "./mirror-health.ts";
 import { type NodeHealth, nodeHealth } from "./node-health.ts";
@@ -22,6 +23,8 @@ export interface FleetHealth extends Judgement {
    * Undefined without a global tier. It does not affect the platform's verdict.
    */
   readonly failover: Judgement | undefined;
+  /** The same for each other group, by name. Absent on a platform without groups. */
+  readonly groupFailovers?: Readonly<Record<string, Judgement>>;
 }
 
 /** Judges a platform by one poll of its nodes. A pure function. */
@@ -38,23 +41,30 @@ export function fleetHealth(fleet: FleetStatus): FleetHealth {
   const global = clusterOf("global");
   const failover = global && failoverHealth(global, nodes, fleet);
   const judged = worst([judgementOf(findings), ...clusters, ...nodes, ...mirrors]);
-  return { ...judged, findings, ...parts, failover };
+  const groups = clusters
+    .filter((it) => it !== global && isGroup(fleet.clusters[it.name]))
+    .map((it) => [it.name, failoverHealth(it, nodes, fleet)] as const);
+  const ofGroups = groups.length > 0 && { groupFailovers: Object.fromEntries(groups) };
+  return { ...judged, findings, ...parts, failover, ...ofGroups };
 }
 
 function failoverHealth(
-  { leader, verdict, reason, state }: ClusterHealth,
+  { name, leader, verdict, reason, state }: ClusterHealth,
   nodes: readonly NodeHealth[],
-  { clusters, failoverReady, nodes: views }: FleetStatus,
+  { clusters, nodes: views }: FleetStatus,
 ): Judgement {
-  const cluster = clusters["global"];
+  const cluster = clusters[name];
   if (leader === "" || cluster === undefined || state === "unknown") return { verdict, reason };
   const { heldBy = "" } = views.find(({ node }) => node === leader)?.status ?? {};
   if (heldBy !== "") {
-    const remedy = "until `meridian global release`";
+    const remedy = `until \`${groupCommand("release", name)}\``;
     return { verdict: "bad", reason: `voter group ${heldBy} holds leadership ${remedy}` };
   }
-  const { leaderRegion, progress } = cluster;
+  const { leaderRegion, progress, failoverReady } = cluster;
   const voters = votersOf(cluster);
+  if (name !== "global" && voters.every(({ region }) => region === leaderRegion)) {
+    return { verdict: "bad", reason: `its only site is ${leaderRegion}` };
+  }
   const remainsWith = (test: (health: NodeHealth) => boolean): boolean => {
     return isQuorum(voters, ({ node, region }) => {
       const isHeard = progress.some((each) => each.node === node && each.active);

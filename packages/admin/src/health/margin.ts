@@ -2,7 +2,7 @@ import type { ClusterMember, ClusterStatus } from "../cluster-status.ts";
 import { isQuorum, votersOf } from "./cluster-health.ts";
 import type { NodeHealth } from "./node-health.ts";
 
-/** The membership of the global tier, as one of its members reports it. */
+/** The membership of a group, as one of its members reports it. */
 export interface Membership {
   /** The voter group that holds leadership, or "". */
   readonly heldBy: string;

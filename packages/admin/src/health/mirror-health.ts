@@ -1,13 +1,14 @@
 import type { IStatusResponse } from "@meridian/wire";
 
+import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import type { ClusterHealth } from "./cluster-health.ts";
 import type { Judgement } from "./finding.ts";
 import { ownMirrors } from "./own-health.ts";
 
-/** A region's copy of another cluster. */
+/** A cluster's copy of another cluster. */
 export interface MirrorHealth extends Judgement {
-  /** The region that holds the copy. */
+  /** The region or group that holds the copy. */
   readonly region: string;
   readonly origin: string;
   /** Upper bound on the copy's age, or undefined if it is not known. */
@@ -18,17 +19,19 @@ export interface MirrorHealth extends Judgement {
   readonly behind: number | undefined;
 }
 
-/** Judges each region's copy of each other cluster. */
+/** Judges each cluster's copies of the clusters that it follows. */
 export function mirrorHealths(
   clusters: readonly ClusterHealth[],
   fleet: FleetStatus,
 ): readonly MirrorHealth[] {
-  const regions = clusters.filter(({ name }) => name !== "global");
-  return regions.flatMap((holder): readonly MirrorHealth[] => {
+  return clusters.flatMap((holder): readonly MirrorHealth[] => {
     const { name: region } = holder;
     const status = speakerOf(holder, fleet);
     if (status === undefined) {
-      const origins = clusters.filter(({ name }) => name !== region);
+      const followsAll = !isGroup(fleet.clusters[region]);
+      const origins = clusters.filter(
+        ({ name }) => name !== region && (followsAll || name === "global"),
+      );
       return origins.map(({ name: origin }) => {
         const reason = `${region} is not responding: its copy of ${origin} is of unknown age`;
         const figures = { ageMs: undefined, behind: undefined, isCopying: false };

@@ -1,5 +1,6 @@
 import type { IBackendStatus, IStatusResponse } from "@meridian/wire";
 
+import { isGroupMember } from "../cluster-status.ts";
 import {
   ageOf,
   durationText,
@@ -148,6 +149,7 @@ function partitionFindings(status: IStatusResponse): readonly Finding[] {
   const { region, partitionState, uptimeMs } = status;
   // A region that starts before the global tier has a leader passes through all of these states.
   if (uptimeMs <= healthLimits.staleMs) return [];
+  if (isGroupMember(status)) return groupCutOff(status);
   const cutOff = "is cut off from the global tier: strict writes are unavailable in that region";
   switch (partitionState) {
     case "ISOLATED":
@@ -159,6 +161,15 @@ function partitionFindings(status: IStatusResponse): readonly Finding[] {
     default:
       return [];
   }
+}
+
+/** A group has no partition state, so its leader's copy of the system tables stands in. */
+function groupCutOff(status: IStatusResponse): readonly Finding[] {
+  const { cluster, state } = status;
+  const tables = ownMirrors(status, cluster).find(({ origin }) => origin === "global");
+  if (state !== "leader" || tables?.verdict !== "bad" || tables.isCopying) return [];
+  const effect = "it serves its zones, but misses changes to zones and access rules";
+  return [fault("cut-off", cluster, `${cluster} is cut off from the global tier: ${effect}`)];
 }
 
 /** Describes a backend that a region cannot use. */

@@ -1,8 +1,9 @@
 import type { IZone } from "@meridian/wire";
 
+import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import { type ClusterHealth, isMajority, isQuorum, votersOf } from "./cluster-health.ts";
-import { good, type Judgement, worst } from "./finding.ts";
+import { good, groupCommand, type Judgement, worst } from "./finding.ts";
 import { type MirrorHealth, speakerOf } from "./mirror-health.ts";
 import { awayText } from "./own-health.ts";
 
@@ -29,7 +30,7 @@ const template = "{region}";
 
 /** Judges each zone of a zone table. */
 export function zoneHealths(table: readonly IZone[], grounds: ZoneGrounds): readonly ZoneHealth[] {
-  const regions = grounds.clusters.map(({ name }) => name).filter((name) => name !== "global");
+  const regions = holdersOf({ residency: [] }, grounds).map(({ name }) => name);
   const zones = table.flatMap((zone) => {
     if (!zone.prefix.includes(template)) return [zone];
     // A region's zone that was moved or changed has an entry of its own.
@@ -55,7 +56,8 @@ function zoneHealth(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds):
     return { ...known, verdict: "unknown", reason: `no node of ${owner} is known` };
   }
   if (cluster.isLost) {
-    const remedy = owner === "global" ? promotion(grounds) : takeover(zone, zones, grounds);
+    const remedy =
+      consistency === "strict" ? promotion(owner, grounds) : takeover(zone, zones, grounds);
     const repair = remedy === "" ? "" : `; if ${owner} will not return, run \`${remedy}\``;
     const then = remedy === "" ? "" : acksRepair(zone, grounds);
     const reason = `the zone ${prefix} is stranded in ${owner}${repair}${then}`;
@@ -84,13 +86,16 @@ function awayAuthorities(
 }
 
 function ownerOf({ consistency, home }: IZone): string {
-  return consistency === "strict" ? "global" : consistency === "regional" ? home : "";
+  return consistency === "strict" ? home || "global" : consistency === "regional" ? home : "";
 }
 
 /** The regional clusters that may store a zone's data. */
-function holdersOf({ residency }: IZone, { clusters }: ZoneGrounds): readonly ClusterHealth[] {
+function holdersOf(
+  { residency }: Pick<IZone, "residency">,
+  { clusters, fleet }: ZoneGrounds,
+): readonly ClusterHealth[] {
   return clusters.filter(({ name }) => {
-    return name !== "global" && (residency.length === 0 || residency.includes(name));
+    return !isGroup(fleet.clusters[name]) && (residency.length === 0 || residency.includes(name));
   });
 }
 
@@ -151,17 +156,19 @@ function takeover(zone: IZone, zones: readonly IZone[], grounds: ZoneGrounds): s
  * A forced promotion needs a voter group with data, and is wrong while a quorum still runs. Such a
  * quorum may only need its hold released.
  */
-function promotion({ fleet }: ZoneGrounds): string {
-  const cluster = fleet.clusters["global"];
+function promotion(name: string, { fleet }: ZoneGrounds): string {
+  const cluster = fleet.clusters[name];
   const voters = cluster === undefined ? [] : votersOf(cluster);
   if (isQuorum(voters, ({ isReachable }) => isReachable)) {
-    const isHeld = fleet.nodes.some(({ status }) => (status?.heldBy ?? "") !== "");
-    return isHeld ? "meridian global release" : "";
+    const isHeld = fleet.nodes.some(
+      ({ status }) => status?.cluster === name && status.heldBy !== "",
+    );
+    return isHeld ? groupCommand("release", name) : "";
   }
   const heir = voters.find(({ group, role, isReachable }) => {
     const peers = voters.filter((voter) => voter.group === group);
     return isReachable && role !== "witness" && isMajority(peers, (peer) => peer.isReachable);
   });
-  const command = "meridian global force-promote --accept-loss --region";
+  const command = `${groupCommand("force-promote", name)} --accept-loss --region`;
   return heir === undefined ? "" : `${command} ${heir.region}`;
 }
