@@ -1,5 +1,5 @@
-import { globalCluster, mayHold, parseZones, zonesPath } from "@meridian/tree";
-import type { Lack, Manifest } from "./archive/format.ts";
+import { globalCluster, isWithin, mayHold, parseZones, zonesPath } from "@meridian/tree";
+import type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
 import { stateAt } from "./archive/reader.ts";
 import type { BackupStore } from "./store/store.ts";
 
@@ -25,6 +25,30 @@ export async function lacksOf(store: BackupStore, manifest: Manifest): Promise<r
 }
 
 /**
+ * Selects what a backup has and lacks of a subtree. Omits the empty nodes that stand in for zones
+ * that the cluster does not store, because restoring one would erase the real node's value.
+ */
+export function subtreeOf(
+  nodes: ReadonlyMap<string, NodeRecord>,
+  all: readonly Lack[],
+  root: string,
+): { readonly chosen: readonly NodeRecord[]; readonly lacks: readonly Lack[] } {
+  const table = parseZones(Buffer.from(nodes.get(zonesPath)?.data ?? "", "base64").toString());
+  const zoneOf = (path: string) => typeof table === "string" || table.ownership(path).zone.prefix;
+  const covers = (lack: Lack, path: string): boolean =>
+    isWithin(path, lack.path) && zoneOf(path) === zoneOf(lack.path);
+  const lacks = all.filter((lack) => isWithin(lack.path, root) || covers(lack, root));
+  const unstored = lacks.filter(({ cause }) => cause === "group" || cause === "tier");
+  const chosen = [...nodes.values()].filter(({ path, data = "" }) => {
+    // Without a table, a node below a lacking zone's root may belong to a zone that was stored.
+    const standsFor = (lack: Lack) =>
+      typeof table === "string" ? lack.path === path : covers(lack, path);
+    return isWithin(path, root) && (data !== "" || !unstored.some(standsFor));
+  });
+  return { chosen, lacks };
+}
+
+/**
  * Whether a cluster accepts a zone's writes. If so, there is no other home from which it could copy
  * the zone.
  */
@@ -38,7 +62,9 @@ export function uncovered(
   { isPart, region = "" }: Manifest,
   lacks: readonly Lack[],
 ): readonly Lack[] {
-  return isPart === true ? lacks.filter((lack) => isHomeOf(region, lack)) : lacks;
+  if (isPart !== true) return lacks;
+  // Only a group reports the cause "tier", and no group is the home of an eventual zone.
+  return lacks.filter((lack) => lack.cause !== "tier" && isHomeOf(region, lack));
 }
 
 /**
@@ -55,6 +81,10 @@ export function lackInWords({ path, cause, home, residency }: Lack, region = "it
         `${path}, which is restricted to ${permitted}; use a certificate ` +
         `from \`meridian certs issue NAME --role admin --region ${region}\``
       );
+    case "group":
+      return `${path}, which lives in group ${home}; back up every cluster, with {region} in --to`;
+    case "moved":
+      return `${path}, which came to ${home} later; its former home's backup may have it`;
     case "uncopied":
       return (
         `${path}: ${region} has no complete copy of ${home} yet; back it up from that region, ` +

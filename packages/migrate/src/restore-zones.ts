@@ -36,7 +36,8 @@ export async function restoreZones(
   if (then.isRestricted && result.changed > 0) await awaitHomes(meridian);
   // A restore into one region works even if the owner of the zone table is unreachable.
   const { text: present } = await meridian.get(zonesPath, { consistency: "eventual" });
-  const [now, clusters] = [tableOf(present), [globalCluster, ...meridian.regions.names]];
+  const now = tableOf(present);
+  const clusters = [globalCluster, ...meridian.groups.names, ...meridian.regions.names];
   const withheld = new Map<string, Refused>();
   const nodes = others.filter(({ path }) => {
     const reason = obstacleOf(then.ownership(path), now.ownership(path), clusters);
@@ -59,7 +60,8 @@ function obstacleOf(
     return `set the zone's residency to ${residency.join(",")}, then restore again`;
   }
   if (now.cluster === undefined || clusters.includes(now.cluster)) return undefined;
-  return `there is no region ${now.cluster}: give the zone a different home, then restore again`;
+  const kind = now.zone.consistency === "strict" ? "group" : "region";
+  return `there is no ${kind} ${now.cluster}: give the zone a different home, then restore again`;
 }
 
 /** Writes the zone table. If that fails, as when a region is gone, adds only the missing zones. */

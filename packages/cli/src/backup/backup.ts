@@ -99,7 +99,7 @@ export async function verify(id: string | undefined, choice: StoreChoice): Promi
 
 /** `meridian backup restore`: writes the contents of a backup to a running platform. */
 export async function restore(id: string | undefined, choice: RestoreChoice): Promise<ExitCode> {
-  const { lackInWords, lacksOf, stateAt } = await import("@meridian/backup");
+  const { lackInWords, lacksOf, stateAt, subtreeOf } = await import("@meridian/backup");
   const store = await openLocation(choice.to, choice.key);
   const moment = momentOf(choice.at);
   const manifest = await findBackup(store, id, moment);
@@ -113,10 +113,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     throw new CommandError(exitCodes.partial, "CORRUPT", message);
   }
   const { path = "/" } = choice;
-  const chosen = [...nodes.values()].filter((node) => isBelow(node.path, path));
-  const lacks = (await lacksOf(store, manifest)).filter((lack) => {
-    return isBelow(lack.path, path) || isBelow(path, lack.path);
-  });
+  const { chosen, lacks } = subtreeOf(nodes, await lacksOf(store, manifest), path);
   for (const lack of lacks) note(`${manifest.id} lacks ${lackInWords(lack, manifest.region)}`);
   noteLeaderless(manifest);
   if (chosen.length === 0) throw usageError(`${manifest.id} contains no nodes at or below ${path}`);
@@ -161,10 +158,6 @@ async function countRestore(store: BackupStore, manifest: Manifest): Promise<num
 export function noteLeaderless({ id, isLeaderless }: Manifest): void {
   if (isLeaderless !== true) return;
   note(`${id} was taken from a cluster without a leader and may lack the last acknowledged writes`);
-}
-
-function isBelow(path: string, prefix: string): boolean {
-  return prefix === "/" || path === prefix || path.startsWith(`${prefix}/`);
 }
 
 function inWords({ file, reason }: Damage): string {

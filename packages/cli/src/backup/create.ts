@@ -147,7 +147,9 @@ async function createOne(
   });
   const say = onceEach(cluster === undefined ? "" : `${cluster}: `);
   const sayLacks = (manifest: Manifest, all: readonly Lack[]): readonly Lack[] => {
-    const lacks = uncovered(manifest, all);
+    // A group that was added after this command started has no part.
+    const unknown = all.filter(({ cause, home }) => cause === "group" && !(home in clusters));
+    const lacks = [...new Set([...uncovered(manifest, all), ...unknown])];
     const region = choice.region ?? manifest.region;
     for (const lack of lacks) say(`${manifest.id} lacks ${lackInWords(lack, region)}`);
     return lacks;

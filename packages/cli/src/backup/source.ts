@@ -18,7 +18,7 @@ export interface RestoreOptions {
   readonly without?: readonly string[] | undefined;
 }
 
-/** Placeholder in a backup location that stands for each cluster's name: a region, or "global". */
+/** Placeholder in a backup location that stands for each cluster's name: a region or a group. */
 export const regionMark = "{region}";
 
 /**
@@ -61,7 +61,7 @@ export async function openLocation(
 ): Promise<BackupStore> {
   if (location.includes(regionMark)) {
     throw usageError(
-      `this command requires a single location; replace ${regionMark} with a region or "global"`,
+      `this command requires a single location; replace ${regionMark} with a region or a group`,
     );
   }
   const { openStore, parseKey, sealedStore } = await import("@meridian/backup");

@@ -24,7 +24,7 @@ import { configurationOf } from "../node/tier-options.ts";
 import { type Log, openLog } from "../observability/log.ts";
 import { catchUpOnTables } from "./later-history.ts";
 import { storageOptions } from "./member-data.ts";
-import { indexGap, recordsOfTree } from "./restored-data.ts";
+import { foundingOf, indexGap, recordsOfTree } from "./restored-data.ts";
 
 /** A summary of the data that a forced recovery keeps and loses. */
 export interface Recovery {
@@ -152,7 +152,7 @@ async function refound(
     const dataAt = (path: string): Uint8Array => tree.get(path)?.data ?? new Uint8Array(0);
     const index = Math.max(lastIndex, ...ahead.map((each) => each.index)) + indexGap * gapShare;
     const records = nextIncarnation(recordsOfTree(tree), {
-      founding: { kind: "bootstrap", cluster, regions: tree.regions, zones: dataAt(zonesPath) },
+      founding: foundingOf(config, tree.regions, dataAt(zonesPath)),
       quotas: dataAt(quotasPath),
       clock: { ms: Math.max(lastWriteMs, Date.now()), counter: 0 },
       incarnation,

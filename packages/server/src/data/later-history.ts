@@ -3,9 +3,11 @@ import { addressFor, decodeChange } from "@meridian/serving";
 import {
   accessPath,
   globalCluster,
+  parseRegions,
   parseZones,
   platformOf,
   quotasPath,
+  regionsPath,
   revocationsPath,
   type Tree,
   zonesPath,
@@ -18,6 +20,7 @@ import { clusterOf } from "../config/role.ts";
 import { certificatesOf } from "../listeners/certificates.ts";
 import { Channels } from "../node/channels.ts";
 import { furthestOf, type MirrorPosition, statusOfOtherClusters } from "../node/other-clusters.ts";
+import { isFurtherGroup } from "../node/tier-options.ts";
 import type { Log } from "../observability/log.ts";
 import { readTable } from "./table-read.ts";
 
@@ -35,7 +38,8 @@ export interface LaterHistory {
  * Asks the other regions how far they have mirrored this node's cluster. If the cluster owns the
  * tables and a region has newer ones, the newer tables are written to `tree`, because other regions
  * have already acted on them. Reverting the zones would drop data and lift residency restrictions,
- * and reverting the rules would restore revoked permissions.
+ * and reverting the rules would restore revoked permissions. A group takes the newer tables too, or
+ * it would accept strict writes to a zone that has moved away.
  */
 export async function catchUpOnTables(
   config: NodeConfig,
@@ -46,13 +50,17 @@ export async function catchUpOnTables(
   const channels = new Channels(tls);
   channels.platformId = () => platformOf(tree);
   try {
-    const others = await statusOfOtherClusters({ ...config, global: [] }, channels.to);
+    const isGroup = isFurtherGroup(config);
+    const global = isGroup ? config.global : [];
+    const others = await statusOfOtherClusters({ ...config, global }, channels.to);
     const silent = [...others].flatMap(([region, answers]) => (answers.length > 0 ? [] : [region]));
     const mirror = furthestOf(others, config);
-    if (tree.ownership(zonesPath).cluster !== clusterOf(config))
+    if (!isGroup && tree.ownership(zonesPath).cluster !== clusterOf(config))
       return { mirror, tables: [], silent };
-    const handed = await handedOver(config, channels);
-    const newer = handed ? [handed] : await newerTables(config, channels, tree, mirror);
+    const handed = isGroup ? undefined : await handedOver(config, channels);
+    const keeper = others.get(globalCluster)?.find((it) => it.state === "leader" && it.znodes > 1);
+    const holder = (keeper ?? mirror)?.node;
+    const newer = handed ? [handed] : await newerTables(config, channels, tree, holder);
     for (const change of newer) tree.mirrorSeed([decodeChange(change)]);
     const tables = newer.map(({ path, stat }) => ({ path, index: stat?.mzxid ?? 0 }));
     return { mirror, tables, silent };
@@ -62,23 +70,28 @@ export async function catchUpOnTables(
   }
 }
 
-/** Returns the tables that are newer in a mirror than in the tree. */
+/** Returns the tables that are newer at another node than in the tree. */
 async function newerTables(
   config: NodeConfig,
   channels: Channels,
   tree: Tree,
-  mirror: MirrorPosition | undefined,
+  name: string | undefined,
 ): Promise<readonly IChange[]> {
-  if (mirror === undefined) return [];
-  const names = [mirror.node, baseName(mirror.node)];
-  const holder = config.regions[mirror.region]?.find(({ node }) => names.includes(node));
+  if (name === undefined) return [];
+  const members = [...config.global, ...Object.values(config.regions).flat()];
+  const holder = members.find(({ node }) => [name, baseName(name)].includes(node));
   if (holder === undefined) return [];
   const address = addressFor(holder, config.region);
-  const asked = [zonesPath, accessPath, quotasPath, revocationsPath].map((path) =>
+  const asked = [regionsPath, zonesPath, accessPath, quotasPath, revocationsPath].map((path) =>
     readTable(channels.to(address), path),
   );
   const found = (await Promise.all(asked)).filter((change) => change !== undefined);
-  return found.filter(({ path, stat }) => (stat?.mzxid ?? 0) > (tree.stat(path)?.mzxid ?? 0));
+  return found.filter(({ path, stat, data }) => {
+    // The newer zones may live in groups that only the newer region list names.
+    const isNeeded =
+      path !== regionsPath || parseRegions(data).some(({ voters }) => voters !== undefined);
+    return isNeeded && (stat?.mzxid ?? 0) > (tree.stat(path)?.mzxid ?? 0);
+  });
 }
 
 /**

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import {
   type BackupStore,
   isHomeOf,
+  type Lack,
   lackInWords,
   lacksOf,
   listBackups,
@@ -18,6 +19,8 @@ import { decodeChange, decodeLoss } from "@meridian/serving";
 import { levelIdentity, openLevelStorage, retireLevelStorage } from "@meridian/storage";
 import {
   type Change,
+  type Founding,
+  isWithin,
   type Loss,
   nextIncarnation,
   quotasPath,
@@ -25,11 +28,13 @@ import {
   type SnapshotRecord,
   Tree,
   zonesPath,
+  type ZoneTable,
 } from "@meridian/tree";
 import { Change as ChangeMessage, Loss as LossMessage } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
+import { isFurtherGroup } from "../node/tier-options.ts";
 import type { Log } from "../observability/log.ts";
 import { catchUpOnTables } from "./later-history.ts";
 import { type MemberPlace, storageOptions } from "./member-data.ts";
@@ -76,6 +81,7 @@ export async function readRestoration(
   const { store, manifest } = source;
   const cluster = clusterOf(config);
   const read = await copyOf(cluster, source);
+  const { zones: before } = read.tree.holding;
   const { mirror, tables } = await catchUpOnTables(config, read.tree, log);
   for (const { path } of tables)
     log.warn(
@@ -87,7 +93,7 @@ export async function readRestoration(
     ...read,
     term: read.term + (tables.reduce((sum, { index }) => sum + index, 0) % 2 ** 30),
   };
-  await checkZones(cluster, copy.tree, source, log);
+  await checkZones(config, { tree: copy.tree, before }, source, log);
   const restores = new Restores(await store.list());
   const histories = (await listBackups(store)).map(({ incarnations, indexes }) => {
     return { incarnation: incarnations?.[cluster] || 1, index: indexes?.[cluster] ?? 0 };
@@ -121,7 +127,7 @@ export async function restoreData(
   const { incarnation, index } = numbers;
   const zones = copy.tree.get(zonesPath)?.data ?? new Uint8Array(0);
   const clock = { ms: copy.atMs, counter: 0 };
-  const founding = { kind: "bootstrap", cluster, regions, zones } as const;
+  const founding = foundingOf(config, regions, zones);
   const quotas = copy.tree.get(quotasPath)?.data ?? new Uint8Array(0);
   const next = { founding, quotas, clock, ...numbers };
   const isWitness = config.role === "witness";
@@ -135,17 +141,47 @@ export async function restoreData(
   }
 }
 
+/** The bootstrap command with which a node's cluster restarts. */
+export function foundingOf(
+  config: NodeConfig,
+  regions: readonly string[],
+  zones: Uint8Array,
+): Founding {
+  const kind = isFurtherGroup(config) && { isGroup: true };
+  return { kind: "bootstrap", cluster: clusterOf(config), regions, zones, ...kind };
+}
+
+/**
+ * Adds the zones that have moved since the backup, and were then all or part of a zone that it
+ * lacks. `before` is the backup's zone table.
+ */
+function withMoved(lacks: readonly Lack[], before: ZoneTable, now: ZoneTable): readonly Lack[] {
+  const prefixOf = (path: string): string => before.ownership(path).zone.prefix;
+  const moved = now.zones.filter((zone) => now.usesGroups && zone.moved !== undefined);
+  const parts = moved.flatMap(({ prefix: path, home }) => {
+    const whole = lacks.find(
+      (it) => isWithin(path, it.path) && prefixOf(it.path) === prefixOf(path),
+    );
+    return whole === undefined || whole.home === home
+      ? []
+      : { ...whole, path, home, cause: "moved" };
+  });
+  return [...new Map([...lacks, ...parts].map((lack) => [lack.path, lack])).values()];
+}
+
 /** Rejects a backup that lacks a zone owned by this cluster, because the zone would start empty. */
 async function checkZones(
-  cluster: string,
-  tree: Tree,
+  config: NodeConfig,
+  { tree, before }: { readonly tree: Tree; readonly before: ZoneTable },
   { store, manifest, without }: RestoreSource,
   log: Log,
 ): Promise<void> {
-  const own = (await lacksOf(store, manifest)).filter(({ path }) => {
+  const cluster = clusterOf(config);
+  const all = withMoved(await lacksOf(store, manifest), before, tree.holding.zones);
+  const own = all.filter(({ path }) => {
     // The zone may have moved since the backup began.
     const { cluster: home = "", residency = [] } = tree.ownership(path);
-    return isHomeOf(cluster, { path, home, residency });
+    return isFurtherGroup(config) ? home === cluster : isHomeOf(cluster, { path, home, residency });
   });
   const refused = own.filter(({ path }) => !without.includes(path));
   if (refused.length > 0) {
