@@ -79,6 +79,13 @@ groups:
         annotations:
           summary: "{{ $labels.region }} is cut off from the global tier"
           description: Its own data goes on; strict operations fail there until the network is back.
+      - alert: MeridianGroupCutOff
+        expr: max by (cluster) (meridian_problem{kind="cut-off"} unless on (node) meridian_partition_state) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Group {{ $labels.cluster }} is cut off from the global tier"
+          description: It serves its zones, but misses changes to zones and access rules.
       - alert: MeridianCopiesOld
         expr: max by (region, origin) (meridian_mirror_stale) == 1
         for: 1m
@@ -108,11 +115,11 @@ groups:
           summary: "{{ $labels.region }} cannot use {{ $labels.backend }}"
           description: "`meridian backends check` says why, and whether writes wait for it."
       - alert: MeridianFailoverNotReady
-        expr: max(meridian_failover_ready) == 0
+        expr: max by (cluster) (meridian_failover_ready) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Another region could not take over the global tier without loss
+          summary: "Another region could not take over {{ $labels.cluster }} without loss"
           description: Bring the secondary back before the primary is touched.
       - alert: MeridianConsistencyBroken
         expr: sum by (region) (increase(meridian_events_total{kind="violation"}[10m])) > 0

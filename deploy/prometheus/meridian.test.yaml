@@ -144,3 +144,30 @@ tests:
             exp_annotations:
               summary: apac-2 has found damage in its files
               description: Check its disk. Do not restart it while `meridian status` shows the alarm.
+  - interval: 1m
+    input_series:
+      - series: meridian_failover_ready{cluster="global"}
+        values: 1x10
+      - series: meridian_failover_ready{cluster="europe"}
+        values: 0x10
+      - series: meridian_problem{kind="cut-off",cluster="europe",node="europe-1"}
+        values: 1x10
+      - series: meridian_problem{kind="cut-off",cluster="apac",node="apac-1"}
+        values: 1x10
+      - series: meridian_partition_state{state="isolated",node="apac-1"}
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MeridianFailoverNotReady
+        exp_alerts:
+          - exp_labels: { cluster: europe, severity: warning }
+            exp_annotations:
+              summary: Another region could not take over europe without loss
+              description: Bring the secondary back before the primary is touched.
+      - eval_time: 8m
+        alertname: MeridianGroupCutOff
+        exp_alerts:
+          - exp_labels: { cluster: europe, severity: warning }
+            exp_annotations:
+              summary: Group europe is cut off from the global tier
+              description: It serves its zones, but misses changes to zones and access rules.

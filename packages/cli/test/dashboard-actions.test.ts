@@ -9,7 +9,8 @@ const nodes = [
   { region: "down", group: "down", role: "global-voter", state: "down" },
   { region: "witness", group: "witness", role: "witness", state: "follower" },
   { region: "regional", group: "", role: "regional-voter", state: "leader" },
-];
+  { region: "other", group: "b", role: "global-voter", state: "leader", cluster: "europe" },
+].map((node) => ({ cluster: "global", ...node }));
 
 test.each([
   ["a", "a", "", ["hold"]],
@@ -18,6 +19,7 @@ test.each([
   ["b", "", "down", ["release"]],
   ["b", "", undefined, ["release"]],
   ["down", "a", "", []],
+  ["other", "a", "", []],
   ["witness", "a", "", []],
   ["regional", "a", "a", []],
 ])(

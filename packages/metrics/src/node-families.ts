@@ -21,6 +21,8 @@ export interface ProcessFacts {
   readonly certificateEndSeconds?: number | undefined;
   /** Whether the node accepts remote plaintext connections without an explicit opt-in. */
   readonly isOpen: boolean;
+  /** Whether the node's cluster is a group that is configured with several sites. */
+  readonly hasSecondSite?: boolean | undefined;
   /** Number of events since startup, by kind. */
   readonly events?: ReadonlyMap<string, number> | undefined;
   /** Metrics of the admission controller's queues. */
@@ -64,7 +66,7 @@ export function nodeFamilies(
     ...operationFamilies(meter),
     ...(facts.admission === undefined ? [] : admissionFamilies(facts.admission)),
     ...healthFamilies(facts.health),
-    ...consensusFamilies(status),
+    ...consensusFamilies(status, facts),
     ...propagationFamilies(status),
     ...backendFamilies(status),
     ...linkFamilies(facts.links ?? []),
@@ -164,7 +166,7 @@ function admissionFamilies({ queues, inFlightBytes }: AdmissionCounts): readonly
   ];
 }
 
-function consensusFamilies(status: NodeStatus): readonly Family[] {
+function consensusFamilies(status: NodeStatus, facts: ProcessFacts): readonly Family[] {
   const { members = [], state, role } = status;
   if (role === "edge") return [];
   return [
@@ -210,10 +212,10 @@ function consensusFamilies(status: NodeStatus): readonly Family[] {
       name: "meridian_failover_ready",
       help:
         "1 if the secondary region could take over without data loss. Reported by the global " +
-        "leader.",
+        "leader, and by the leader of each group with several sites.",
       type: "gauge",
       samples:
-        state === "leader" && status.cluster === "global"
+        state === "leader" && (status.cluster === "global" || facts.hasSecondSite === true)
           ? [{ value: Number(status.failoverReady ?? false) }]
           : [],
     },

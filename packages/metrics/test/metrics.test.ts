@@ -96,3 +96,14 @@ test("the HTTP port tells metrics in both formats, and whether the node serves",
     await server.close();
   }
 });
+
+test("only a group with several sites reports whether it could fail over", () => {
+  const samples = [true, false].map((hasSecondSite) => {
+    const families = nodeFamilies({ ...status, cluster: "eu" }, measured(), {
+      ...facts,
+      hasSecondSite,
+    });
+    return families.find(({ name }) => name === "meridian_failover_ready");
+  });
+  expect(samples).toMatchObject([{ samples: [{ value: 0 }] }, { samples: [] }]);
+});

@@ -44,7 +44,9 @@ export function fleetActions(choice: PlatformChoice): readonly Action[] {
         "region takes over, and strict writes stop until you release the hold.",
       run: async (region) => {
         const { nodes } = await lookAtFleet(choice);
-        const group = nodes.find((node) => node.region === region && node.group !== "")?.group;
+        const group = nodes.find(
+          (node) => node.region === region && node.cluster === "global",
+        )?.group;
         if (group === undefined) throw new Error(`${region} has no voters of the global tier`);
         await (await globalGroup(choice)).hold(group);
       },
@@ -144,6 +146,12 @@ function lossEffect(region: string, view: View): string {
   const effects = [
     `This kills ${counted(nodes, "node")} and disconnects ${clients}.`,
     leadingRegion(view) === region ? "The global tier loses its leader." : "",
+    ...view.clusters
+      .filter((it) => it.isGroup && it.name !== "global" && it.leaderRegion === region)
+      .map(
+        ({ name, survives }) =>
+          `Group ${name} ${survives === "any region" ? "fails over" : "may stop"}.`,
+      ),
     owns ? "Data that the region owns cannot be written until it restarts." : "",
     "The disks are kept, so no acknowledged write is lost.",
   ];
@@ -159,7 +167,8 @@ function canLead(region: string, view: View): boolean {
 }
 
 function globalVoters(region: string, { nodes }: View): View["nodes"] {
-  return nodes.filter((node) => node.region === region && node.role === "global-voter");
+  const members = nodes.filter((node) => node.region === region && node.cluster === "global");
+  return members.filter(({ role }) => role === "global-voter");
 }
 
 function clientsIn(region: string, view: View): number {

@@ -8,7 +8,7 @@ type Root = View["backends"][number];
 /** Shows the stores of each root that has backends. Renders nothing if no region has a backend. */
 export function Backends({ view }: { readonly view: View }): JSX.Element | null {
   if (view.backends.length === 0) return null;
-  const unled = view.clusters.filter(({ name, leader }) => name !== "global" && leader === "");
+  const unled = view.clusters.filter(({ isGroup, leader }) => !isGroup && leader === "");
   return (
     <section class="wide">
       <h2>Backends</h2>

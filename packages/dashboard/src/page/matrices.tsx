@@ -8,7 +8,7 @@ import { Table } from "./table.tsx";
 /** Round-trip times between regions. Rows are sources and columns are destinations. */
 export function LatencyMatrix({ view }: { readonly view: View }): JSX.Element {
   return (
-    <Matrix view={view} origins={view.copies.origins.filter((name) => name !== "global")}>
+    <Matrix view={view} origins={view.copies.rows.map(({ region }) => region)}>
       {([, , roundTripMs, isConnected], title, verdict) => {
         if (isConnected === 0)
           return (
@@ -92,7 +92,8 @@ export function Losses({ view }: { readonly view: View }): JSX.Element {
       {view.losses.map((loss) => (
         <tr>
           <th scope="row">
-            {loss.cluster === "global" ? "a region of the global tier" : loss.cluster}
+            {view.clusters.some((it) => it.name === loss.cluster && it.isGroup) && "a region of "}
+            {loss.cluster === "global" ? "the global tier" : loss.cluster}
           </th>
           <LostEntries {...loss} />
           <td class={loss.ageMs === undefined ? "unknown" : ""}>

@@ -2,6 +2,7 @@ import {
   type ClusterHealth,
   type FleetHealth,
   type FleetStatus,
+  isGroup,
   isInService,
   isQuorum,
   type Judgement,
@@ -46,15 +47,15 @@ export interface ExpectedLoss {
 }
 
 /** Builds the matrix of mirrors by region and origin. */
-export function copyMatrix({ nodes }: FleetStatus, { clusters, mirrors }: FleetHealth): CopyMatrix {
+export function copyMatrix(fleet: FleetStatus, { clusters, mirrors }: FleetHealth): CopyMatrix {
   const origins = clusters.map(({ name }) => name);
   const rows = clusters.flatMap(({ name: region, leader }) => {
-    if (region === "global") return [];
+    if (isGroup(fleet.clusters[region])) return [];
     const own = origins.map((origin) => {
       return mirrors.find((it) => it.region === region && it.origin === origin);
     });
     // Only the leader has a connection to the origin.
-    const links = nodes.find(({ node }) => node === leader)?.status?.mirrors;
+    const links = fleet.nodes.find(({ node }) => node === leader)?.status?.mirrors;
     const cells = own.map((mirror): CopyCell | null => {
       if (mirror?.ageMs === undefined) return null;
       const link = links?.find(({ origin }) => origin === mirror.origin);
@@ -72,7 +73,17 @@ export function expectedLosses(fleet: FleetStatus, health: FleetHealth): readonl
     const { name: cluster, leader } = judged;
     const known = { cluster, reason: "", whole: zonesOnlyIn(cluster, fleet) };
     if (isSpread(judged, fleet, health)) return { ...known, entries: 0, ageMs: 0 };
-    const copies = health.mirrors.filter(({ origin }) => origin === cluster);
+    // A region follows a group even if it stores none of the group's zones.
+    const sites = new Set(fleet.clusters[cluster]?.members.map(({ region }) => region));
+    const bare = unmirroredZones(cluster, sites, fleet);
+    if (bare.length > 0) {
+      const reason = `no other region mirrors ${bare.join(", ")}`;
+      const whole = sites.size === 1 ? bare : [];
+      return { cluster, reason, whole, entries: undefined, ageMs: undefined };
+    }
+    const copies = health.mirrors.filter(({ origin, region }) => {
+      return origin === cluster && !isGroup(fleet.clusters[region]);
+    });
     const entries = least(copies.map(({ behind }) => behind));
     const ageMs = least(copies.map((copy) => copy.ageMs));
     if (entries !== undefined) return { ...known, entries, ageMs };
@@ -86,8 +97,18 @@ function least(values: readonly (number | undefined)[]): number | undefined {
   return known.length === 0 ? undefined : Math.min(...known);
 }
 
-function zonesOnlyIn(region: string, { zones = [] }: FleetStatus): readonly string[] {
-  if (region === "global") return [];
+/** The zones of a group that no region outside its sites stores. */
+function unmirroredZones(group: string, sites: ReadonlySet<string>, { zones = [] }: FleetStatus) {
+  const isInside = (regions: readonly string[]): boolean =>
+    regions.length > 0 && regions.every((region) => region === "none" || sites.has(region));
+  return zones
+    .filter(({ consistency, home }) => consistency === "strict" && home === group)
+    .filter(({ replicate, residency }) => isInside(replicate) || isInside(residency))
+    .map(({ prefix }) => prefix);
+}
+
+function zonesOnlyIn(region: string, { zones = [], clusters }: FleetStatus): readonly string[] {
+  if (isGroup(clusters[region])) return [];
   const fill = (text: string): string => text.replaceAll("{region}", region);
   return zones
     .filter(({ residency }) => residency.length > 0 && residency.every((it) => fill(it) === region))

@@ -6,6 +6,7 @@ import {
   type FleetHealth,
   fleetHealth,
   type FleetStatus,
+  isGroup,
   type Judgement,
   type Margin,
   marginOf,
@@ -27,6 +28,7 @@ interface Headline {
 /** A row of the cluster table. */
 interface ClusterRow extends Omit<Margin, "survives">, ClusterHealth {
   readonly survives: Margin["survives"] | "not known";
+  readonly isGroup: boolean;
   readonly leaderRegion: string;
   readonly term: number;
   readonly commitIndex: number;
@@ -160,7 +162,7 @@ function headlineOf({ verdict, reason, nodes, findings }: FleetHealth): Headline
 
 function clusterRow(
   judged: ClusterHealth,
-  { clusters }: FleetStatus,
+  { clusters, nodes: views }: FleetStatus,
   { nodes }: FleetHealth,
   membership: Membership | undefined,
 ): readonly ClusterRow[] {
@@ -168,14 +170,16 @@ function clusterRow(
   if (cluster === undefined) return [];
   const { name, term, commitIndex, members, sessions } = cluster;
   const isGlobal = name === "global";
-  const { survives, warning } = marginOf(cluster, nodes, isGlobal ? membership : undefined);
+  const { heldBy = "" } = views.find(({ node }) => node === judged.leader)?.status ?? {};
+  const own = isGlobal ? membership : { heldBy, members: [] };
+  const { survives, warning } = marginOf(cluster, nodes, own);
   // A hold narrows the margin of the global tier, and only its membership tells of one.
   const isKnown = judged.state !== "unknown" && !(isGlobal && membership === undefined);
   const margin = { survives: isKnown ? survives : "not known", warning } as const;
   const up = members.filter(({ isReachable }) => isReachable).length;
   const leaderRegion = judged.leader === "" ? "" : cluster.leaderRegion;
   const counts = { term, commitIndex, up, members: members.length, sessions };
-  return [{ ...judged, leaderRegion, ...counts, ...margin }];
+  return [{ ...judged, isGroup: isGroup(cluster), leaderRegion, ...counts, ...margin }];
 }
 
 function nodeRow(view: NodeView, judged: NodeHealth, usage: NodeUsage | undefined): NodeRow {

@@ -62,6 +62,9 @@ export async function openMetrics(
         const facts = {
           ...factsOf(config, node),
           health: healthOf(status, node),
+          hasSecondSite:
+            config.memberOf !== undefined &&
+            config.cluster.some(({ region }) => region !== config.region),
           links: usage?.links,
           admission: node.pipeline.admission.counts(),
         };

@@ -9,7 +9,7 @@ import {
   type IUsageResponse,
 } from "@meridian/wire";
 
-import type { Member, NodeConfig } from "../config/node-config.ts";
+import type { NodeConfig } from "../config/node-config.ts";
 import { memoryLimitBytes } from "../node/memory-budget.ts";
 import type { GrowthWatch } from "./growth.ts";
 
@@ -44,7 +44,7 @@ export function withUsage(services: Services, config: NodeConfig, counted: Count
   const usage: NonNullable<typeof admin.usage> = async (caller, request): Promise<Usage> => {
     const { uptimeMs, mirrors = [] } = await admin.status(caller);
     const operations = counted.meter.counts().map(({ operation, count }) => ({ operation, count }));
-    const links = [...sentLinks(config, counted), ...receivedLinks(config, mirrors)];
+    const links = [...sentLinks(config, counted), ...receivedLinks(config, counted, mirrors)];
     const { node, region } = config;
     const growth = request?.growth === true ? grownOf(counted) : {};
     return { node, region, uptimeMs, operations, links, vitals: vitalsOf(counted), ...growth };
@@ -84,19 +84,16 @@ function sentLinks(
   return [...sums].map(([to, bytes]) => ({ from: region, to, bytes }));
 }
 
-/**
- * Bytes received from other clusters. Global tier traffic is attributed to the tier's nearest
- * member.
- */
+/** Bytes received from other clusters. A group's traffic is attributed to its nearest voter. */
 function receivedLinks(
   { region: to, global }: NodeConfig,
+  { member }: CountedNode,
   mirrors: NonNullable<Awaited<ReturnType<NonNullable<Services["admin"]>["status"]>>["mirrors"]>,
 ): readonly Encodable<ILinkUsage>[] {
-  const serving = global.filter(({ role }) => role !== "witness");
-  const isHere = ({ region }: Member): boolean => region === to;
-  const nearest = (serving.find(isHere) ?? serving[0])?.region ?? to;
+  const nodes = member?.topology ?? global.map((node) => ({ ...node, cluster: globalCluster }));
   return mirrors.flatMap(({ origin = "", receivedBytes: bytes = 0 }) => {
-    const from = origin === globalCluster ? nearest : origin;
+    const voters = nodes.filter((it) => it.cluster === origin && it.role === "global-voter");
+    const from = (voters.find(({ region }) => region === to) ?? voters[0])?.region ?? origin;
     return from === to || bytes === 0 ? [] : [{ from, to, bytes }];
   });
 }
