@@ -31,6 +31,7 @@ import { addAccessCommands, addAuditCommand } from "./command/security/access.ts
 import { addSecurityCommands } from "./command/security/certificates.ts";
 import { addTokenCommands } from "./command/security/token.ts";
 import { addSharedValueCommands } from "./command/shared-value.ts";
+import { addGroupCommands } from "./command/zones/group.ts";
 import { addRegionCommands } from "./command/zones/region.ts";
 import { addZoneCommands } from "./command/zones/zone.ts";
 import { takeDefaultNode } from "./connection/default-node.ts";
@@ -71,6 +72,7 @@ export function createProgram(output: Output): Command {
   program.commandsGroup("Zones and conflicts:");
   addZoneCommands(program);
   addRegionCommands(program);
+  addGroupCommands(program);
   addHomesCommands(program);
   addSharedValueCommands(program);
   addConflictCommands(program);

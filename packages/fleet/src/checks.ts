@@ -29,11 +29,13 @@ const quietMs = 60_000;
 
 /**
  * Starts checking a platform's guarantees from outside, because a checker inside a node would share
- * that node's faults and memory. Each violation is recorded as an event on a nearby node.
+ * that node's faults and memory. Each violation is recorded as an event on a nearby node. The
+ * checks write below `records`, and so to the cluster that owns that path.
  */
 export async function startChecks(
   access: FleetAccess,
   onViolation: (violation: Violation) => void = () => {},
+  records: string = "/meridian",
 ): Promise<RunningChecks> {
   const [{ ConsistencyChecker }, topology] = await Promise.all([
     import("@meridian/admin"),
@@ -41,7 +43,7 @@ export async function startChecks(
   ]);
   const toldAtMs = new Map<string, number>();
   const checker = new ConsistencyChecker({
-    path: `/meridian/checks/${randomBytes(6).toString("hex")}`,
+    path: `${records}/checks/${randomBytes(6).toString("hex")}`,
     nowMs: () => performance.now(),
     random: Math.random,
     onViolation(violation) {

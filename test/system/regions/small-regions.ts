@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { connect, type Meridian } from "@meridian/client";
@@ -50,6 +51,29 @@ export class SmallRegions implements AsyncDisposable {
   join(name: string): Server {
     this.#names.push(name);
     return this.#start(name);
+  }
+
+  /** Starts a group of one voter in the first region. No other configuration names it. */
+  async joinGroup(name: string): Promise<Server> {
+    const address = `127.0.0.1:${await claimPorts("servers")}`;
+    const own = {
+      node: `${name}-1`,
+      region: this.#names[0],
+      role: "global-voter",
+      group: "primary",
+    };
+    const config = {
+      ...(JSON.parse(readFileSync(this.server("global").config, "utf8")) as object),
+      ...own,
+      memberOf: name,
+      listen: address,
+      data: join(this.#scratch.path, own.node),
+      cluster: [{ ...own, address }],
+    };
+    const server = new Server(this.#scratch, { name: own.node, address }, JSON.stringify(config));
+    this.servers.set(name, server);
+    server.start();
+    return server;
   }
 
   server(cluster: string): Server {

@@ -1,4 +1,4 @@
-import { fleetHealth } from "@meridian/admin";
+import { fleetHealth, isGroup } from "@meridian/admin";
 import { capabilitiesOf, systemAt } from "@meridian/connectors";
 import type { SourceOptions } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
@@ -34,7 +34,7 @@ export async function checkBackends(choice: PlatformChoice, output: Output): Pro
   const rows = backendsOf(fleet);
   // Only a leader reports its region's backends.
   const unknown = fleetHealth(fleet).clusters.flatMap(({ name, leader }) => {
-    return name !== "global" && leader === "" ? name : [];
+    return !isGroup(fleet.clusters[name]) && leader === "" ? name : [];
   });
   const isSound = rows.every(({ state, kept }) => state !== "away" && kept.length === 0);
   const exitCode = isSound && unknown.length === 0 ? exitCodes.ok : exitCodes.partial;

@@ -9,8 +9,9 @@ import {
   type Output,
 } from "./options.ts";
 import { addObservingCommands } from "./observe.ts";
-import { addHoldCommands, addMemberCommands } from "./member.ts";
+import { addHoldCommands, addMemberCommands, inGroup } from "./member.ts";
 import { usageError } from "../failure/command-error.ts";
+import type { TransferTarget } from "../fleet/transfer.ts";
 import type { StatusChoice } from "../fleet/status.ts";
 import type { SessionsChoice } from "../fleet/sessions.ts";
 import type { DashboardChoice } from "../dashboard/dashboard.ts";
@@ -93,16 +94,17 @@ Examples:
 function inCluster(command: Command): Command {
   command.option(
     "--cluster <cluster>",
-    "`global` or a region name (default: --region, or all clusters)",
+    "`global`, a group or a region (default: --region, or all clusters)",
   );
   return outputOption(platformOptions(command));
 }
 
 function addGlobalCommands(program: Command): void {
-  const global = program.command("global").description("manage the leadership of the global tier");
-  const transfer = global
-    .command("transfer")
-    .description("transfer the global leadership to a region or a node")
+  const global = program
+    .command("global")
+    .description("manage the leadership of the global tier or a group");
+  const transfer = inGroup(global.command("transfer"))
+    .description("transfer the leadership to a region or a node")
     .option("--region <region>", "target region; its most up-to-date voter becomes leader")
     .option("--node <node>", "target node")
     .addHelpText(
@@ -110,24 +112,24 @@ function addGlobalCommands(program: Command): void {
       `
 Examples:
   $ meridian global transfer --region eu-central
+  $ meridian global transfer --cluster europe --region eu-west
   $ meridian global transfer --node us-east-global-2 -o json`,
     );
-  outputOption(placeOptions(transfer)).action(async (options: Options & { node?: string }) => {
+  outputOption(placeOptions(transfer)).action(async (options: Options & TransferTarget) => {
     const { region, node, topology, endpoints, output } = options;
     if ((region === undefined) === (node === undefined)) {
       throw usageError("specify exactly one target: --region REGION or --node NODE");
     }
     const { transfer: run } = await import("../fleet/transfer.ts");
-    process.exitCode = await run({ topology, endpoints }, { region, node }, output);
+    process.exitCode = await run({ topology, endpoints }, options, output);
   });
   addForcePromote(global);
   addHoldCommands(global);
 }
 
 function addForcePromote(global: Command): void {
-  const promote = global
-    .command("force-promote")
-    .description("force one region's voters to take over the global tier after quorum loss")
+  const promote = inGroup(global.command("force-promote"))
+    .description("force one region's voters to take over after quorum loss")
     .requiredOption("--region <region>", "region whose voters take over")
     .option(
       "--accept-loss",
@@ -136,20 +138,20 @@ function addForcePromote(global: Command): void {
     .addHelpText(
       "after",
       `
-Starts a new incarnation of the global tier, which rejects members of the old
-one. When those members return, they save the writes that only they have to
+Starts a new incarnation of the global tier or group, which rejects members of
+the old one. When they return, they save the writes that only they have to
 <data>/divergence/ and wait to be added again.
 
 Examples:
   $ meridian global force-promote --region eu-central --accept-loss`,
     );
   outputOption(placeOptions(promote)).action(
-    async (options: Options & { region: string; acceptLoss?: boolean }) => {
-      const { region, acceptLoss = false, topology, endpoints, output } = options;
+    async (options: Options & { cluster: string; region: string; acceptLoss?: boolean }) => {
+      const { cluster, region, acceptLoss = false, topology, endpoints, output } = options;
       const { forcePromote } = await import("../fleet/force-promote.ts");
       // Connect through the promoted region, because the caller's own region may be down.
       const choice = { topology, endpoints, region };
-      process.exitCode = await forcePromote(choice, { region, acceptLoss }, output);
+      process.exitCode = await forcePromote(choice, { cluster, region, acceptLoss }, output);
     },
   );
 }

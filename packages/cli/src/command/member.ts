@@ -29,7 +29,7 @@ export function addHoldCommands(global: Command): void {
   examples(hold, "global hold", "global hold --region us-east");
   outputOption(hold).action(async ({ region, group, output, ...choice }: Options & NewMember) => {
     const { hold: run } = await load();
-    process.exitCode = await run({ ...choice, cluster: "global" }, { group, region }, output);
+    process.exitCode = await run(choice, { group, region }, output);
   });
   const release = globalCommand(global, "release", "release the leadership hold");
   release.addHelpText(
@@ -39,7 +39,7 @@ export function addHoldCommands(global: Command): void {
   );
   examples(release, "global release", "global release --timeout 120000 -o json");
   outputOption(release).action(async ({ output, ...choice }: Options) => {
-    process.exitCode = await (await load()).release({ ...choice, cluster: "global" }, output);
+    process.exitCode = await (await load()).release(choice, output);
   });
 }
 
@@ -63,11 +63,11 @@ function addAdd(member: Command): void {
     )
     .option(
       "--group <group>",
-      "global tier: voter group to join on promotion (default: based on its region)",
+      "in a group: voter group to join on promotion (default: based on its region)",
     )
     .option(
       "--witness",
-      "global tier: add the member as a future witness, which votes and stores the log",
+      "in a group: add the member as a future witness, which votes and stores the log",
     );
   examples(
     command,
@@ -143,13 +143,18 @@ function groupCommand(parent: Command, name: string, description: string): Comma
   const command = parent
     .command(name)
     .description(description)
-    .option("--cluster <cluster>", "`global` or a region name (default: --region)")
-    .option("--region <region>", "region of the cluster, or of a member of the global tier");
+    .option("--cluster <cluster>", "`global`, a group or a region (default: --region)")
+    .option("--region <region>", "region of the cluster, or of a member of a group");
   return outputOption(placed(command));
 }
 
 function globalCommand(global: Command, name: string, description: string): Command {
-  return placed(global.command(name).description(description));
+  return placed(inGroup(global.command(name).description(description)));
+}
+
+/** Adds the option that selects a group. `--group` is taken: it names a voter group. */
+export function inGroup(command: Command): Command {
+  return command.option("--cluster <cluster>", "the group to act on", "global");
 }
 
 function placed(command: Command): Command {

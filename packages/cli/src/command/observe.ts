@@ -66,6 +66,7 @@ function addCheck(program: Command): void {
   const check = program
     .command("check")
     .description("verify the consistency guarantees of a live platform")
+    .option("--cluster <cluster>", "check a group instead of the global tier")
     .addOption(
       new Option("--for <time>", "duration of the check")
         .argParser(duration(1_000, dayMs))

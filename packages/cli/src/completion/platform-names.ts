@@ -7,7 +7,7 @@ import type { Candidate } from "./slot.ts";
 export interface PlatformNames {
   readonly regions: readonly string[];
   readonly nodes: readonly string[];
-  /** Cluster names: "global" and each region that has a cluster. */
+  /** Cluster names: each group, and each region that has a cluster. */
   readonly clusters: readonly string[];
   /** Voter groups of the global tier. */
   readonly groups: readonly string[];

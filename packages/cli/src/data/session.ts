@@ -138,7 +138,7 @@ export async function reading<T>(consistency: string | undefined, read: Promise<
   } catch (error) {
     if (hasCode(error, "GLOBAL_UNAVAILABLE")) {
       const { exitCode, code, message: why, retryable } = failureOf(error);
-      const message = `${why}; use --consistency regional to read this region's copy`;
+      const message = `${why}; use --consistency regional to read this region's copy, if any`;
       throw new CommandError(exitCode, code, message, { cause: error, retryable });
     }
     if (consistency === undefined || !hasCode(error, "UNSUPPORTED")) throw error;

@@ -9,7 +9,7 @@ import type { ITopologyResponse } from "@meridian/wire";
 
 import { channelOpener, type Credentials } from "../connection/certificates.ts";
 import { entryPoints, findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
-import { CommandError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
 
@@ -99,6 +99,22 @@ export async function withChannel<T>(
   }
 }
 
+/** Names a group in a sentence. */
+export function groupInWords(cluster: string): string {
+  return cluster === "global" ? "the global tier" : `group ${cluster}`;
+}
+
+/**
+ * Checks the `--cluster` of a `meridian global` command.
+ * @throws {CommandError} a usage error if it names no group.
+ */
+export function checkGroup({ nodes }: FleetStatus, name: string): void {
+  const voters = nodes.filter(({ role }) => role === "global-voter");
+  const groups = new Set(["global", ...voters.map(({ cluster }) => cluster)]);
+  if (groups.has(name)) return;
+  throw usageError(`there is no group ${name}; the groups are ${[...groups].join(", ")}`);
+}
+
 /** Converts a topology file to its protocol representation. */
 function snapshotOf({ nodes }: Topology): TopologySnapshot {
   return {
@@ -109,7 +125,7 @@ function snapshotOf({ nodes }: Topology): TopologySnapshot {
       group,
       address: node.address,
       addressFrom: node.addressFrom,
-      cluster: tier === "global" ? tier : node.region,
+      cluster: tier === "global" ? (node.memberOf ?? tier) : node.region,
     })),
   };
 }

@@ -5,10 +5,12 @@ import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
-import { lookAtFleet, withChannel } from "./fleet.ts";
+import { checkGroup, groupInWords, lookAtFleet, withChannel } from "./fleet.ts";
 
 /** The region to promote, and whether the operator accepts data loss. */
 export interface Promotion {
+  /** The group. Defaults to the global tier. */
+  readonly cluster?: string | undefined;
   readonly region: string;
   readonly acceptLoss: boolean;
 }
@@ -20,12 +22,12 @@ const electionMsMax = 30_000;
 const pollMs = 250;
 
 /**
- * `meridian global force-promote`: starts a new incarnation of the global tier that consists only
+ * `meridian global force-promote`: starts a new incarnation of a group that consists only
  * of one region's voters. Waits until one of them becomes the leader.
  */
 export async function forcePromote(
   choice: PlatformChoice,
-  { region, acceptLoss }: Promotion,
+  { cluster = "global", region, acceptLoss }: Promotion,
   output: Output,
 ): Promise<ExitCode> {
   if (!acceptLoss) {
@@ -34,20 +36,22 @@ export async function forcePromote(
         "confirm with --accept-loss",
     );
   }
-  const { nodes } = await lookAtFleet(choice);
-  const voters = nodes.filter(({ region: at, role }) => at === region && role === "global-voter");
-  const asked = voters.find(({ status }) => status !== undefined);
+  const fleet = await lookAtFleet(choice);
+  checkGroup(fleet, cluster);
+  const voters = fleet.nodes.filter((it) => it.cluster === cluster && it.role === "global-voter");
+  const asked = voters.find((it) => it.region === region && it.status !== undefined);
   if (asked === undefined) {
-    const message = `no voter of the global tier in ${region} is reachable from this machine`;
+    const group = groupInWords(cluster);
+    const message = `no voter of ${group} in ${region} is reachable from this machine`;
     throw new CommandError(exitCodes.unavailable, "GLOBAL_UNAVAILABLE", message);
   }
   const { incarnation, members } = await withChannel(asked.address, (channel) =>
     channel.forcePromote({ region, acceptLoss }, { deadlineMs }),
   );
-  const leader = await leaderOf(choice, incarnation);
+  const leader = await leaderOf(choice, cluster, incarnation);
   if (output === "json") await printJson({ incarnation, members, leader: leader ?? "" });
   else {
-    await print(`incarnation ${incarnation} of the global tier: ${members.join(", ")}\n`);
+    await print(`incarnation ${incarnation} of ${groupInWords(cluster)}: ${members.join(", ")}\n`);
     await print(
       leader === undefined ? "no leader has been elected yet\n" : `${leader} is the leader\n`,
     );
@@ -55,13 +59,17 @@ export async function forcePromote(
   return leader === undefined ? exitCodes.unavailable : exitCodes.ok;
 }
 
-async function leaderOf(choice: PlatformChoice, incarnation: number): Promise<string | undefined> {
+async function leaderOf(
+  choice: PlatformChoice,
+  cluster: string,
+  incarnation: number,
+): Promise<string | undefined> {
   const startedMs = performance.now();
   for (;;) {
     const { nodes } = await lookAtFleet(choice);
     const leader = nodes.find(({ status }) => {
       return (
-        status?.cluster === "global" &&
+        status?.cluster === cluster &&
         status.incarnation === incarnation &&
         status.state === "leader"
       );

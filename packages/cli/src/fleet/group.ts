@@ -10,11 +10,11 @@ import { passes } from "../data/interruption.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { note } from "../output/print.ts";
-import { knownNodes } from "./fleet.ts";
+import { askTopology, knownNodes } from "./fleet.ts";
 
 /** Options that select a Raft group and set the timeout for changing it. */
 export interface GroupChoice extends PlatformChoice {
-  /** The target cluster: "global" or a region. Defaults to the region that the caller specified. */
+  /** The target cluster: a group or a region. Defaults to the region that the caller specified. */
   readonly cluster?: string | undefined;
   readonly timeout?: number | undefined;
 }
@@ -22,6 +22,8 @@ export interface GroupChoice extends PlatformChoice {
 /** A Raft group and the operator client that changes it. */
 export interface Group {
   readonly cluster: string;
+  /** Whether the cluster is a region, which has no voter groups. */
+  readonly isRegion: boolean;
   readonly operator: GroupOperator;
 }
 
@@ -42,10 +44,14 @@ export async function findGroup(
   waitsFor: (refusal: MeridianError) => boolean = () => false,
 ): Promise<Group> {
   const { asked: region } = findPlatform(choice);
-  const { nodes = [] } = await knownNodes(choice);
+  const known = await knownNodes(choice);
+  // A topology file lacks the clusters that were added after it was written.
+  const isListed = !choice.cluster || known.nodes?.some((it) => it.cluster === choice.cluster);
+  const { nodes = [] } = isListed ? known : await askTopology(choice).catch(() => known);
   const members = nodes.filter(({ role }) => role !== "edge");
   const clusters = [...new Set(members.map(({ cluster = "" }) => cluster))];
   const cluster = chosen(choice, clusters);
+  const isRegion = members.some((it) => it.cluster === cluster && it.role === "regional-voter");
   const seeds = members
     .filter((node) => node.cluster === cluster)
     .map(({ address = "", addressFrom }) => addressFrom?.[region ?? ""] ?? address);
@@ -55,6 +61,7 @@ export async function findGroup(
   ]);
   const operator = new Operator({
     cluster,
+    isGroup: !isRegion,
     seeds,
     openChannel,
     region: region ?? "",
@@ -63,7 +70,7 @@ export async function findGroup(
     nowMs: () => performance.now(),
     pause: (forMs) => pause(forMs),
   });
-  return { cluster, operator };
+  return { cluster, isRegion, operator };
 }
 
 /** Awaits a change, and reports progress on stderr if it is slow. */

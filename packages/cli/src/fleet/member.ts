@@ -6,6 +6,7 @@ import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import { groupInWords } from "./fleet.ts";
 import { findGroup, type GroupChoice, membershipAfter, withProgress } from "./group.ts";
 
 /** Options for `member add`. */
@@ -104,6 +105,7 @@ export async function hold(
   output: Output,
 ): Promise<ExitCode> {
   const found = await findGroup(choice);
+  if (found.isRegion) throw usageError(`${found.cluster} is a region; --cluster must name a group`);
   const group = wanted.group ?? groupToHold(await found.operator.membership(), wanted.region);
   const { membership, changed } = await withProgress(found, found.operator.hold(group));
   const text = `leadership stays in group ${group} until the hold is released`;
@@ -185,7 +187,10 @@ async function show(membership: IMembership, output: Output, result: ShownResult
   await print(table(head, rows));
 }
 
-function groupToHold({ members, leader }: IMembership, region: string | undefined): string {
+function groupToHold(
+  { cluster, members, leader }: IMembership,
+  region: string | undefined,
+): string {
   const voters = members.filter(({ standing }) => standing === "voter");
   const found = voters.find((member) =>
     region === undefined ? member.node === leader : member.region === region,
@@ -193,7 +198,7 @@ function groupToHold({ members, leader }: IMembership, region: string | undefine
   if (found !== undefined) return found.group;
   const regions = [...new Set(voters.map((member) => member.region))].join(", ");
   if (region === undefined) {
-    throw usageError("the global tier has no leader; select a group with --group");
+    throw usageError(`${groupInWords(cluster)} has no leader; select a group with --group`);
   }
   throw usageError(`${region} has no voter group; regions with voter groups: ${regions}`);
 }

@@ -20,16 +20,14 @@ export interface RemoveFlags {
 export async function add(name: string, address: string, options: DataOptions): Promise<ExitCode> {
   const { nodes } = await askTopology({ ...options, endpoints: address, region: undefined });
   const members = nodes
-    .filter(({ cluster, role }) => cluster === name && role !== "edge")
+    .filter(({ cluster, role }) => cluster === name && role.startsWith("regional"))
     .map(({ node, address: own, addressFrom, role }): RegionMember => {
       return { node, address: own, addressFrom, isObserver: role === "regional-observer" };
     });
   if (members.length === 0)
     throw usageError(`the node at ${address} does not belong to region ${name}`);
   const added = await withMeridian(options, ({ regions }) => regions.add(name, members));
-  if (added.silent.length > 0)
-    note(`${added.silent.join(", ")} will be updated after reconnecting`);
-  return await tell(added, "was added", options);
+  return await tellAdded(added, options);
 }
 
 /** `meridian region remove`: removes a region, or lists what must be done first. */
@@ -51,11 +49,24 @@ export async function remove(
       note(`${name} stops accepting writes and replicates its last ones to the other regions`);
     return await regions.remove(name, { force: yes });
   });
-  return await tell(
-    change,
-    dryRun ? "can be removed" : "was removed, and its nodes can be stopped",
-    options,
-  );
+  return await tellRemoved(change, dryRun, options);
+}
+
+/** Reports that a region or a group was added. */
+export function tellAdded(added: RegionChange, options: DataOptions): Promise<ExitCode> {
+  if (added.silent.length > 0)
+    note(`${added.silent.join(", ")} will be updated after reconnecting`);
+  return tell(added, "was added", options);
+}
+
+/** Reports that a region or a group was removed, or can be. */
+export function tellRemoved(
+  change: RegionChange,
+  isDryRun: boolean,
+  options: DataOptions,
+): Promise<ExitCode> {
+  const what = isDryRun ? "can be removed" : "was removed, and its nodes can be stopped";
+  return tell(change, what, options);
 }
 
 async function tell(

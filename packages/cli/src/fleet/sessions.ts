@@ -14,7 +14,7 @@ import { lookAtFleet, withChannel } from "./fleet.ts";
 /** Options that select the clusters whose sessions are listed. */
 export interface SessionsChoice extends PlatformChoice {
   /**
-   * The cluster to list: "global" or a region. Defaults to the region that the caller specified, or
+   * The cluster to list: a group or a region. Defaults to the region that the caller specified, or
    * else all clusters.
    */
   readonly cluster?: string | undefined;

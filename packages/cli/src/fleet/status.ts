@@ -95,6 +95,10 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
     const { verdict } = health.failover;
     await print(`\nready to lose the global leader's region: ${verdictWords[verdict]}\n`);
   }
+  for (const [name, { verdict, reason }] of Object.entries(health.groupFailovers ?? {})) {
+    const why = reason === "" || problems.includes(reason) ? "" : ` (${reason})`;
+    await print(`ready to lose the ${name} leader's region: ${verdictWords[verdict]}${why}\n`);
+  }
   return exitCode;
 }
 

@@ -3,10 +3,12 @@ import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
-import { lookAtFleet, withChannel } from "./fleet.ts";
+import { checkGroup, groupInWords, lookAtFleet, withChannel } from "./fleet.ts";
 
 /** The target of a leadership transfer: a node, or a region's most up-to-date voter. */
 export interface TransferTarget {
+  /** The group. Defaults to the global tier. */
+  readonly cluster?: string | undefined;
   readonly region?: string | undefined;
   readonly node?: string | undefined;
 }
@@ -17,16 +19,18 @@ export interface TransferTarget {
  */
 const deadlineMs = 30_000;
 
-/** `meridian global transfer`: transfers leadership of the global tier. */
+/** `meridian global transfer`: transfers leadership of a group. */
 export async function transfer(
   choice: PlatformChoice,
-  { region, node }: TransferTarget,
+  { cluster = "global", region, node }: TransferTarget,
   output: Output,
 ): Promise<ExitCode> {
-  const { nodes, clusters } = await lookAtFleet(choice);
-  const leader = nodes.find(({ node: name }) => name === clusters["global"]?.leader);
+  const fleet = await lookAtFleet(choice);
+  checkGroup(fleet, cluster);
+  const { nodes, clusters } = fleet;
+  const leader = nodes.find(({ node: name }) => name === clusters[cluster]?.leader);
   if (leader === undefined) {
-    const message = "the global tier has no reachable leader";
+    const message = `${groupInWords(cluster)} has no reachable leader`;
     throw new CommandError(exitCodes.unavailable, "GLOBAL_UNAVAILABLE", message);
   }
   const request = { region: region ?? "", node: node ?? "" };

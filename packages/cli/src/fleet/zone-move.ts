@@ -1,4 +1,4 @@
-import type { LostHome, Meridian, MoveStep } from "@meridian/client";
+import type { HomeMovePlan, LostHome, Meridian, MoveStep } from "@meridian/client";
 import { counted, line } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
@@ -10,6 +10,7 @@ import { note, print, printJson } from "../output/print.ts";
 /** Options for `zone move`. */
 export interface MoveFlags {
   readonly to?: string;
+  readonly dryRun?: boolean;
   readonly lost?: boolean;
   readonly yes?: boolean;
 }
@@ -32,13 +33,18 @@ export async function move(
   if (lost) {
     return await withMeridian(options, (meridian) => giveUp(meridian, prefix, flags, options));
   }
-  if (to === undefined) throw usageError("specify the destination with --to REGION");
+  if (to === undefined) throw usageError("specify the destination with --to REGION or --to GROUP");
+  if (flags.dryRun === true) return await preview(prefix, to, options);
   const done: MoveStep[] = [];
   const onStep = (step: MoveStep): void => {
     done.push(step);
     note(steps[step]);
   };
-  const moved = await withMeridian(options, ({ zones }) => zones.move(prefix, to, { onStep }));
+  const onCopying = (nodes: number): void => note(`${to} has copied ${counted(nodes, "node")}`);
+  const moved = await withMeridian(options, ({ zones }) =>
+    zones.move(prefix, to, { onStep, onCopying }),
+  );
+  for (const text of storesInWords(moved)) note(text);
   if (done.at(-1) === "switched") {
     note(`${to} has not confirmed that it accepts writes: see \`meridian status\``);
   }
@@ -49,6 +55,22 @@ export async function move(
     const result = from === to ? `remains in ${to}` : `moved from ${from} to ${to}`;
     await print(line`${prefix} ${result}: ${counted(nodes, "node")}${pause}\n`);
   }
+  return exitCodes.ok;
+}
+
+/** Describes the etcd stores in a zone that its home does not serve. */
+export function storesInWords({ stores = {} }: Pick<HomeMovePlan, "stores">): readonly string[] {
+  return Object.entries(stores).map(([root, cluster]) => {
+    return `the etcd store ${root} stays in ${cluster}: its clients stop if ${cluster} is lost`;
+  });
+}
+
+async function preview(prefix: string, to: string, options: DataOptions): Promise<ExitCode> {
+  const plan = await withMeridian(options, ({ zones }) => zones.planMove(prefix, to));
+  for (const text of storesInWords(plan)) note(text);
+  const size = counted(plan.nodes, "node");
+  if (options.output === "json") await printJson(plan);
+  else await print(line`${prefix} would move from ${plan.from} to ${to}: ${size}\n`);
   return exitCodes.ok;
 }
 

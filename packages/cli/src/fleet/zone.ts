@@ -1,4 +1,4 @@
-import type { ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
+import type { Meridian, ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
 import { line, listOf } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
@@ -8,11 +8,13 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { print, printJson } from "../output/print.ts";
 import { noteWildcard } from "../output/wildcard.ts";
+import { storesInWords } from "./zone-move.ts";
 
 /** Zone settings given on the command line. */
 export interface ZoneFlags {
   readonly consistency?: ZoneSettings["consistency"];
   readonly home?: string;
+  readonly replicate?: string;
   readonly conflict?: ZoneSettings["conflict"];
   readonly priority?: string;
   readonly degraded?: ZoneSettings["degraded"];
@@ -40,7 +42,7 @@ const columns: readonly Column<ZoneSettings>[] = [
     cell: ({ consistency, acks = "async" }) => (consistency === "strict" ? "" : acks),
     expendable: 1,
   },
-  { head: "REPLICATE", cell: ({ replicate = "all" }) => String(replicate), expendable: 3 },
+  { head: "REPLICATE", cell: replicateOf, expendable: 3 },
   { head: "RESIDENCY", cell: ({ residency = "all" }) => String(residency), expendable: 2 },
 ];
 /** The edge column, shown only if some zone is not fully mirrored to edges. */
@@ -61,7 +63,11 @@ export async function show(path: string, options: DataOptions): Promise<ExitCode
     throw new CommandError(exitCodes.noNode, "NO_NODE", `${path} is not in any zone`);
   }
   if (options.output === "json") await printJson({ path, zone });
-  else await print(tableOf([zone]));
+  else {
+    const copies = zone.copiedBy?.map((cluster) => `${cluster} keeps a copy because of a move`);
+    const notes = [...(copies ?? []), ...storesInWords(zone)].map((text) => line`${text}\n`);
+    await print([tableOf([zone]), ...notes].join(""));
+  }
   return exitCodes.ok;
 }
 
@@ -72,7 +78,9 @@ export async function put(
   options: DataOptions,
 ): Promise<ExitCode> {
   const change = changeOf(prefix, flags);
-  const plan = await withMeridian(options, (meridian) => meridian.zones.put(prefix, change));
+  const plan = await withMeridian(options, async (meridian) =>
+    meridian.zones.put(prefix, await settled(meridian, prefix, change)),
+  );
   await tell(plan, options);
   return exitCodes.ok;
 }
@@ -84,7 +92,9 @@ export async function plan(
   options: DataOptions,
 ): Promise<ExitCode> {
   const change = changeOf(prefix, flags);
-  const found = await withMeridian(options, (meridian) => meridian.zones.plan(prefix, change));
+  const found = await withMeridian(options, async (meridian) =>
+    meridian.zones.plan(prefix, await settled(meridian, prefix, change)),
+  );
   await tell(found, options);
   return found.misfits.length === 0 ? exitCodes.ok : exitCodes.conflict;
 }
@@ -99,10 +109,13 @@ export async function remove(prefix: string, options: DataOptions): Promise<Exit
 function changeOf(prefix: string, flags: ZoneFlags): ZoneChange {
   noteWildcard(prefix);
   const { consistency, home, conflict, priority, degraded, residency, outside } = flags;
-  const { acks, acksShort, edge } = flags;
-  const change = {
+  const { acks, acksShort, edge, replicate } = flags;
+  return {
     ...(consistency && { consistency }),
     ...(home !== undefined && { home }),
+    ...(replicate !== undefined && {
+      replicate: replicate === "none" ? replicate : regionsOf(replicate),
+    }),
     ...(conflict && { conflict }),
     ...(priority !== undefined && { priority: listOf(priority) }),
     ...(degraded && { degraded }),
@@ -112,12 +125,21 @@ function changeOf(prefix: string, flags: ZoneFlags): ZoneChange {
     ...(acksShort && { acksShort }),
     ...(edge && { edge }),
   };
-  if (Object.keys(change).length === 0) {
-    throw usageError(
-      "specify a setting to change, such as --conflict counter; --help lists all settings",
-    );
-  }
-  return change;
+}
+
+/** Without settings, a new zone is a part of the zone above it, so that it can move on its own. */
+async function settled(
+  { zones }: Meridian,
+  prefix: string,
+  change: ZoneChange,
+): Promise<ZoneChange> {
+  if (Object.keys(change).length > 0) return change;
+  const above = await zones.show(prefix);
+  if (above !== undefined && above.prefix !== prefix && above.consistency !== "eventual")
+    return { consistency: above.consistency };
+  throw usageError(
+    "specify a setting to change, such as --conflict counter; --help lists all settings",
+  );
 }
 
 /** Parses a list of regions, or `all`. */
@@ -140,6 +162,11 @@ function tableOf(zones: readonly ZoneSettings[]): string {
   const isSpared = zones.some(({ edge = "mirror" }) => edge !== "mirror");
   const shown = isSpared ? [...columns, edgeColumn] : columns;
   return fittingTable(shown, zones, terminalWidth());
+}
+
+function replicateOf({ consistency, home = "", degraded, replicate }: ZoneSettings): string {
+  const isUnmirrored = consistency === "strict" && home !== "" && degraded !== "provisional";
+  return String(replicate ?? (isUnmirrored ? "none" : "all"));
 }
 
 /** Formats a zone's conflict policy, or returns "" if the zone cannot have conflicts. */

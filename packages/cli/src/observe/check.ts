@@ -2,19 +2,22 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { ConsistencyScore, Violation } from "@meridian/admin";
 import { startChecks } from "@meridian/fleet";
+import { globalCluster, groupsPath } from "@meridian/tree";
 
 import type { Output } from "../command/options.ts";
 import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { interruption } from "../data/interruption.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { lookAtFleet } from "../fleet/fleet.ts";
+import { checkGroup, lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 
 /** Options for `meridian check`. */
 export interface CheckChoice extends PlatformChoice {
   readonly for: number;
+  /** The group that receives the writes. Defaults to the global tier. */
+  readonly cluster?: string;
 }
 
 const fleetPeriodMs = 2_000;
@@ -23,10 +26,14 @@ const violationsMax = 100;
 /** `meridian check`: checks the consistency guarantees. Exits with code 1 if any was violated. */
 export async function check(choice: CheckChoice, output: Output): Promise<ExitCode> {
   const violations: Violation[] = [];
-  const checks = await startChecks(accessTo(choice), (violation) => {
+  const { cluster = globalCluster } = choice;
+  const records = cluster === globalCluster ? undefined : `${groupsPath}/${cluster}`;
+  if (records !== undefined) checkGroup(await lookAtFleet(choice), cluster);
+  const onViolation = (violation: Violation): void => {
     if (violations.length < violationsMax) violations.push(violation);
     if (output === "text") note(`${violation.text}: ${JSON.stringify(violation.evidence)}`);
-  });
+  };
+  const checks = await startChecks(accessTo(choice), onViolation, records);
   const seconds = Math.round(choice.for / 1_000);
   if (output === "text")
     note(`checking for ${seconds} s; press Ctrl-C to stop early and see the results so far`);

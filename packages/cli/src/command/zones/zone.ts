@@ -43,6 +43,7 @@ Examples:
       "zone put /global/settings --degraded provisional",
       "zone put /patients --consistency regional --home eu-west --residency eu-west,eu-central",
       "zone put /regions/{region}/orders --acks 1",
+      "zone put /users/eu --home europe --replicate eu-west",
       "zone put /global/keys --edge none",
     ]),
   ).action(async (prefix: string, options: DataOptions & ZoneFlags) => {
@@ -55,13 +56,14 @@ Examples:
   ).action(async (prefix: string, options: DataOptions & ZoneFlags) => {
     process.exitCode = await (await load()).plan(prefix, options, options);
   });
-  dataCommand(zone, "move <prefix>", "move a regional zone and its data to another home region", [
+  dataCommand(zone, "move <prefix>", "move a zone and its data to another region or group", [
     "zone move /carts --to eu-west",
+    "zone move /trips --to europe --dry-run",
     "zone move /carts --lost --yes",
   ])
-    .option(
-      "--to <region>",
-      "new home region; specifying the current home cancels a move in progress",
+    .option("--to <cluster>", "a region, a group or `global`; the current home cancels a move")
+    .addOption(
+      new Option("--dry-run", "show what would move, and change nothing").conflicts("lost"),
     )
     .option("--lost", "the home region is lost: promote the best copy, and report the data loss")
     .option("--yes", "with --lost: accept the data loss")
@@ -85,7 +87,8 @@ function settings(command: Command): Command {
         "eventual",
       ]),
     )
-    .option("--home <region>", "regional zones: home region, or {region}")
+    .option("--home <cluster>", "a regional zone's region, or {region}; a strict zone's group")
+    .option("--replicate <region,...>", "regions whose copies serve reads, or `all` or `none`")
     .addOption(
       new Option(
         "--conflict <policy>",
