@@ -96,6 +96,8 @@ class Run {
       });
       await stage.scene.run(this.#chance() * 1_000);
     }
+    // The move must meet the leases at every age, also just before their clients look at them.
+    await stage.scene.run(this.#chance() * 6_000);
     for (const to of ["eu-west", "us-west"]) {
       await stage.done(operator.zones.move(this.#prefix, to));
       await stage.scene.run(1_000 + this.#chance() * 4_000);

@@ -5,7 +5,7 @@ export const platformPlants: readonly Plant[] = [
   {
     name: "propagation-gap",
     what: "a change stream that resumes goes on with what is new",
-    file: "packages/serving/src/changes/change-feed.ts",
+    file: "packages/serving/src/changes/change-consumer.ts",
     find: "    this.#cursor = compacted ? tree.appliedIndex : from;",
     replace: "    this.#cursor = tree.appliedIndex;",
     scenario: "platform",

@@ -24,7 +24,7 @@ export const residencyPlants: readonly Plant[] = [
     name: "restricted-snapshot-sent",
     what: "a snapshot for another region has the restricted zones in it",
     file: "packages/tree/src/remote/seed.ts",
-    find: "    if (!mayLeave(path)) return false;\n",
+    find: " || !mayLeave(path)",
     replace: "",
     scenario: "residency",
     seedsMax: 20,
