@@ -89,6 +89,8 @@ export class NodeStream {
    * earlier position.
    */
   readonly shown: PositionMap = new PositionMap();
+  /** The latest version of the zone table that the node has announced. */
+  zonesVersion = 0;
   welcome: IWelcome | undefined;
   /** The leader that the node named last, or "". */
   leader = "";
@@ -300,7 +302,7 @@ export class NodeStream {
     this.#silentTicks = 0;
     this.pooled.heardAtMs = this.heardAtMs;
     if (frame.welcome !== undefined) this.#onWelcome(frame.welcome);
-    if (frame.zonesVersion > 0) this.#events.onZones(frame.zonesVersion);
+    if (frame.zonesVersion > 0) this.#onZones(frame.zonesVersion);
     if (frame.renewal !== undefined) this.#onRenewal(frame.renewal);
     if (frame.leader) this.#onLeader(frame.leader);
     this.#onContent(frame);
@@ -337,12 +339,17 @@ export class NodeStream {
     if (!this.#down) this.#events.onLeader(this);
   }
 
+  #onZones(version: number): void {
+    this.zonesVersion = version;
+    this.#events.onZones(version);
+  }
+
   #onWelcome(welcome: IWelcome): void {
     this.welcome = welcome;
     this.leader = welcome.leader;
     this.servedBy = servedByOf(welcome);
     this.#confirm(0);
-    if (welcome.zonesVersion > 0) this.#events.onZones(welcome.zonesVersion);
+    if (welcome.zonesVersion > 0) this.#onZones(welcome.zonesVersion);
     this.#events.onWelcome(this, welcome);
   }
 

@@ -30,6 +30,8 @@ export class Directory implements Vantage {
   readonly groups: readonly string[];
   /** The zone table, which maps each path to its policy. */
   readonly zones: ZoneTable;
+  /** The version of that table. A handwritten topology has none. */
+  readonly zonesVersion: number | undefined;
   /** The regions, grouped by the roles of their nodes. */
   readonly sites: Sites;
   /** The caller's own region, which may have no cluster. */
@@ -44,6 +46,7 @@ export class Directory implements Vantage {
   constructor(topology: TopologySnapshot, callerRegion: string, order: () => number) {
     this.callerRegion = callerRegion;
     this.zones = new ZoneTable(topology.zones ?? []);
+    this.zonesVersion = topology.zonesVersion;
     const edges: Place[] = [];
     for (const node of shuffle(topology.nodes ?? [], order)) {
       const place = {

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { MeridianError, Tier } from "@meridian/wire";
 import type { Settle } from "../connection/pending-request.ts";
 import { invalidArgument } from "../invalid-argument.ts";
 import { consistencyNumber, stalenessBound } from "../operations/receipt.ts";
@@ -234,7 +234,36 @@ export class ReadRunner {
     const isOfOwner = step.consistency === "strict" || reading.isOfOwner === true;
     const ownedPath = isOfOwner ? reading.path : undefined;
     const submission = { request, isWrite: false, ...limits, origins, ownedPath, settle };
+    if (movedFrom !== undefined && !isOfOwner) {
+      submission.settle = this.#unlessOutdated(policy, origins, settle);
+    }
     submitUntil(reading.signal, pipeline, submission);
+  }
+
+  /**
+   * Discards the answer of a mirror that may have missed the move of a zone.
+   *
+   * Suppose the zone has moved from A to B, and the client has written at B. A mirror without the
+   * new table waits only for the client's position in A, and answers with the old value.
+   */
+  #unlessOutdated(
+    { prefix, home }: ZonePolicy,
+    origins: readonly string[],
+    settle: Settle,
+  ): Settle {
+    const { zonesVersion = 0 } = this.#context.directory();
+    const seen = this.#context.token.of(origins);
+    return (error, response, stream) => {
+      const isAnswer = stream !== undefined && (error === undefined || error.code === "NO_NODE");
+      const isOutdated =
+        isAnswer &&
+        stream.zonesVersion < zonesVersion &&
+        (stream.welcome?.cluster !== home || stream.welcome.tier === Tier.EDGE) &&
+        seen.some((position) => !stream.shown.covers(position));
+      if (!isOutdated) return settle(error, response, stream);
+      const message = `the mirror of ${prefix} has an outdated zone table`;
+      settle(new MeridianError("STALE", message, { hint: home }), undefined, undefined);
+    };
   }
 
   /** Reads from a majority of the regions that hold the path. */
