@@ -58,6 +58,10 @@ const attemptsMax = 8;
  */
 export class Settler {
   readonly #options: SettlerOptions;
+  /** Earlier leaders may have sent the writes up to this index to any group. */
+  readonly #inheritedIndex: number;
+  /** The index of the last write that this leader has sent to each group. */
+  readonly #sent = new Map<string, number>();
   #isBusy = false;
   #isStopped = false;
   #partsMax = partsMax;
@@ -71,6 +75,7 @@ export class Settler {
   /** The replica must be the leader and must have applied all entries from earlier terms. */
   constructor(options: SettlerOptions) {
     this.#options = options;
+    this.#inheritedIndex = options.replica.tree.appliedIndex;
   }
 
   /** Resumes work after the replica has applied entries. */
@@ -111,18 +116,21 @@ export class Settler {
 
   /**
    * Reads this region's markers, that of `group` first. Once zones have moved, the last transaction
-   * may have been applied in any group.
+   * may have been applied in another group. The rest are not asked, because they may be down.
    */
   #markers(group: string, writes: readonly ProvisionalWrite[]): Promise<readonly Marker[]> {
     const { replica, treeOf, region } = this.#options;
     const { regionList, holding } = replica.tree;
-    const hasMoved =
+    const oldest = writes[0]?.index ?? 0;
+    const mayBeAnywhere =
+      oldest <= this.#inheritedIndex &&
       holding.isSelective &&
       holding.zones.zones.some((zone) => {
         return zone.moved !== undefined && writes.some(({ path }) => isWithin(path, zone.prefix));
       });
     const listed = regionList.flatMap((it) => (it.voters && it.state === "added" ? it.region : []));
-    const groups = new Set(hasMoved ? [group, globalCluster, ...listed] : [group]);
+    const isInDoubt = (it: string): boolean => mayBeAnywhere || (this.#sent.get(it) ?? 0) >= oldest;
+    const groups = new Set([group, ...[globalCluster, ...listed].filter(isInDoubt)]);
     return Promise.all(
       [...groups].map(async (it) => markerOf(await treeOf(it).read(markerPath(region, it)))),
     );
@@ -187,6 +195,7 @@ export class Settler {
     const { operations, settlements, losses } = replay;
     // Record the losses first: after a crash the replaced values would be unknown.
     if (losses.length > 0) await this.#note({ settlements: [], losses });
+    this.#sent.set(group, Math.max(this.#sent.get(group) ?? 0, ...writes.map((it) => it.index)));
     try {
       await owner.write([markerAfter(path, marker, settlements), ...operations]);
     } catch (error) {
