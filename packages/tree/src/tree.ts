@@ -83,7 +83,10 @@ export class Tree {
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt">>;
   readonly requests: Pick<State["requests"], "get" | "isDue">;
   readonly formerHomes: Pick<State["formerHomes"], "at">;
-  readonly handovers: Pick<State["handovers"], "of" | "arrivalOf" | "awaitsCopy" | "unseen">;
+  readonly handovers: Pick<
+    State["handovers"],
+    "of" | "arrivalOf" | "wasDropped" | "awaitsCopy" | "unseen"
+  >;
   readonly #state: State;
   /** The most recently computed zone digest. */
   #digested: { index: number; path: string; digest: ZoneDigest } | undefined;

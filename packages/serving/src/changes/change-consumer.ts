@@ -30,12 +30,14 @@ import { Inventory } from "./inventory.ts";
 import type { OversizedChanges } from "./oversized-changes.ts";
 import type { Popularity } from "./popularity.ts";
 import type { OutgoingCopies, OutgoingCopy } from "./outgoing-copies.ts";
+import { refuseUncopied } from "../reads/missing-copy.ts";
 import { refuseTorn } from "../reads/torn-paths.ts";
 import { StreamAccess } from "./stream-access.ts";
 import {
   lacks,
   outside,
   popularFor,
+  readPrefixes,
   refuseGaps,
   sharedIndex,
   whereElse,
@@ -320,7 +322,9 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const position = { cluster: place.cluster, incarnation, index: tree.appliedIndex };
     if (this.#turnsAway(open, position) || !this.#mayEnter(access)) return;
     const refusal =
-      refuseTorn(this.#member, wholeRoots(open), true) ?? refuseGaps(this.#member, open);
+      refuseTorn(this.#member, wholeRoots(open), true) ??
+      refuseGaps(this.#member, open) ??
+      refuseUncopied(this.#member, readPrefixes(open), true);
     if (refusal === undefined) this.#start(open, access, position);
     else this.#refuse(refusal);
   }
@@ -349,6 +353,8 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #needsSnapshot(open: IOpenChanges, { identities }: StreamAccess, from: number): boolean {
     if (from === 0 || !this.#member.tree.reaches(from) || lacks(this.#member, open, from))
       return true;
+    const { handovers } = this.#member.tree;
+    if (readPrefixes(open).some((prefix) => handovers.wasDropped(prefix, from))) return true;
     return this.#feed.oversized.follows({ open, identities }, from);
   }
 

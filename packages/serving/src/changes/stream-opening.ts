@@ -42,8 +42,7 @@ export function whereElse(
 
 /** Refuses a reader's prefix above a group's zone whose changes never reach this cluster. */
 export function refuseGaps({ tree, place }: ServingNode, open: IOpenChanges): Refusal | undefined {
-  if (open.unpacks || open.ownOnly || open.takesInventory) return undefined;
-  const [gap] = open.prefixes.flatMap((prefix) =>
+  const [gap] = readPrefixes(open).flatMap((prefix) =>
     gapsBelow(tree.holding, prefix).filter(isInGroup),
   );
   if (gap === undefined) return undefined;
@@ -52,6 +51,11 @@ export function refuseGaps({ tree, place }: ServingNode, open: IOpenChanges): Re
     code: "UNSUPPORTED",
     message: `${place.cluster} does not store ${gap.prefix}: ${remedy}`,
   };
+}
+
+/** The prefixes of an application's stream. Clusters, edges and backups follow the zone table. */
+export function readPrefixes(open: IOpenChanges): readonly string[] {
+  return open.unpacks || open.ownOnly || open.takesInventory ? [] : open.prefixes;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { isInGroup, refuseByRules, type Tree, validatePath, zonesPath } from "@meridian/tree";
+import { refuseByRules, type Tree, validatePath, zonesPath } from "@meridian/tree";
 import { Consistency, type IPosition, type IRequest } from "@meridian/wire";
 import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
 import type { Clock } from "../clock.ts";
@@ -12,6 +12,7 @@ import { PositionWaiters, type WaitEnd } from "./position-waiters.ts";
 import type { PacedReads } from "./paced-reads.ts";
 import { aspectOf } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
+import { awaitsFirstCopy } from "./missing-copy.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
 import { refuseTornRead } from "./torn-paths.ts";
@@ -294,11 +295,17 @@ export class Reads {
     const lost = refuseLostHistory(this.#member, pathOf(request), request.after);
     if (lost !== undefined) return refuse(request, respond, lost);
     const after = positionsAfterMove(this.#member, pathOf(request), request.after);
+    const { zonesInForce } = this.#member.tree;
+    const answer = (): void => {
+      // Under a new table, this node may have dropped the zone, or must wait for another owner.
+      if (this.#member.tree.zonesInForce === zonesInForce) this.#answer(open, plan);
+      else this.execute(request, open.reader, deadlineAtMs, respond, paced);
+    };
     let hasWaited = false;
     this.#await(after, concerns, deadlineAtMs, (refusal) => {
       if (refusal !== undefined) refuse(request, respond, refusal);
-      else if (hasWaited && paced?.isHolding) paced.add(() => this.#answer(open, plan));
-      else this.#answer(open, plan);
+      else if (hasWaited && paced?.isHolding) paced.add(answer);
+      else answer();
     });
     hasWaited = true;
   }
@@ -427,8 +434,7 @@ function lacksCopy(tree: Tree, owner: string, request: IRequest): boolean {
   const cursor = tree.cursors().get(owner);
   if (cursor === undefined || !tree.handovers.awaitsCopy(cursor)) return cursor === undefined;
   return (request.multiRead?.parts ?? [{ path: pathOf(request) }]).some(({ path }) => {
-    const { zone } = tree.ownership(path);
-    return isInGroup(zone) || tree.isGroup(zone.moved?.from ?? "");
+    return awaitsFirstCopy(tree, path);
   });
 }
 

@@ -9,7 +9,7 @@ import { type ServingNode, positionOf } from "../serving-node.ts";
 import type { Refusal } from "../refusal.ts";
 import { refuseElsewhere } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
-import { refuseUnheard } from "./unheard-watch.ts";
+import { refuseOpening, refuseUnheard } from "./unheard-watch.ts";
 import { WatchAccess } from "./watch-access.ts";
 import { isKnownKind, isOnce } from "./watch-events.ts";
 import type { Progress } from "./watch-origins.ts";
@@ -74,7 +74,7 @@ export class SessionWatches implements WatchSink {
     if (fault !== undefined) return { code: "BAD_PATH", message: fault };
     if (isKnownKind(kind)) {
       return (
-        refuseElsewhere(this.#source.member, path) ?? refuseUnheard(this.#source.member, watch)
+        refuseElsewhere(this.#source.member, path) ?? refuseOpening(this.#source.member, watch)
       );
     }
     return {

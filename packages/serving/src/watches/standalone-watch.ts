@@ -12,7 +12,7 @@ import { isOnce } from "./watch-events.ts";
 import type { Progress } from "./watch-origins.ts";
 import type { WatchResume } from "./watch-resume.ts";
 import type { WatchReport } from "./watch-report.ts";
-import { refuseUnheard } from "./unheard-watch.ts";
+import { refuseOpening, refuseUnheard } from "./unheard-watch.ts";
 
 /** Maximum bytes of events that the client may leave unread. Beyond this, the stream is closed. */
 const bufferedBytesMax = 1024 * 1024;
@@ -62,7 +62,7 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     const { watches, member } = this.#source;
     const refused =
       refuseElsewhere(member, request.path) ??
-      refuseUnheard(member, request) ??
+      refuseOpening(member, request) ??
       this.access.refuse(request);
     if (refused !== undefined) return refused;
     const own = positionOf(this.#source.member);

@@ -1,4 +1,6 @@
 import { Holding, isInGroup, type Zone } from "@meridian/tree";
+import type { IWatch } from "@meridian/wire";
+import { refuseUncopied } from "../reads/missing-copy.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { isRecursive, type WatchSubject } from "./watch-events.ts";
@@ -39,6 +41,13 @@ export function refuseUnheard(
   const where = hint === "" ? "on a regional node" : `in ${hint}`;
   const message = `${place.node} does not receive all changes to ${path}: watch it ${where}`;
   return { code: "MOVED", message, hint };
+}
+
+/** Like `refuseUnheard`, but a new watch that can go elsewhere also needs the zones' data here. */
+export function refuseOpening(member: ServingNode, watch: IWatch): Refusal | undefined {
+  const refusal = refuseUnheard(member, watch);
+  if (refusal !== undefined || watch.isUnresumable) return refusal;
+  return refuseUncopied(member, [watch.path], isRecursive(watch.kind));
 }
 
 /** The zones below a path that a cluster does not store. */

@@ -6,6 +6,7 @@ import { Holding } from "./holding.ts";
 export interface HoldingState extends ResidentState {
   readonly holding: Holding;
   readonly edgeRegion: string | undefined;
+  readonly handovers: { readonly dropped: Map<string, number> };
   copyAnew(cluster: string): void;
 }
 
@@ -23,6 +24,7 @@ export function switchHolding(state: HoldingState, zones: ZoneTable): void {
   const isAway = (path: string): boolean => !now.has(path);
   for (const root of new Set([...fixed, ...zones.roots(regions)])) {
     if (isAway(root)) {
+      if (before.has(root)) state.handovers.dropped.set(root, state.appliedIndex);
       if (before.has(root) || !fixed.has(root)) removeBelow({ nodes, fixed }, root, isAway);
     } else if (!before.has(root) && state.edgeRegion === undefined) {
       const { cluster } = now.zones.ownership(root);

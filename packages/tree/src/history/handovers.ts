@@ -1,4 +1,5 @@
 import type { Position } from "../change.ts";
+import { isWithin } from "../nodes/path.ts";
 import type { Ownership } from "../zones/zone.ts";
 import { changedPrefixes } from "../zones/zone-switch.ts";
 import { isUncovered, type ZoneTable } from "../zones/zone-table.ts";
@@ -46,6 +47,8 @@ export class Handovers {
   #start: readonly Position[] = [];
   /** On an edge, the clusters that its region may be copying anew. Its own cursors never rewind. */
   readonly #awaited = new Set<string>();
+  /** The local index at which this tree last ceased to store a zone, by the zone's root. */
+  readonly dropped: Map<string, number> = new Map();
   /** The zones that have left a new home of which this tree had no copy yet. */
   unseen: readonly Unseen[] = [];
 
@@ -56,6 +59,7 @@ export class Handovers {
   /** Forgets the handovers before these positions. */
   reset(positions: readonly Position[]): void {
     this.#replaced = [];
+    this.dropped.clear();
     this.#start = positions;
   }
 
@@ -75,6 +79,13 @@ export class Handovers {
     for (const { prefix, home, moved } of this.#tree.zones.zones) {
       if (moved !== undefined && zones.ownership(prefix).cluster !== home) this.#awaited.add(home);
     }
+  }
+
+  /** Whether the history after a local index omits writes at or below a path. */
+  wasDropped(path: string, afterIndex: number): boolean {
+    return [...this.dropped].some(([root, index]) => {
+      return index > afterIndex && (isWithin(root, path) || isWithin(path, root));
+    });
   }
 
   /** Records a cursor of the region that an edge follows. */

@@ -38,11 +38,13 @@ export function applyRemote(
     const draft = state.draft(index, timeMs);
     takeTransaction(state, draft, transaction);
     taken.push(...state.finish(draft, transaction, index).transactions);
+    // A table may require a new copy of the cluster that has sent it. The changes after that table
+    // build on data that only the copy brings.
+    if ((isSelective || state.holding.isSelective) && state.cursors.get(origin)?.index === 0) {
+      return { ...unchanged(index), transactions: taken };
+    }
   }
-  // A table among these changes may require a new copy of the cluster that has sent it.
-  const isDue =
-    (isSelective || state.holding.isSelective) && state.cursors.get(origin)?.index === 0;
-  state.cursors.set(origin, { cluster: origin, incarnation, index: isDue ? 0 : to });
+  state.cursors.set(origin, { cluster: origin, incarnation, index: to });
   return { ...unchanged(index), transactions: taken };
 }
 
