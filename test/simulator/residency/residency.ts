@@ -4,6 +4,7 @@ import { Counter } from "../platform/counter.ts";
 import { must } from "../platform/failure.ts";
 import type { Counts, Scenario, Trace } from "../scenario.ts";
 import { Stage, writerRegions } from "../writers/stage.ts";
+import { groups, moveRestricted, writeToWrongGroup } from "./groups.ts";
 import { homes, MarkedWork } from "./work.ts";
 
 /** `later` starts with no residency, so its data is already everywhere when it is restricted. */
@@ -20,6 +21,12 @@ const zones = [
   { prefix: "/plain", consistency: "regional", home: "eu-west" },
 ];
 
+/** In a run without groups, the global tier owns these. */
+const groupZones = [
+  { prefix: "/club", consistency: "strict", home: "near", residency: homes["club"] },
+  { prefix: "/open", consistency: "strict", home: "wide" },
+];
+
 const roundsMax = 12;
 
 /** Searches all traffic and storage in other regions for marked data from restricted zones. */
@@ -34,6 +41,8 @@ export const residency: Scenario = {
     "written:pair": 0.8,
     "written:vault": 0.8,
     "written:later": 0.8,
+    "written:club": 0.8,
+    groups: 0.4,
     removed: 0.5,
     routed: 0.9,
   },
@@ -45,6 +54,7 @@ class Run {
   readonly #counter = new Counter();
   readonly #stage: Stage;
   readonly #work: MarkedWork;
+  readonly #hasGroups: boolean;
   #cut: string | undefined;
   #isLifted = false;
   /** The first mark found in a forbidden place. */
@@ -54,8 +64,10 @@ class Run {
     this.#trace = trace;
     this.#chance = randomOf(seed ^ 0x7e5);
     const regionalVoters = this.#chance() < 0.7 ? 1 : 3;
-    trace.setup(`${regionalVoters} voters a region`);
-    this.#stage = new Stage(seed, { globalVoters: 1, regionalVoters }, (region, bytes) => {
+    this.#hasGroups = seed % 2 === 1;
+    trace.setup(`${regionalVoters} voters a region, ${this.#hasGroups ? "with" : "no"} groups`);
+    const shape = { globalVoters: 1, regionalVoters, groups: this.#hasGroups ? groups : [] };
+    this.#stage = new Stage(seed, shape, (region, bytes) => {
       this.#search(region, bytes, "was sent to");
     });
     this.#work = new MarkedWork(this.#stage, this.#counter, this.#chance);
@@ -63,8 +75,10 @@ class Run {
 
   async run(): Promise<Counts> {
     const stage = this.#stage;
-    await stage.start(zones);
+    const further = groupZones.map((zone) => (this.#hasGroups ? zone : { ...zone, home: "" }));
+    await stage.start([...zones, ...further]);
     await this.#writeUnknowing();
+    if (this.#hasGroups) await this.#writeInGroups();
     for (let round = 0; round < roundsMax; round += 1) {
       if (round === roundsMax / 2) await this.#restrictLater();
       else await this.#disturb();
@@ -83,6 +97,8 @@ class Run {
     // A search that finds nothing at all would prove nothing.
     await stage.scene.until("apac has what it may", () => this.#found("apac", "mark-plain-last"));
     await this.#work.check();
+    if (this.#hasGroups) await moveRestricted(stage);
+    this.#check();
     await this.#liftRestriction();
     for (const { client } of stage.clients) await stage.done(client.close());
     return this.#counter.all;
@@ -109,7 +125,15 @@ class Run {
     );
     await stage.done(stale.client.close());
     must(this.#found("eu-west", "mark-fresh"), () => "the write has not reached its home");
-    must(!this.#found("global", "mark-fresh"), () => "mark-fresh is on a disk of the global tier");
+    must(!this.#found("us-east", "mark-fresh"), () => "mark-fresh is on a disk of the global tier");
+  }
+
+  async #writeInGroups(): Promise<void> {
+    await writeToWrongGroup(this.#stage);
+    // No region mirrors /open, so only the witness has this mark in apac.
+    must(this.#found("apac", "mark-open"), () => "the search misses the log of a witness");
+    this.#check();
+    this.#counter.count("groups");
   }
 
   /** Restricts a zone that was mirrored everywhere to its home. */
@@ -171,7 +195,7 @@ class Run {
       this.#counter.count("cuts");
     }
     if (this.#chance() > 0.3) return;
-    const clusters = ["global", ...writerRegions];
+    const clusters = [...new Set(stage.scene.topology.map(({ cluster }) => cluster))];
     const cluster = clusters[Math.floor(this.#chance() * clusters.length)] ?? "global";
     this.#tell(`a member of ${cluster} restarts`);
     this.#counter.count("restarts");
@@ -183,7 +207,7 @@ class Run {
   /** Checks that no data was sent to, or stored in, a region where it was never allowed. */
   #check(): void {
     must(this.#leak === undefined, () => this.#leak ?? "");
-    for (const region of writerRegions) {
+    for (const region of [...writerRegions, "us-east"]) {
       for (const mark of marksOutside(region)) {
         must(!this.#found(region, mark), () => `${mark} is on a disk in ${region}`);
       }
@@ -201,9 +225,12 @@ class Run {
     return ["apac", "us-west"].every((region) => !this.#found(region, "mark-later"));
   }
 
+  /** Searches every disk in a region, those of groups and their witnesses too. */
   #found(region: string, mark: string): boolean {
-    const group = this.#stage.group(region);
-    return group.names.some((name) => (group.disk(name)?.find(Buffer.from(mark)) ?? []).length > 0);
+    const nodes = this.#stage.scene.topology.filter((node) => node.region === region);
+    return nodes.some(({ cluster, node }) => {
+      return (this.#stage.group(cluster).disk(node)?.find(Buffer.from(mark)) ?? []).length > 0;
+    });
   }
 
   #tell(text: string): void {
@@ -213,7 +240,7 @@ class Run {
 
 /** Marks that a region must never hold. Excludes `later` marks written before the restriction. */
 function marksOutside(region: string): readonly string[] {
-  const always = Object.entries(homes).filter(([zone]) => zone !== "later");
+  const always = Object.entries(homes).filter(([zone]) => zone !== "later" && zone !== "plain");
   const marks = always.filter(([, allowed]) => !allowed.includes(region));
   const after = region === "eu-west" ? [] : ["mark-after"];
   return [...marks.map(([zone]) => `mark-${zone}`), ...after];

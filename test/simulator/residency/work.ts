@@ -2,6 +2,7 @@ import { type Meridian, MeridianError } from "@meridian/client";
 import type { Counter } from "../platform/counter.ts";
 import { must } from "../platform/failure.ts";
 import type { Stage } from "../writers/stage.ts";
+import { nearSites } from "./groups.ts";
 
 const deadlineMs = 4_000;
 
@@ -10,6 +11,7 @@ export const homes: Readonly<Record<string, readonly string[]>> = {
   secret: ["eu-west"],
   pair: ["eu-west", "us-west"],
   vault: ["us-east", "eu-west"],
+  club: nearSites,
   later: ["eu-west"],
   plain: ["apac", "eu-west", "us-west"],
 };
