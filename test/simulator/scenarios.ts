@@ -9,6 +9,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["writers", async () => (await import("./writers/writers.ts")).writers],
   ["residency", async () => (await import("./residency/residency.ts")).residency],
   ["homes", async () => (await import("./homes/homes.ts")).homes],
+  ["groups", async () => (await import("./groups/groups.ts")).groups],
   ["copies", async () => (await import("./copies/copies.ts")).copies],
   ["backends", async () => (await import("./backends/backends.ts")).backends],
   ["scripts", async () => (await import("./scripts.ts")).scripts],

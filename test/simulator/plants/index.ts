@@ -2,6 +2,7 @@ import type { Plant } from "../plant.ts";
 import { backendPlants } from "./backends.ts";
 import { consensusPlants } from "./consensus.ts";
 import { copyPlants } from "./copies.ts";
+import { groupPlants } from "./groups.ts";
 import { homePlants } from "./homes.ts";
 import { platformPlants } from "./platform.ts";
 import { recipePlants } from "./recipes.ts";
@@ -25,6 +26,7 @@ export const plants: readonly Plant[] = [
   ...writerPlants,
   ...residencyPlants,
   ...homePlants,
+  ...groupPlants,
   ...backendPlants,
 ];
 

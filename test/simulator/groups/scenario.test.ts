@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { outcomeOf } from "../scenario.ts";
+import { EventTrace } from "../trace.ts";
+import { groups } from "./groups.ts";
+
+test.each([1, 2])("zones keep their promises at every kind of home: seed %i", async (seed) => {
+  const { failure, counts } = await outcomeOf(groups, seed, () => new EventTrace());
+  expect(failure).toBeUndefined();
+  const kinds = ["moves to a group", "mirror changes", "locks", "events", "linearizable"];
+  expect(kinds.filter((kind) => counts[kind] === undefined)).toEqual([]);
+});
