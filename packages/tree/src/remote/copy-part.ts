@@ -7,6 +7,9 @@ import { differencesOf, shareOf, takeSeed } from "./mirror.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
 
+/** The fewest tables in which a sealed zone leaves, is sealed again, returns and is removed. */
+const tablesPerReturn = 4;
+
 /**
  * Takes a numbered part of another cluster's snapshot, and returns what becomes visible.
  *
@@ -20,7 +23,7 @@ export function takePart(state: State, timeMs: number, seed: SeedRemote): readon
   if (part === 1) copies.abandon(origin);
   // The table cannot wait: it decides which nodes belong to the copy, and it may forbid some here.
   const table = part === 1 ? seed.nodes.filter(({ path }) => path === zonesPath) : [];
-  const first = apply(state, timeMs, seed, table);
+  const first = applyTable(state, timeMs, seed, table);
   for (const [share, difference] of differencesOf(state, seed)) {
     copies.hold(origin, share, difference);
   }
@@ -56,6 +59,32 @@ export function faultOfPart({ copies }: State, seed: SeedRemote): string | undef
     return undefined;
   }
   return `part ${part} does not continue the copy of ${origin}`;
+}
+
+/**
+ * Applies the zone table of a copy, which may skip tables.
+ *
+ * Suppose a part of a zone has moved to a group, come back and lost its entry meanwhile. Neither
+ * table shows that, and its writes in the group are in no stream that this cluster accepts. So on
+ * a platform with groups, the other homes are copied anew.
+ */
+function applyTable(
+  state: State,
+  timeMs: number,
+  seed: SeedRemote,
+  table: readonly Difference[],
+): readonly Transaction[] {
+  const version = (): number => state.nodes.get(zonesPath)?.version ?? 0;
+  const before = version();
+  const applied = apply(state, timeMs, seed, table);
+  const { holding, zones, regionList, fixed } = state;
+  if (version() - before < tablesPerReturn) return applied;
+  if (!holding.isSelective && regionList.every(({ voters }) => !voters)) return applied;
+  for (const root of fixed) {
+    const { cluster = seed.origin } = zones.ownership(root);
+    if (cluster !== seed.origin && holding.has(root)) state.copyAnew(cluster);
+  }
+  return applied;
 }
 
 function apply(
