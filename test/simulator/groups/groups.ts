@@ -110,6 +110,7 @@ class Run {
     const changes = [this.#change(operator, zone, tour)];
     const rival = draw([undefined, undefined, zone, zone === whole ? part : whole]);
     if (rival !== undefined) changes.push(this.#change(operator, rival, [draw(homes)]));
+    if (draw([false, false, true])) await this.#hideSwitch(zone, from);
     await stage.scene.run(draw([0, 10, 30, 60, 100, 200, 400, 1_000]));
     for (const fault of [draw(faults), draw(faults)].slice(draw([0, 1]))) {
       this.#counter.count(`fault: ${fault}`);
@@ -122,6 +123,16 @@ class Run {
     await stage.done(Promise.all(changes));
     await stage.scene.run(draw([0, 500, 3_000]));
     this.#checkAlive();
+  }
+
+  /** Cuts the old home off from the zone table at the instant at which the zone leaves it. */
+  async #hideSwitch(zone: string, from: string): Promise<void> {
+    const { scene } = this.#stage;
+    const untilMs = scene.clock.nowMs() + 1_000;
+    await scene.until("the zone has left", () => {
+      return this.#table.ownership(zone).cluster !== from || scene.clock.nowMs() > untilMs;
+    });
+    this.#tell(`late table: ${strike(this.#stage, "late table", [from], this.#draw)}`);
   }
 
   /** Moves a zone to each home of a tour, and changes its mirrors on the way. */

@@ -149,3 +149,33 @@ test("a provisional write settles once if its answer is lost and its zone moves"
   cut("apac", "red", false);
   expect([await done(settled), (await done(client.get("/z/n"))).text]).toEqual(["COMMITTED", "1"]);
 });
+
+test("a mirror gets the writes of a zone that came and went between two tables", async () => {
+  const { stage, client, done, run } = await staged({ replicate: "all" });
+  stage.cut("apac", true);
+  await run(4_000);
+  await done(client.zones.put("/z/a", {}));
+  await done(client.zones.move("/z/a", "blue"));
+  await done(client.set("/z/a", "1"));
+  await done(client.zones.move("/z/a", "red"));
+  await done(client.zones.remove("/z/a"));
+  // After a restart from a snapshot, the global tier can send the table only in a copy.
+  for (let at = 0; at < 100; at += 1) await done(client.create(`/global/${at}`));
+  await stage.toggle("global", 0);
+  await stage.mend();
+  await run(10_000);
+  expect(stage.group("apac").leader?.tree.stat("/z/a")?.version).toBe(1);
+});
+
+test("a group that has missed the end of a move serves no strict read", async () => {
+  const { stage, client, far, done, cut } = await staged();
+  stage.client("apac").withholdsTopology = true;
+  const { tree } = await stage.group("global").led();
+  const moved = client.zones.move("/z", "blue");
+  await stage.scene.until("it has moved", () => tree.ownership("/z").cluster === "blue");
+  cut("red", "global");
+  await done(moved);
+  await done(client.set("/z/a", "1"));
+  expect(stage.group("red").leader?.tree.ownership("/z").cluster).toBe("red");
+  await expect(done(far.get("/z/a", { deadlineMs: 2_000 }))).rejects.toThrow(/STALE/);
+});

@@ -15,6 +15,7 @@ import type { Respond } from "./respond.ts";
 import { awaitsFirstCopy } from "./missing-copy.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
+import { mayHaveLeft } from "./sealed-zone.ts";
 import { refuseTornRead } from "./torn-paths.ts";
 import { readZoneDigest } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
@@ -27,6 +28,9 @@ const stalenessMaxMs = 2 ** 32 - 1;
  * stops serving.
  */
 const doubtMs = 60_000;
+
+/** How often a strict read of a sealed zone looks for news of the move. */
+const sealedPollMs = 20;
 
 const none: readonly never[] = [];
 
@@ -129,8 +133,25 @@ export class Reads {
    * Continues a confirmed read. The path's owner is known only now, because this node may have been
    * lagging or may have just started.
    */
-  #confirmed(open: OpenRead): void {
+  #confirmed(open: OpenRead, sinceMs?: number): void {
+    if (this.#member.tree.holding.zones.isMoving && this.#awaitsTable(open, sinceMs)) return;
     this.#follow(this.#plan(pathOf(open.request), open.request), open);
+  }
+
+  /** Holds a read back while its zone may have left. Returns false if it can go on. */
+  #awaitsTable(open: OpenRead, sinceMs: number = this.#clock.nowMs()): boolean {
+    const { request, respond, deadlineAtMs, paced } = open;
+    const nowMs = this.#clock.nowMs();
+    const parts = request.multiRead?.parts ?? [{ path: pathOf(request) }];
+    if (!parts.some(({ path }) => mayHaveLeft(this.#member, path, nowMs - sinceMs))) return false;
+    if (nowMs + sealedPollMs >= deadlineAtMs) {
+      const message = "the zone is moving, and its old home has no contact with the global tier";
+      refuse(request, respond, { code: "STALE", message });
+      return true;
+    }
+    const goOn = (): void => this.#confirmed(open, sinceMs);
+    this.#clock.after(sealedPollMs, () => (paced?.isHolding ? paced.add(goOn) : goOn()));
+    return true;
   }
 
   /** Serves a linearizable read of state that exists only in regions, or validates a zone table. */
