@@ -263,7 +263,10 @@ test("a thousand writes settle together, while others go on counting", async () 
   const region = stage.group("apac");
   stage.cut("apac", false);
   stage.scene.link(region.names, stage.group("global").names, { delayMs: 110 });
-  await stage.scene.until("apac has the global tier", () => region.leader?.isCutOff === false);
+  await stage.scene.until(
+    "apac has the global tier",
+    () => region.leader?.isCutOff("global") === false,
+  );
   const fromMs = stage.scene.clock.nowMs();
   await stage.scene.until(
     "all is settled",
