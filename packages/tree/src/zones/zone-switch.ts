@@ -2,6 +2,7 @@ import { utf8Text } from "@meridian/merge";
 import type { Draft } from "../nodes/draft.ts";
 import type { Position } from "../change.ts";
 import { noteFormerHomes, type RememberingState } from "../requests/former-homes.ts";
+import { isGuestOrCopy, isPlainSession } from "../sessions/guests.ts";
 import type { Admissions } from "./admissions.ts";
 import { evict } from "./eviction.ts";
 import { fetchTokens, keepTokens } from "./kept-tokens.ts";
@@ -52,6 +53,7 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   const arrivals = arrivalsIn(state, before);
   const goesOn = (zone: Zone): boolean => arrivals.get(zone) === true && followsOn(state, zone);
   oustHolders(state, before);
+  noteGroupBranches(state, before);
   noteFormerHomes(state, before, draft.timeMs);
   endMovedEphemerals(state, before, draft);
   keepTokens(state, before, draft, goesOn);
@@ -111,6 +113,21 @@ function oustHolders({ nodes, sessions, zones }: ZonedState, before: ZoneTable):
     if (old.cluster === now.cluster) continue;
     const { moved } = now.zone;
     if (moved?.isLost === true || moved?.from !== old.cluster) sessions.oust(owner);
+  }
+}
+
+/**
+ * Records the SDK's sessions whose nodes leave for a group. A client that knows no groups must not
+ * resume such a session, even after this cluster has dropped its copy of the nodes.
+ */
+function noteGroupBranches(state: ZonedState, before: ZoneTable): void {
+  const { nodes, sessions, zones, cluster } = state;
+  if (!zones.usesGroups) return;
+  for (const { path, owner = 0 } of nodes.ephemerals()) {
+    const [{ zone }, session] = [zones.ownership(path), sessions.get(owner)];
+    if (session === undefined || isGuestOrCopy(session) || isPlainSession(session)) continue;
+    const hasLeft = zone.home !== cluster && zone.home !== before.ownership(path).cluster;
+    if (hasLeft && isInGroup(zone)) sessions.addBranch(owner, zone.home);
   }
 }
 
