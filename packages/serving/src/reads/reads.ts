@@ -465,7 +465,8 @@ function askedBy({ sync, consistency }: IRequest, eventual: boolean): number {
   return eventual ? Consistency.REGIONAL : Consistency.STRICT;
 }
 
-function pathOf(request: IRequest): string {
+/** The path that decides where a read is served, or "" if it has none. */
+export function pathOf(request: IRequest): string {
   const { get, exists, children, sync, getAccess, descendants, zoneDigest } = request;
   if (request.multiRead !== undefined) {
     return request.multiRead.parts.find(({ path }) => !validatePath(path))?.path ?? "/";

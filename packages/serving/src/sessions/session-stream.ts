@@ -44,7 +44,7 @@ import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, isHeartbeat, SessionInput } from "./session-input.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
-import { withoutGroups } from "../earlier-clients.ts";
+import { refuseGroupRead, refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
 
 /** The dependencies of a client stream. */
 export interface StreamHost {
@@ -315,6 +315,7 @@ export class SessionStream
    * meantime.
    */
   welcome(welcome: Encodable<IWelcome>): void {
+    if (this.#host.member.tree.holding.isSelective) this.#endIfStranded();
     if (this.#closed) return;
     this.#packer.welcome(welcome);
     this.#welcomed = true;
@@ -437,9 +438,16 @@ export class SessionStream
     this.#bound();
   }
 
-  /** Ends the watches for which the client has lost permission. */
+  /** Ends the watches for which the client has lost permission, and a stranded session. */
   revoke(): void {
     this.#watches.revoke();
+    if (this.#welcomed) this.#endIfStranded();
+  }
+
+  #endIfStranded(): void {
+    if (this.session === 0 || this.#hello?.knowsGroups === true) return;
+    const refusal = refuseStrandedSession(this.#host.member.tree, this.session);
+    if (refusal !== undefined) this.farewell(refusal);
   }
 
   /** Sends the node's progress to the watches, so that they can resume without a gap. */
@@ -591,6 +599,10 @@ export class SessionStream
     }
     if (ephemerals !== undefined) {
       return this.#settle(call, readEphemerals(member.tree, this, ephemerals));
+    }
+    if (this.#hello?.knowsGroups !== true && member.tree.holding.isSelective) {
+      const refusal = refuseGroupRead(member.tree, call.request);
+      if (refusal !== undefined) return this.#refuse(call, refusal);
     }
     if (watch === undefined) {
       const respond: Respond = (response, rest) => this.#answerRead(call, response, rest);
