@@ -151,12 +151,16 @@ test("a client that does not read holds the member up, and later gets everything
 });
 
 test("clients go on at another member, and get errors while there is none", async () => {
-  const { servers, refusal, number } = await relayed();
+  const { servers, refusal, number, connect } = await relayed();
   expect(await refusal()).toBe("");
   await servers[0]?.close();
   expect(await refusal()).toBe("");
   await Promise.all(servers.map((server) => server.close()));
   await expect.poll(refusal, soon).toBe("etcdserver: no leader");
+  // On "no leader", clientv3 would abandon the watch.
+  const watch = connect().exchange("Watch/Watch");
+  await expect.poll(() => watch.ending, soon).toBeDefined();
+  expect(watch.ending).not.toContain("no leader");
   const probe = () =>
     fetch(`http://127.0.0.1:${number}/readyz`).then(
       ({ status }) => status,

@@ -87,10 +87,7 @@ export class Doors {
         advertise,
         progressMs,
         onRelayFailure: (error) =>
-          log.warn(
-            { root, error: String(error) },
-            "no global voter accepts the etcd door's connections",
-          ),
+          log.warn({ root, error: String(error) }, "no voter accepts the etcd door's connections"),
         security,
         input,
         random,

@@ -5,12 +5,16 @@ import { versionPage } from "../server/pages.ts";
 import { probePagesOf } from "../server/probes.ts";
 import { Protocols } from "../server/protocols.ts";
 
-/** Fails every call with an error, and responds to probes as a member without a leader would. */
-export function refusing(reason: () => Error, bounds: PortBounds): Protocols {
+/**
+ * Fails every call with an error, and responds to probes as a member without a leader would.
+ * `isPatient` marks a stream that does not require a leader.
+ */
+export function refusing(reason: (isPatient?: boolean) => Error, bounds: PortBounds): Protocols {
   const unary = new Map<string, UnaryHandler>();
   const streams = new Map<string, StreamHandler>();
   for (const { path, isResponseStream } of loadMethods().values()) {
-    if (isResponseStream) streams.set(path, (call) => call.end(reason()));
+    if (isResponseStream)
+      streams.set(path, (call) => call.end(reason(!call.caller.requiresLeader)));
     else unary.set(path, () => Promise.reject(reason()));
   }
   const handlers: Handlers = { unary, streams };

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Attempt } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
-import { errorOfRefusal, refusal } from "../protocol/status.ts";
+import { errorOfRefusal, EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Connection, Protocols } from "../server/protocols.ts";
 import type { EtcdNode, EtcdSettings } from "../service.ts";
 import { refusing } from "./refusing.ts";
@@ -53,7 +53,7 @@ export class Relay {
     const { input, pipeline } = options;
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
-    const reason = (): Error => errorOf(this.#failure?.reason);
+    const reason = (isPatient = false): Error => errorOf(this.#failure?.reason, isPatient);
     this.#refusing = refusing(reason, { input, admission: pipeline.admission });
     void this.#announce([]);
   }
@@ -171,10 +171,11 @@ function late(address: string): MeridianError {
 
 /**
  * The error sent to clients. Clients can handle a missing leader; other causes require operator
- * action.
+ * action. A patient stream must not get `no leader`, on which etcd's Go client abandons a watch.
  */
-function errorOf(reason: Error | undefined): Error {
-  if (!(reason instanceof MeridianError && reason.code === "RESIDENCY_DENIED"))
-    return refusal("noLeader");
-  return errorOfRefusal({ code: reason.code, message: reason.description });
+function errorOf(reason: Error | undefined, isPatient: boolean): Error {
+  if (reason instanceof MeridianError && reason.code === "RESIDENCY_DENIED")
+    return errorOfRefusal({ code: reason.code, message: reason.description });
+  if (!isPatient) return refusal("noLeader");
+  return new EtcdError(StatusCode.UNAVAILABLE, "meridian: no voter accepts the stream: try again");
 }
