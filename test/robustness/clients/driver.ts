@@ -30,12 +30,19 @@ export class Driver implements Locker, Disposable {
   readonly #child: ChildProcessByStdio<Writable, Readable, null>;
   readonly #open = new Map<number, (answer: Message | Error) => void>();
   readonly #listeners = new Map<number, Listener<never>>();
+  readonly #timeoutMs: number;
   #lastId = 0;
   #end: Error | undefined;
 
-  constructor(name: string, [program = "", ...args]: readonly string[], addresses: string) {
+  constructor(
+    name: string,
+    [program = "", ...args]: readonly string[],
+    addresses: string,
+    timeoutMs = sessionTimeoutMs,
+  ) {
     this.name = name;
-    const words = [...args, addresses, String(sessionTimeoutMs)];
+    this.#timeoutMs = timeoutMs;
+    const words = [...args, addresses, String(timeoutMs)];
     this.#child = spawn(program, words, { stdio: ["pipe", "pipe", "inherit"] });
     // Ignore a broken pipe: the process exit reports the same failure.
     this.#child.stdin.on("error", () => {});
@@ -82,7 +89,7 @@ export class Driver implements Locker, Disposable {
 
   /** The session was alive after the request was sent, which gives a lower bound on its expiry. */
   async #acquire(path: string): Promise<Held> {
-    const certainUntilMs = performance.now() + sessionTimeoutMs / 2;
+    const certainUntilMs = performance.now() + this.#timeoutMs / 2;
     const token = await this.#orRenew(this.call<number | null>("lock", { path }));
     return {
       ...(token !== null && { fencingToken: token }),

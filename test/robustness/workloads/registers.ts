@@ -26,7 +26,7 @@ export function registerTasks(scene: Scene, recorder: Recorder): readonly Task[]
 }
 
 /** Linearizable reads and writes by one client. A `version` of -1 matches any. */
-interface Store {
+export interface Store {
   readonly name: string;
   get(path: string): Promise<{ readonly data: string; readonly version: number }>;
   /** Returns the new version. */
@@ -80,7 +80,8 @@ function asMissing(error: unknown): { readonly data: string; readonly version: n
   return { data: "missing", version: 0 };
 }
 
-function ofNodes(client: NodeClient): Store {
+/** The registers of a client of the tree. */
+export function ofNodes(client: NodeClient): Store {
   return {
     name: client.name,
     async get(path) {
@@ -91,7 +92,8 @@ function ofNodes(client: NodeClient): Store {
   };
 }
 
-function ofKeys(etcd: EtcdClient): Store {
+/** The registers of an etcd client. */
+export function ofKeys(etcd: EtcdClient): Store {
   return {
     name: etcd.name,
     async get(path) {
