@@ -7,6 +7,7 @@ import { mergeBacklog } from "./backlog.ts";
 import { measureBackup } from "./backup.ts";
 import { Crowd } from "./crowd.ts";
 import { measureFloods } from "./floods/measurement.ts";
+import { measureGroups } from "./groups.ts";
 import { keepIdle } from "./idle.ts";
 import { watchedBy } from "./loop-log.ts";
 import { measureCosts, measureDashboard, measureScrape } from "./observation.ts";
@@ -26,6 +27,7 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
   npm run scale -- backlog [--keys N] [--conflict POLICY] [--value N] [--rate N] [--seconds N]
   npm run scale -- floods [--nice N] [--only PATTERN] [--rounds N] [--follower]
   npm run scale -- backup [--seconds N] [--turns N] [--rate N] [--value N]
+  npm run scale -- groups [--seconds N]
   npm run scale -- observation [--sessions N] [--rate N] [--turns N] [--seconds N] [--only NAME]
 
   crowd  N sessions with N watches each; one event to all of them; leaders are killed with
@@ -41,6 +43,7 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
             read nothing, and large values: what another client notices, and how much memory grows;
             one protocol or one flood alone: --only etcd, --only zookeeper/watches
   backup    writes in turns, with a continuous backup and without one
+  groups    a group's write latency and failover time; a write's cost with one group and with four
   observation  what a node spends on metrics, sampled traces and the dashboard; one of them alone:
                scrape, costs, dashboard`;
 
@@ -113,6 +116,7 @@ async function main(): Promise<number> {
   if (what === "backlog") return await runBacklog();
   if (what === "floods") return await runFloods();
   if (what === "observation") return await runObservation();
+  if (what === "groups") return await measureGroups(Number(values.seconds ?? 10)).then(() => 0);
   if (!isRun(what)) {
     console.error(usage);
     return 2;
