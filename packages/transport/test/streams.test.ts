@@ -104,6 +104,20 @@ describe.each(networks)("a session that is held over $name", (network) => {
 });
 
 describe.each(networks)("a session that fails over $name", (network) => {
+  test("keeps a redirect that directly follows a frame", async () => {
+    const session: typeof echo.session = (stream) => ({
+      onFrame() {
+        stream.send({});
+        stream.close(new MeridianError("MOVED", "go elsewhere"));
+      },
+      onClose: () => {},
+    });
+    const { address } = track(await network.serve({ coordination: { ...echo, session } }));
+    const client = new Recorder<IServerFrame>();
+    track(network.channel(address)).session(client).send({});
+    expect(codeOf(await client.closed)).toBe("MOVED");
+  });
+
   test("breaks when the server closes", async () => {
     const server = await network.serve({ coordination: echo });
     const client = new Recorder<IServerFrame>();

@@ -9,6 +9,8 @@ import { faultStatus, statusOf } from "./status.ts";
 
 /** Time allowed for an ended stream to flush its remaining data before it is reset. */
 const LINGER_MS = 5000;
+/** The errors after which a client resumes its stream at another node. */
+const REDIRECTS = new Set(["MOVED", "NOT_LEADER", "GLOBAL_UNAVAILABLE", "REGION_UNAVAILABLE"]);
 
 /** The server's half of a bidirectional call. */
 export class ServerBytes implements ByteStream {
@@ -88,19 +90,28 @@ export class ServerBytes implements ByteStream {
   end(): void {
     this.#over = true;
     this.#call.end();
+    this.#resetLater();
+  }
+
+  #resetLater(): void {
     this.#linger = setTimeout(() => resetCall(this.#call, constants.NGHTTP2_CANCEL), LINGER_MS);
     this.#linger.unref();
   }
 
   /**
    * Ends the stream with an error. A status must follow all messages written before it, so a client
-   * that has stopped reading is disconnected without a status.
+   * that has stopped reading is disconnected without a status. A status that sends the client
+   * elsewhere waits for a while, because it often directly follows a message.
    */
   abort(error: MeridianError): void {
     this.#over = true;
     if (this.bufferedBytes === 0) {
       this.#call.emit("error", statusOf(error));
       return;
+    }
+    if (REDIRECTS.has(error.code)) {
+      this.#call.emit("error", statusOf(error));
+      return this.#resetLater();
     }
     const overloaded = error.code === "OVERLOADED";
     const code = overloaded ? constants.NGHTTP2_ENHANCE_YOUR_CALM : constants.NGHTTP2_CANCEL;
