@@ -372,7 +372,7 @@ export class RegionalMember {
     return Math.min(this.member.ageMs(globalCluster), nowMs - contactAtMs);
   }
 
-  /** Age of the stalest connected mirror. A further group's outage is no partition of the region. */
+  /** Age of the stalest connected mirror. A further group's outage does not isolate a region. */
   #othersAgeMs(): number {
     let ageMs = 0;
     for (const [origin, puller] of this.#pullers) {

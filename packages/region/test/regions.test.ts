@@ -275,7 +275,7 @@ test("a region that was away for long begins its mirrors anew", async () => {
   }
   await scene.run(8_000);
   const leader = members.get(west.leader?.place.node ?? "");
-  expect(leader?.member.partitionState()).toBe("ISOLATED");
+  expect(leader?.member.status().partitionState).toBe("ISOLATED");
   expect(leader?.member.ageMs("global")).toBeGreaterThan(8_000);
   // After a restart, the global tier's members have only a snapshot of that period.
   for (const name of global.names) {
@@ -309,7 +309,7 @@ test("a region whose producer lags behind a slow link is behind, and not cut off
   scene.link(west.names, fast, { cut: true });
   await scene.run(20_000);
   const leader = members.get(west.leader?.place.node ?? "");
-  expect(leader?.member.partitionState()).toBe("CONNECTED");
+  expect(leader?.member.status().partitionState).toBe("CONNECTED");
   const before = leader?.partitionEvents.length;
   scene.link(slow, fast, { bytesPerSecond: 125_000 });
   await scene.answered(strict.create("/global/x", "x".repeat(1_000_000)));
@@ -319,7 +319,7 @@ test("a region whose producer lags behind a slow link is behind, and not cut off
   // The same producer, once it loses its quorum, does not count as contact with the global tier.
   scene.link(slow, fast, { cut: true });
   await scene.run(7_000);
-  expect(leader?.member.partitionState()).toBe("ISOLATED");
+  expect(leader?.member.status().partitionState).toBe("ISOLATED");
 });
 
 test("the stated age of a mirror is true while its origin is cut off", async () => {

@@ -138,7 +138,16 @@ const rows: Readonly<Record<string, Row>> = {
   ...rowsOf(
     "Admin",
     [...admins, "dismissed"],
-    ["PlanZone", "PutZone", "RemoveZone", "MoveZone", "AddRegion", "RemoveRegion"],
+    [
+      "PlanZone",
+      "PutZone",
+      "RemoveZone",
+      "MoveZone",
+      "AddRegion",
+      "RemoveRegion",
+      "AddGroup",
+      "RemoveGroup",
+    ],
   ),
   ...rowsOf(
     "LocalPlatform",
@@ -273,7 +282,13 @@ async function openNode() {
     member.stop();
   };
   if (admin === undefined) throw new Error("the member serves no operators");
-  const regions = { move: nothing, addRegion: nothing, removeRegion: nothing };
+  const regions = {
+    move: nothing,
+    addRegion: nothing,
+    removeRegion: nothing,
+    addGroup: nothing,
+    removeGroup: nothing,
+  };
   const zones = { list: nothing, plan: nothing, put: nothing, remove: nothing, ...regions };
   const ofSomeNodes = {
     audit: nothing,

@@ -140,7 +140,7 @@ test("a zone table that a cluster would refuse at its founding is an error with 
   expect(problems(zones(slash, ...policies))).toEqual([]);
   const root = "  - { prefix: /, consistency: regional, home: us-west }";
   expect(problems(zones(root, "  - { prefix: /a, consistency: regional }"))).toEqual([
-    "node.yaml:16:5: zones[1]: regional zones require a home, and other zones cannot have one",
+    "node.yaml:16:5: zones[1]: regional zones require a home, and eventual zones cannot have one",
   ]);
   expect(problems(zones(root, "  - { prefix: /a, consistency: strict }"))).toEqual([
     "node.yaml:16:5: zones[1]: strict zones require a global tier, but the home of / is us-west",

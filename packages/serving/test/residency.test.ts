@@ -32,7 +32,7 @@ const at = (region: string, tier: Place["tier"] = "regional"): Place => {
 function refusal(region: string, path: string, isProvisional: boolean) {
   const set = { kind: "set", path, data: new Uint8Array(0), version: -1 } as const;
   const operation: Operation = isProvisional ? { kind: "provisional", operation: set } : set;
-  const member = { place: at(region), tree: region === "ap" ? ap : eu, isCutOff: true };
+  const member = { place: at(region), tree: region === "ap" ? ap : eu, isCutOff: () => true };
   const found = checkWrite(member, operation, () => ({ code: "NOT_LEADER", message: "" }));
   return found?.code;
 }

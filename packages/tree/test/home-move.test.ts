@@ -203,7 +203,7 @@ test("a table with a move that makes no sense is refused", () => {
   expect(parse({ fence: -1 })).toMatch(/non-negative integer/);
   expect(parse({ moving: "us" })).toMatch(/moving must have/);
   expect(parse({ moved: { from: "us" } })).toMatch(/moved must have/);
-  expect(parse({ consistency: "eventual", home: "", moving })).toMatch(/regional zone/);
+  expect(parse({ consistency: "eventual", home: "", moving })).toMatch(/zone with a named home/);
 });
 
 const rest = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12];

@@ -217,7 +217,7 @@ test.each([
   ['[{"prefix":"a","consistency":"strict"}]', "begin with"],
   ['[{"prefix":"/a/","consistency":"strict"}]', "end with"],
   ['[{"prefix":"/a","consistency":"regional"}]', "home"],
-  ['[{"prefix":"/a","consistency":"strict","home":"eu"}]', "home"],
+  ['[{"prefix":"/a","consistency":"eventual","home":"eu"}]', "home"],
   ['[{"prefix":"/a","consistency":"regional","home":"{region}"}]', "{region}"],
   ['[{"prefix":"/a/{region}/{region}","consistency":"eventual"}]', "{region}"],
   ['[{"prefix":"/a","consistency":"regional","home":7}]', "home"],

@@ -212,7 +212,7 @@ test("a zone that cannot move is refused with the cause", async () => {
   const unknown = zones.put("/new", { consistency: "regional", home: "mars" });
   expect(await stage.done(unknown.then(String, String))).toMatch(/there is no region mars/);
   expect(await refusal("/carts", "us-west")).toMatch(/is already us-west/);
-  expect(await refusal("/global", "apac")).toMatch(/is strict/);
+  expect(await refusal("/meridian", "apac")).toMatch(/must stay in global/);
   expect(await refusal("/shared", "apac")).toMatch(/is eventual/);
   expect(await refusal("/regions/{region}", "apac")).toMatch(/depends on the path/);
   expect(await refusal("/carts/a", "apac")).toMatch(

@@ -154,7 +154,7 @@ export function watchSteps(
   throw new MeridianError("UNSUPPORTED", message + remedy);
 }
 
-/** Whether a destination receives a zone. A group's zone reaches only the regions that mirror it. */
+/** Whether a destination receives a zone. A group's zone reaches only regions that mirror it. */
 function receives({ destination }: Step, zone: ZonePolicy, { region }: Vantage): boolean {
   if (!isInGroup(zone) || zone.replicate === "all") return true;
   if (destination.kind === "elsewhere") return false;

@@ -65,11 +65,11 @@ const regionalTiming = {
 
 /** Election and heartbeat timing of a member, in ticks. */
 export function timingOf(config: NodeConfig): ReplicaTiming {
-  const { groups } = configurationOf(config.cluster);
-  const rank = Math.max(
-    0,
-    groups.findIndex(({ name }) => name === config.group),
-  );
+  const listed = configurationOf(config.cluster).groups.map(({ name }) => name);
+  // Failback returns the lead to `primary`, wherever that is listed.
+  const names =
+    listed.includes("primary") && config.failback ? new Set(["primary", ...listed]) : listed;
+  const rank = Math.max(0, [...names].indexOf(config.group ?? ""));
   const timing: Omit<ReplicaTiming, "reads"> =
     tierOf(config.role) === "global"
       ? electionTiming(Math.min(rank, 2) as GroupRank)

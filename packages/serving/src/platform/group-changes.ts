@@ -101,12 +101,14 @@ export class GroupChanges {
     return this.#context.tables.zones.flatMap(({ prefix, home, moving, copiedBy, stores = {} }) => {
       if (moving?.to === group) return `${prefix} is moving to ${group}: cancel that move first`;
       if (home === group) {
-        return `${prefix} has its home in ${group}: run \`meridian zone move ${prefix} --to HOME\` first`;
+        const command = `meridian zone move ${prefix} --to HOME`;
+        return `${prefix} has its home in ${group}: run \`${command}\` first`;
       }
       if (force || copiedBy?.includes(group) !== true) return [];
       const root = Object.keys(stores).find((each) => stores[each] === group);
       return root === undefined
-        ? `${group} may still serve sessions and watches of ${prefix}: try again in half a minute, or force the removal to end them`
+        ? `${group} may still serve sessions and watches of ${prefix}: ` +
+            "try again in half a minute, or force the removal to end them"
         : `${group} serves the etcd store ${root}: stop its programs, then force the removal`;
     });
   }

@@ -1,4 +1,11 @@
-import { fenceAfter, mayHold, otherHolders, type Position, zonesPath } from "@meridian/tree";
+import {
+  fenceAfter,
+  groupOf,
+  mayHold,
+  otherHolders,
+  type Position,
+  zonesPath,
+} from "@meridian/tree";
 import { type Encodable, type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import { type HomedZone, movableZone } from "./move-refusal.ts";
@@ -148,7 +155,8 @@ function lostZone(
   });
   const known = zoneAt(settled, prefix);
   if (known?.consistency === "strict") {
-    const remedy = "if it has lost its quorum, see `meridian global force-promote`";
+    const command = `meridian global force-promote --cluster ${groupOf(known)}`;
+    const remedy = `if it has lost its quorum, see \`${command}\``;
     throw refused(`${prefix} is strict, and its group fails over by itself: ${remedy}`);
   }
   const any = regions.find((region) => region !== known?.home && mayHold(known ?? {}, region));

@@ -78,7 +78,8 @@ function checkTarget(
       `there is no region ${to}; regions with a cluster are ${regions.join(", ")}${others}`,
     );
   } else if (residency?.includes(to) === false) {
-    const message = `the data of ${prefix} may be stored only in ${residency.join(", ")}, not in ${to}`;
+    const permitted = residency.join(", ");
+    const message = `the data of ${prefix} may be stored only in ${permitted}, not in ${to}`;
     throw new MeridianError("RESIDENCY_DENIED", message);
   } else if (degraded === "provisional") {
     throw refused(

@@ -50,7 +50,7 @@ test("a path that is neither a zone nor one of a template is refused with what c
   expect(refusal("/users/apac/ada", "us-west")).toMatch(
     /belongs to \/users\/\{region\}; move \/users\/apac, or first create/,
   );
-  expect(refusal("/orders", "apac")).toMatch(/it belongs to \/, which is strict and has no home/);
+  expect(refusal("/orders", "apac")).toMatch(/no zone \/orders: first create it/);
   const moving = { to: "us-west", id: "1" };
   const pinned = { prefix: "/p/{region}", consistency: "regional", home: "apac", moving } as const;
   expect(refusal("/p/apac", "us-west", [pinned])).toMatch(
