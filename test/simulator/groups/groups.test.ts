@@ -203,3 +203,14 @@ test("bad input is refused with what to change", async () => {
   await done(known.remove("jobs"));
   expect(known.names).toEqual(["global", "europe"]);
 });
+
+test("a group's own records can be watched", async () => {
+  const { stage, client, far, done } = await staged();
+  const { path } = await done(client.create("/meridian/groups/europe/a", "0", { parents: true }));
+  const watch = far.watch(path);
+  const values = heard(watch);
+  await done(watch.ready);
+  await done(client.set(path, "1"));
+  await stage.scene.run(1_000);
+  expect(values).toEqual(["1"]);
+});

@@ -45,6 +45,13 @@ const OUTSIDE: ZonePolicy = {
   isProvisional: false,
 };
 
+/** Each group's own records. No table lists them, and watches above them leave them out. */
+const GROUP_RECORDS = parsePattern({
+  prefix: `/meridian/groups/${TEMPLATE}`,
+  home: TEMPLATE,
+  replicate: ["none"],
+});
+
 /**
  * Maximum number of cached policies. A limit is needed because paths may name any region, even one
  * that does not exist.
@@ -58,7 +65,13 @@ export class ZoneTable {
   readonly #ofRegions = new Map<ZonePattern, Map<string, ZonePolicy>>();
 
   constructor(zones: readonly Encodable<IZone>[]) {
-    this.#patterns = zones.map(parsePattern).sort(byPrecedence);
+    const usesGroups = zones.some(({ consistency, home, copiedBy = [] }) => {
+      return (consistency === "strict" && Boolean(home)) || copiedBy.length > 0;
+    });
+    this.#patterns = zones
+      .map(parsePattern)
+      .concat(usesGroups ? GROUP_RECORDS : [])
+      .sort(byPrecedence);
   }
 
   /** The policy of a path. Paths outside all zones are strict. */
@@ -102,7 +115,7 @@ export class ZoneTable {
     const components = path.split("/").filter((component) => component !== "");
     return this.#patterns.flatMap((pattern) => {
       const { regionAt } = pattern;
-      if (pattern.components.length <= components.length) return [];
+      if (pattern === GROUP_RECORDS || pattern.components.length <= components.length) return [];
       const isBelow = components.every((component, place) => {
         return place === regionAt || component === pattern.components[place];
       });
