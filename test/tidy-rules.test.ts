@@ -5,6 +5,7 @@
 import { expect, test } from "vitest";
 import { dependencyBreaches } from "./tidy/dependencies.ts";
 import { circleBreaches } from "./tidy/circles.ts";
+import { clusterNameBreaches } from "./tidy/clusters.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
 import { allowanceBreaches, floorBreaches, floorTableBreaches } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
@@ -261,4 +262,13 @@ test("an allowance that no source uses is found", () => {
   expect(allowanceBreaches(sources, { c: ["a", "b"] })).toEqual([
     "test/tidy/floors.ts:1: c never imports b",
   ]);
+});
+
+test.each([
+  ['cluster === "global"', 1],
+  ["globalCluster !== place.cluster", 1],
+  ["owner === GLOBAL", 1],
+  ['place.tier === "global"', 0],
+])("%s counts as %i tests of a cluster's name", (text, count) => {
+  expect(clusterNameBreaches(source("packages/serving/src/a.ts", text))).toHaveLength(count);
 });

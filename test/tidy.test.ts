@@ -4,6 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { circleBreaches } from "./tidy/circles.ts";
+import { clusterNameBreaches } from "./tidy/clusters.ts";
 import { dependencyBreaches } from "./tidy/dependencies.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
 import {
@@ -77,6 +78,10 @@ test("the pure packages know no time, no chance and no waiting", () => {
 
 test("drivers and tiers are handed time and chance", () => {
   holds(written.flatMap(injectionBreaches));
+});
+
+test("clusters are told apart by their properties", () => {
+  holds(written.flatMap(clusterNameBreaches));
 });
 
 test("each package declares the dependencies that it imports, no more and no fewer", () => {

@@ -1,0 +1,65 @@
+import type { Node } from "oxc-parser";
+import { type Breach, breach } from "./repository.ts";
+import { type Source, nameOf } from "./syntax.ts";
+
+/** The packages that route, store or serve data. Tools may name the global tier to a person. */
+const dataPath =
+  /^packages\/((client|doors|edge|global|region|replica|server|serving|tree)\/src\/.*)\.ts$/;
+
+/** The files that treat the global tier specially, mostly as the keeper of the system tables. */
+const exempt: ReadonlySet<string> = new Set([
+  "client/src/changes/changes",
+  "client/src/connection/pipeline",
+  "client/src/routing/directory",
+  "region/src/provisional/marker",
+  "region/src/provisional/settler",
+  "region/src/regional-member",
+  "region/src/table-handover",
+  "replica/src/mirrors/early-writes",
+  "server/src/config/group-rules",
+  "server/src/config/schema",
+  "server/src/data/later-history",
+  "server/src/node/platform-identity",
+  "server/src/node/tier-options",
+  "serving/src/earlier-clients",
+  "serving/src/platform/group-changes",
+  "serving/src/platform/other-clusters",
+  "serving/src/platform/region-obstacles",
+  "serving/src/writes/zone-sites",
+  "tree/src/groups/holding",
+  "tree/src/remote/mirror",
+  "tree/src/state",
+  "tree/src/zones/founding",
+  "tree/src/zones/growth",
+  "tree/src/zones/zone-fit",
+  "tree/src/zones/zone-switch",
+  "tree/src/zones/zone-table",
+]);
+
+/**
+ * Finds comparisons with the global tier's name. Code that takes every other cluster for a region
+ * fails silently on a group.
+ */
+export function clusterNameBreaches(source: Source): Breach[] {
+  const [, file] = dataPath.exec(source.path) ?? [];
+  if (file === undefined || exempt.has(file)) return [];
+  return source.nodes.flatMap(({ node }) => {
+    if (node.type !== "BinaryExpression" || !/^[!=]==$/.test(node.operator)) return [];
+    const sides = [node.left, node.right];
+    if (!sides.some(isGlobalName) || sides.some(isTier)) return [];
+    const what = "compares a cluster's name: ask `isGroup`, or who owns the path";
+    return [breach(source.path, source.lineOf(node.start), what)];
+  });
+}
+
+function isGlobalName(node: Node): boolean {
+  if (node.type === "Literal") return node.value === "global";
+  return ["globalCluster", "GLOBAL"].includes(nameOf(node) ?? "");
+}
+
+/** The members of all groups have the tier `global`. */
+function isTier(node: Node): boolean {
+  if (node.type === "ChainExpression") return isTier(node.expression);
+  if (node.type === "CallExpression") return isTier(node.callee);
+  return (nameOf(node.type === "MemberExpression" ? node.property : node) ?? "").startsWith("tier");
+}
