@@ -6,14 +6,18 @@ import { projectOf } from "./progress.ts";
 const longest: ReadonlySet<string> = new Set([
   "clocks",
   "compatibility",
+  "contention",
   "convergence",
   "counts",
   "damage-sweep",
   "differential",
   "exploration",
   "faults",
+  "home-loss",
   "kafka",
   "leader-kills",
+  "lone-guard",
+  "other-languages",
   "patroni",
   "silence",
   "simulation",
@@ -23,6 +27,8 @@ const longest: ReadonlySet<string> = new Set([
   "systems",
   "torn-tail",
   "version-2",
+  "waiters",
+  "write-acks",
 ]);
 
 /** Runs the slowest files first, then the rest project by project. */

@@ -18,8 +18,8 @@ interface Project {
 }
 
 /**
- * Prints a line when a project finishes, and a line as soon as a file fails. Full failures follow
- * at the end; `gate.mjs` adds the summary.
+ * Prints a line when a project finishes, and a line as soon as a file fails. The slowest files
+ * and full failures follow at the end; `gate.mjs` adds the summary.
  */
 export default class Progress extends DefaultReporter {
   readonly #projects = new Map<string, Project>();
@@ -59,6 +59,7 @@ export default class Progress extends DefaultReporter {
   override onTestRunEnd(...[modules, errors, reason]: RunEnd): void {
     const report = process.env["MERIDIAN_TEST_REPORT"];
     if (report !== undefined) writeFileSync(report, JSON.stringify(outcomesOf(modules, errors)));
+    if (modules.length > slowestMax) this.log(slowestOf(modules));
     super.onTestRunEnd(modules, errors, reason);
   }
 
@@ -81,6 +82,16 @@ export function projectOf({ project, moduleId }: TestSpecification | TestModule)
 }
 
 const width = 16;
+const slowestMax = 10;
+
+function slowestOf(modules: readonly TestModule[]): string {
+  const lines = modules
+    .map((module) => ({ file: relative(".", module.moduleId), ms: module.diagnostic().duration }))
+    .toSorted((a, b) => b.ms - a.ms)
+    .slice(0, slowestMax)
+    .map(({ file, ms }) => `${(ms / 1000).toFixed(1).padStart(8)} s  ${file}`);
+  return ["", "slowest files", ...lines].join("\n");
+}
 
 function lineOf(name: string, { files, passed, failed, skipped, ms }: Project): string {
   const counts = [`${passed} passed`];
