@@ -13,6 +13,7 @@ export function viewOf(member: ViewedMember): ClusterView {
   return {
     place,
     others: member.others,
+    ageMs: (origin) => member.ageMs(origin),
     get tree() {
       return replica.tree;
     },

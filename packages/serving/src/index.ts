@@ -81,6 +81,7 @@ export type {
 } from "./callers/caller-account.ts";
 export type { CallerAccounts, CallerLimitsTable } from "./callers/caller-accounts.ts";
 export { isHeldAt, refuseOutside } from "./residency.ts";
+export { mayHaveLeft } from "./reads/sealed-zone.ts";
 export { planRead } from "./reads/read-plan.ts";
 export type { Route, Routed, UnaryOperation } from "./calls/unary-calls.ts";
 export type { LoneWatch } from "./watches/standalone-watch.ts";

@@ -1,3 +1,4 @@
+import { Consistency } from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
 import { OwnNode } from "../../src/node/own-node.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
@@ -150,4 +151,36 @@ test("a lease is renewed at the home of its keys, and never confirmed without it
   expect(silenceMs()).toBeLessThanOrEqual(scene.clock.nowMs() - sinceMs);
   scene.link(group("us").names, group("eu").names, { cut: true });
   expect(await renew()).toMatchObject({ ok: false });
+});
+
+test("an old home that has missed the end of a move serves no replaced value", async () => {
+  const { platform, client, put, get } = await started();
+  const { scene, group } = platform;
+  const nodeOf = (cluster: string) => new OwnNode(group(cluster).leader!.sessions.handlers());
+  const cut = (other: string, cut: boolean) =>
+    scene.link(group("us").names, group(other).names, { cut });
+  const path = `${zone.prefix}/k`;
+  await put("old");
+  const moved = move(platform, zone, () => cut("global", true));
+  await eventually(() => platform.tree("eu").ownership(path).cluster === "eu");
+  cut("eu", true);
+  const set = { path, data: Buffer.from("new"), version: -1 };
+  await eventually(() =>
+    nodeOf("eu")
+      .execute({ set })
+      .catch(() => false),
+  );
+  const strict = { get: { path }, consistency: Consistency.STRICT };
+  const native = nodeOf("us")
+    .execute(strict)
+    .then(() => "answered", String);
+  expect(await client.call("KV/Range", { key })).toMatchObject({ ok: false });
+  expect(await client.call("KV/Range", { key: base64("/other") })).toMatchObject({ ok: true });
+  // The table arrives while this read waits, and before the new home's write.
+  const waiting = get().then(({ value }) => value, String);
+  cut("global", false);
+  await moved;
+  cut("eu", false);
+  expect(await waiting).not.toBe(base64("old"));
+  expect(await native).toMatch(/STALE|MOVED/);
 });

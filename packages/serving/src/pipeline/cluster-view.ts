@@ -3,7 +3,16 @@ import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
 
-type Shared = "place" | "tree" | "leader" | "vouches" | "barrier" | "reach" | "touch" | "serving";
+type Shared =
+  | "place"
+  | "tree"
+  | "leader"
+  | "vouches"
+  | "barrier"
+  | "reach"
+  | "touch"
+  | "serving"
+  | "ageMs";
 
 /** A port's read-only view of its node and cluster. Writes go through the pipeline. */
 export interface ClusterView extends Pick<ServingNode, Shared> {

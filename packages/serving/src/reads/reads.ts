@@ -145,7 +145,7 @@ export class Reads {
     const parts = request.multiRead?.parts ?? [{ path: pathOf(request) }];
     if (!parts.some(({ path }) => mayHaveLeft(this.#member, path, nowMs - sinceMs))) return false;
     if (nowMs + sealedPollMs >= deadlineAtMs) {
-      const message = "the zone is moving, and its old home has no contact with the global tier";
+      const message = "the zone is moving, and its old home cannot reach the zone table";
       refuse(request, respond, { code: "STALE", message });
       return true;
     }

@@ -2,15 +2,19 @@ import { zonesPath } from "@meridian/tree";
 import type { ServingNode } from "../serving-node.ts";
 
 /**
- * Whether a path's zone may have had another home `agoMs` ago, through a move to or from a group.
+ * Whether a path's zone may have had another home `agoMs` ago.
  *
- * Suppose A has sealed a zone and is then cut off from the global tier. The move completes, and B
+ * Suppose A has sealed a zone and is then cut off from the zone table. The move completes, and B
  * takes writes. A's quorum still confirms a read, but only the zone table can prove it current.
  */
-export function mayHaveLeft(member: ServingNode, path: string, agoMs: number): boolean {
+export function mayHaveLeft(
+  member: Pick<ServingNode, "tree" | "ageMs">,
+  path: string,
+  agoMs: number,
+): boolean {
   const { tree } = member;
   const { cluster, zone } = tree.ownership(path);
-  if (cluster !== tree.cluster || !zone.moving || !zone.copiedBy) return false;
+  if (cluster !== tree.cluster || !zone.moving) return false;
   const { cluster: keeper = cluster } = tree.ownership(zonesPath);
   return keeper !== cluster && member.ageMs(keeper) >= agoMs;
 }

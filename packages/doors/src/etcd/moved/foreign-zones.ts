@@ -45,10 +45,8 @@ export class ForeignZones {
   }
 
   /** The keys within a range that are owned by other clusters. */
-  meeting({ from, to }: KeyRange): readonly ForeignKeys[] {
-    return this.#all().filter(({ range }) => {
-      return (range.to === undefined || from < range.to) && (to === undefined || range.from < to);
-    });
+  meeting(asked: KeyRange): readonly ForeignKeys[] {
+    return this.#all().filter(({ range }) => overlap(range, asked));
   }
 
   /**
@@ -115,6 +113,18 @@ export function zoneRoots({ tree, root }: KeyPlace): readonly string[] {
     return names.map((name) => prefix.replace(template, name));
   });
   return [...new Set([root, ...paths.filter((path) => isWithin(path, root))])];
+}
+
+/** Those of `zoneRoots` that may have keys in some of the ranges. */
+export function zoneRootsIn(place: KeyPlace, ranges: readonly KeyRange[]): readonly string[] {
+  return zoneRoots(place).filter((path) => {
+    const below = rangeBelow(place.root, path);
+    return below !== undefined && ranges.some((range) => overlap(range, below));
+  });
+}
+
+function overlap(a: KeyRange, b: KeyRange): boolean {
+  return (a.to === undefined || b.from < a.to) && (b.to === undefined || a.from < b.to);
 }
 
 /** A range covering the keys at and below a path; undefined if no key can map there. */

@@ -1,4 +1,10 @@
-import type { Clock, ClusterView, Pipeline, UnnumberedOutcome } from "@meridian/serving";
+import {
+  type Clock,
+  type ClusterView,
+  mayHaveLeft,
+  type Pipeline,
+  type UnnumberedOutcome,
+} from "@meridian/serving";
 import {
   type Applied,
   directoryOf,
@@ -27,6 +33,7 @@ import {
   refusal,
   StatusCode,
 } from "../protocol/status.ts";
+import { zoneRootsIn } from "../moved/foreign-zones.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
 import { Conditions } from "./conditions.ts";
 import { identifierOf } from "./identifier.ts";
@@ -168,12 +175,17 @@ export class Store {
   }
 
   /**
-   * Waits until the node has applied all writes that preceded this call. See `ServingNode.barrier`.
+   * Waits until the node has applied all writes that preceded this call, and then for `next`.
+   * See `ServingNode.barrier`.
    */
-  catchUp(waitMs: number = deadlineMs, paths?: () => readonly string[]): Promise<void> {
+  catchUp(
+    waitMs: number = deadlineMs,
+    paths?: () => readonly string[],
+    next?: () => Promise<void> | undefined,
+  ): Promise<void> {
     return new Promise((resolve, reject) => {
       const done = (passed: boolean): void => {
-        if (passed) resolve();
+        if (passed) resolve(next?.());
         else reject(refusal(this.node.leader === undefined ? "noLeader" : "timeout"));
       };
       this.node.barrier(this.#options.clock.nowMs() + waitMs, done, paths);
@@ -191,9 +203,22 @@ export class Store {
 
   /** Waits until the node has applied all earlier writes to the given ranges. */
   catchUpWith(ranges: () => readonly KeyRange[]): Promise<void> {
-    const own = this.catchUp(deadlineMs, () => ranges().map((it) => directoryOf(this.root, it)));
-    if (this.moved.zones.isEmpty) return own;
-    return Promise.all([own, this.moved.catchUp(ranges())]).then(() => undefined);
+    const paths = () => ranges().map((it) => directoryOf(this.root, it));
+    // The keys' homes are known only after the barrier, because this node may have been lagging.
+    return this.catchUp(deadlineMs, paths, () => {
+      if (this.tree.holding.zones.isMoving) return this.#catchUpDuringMove(ranges());
+      return this.moved.zones.isEmpty ? undefined : this.moved.catchUp(ranges());
+    });
+  }
+
+  /** Waits for proof that no zone of the ranges has left, or for the table that says where to. */
+  async #catchUpDuringMove(ranges: readonly KeyRange[]): Promise<void> {
+    const { clock } = this.#options;
+    const sinceMs = clock.nowMs();
+    const roots = zoneRootsIn(this, ranges);
+    const isKnown = () => !roots.some((it) => mayHaveLeft(this.node, it, clock.nowMs() - sinceMs));
+    await this.conditions.until(isKnown, AbortSignal.timeout(deadlineMs));
+    await this.moved.catchUp(ranges);
   }
 
   /**
