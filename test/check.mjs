@@ -13,7 +13,10 @@ const root = resolve(import.meta.dirname, "..");
 const isFast = process.argv.includes("--fast");
 const lint = ["lint", "oxlint", "--type-aware", "--deny-warnings"];
 const rules = ["vitest", "run", "--config", "test/vitest.config.ts", "--project", "repository"];
-const reference = ["reference", "node", "--import", "tsx", "test/reference/main.ts", "--check"];
+const generated = [
+  ["generated code", "node", "packages/wire/generate.mjs", "--check"],
+  ["reference", "node", "--import", "tsx", "test/reference/main.ts", "--check"],
+];
 
 /**
  * Type-aware linting reads the build output of sibling packages, so the build runs first. The build
@@ -22,13 +25,12 @@ const reference = ["reference", "node", "--import", "tsx", "test/reference/main.
 const first = [["types", "tsc", "-b", "packages"]];
 
 const others = isFast
-  ? [["format", "oxfmt", "--check", "."], ...lintChanged(), ["rules", ...rules], reference]
+  ? [["format", "oxfmt", "--check", "."], ...lintChanged(), ["rules", ...rules], ...generated]
   : [
       ["format", "oxfmt", "--check", "."],
       [...lint, "packages", "test", "deploy"],
       ["unused code", "knip", "--no-progress", "--no-config-hints"],
-      ["generated code", "node", "packages/wire/generate.mjs", "--check"],
-      reference,
+      ...generated,
       ["protocol", "buf", "lint", "protos"],
     ];
 
