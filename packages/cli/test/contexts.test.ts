@@ -97,7 +97,10 @@ test("every command that talks to a platform finds it by its context", () => {
   // In these commands `--region` is a leadership target or a member's location, not a default.
   const regionOf = (name: string): unknown =>
     commands
-      .find((command) => command.name() === name && command.parent?.name() !== "region")
+      .find(
+        (command) =>
+          command.name() === name && !["region", "group"].includes(command.parent?.name() ?? ""),
+      )
       ?.opts()["region"];
   expect(["status", "transfer", "hold", "add"].map(regionOf)).toEqual([
     "eu-west",

@@ -16,7 +16,7 @@ export const residencyPlants: readonly Plant[] = [
     what: "the global tier logs the write of a client that does not know a restricted zone",
     file: "packages/tree/src/zones/withheld-writes.ts",
     find: "  if (!zones.isRestricted) return undefined;",
-    replace: "  if (!zones.isRestricted || cluster === globalCluster) return undefined;",
+    replace: '  if (!zones.isRestricted || cluster === "global") return undefined;',
     scenario: "residency",
     seedsMax: 5,
   },
