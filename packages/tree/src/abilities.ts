@@ -14,10 +14,10 @@ import { withoutNull } from "./nodes/without-null.ts";
  * requires one of these abilities is written until an operator finalizes the upgrade.
  *
  * To add an ability, put its name here and list what requires it: command kinds in `needs`, fields
- * in `neededBy`, nodes that configure the cluster in `tables`. New zone settings require `policies`
- * automatically. Until the upgrade is finalized, nodes refuse such commands with `UNSUPPORTED`, and
- * a leader calls `lackingFor` before its own proposals. `readableBy` drops fields that are safe to
- * omit.
+ * in `neededBy`, nodes that configure the cluster in `tables`, and new zone settings in
+ * `neededByZones`. Until the upgrade is finalized, nodes refuse such commands with `UNSUPPORTED`,
+ * and a leader calls `lackingFor` before its own proposals. `readableBy` drops fields that are safe
+ * to omit.
  */
 export const abilities = [
   "access",
@@ -182,9 +182,10 @@ function neededByZones(data: Uint8Array): readonly Ability[] {
   const table = parseZones(utf8Text(data));
   if (typeof table === "string") return [];
   const isApart = table.ownership("/").cluster !== table.ownership(zonesPath).cluster;
+  const isClosed = table.zones.some(({ home, moving }) => moving?.to === home);
   return [
     ...(hasPolicies(table) ? (["policies"] as const) : []),
-    ...(table.usesGroups ? (["groups"] as const) : []),
+    ...(table.usesGroups || isClosed ? (["groups"] as const) : []),
     ...(isApart ? (["growth"] as const) : []),
   ];
 }

@@ -198,7 +198,6 @@ test("a table with a move that makes no sense is refused", () => {
     return typeof table === "string" ? table : "sound";
   };
   expect(parse({ moving, moved: movedHome })).toBe("sound");
-  expect(parse({ moving: { to: "eu", id: "1" } })).toMatch(/is already the home/);
   expect(parse({ fence: 7 })).toBe("sound");
   expect(parse({ fence: -1 })).toMatch(/non-negative integer/);
   expect(parse({ moving: "us" })).toMatch(/moving must have/);

@@ -3,7 +3,7 @@ import { zonesWith } from "./zone-file.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 
 /** Returns the offset that is added to the owner's log indexes to form a zone's fencing tokens. */
-function fenceOf({ fence = 0, moved }: ZoneSettings): number {
+export function fenceOf({ fence = 0, moved }: ZoneSettings): number {
   return Math.max(fence, moved?.fence ?? 0);
 }
 

@@ -106,22 +106,27 @@ export async function followZones(
  * region that is cut off applies it later.
  */
 export async function awaitRegions(
-  { router }: RecipeContext,
+  context: RecipeContext,
   regions: readonly string[],
   { signal }: OperationOptions,
 ): Promise<void> {
-  const reading = {
-    path: zonesPath,
-    consistency: "eventual",
-    maxStalenessMs: undefined,
-    deadlineMs: regionMsMax,
-    signal,
-    draft: () => existsDraft(zonesPath),
-  } as const;
   const asked = regions.map(async (region) => {
-    await router.askCluster(region, reading).catch((error: unknown) => {
-      if (!(error instanceof MeridianError)) throw error;
-    });
+    await awaitTable(context, region, { deadlineMs: regionMsMax, signal }).catch(
+      (error: unknown) => {
+        if (!(error instanceof MeridianError)) throw error;
+      },
+    );
   });
   await Promise.all(asked);
+}
+
+/** Waits until a cluster has the zone table that this client last wrote or read. */
+export async function awaitTable(
+  { router }: RecipeContext,
+  cluster: string,
+  { deadlineMs, signal }: OperationOptions,
+): Promise<void> {
+  const draft = () => existsDraft(zonesPath);
+  const reading = { path: zonesPath, maxStalenessMs: undefined, deadlineMs, signal, draft };
+  await router.askCluster(cluster, { ...reading, consistency: "eventual" });
 }

@@ -7,7 +7,7 @@ import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import { acksAfter, checkAcks } from "./zone-acks.ts";
 import { edgeAfter } from "./zone-edge.ts";
-import { keepingFence } from "./home-fence.ts";
+import { tableAfter, writeChange } from "./owner-change.ts";
 import { awaitRegions, followZones } from "./platform-request.ts";
 import {
   type HomeMove,
@@ -21,7 +21,7 @@ import {
 import { settingsAt } from "./zone-at.ts";
 import { covers, zoneOf } from "./zone-choice.ts";
 import { conflictOf, effectsOf } from "./zone-effects.ts";
-import { readZones, zonesWith } from "./zone-file.ts";
+import { readZones } from "./zone-file.ts";
 import { zonesPath } from "./zones-path.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 import { checkResidency, holdersOf, residencyOf } from "./zone-residency.ts";
@@ -89,7 +89,7 @@ export class Zones {
     const { zones } = await readZones(this.#context.client, options);
     const plan = await this.#plan(zones, prefix, change, options);
     if (plan.misfits.length > 0) return plan;
-    const table = tableAfter(zones, plan);
+    const table = tableAfter(zones, prefix, plan.after);
     const misfits = await this.#misfitsOf(prefix, table, options);
     return { ...plan, misfits };
   }
@@ -158,17 +158,12 @@ export class Zones {
     change: ZoneChange | undefined,
     options: OperationOptions,
   ): Promise<ZonePlan> {
-    const { client } = this.#context;
     for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-      const { zones, version } = await readZones(this.#context.client, options);
-      const plan = await this.#plan(zones, prefix, change, options);
-      const [misfit] = plan.misfits;
-      if (misfit !== undefined) {
-        const message = `cannot change ${prefix}: ${misfit.path}: ${misfit.reason}`;
-        throw new MeridianError("BAD_ARGUMENTS", message);
-      }
+      const file = await readZones(this.#context.client, options);
+      const check = () => this.#plan(file.zones, prefix, change, options).then(refuseMisfits);
+      const plan = await check();
       try {
-        await client.set(zonesPath, tableAfter(zones, plan), { ...options, version });
+        await writeChange(this.#context, { file, prefix, after: plan.after, check }, options);
       } catch (error) {
         if (!hasCode(error, "BAD_VERSION")) throw aboutZone(prefix, error);
         continue;
@@ -281,9 +276,11 @@ function checkHome(
   throw new MeridianError("BAD_ARGUMENTS", message + strict);
 }
 
-/** The table after a change, as JSON. */
-function tableAfter(zones: readonly ZoneSettings[], { prefix, after }: ZonePlan): string {
-  return JSON.stringify(keepingFence(zones, zonesWith(zones, prefix, after), prefix));
+function refuseMisfits(plan: ZonePlan): ZonePlan {
+  const [misfit] = plan.misfits;
+  if (misfit === undefined) return plan;
+  const message = `cannot change ${plan.prefix}: ${misfit.path}: ${misfit.reason}`;
+  throw new MeridianError("BAD_ARGUMENTS", message);
 }
 
 /** Rewrites a table error to name the zone by its prefix instead of its index. */

@@ -83,6 +83,7 @@ export class MoveRun {
     const isOver = (): boolean => member.tree.ownership(prefix).zone.moving?.id !== id;
     let why = "the move was cancelled";
     try {
+      if (from === to) throw new MeridianError("DEADLINE", "the client that closed it is gone");
       const drained = await drain(this.#homes, nodes, isOver);
       if (drained !== undefined) await this.#switch(drained);
     } catch (error) {
@@ -91,7 +92,7 @@ export class MoveRun {
       await takeBack(tables, theNode, prefix, id);
     }
     const { home = from, moving } = zoneAt(tables.zones, prefix) ?? {};
-    if (home !== to) {
+    if (home !== to || from === to) {
       log.warn({ zone: prefix, from, to, why }, "zone move rolled back");
       this.step = "taken back";
       const now =

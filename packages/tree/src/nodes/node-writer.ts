@@ -25,6 +25,7 @@ import { faultOfAcks } from "../zones/acks.ts";
 import { isUncovered, parseZones, type ZoneTable, zonesPath } from "../zones/zone-table.ts";
 import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
+import { faultOfStranded } from "../zones/zone-fit.ts";
 
 /**
  * Maximum total path size of the ancestors that one command may create. It grows with the square of
@@ -515,7 +516,8 @@ function refuseValue(
 /** Checks a new zone table. The table governs every node, so only a valid one is accepted. */
 function faultOfZones(state: State, data: Uint8Array): string | undefined {
   const table = parseZones(utf8Text(data));
-  return typeof table === "string" ? table : faultOfTable(state, table);
+  if (typeof table === "string") return table;
+  return faultOfTable(state, table) ?? faultOfStranded(state, table);
 }
 
 /** Checks a new quota table. Bytes that are not text must not be mistaken for an empty table. */

@@ -5,7 +5,7 @@ import { quote } from "../nodes/path.ts";
  * the move completes or is cancelled.
  */
 export interface Moving {
-  /** The new home. */
+  /** The new home. The present one means that the zone is only closed, for a change of policy. */
   readonly to: string;
   /** Identifies the attempt, so that a client does not end a later attempt by mistake. */
   readonly id: string;
@@ -163,10 +163,8 @@ function parseMove(fields: ReadonlyMap<string, unknown>, zone: Homed): HomeMoves
 
 function faultOfNewHome({ home, residency, copiedBy = [] }: Homed, to: string): string | undefined {
   // The table does not have the sites of a group. They are checked before it copies the zone.
-  if (residency?.includes(to) === false && !copiedBy.includes(to)) {
-    return `the residency ${quote(residency.join(","))} excludes the new home, ${to}`;
-  }
-  return to === home ? `${quote(home)} is already the home of the zone` : undefined;
+  if (residency?.includes(to) !== false || [home, ...copiedBy].includes(to)) return undefined;
+  return `the residency ${quote(residency.join(","))} excludes the new home, ${to}`;
 }
 
 function isMoving(value: unknown): value is Moving {

@@ -30,7 +30,7 @@ export function movingSessions({
     const ownership = zones.ownership(path);
     const to = ownership.zone.moving?.to;
     const session = sessions.get(owner);
-    if (to === undefined || session === undefined) continue;
+    if (to === undefined || to === ownership.cluster || session === undefined) continue;
     if (ownership.cluster !== cluster && to !== cluster) continue;
     const known = moving.get(to) ?? new Set();
     moving.set(to, known.add(session));
@@ -91,7 +91,7 @@ export function branchesOf(
     nodes.ownedBy(id).visit(undefined, ({ path }) => {
       const { cluster: home = cluster, zone } = zones.ownership(path);
       if (home !== cluster) clusters.add(home);
-      else if (zone.moving !== undefined) coming.add(zone.moving.to);
+      else if (zone.moving !== undefined && zone.moving.to !== home) coming.add(zone.moving.to);
       return true;
     });
   }

@@ -51,6 +51,26 @@ export function zoneViolations(state: State, table: ZoneTable): readonly ZoneVio
   return violations;
 }
 
+/**
+ * Refuses a table, as it is applied, that would strand a write which came after `zoneViolations`.
+ * Logs of earlier releases must apply as they did, so this is only for tables with groups.
+ */
+export function faultOfStranded(state: State, table: ZoneTable): string | undefined {
+  if (!table.usesGroups) return undefined;
+  const implied = new Set([...state.fixed, ...table.roots(state.regions)]);
+  const fits = (node: Znode | undefined): boolean => {
+    if (node === undefined) return true;
+    if (reasonOf(state, table, node, implied) === unmoved) return false;
+    const { cluster, zone } = table.ownership(node.path);
+    const isLeft = state.owns(node.path) && ![cluster, zone.moved?.from].includes(state.cluster);
+    return !isLeft || (node.children?.visit(undefined, fits) ?? true);
+  };
+  const stranded = changedPrefixes(state.zones, table)
+    .flatMap((prefix) => expandPrefix(prefix, state.regions))
+    .find((path) => !fits(state.nodes.get(path)));
+  return stranded && `${stranded}: ${unmoved}`;
+}
+
 function reasonOf(
   { zones, cluster }: State,
   table: ZoneTable,
