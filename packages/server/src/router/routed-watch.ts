@@ -31,8 +31,11 @@ export function routedWatch(
     reached.addAll([...given.from, ...after, ...decodeToken(token)]);
     const { path } = given;
     const mayChange = isRecursive(given.kind) && isStrictPath(path, view);
-    const route = (): string =>
-      String(spans(path, view) ? clustersOf(given, consistency, view) : undefined);
+    const route = (): string => {
+      if (spans(path, view)) return String(clustersOf(given, consistency, view) ?? "here");
+      // A watch within one cluster follows its zone's moves, so its route has no name.
+      return consistency === Consistency.STRICT ? "at the owner" : "here";
+    };
     return followingMoves(
       withTokens(mayChange ? whileRouted(out, route, view) : out, reached),
       (stream) => {
