@@ -1,4 +1,11 @@
-import { globalCluster, isWithin, mayHold, parseZones, zonesPath } from "@meridian/tree";
+import {
+  globalCluster,
+  isWithin,
+  mayHold,
+  parseZones,
+  zonesPath,
+  type ZoneTable,
+} from "@meridian/tree";
 import type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
 import { stateAt } from "./archive/reader.ts";
 import type { BackupStore } from "./store/store.ts";
@@ -12,7 +19,7 @@ export async function lacksOf(store: BackupStore, manifest: Manifest): Promise<r
   const { lacks, path, region = "", incarnations = {}, isWhole } = manifest;
   if (lacks !== undefined || path !== "/" || !isWhole) return lacks ?? [];
   const { nodes, damages } = await stateAt(store, manifest, Infinity);
-  const table = parseZones(Buffer.from(nodes.get(zonesPath)?.data ?? "", "base64").toString());
+  const table = tableIn(nodes);
   if (typeof table === "string" || damages.length > 0) return [];
   const regions = Object.keys(incarnations).filter((name) => name !== globalCluster);
   return table.roots(regions).flatMap((root) => {
@@ -33,7 +40,7 @@ export function subtreeOf(
   all: readonly Lack[],
   root: string,
 ): { readonly chosen: readonly NodeRecord[]; readonly lacks: readonly Lack[] } {
-  const table = parseZones(Buffer.from(nodes.get(zonesPath)?.data ?? "", "base64").toString());
+  const table = tableIn(nodes);
   const zoneOf = (path: string) => typeof table === "string" || table.ownership(path).zone.prefix;
   const covers = (lack: Lack, path: string): boolean =>
     isWithin(path, lack.path) && zoneOf(path) === zoneOf(lack.path);
@@ -93,4 +100,8 @@ export function lackInWords({ path, cause, home, residency }: Lack, region = "it
     default:
       return `${path}, which ${region} does not hold; back it up from ${home || "a region"}`;
   }
+}
+
+function tableIn(nodes: ReadonlyMap<string, NodeRecord>): ZoneTable | string {
+  return parseZones(Buffer.from(nodes.get(zonesPath)?.data ?? "", "base64").toString());
 }

@@ -8,14 +8,12 @@ import { fenceOf, keepingFence } from "./home-fence.ts";
 import { awaitTable } from "./platform-request.ts";
 import { settingsAt } from "./zone-at.ts";
 import { template } from "./zone-choice.ts";
-import { readZones, type ZoneFile, zonesWith } from "./zone-file.ts";
+import { attemptsMax, readZones, type ZoneFile, zonesWith } from "./zone-file.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 import { zonesPath } from "./zones-path.ts";
 
 /** Covers the tokens that the table's own cluster issues until the new table is in its log. */
 const tokenMargin = 2 ** 20;
-/** Maximum number of attempts while others write the table. */
-const attemptsMax = 16;
 
 /** A change to the entry of one prefix. */
 export interface TableChange {

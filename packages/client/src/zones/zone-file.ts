@@ -3,6 +3,9 @@ import type { OperationOptions } from "../routing/router.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 import { zonesPath } from "./zones-path.ts";
 
+/** Maximum number of attempts when another client writes the table concurrently. */
+export const attemptsMax = 16;
+
 /** The zone table, and the version that the next write must match. */
 export interface ZoneFile {
   readonly zones: readonly ZoneSettings[];

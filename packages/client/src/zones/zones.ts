@@ -21,7 +21,7 @@ import {
 import { settingsAt } from "./zone-at.ts";
 import { covers, zoneOf } from "./zone-choice.ts";
 import { conflictOf, effectsOf } from "./zone-effects.ts";
-import { readZones } from "./zone-file.ts";
+import { attemptsMax, readZones } from "./zone-file.ts";
 import { zonesPath } from "./zones-path.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 import { checkResidency, holdersOf, residencyOf } from "./zone-residency.ts";
@@ -48,9 +48,6 @@ export interface ZonePlan {
   /** Further effects, one sentence each. */
   readonly effects: readonly string[];
 }
-
-/** Maximum number of attempts when another client writes the table concurrently. */
-const attemptsMax = 16;
 
 /**
  * Manages zones, which set the guarantees for each path. The zone table is stored in a strict zone,

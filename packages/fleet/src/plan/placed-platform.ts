@@ -1,4 +1,10 @@
-import { fleetHealth, type FleetStatus, isInService, type NodeView } from "@meridian/admin";
+import {
+  fleetHealth,
+  type FleetStatus,
+  isGroupMember,
+  isInService,
+  type NodeView,
+} from "@meridian/admin";
 import { clusterOf, defaultZones, zonesOwnedBy } from "@meridian/server/topology";
 import type { IZone } from "@meridian/wire";
 
@@ -134,7 +140,7 @@ export function platformOfFleet(
 
 /** The group of a polled node, unless that is the global tier. */
 export function groupOf({ role, cluster }: Pick<NodeView, "role" | "cluster">): string | undefined {
-  return ["global-voter", "witness"].includes(role) && cluster !== "global" ? cluster : undefined;
+  return isGroupMember({ role }) && cluster !== "global" ? cluster : undefined;
 }
 
 function placedZone({ residency, acks, ...zone }: IZone): PlacedPlatform["zones"][number] {
