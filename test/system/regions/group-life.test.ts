@@ -21,29 +21,29 @@ test("a group is added, given zones, backed up, lost, restored and removed", asy
 
   // In a backup, /kept comes before the zone table.
   const client = await platform.client("east");
-  for (const path of ["/kept", "/late", "/work"]) await client.create(path, "root");
+  for (const path of ["/kept", "/late", "/tasks"]) await client.create(path, "root");
   for (const path of ["/kept/a", "/late/a"]) await client.create(path, "first");
   await ok("zone put /kept");
   expect(await ok("zone move /kept --to jobs --dry-run")).toContain("would move from global");
   await ok("zone move /kept --to jobs");
-  await ok("zone put /work/left --home jobs --replicate none");
-  await client.set("/work/left", "root");
+  await ok("zone put /tasks/left --home jobs --replicate none");
+  await client.set("/tasks/left", "root");
   expect(await ok("group ls")).toMatch(/^jobs +east +\S* +2$/m);
   expect(await soon("status")).toContain("jobs leader's region: no (its only site is east)");
 
   const store = join(scratch.path, "backups");
   await soon(`backup create --to ${store}/{region}`);
   const partial = await run(`backup restore --to ${store}/east`);
-  expect(partial.stderr).toContain("lacks /work/left, which lives in group jobs");
-  expect((await client.get("/work/left")).text).toBe("root");
+  expect(partial.stderr).toContain("lacks /tasks/left, which lives in group jobs");
+  expect((await client.get("/tasks/left")).text).toBe("root");
   await client.set("/kept/a", "mistake");
   await ok(`backup restore --to ${store}/jobs --path /kept`);
   expect((await client.get("/kept/a")).text).toBe("first");
   await run(`backup restore --to ${store}/jobs`);
-  expect((await client.get("/work")).text).toBe("root");
+  expect((await client.get("/tasks")).text).toBe("root");
 
-  await client.zones.move("/work/left", "global");
-  await client.set("/work/left", "later");
+  await client.zones.move("/tasks/left", "global");
+  await client.set("/tasks/left", "later");
   await client.zones.put("/late", { consistency: "strict" });
   await client.zones.move("/late", "jobs");
   await group.stop();
@@ -56,7 +56,7 @@ test("a group is added, given zones, backed up, lost, restored and removed", asy
   expect((await run(restore)).stderr).toContain("lacks /late, which came to jobs later");
   await using restored = new RunningCommand(`${restore} --without /late`.split(" "), {});
   expect(await soon("get /kept/a")).toBe("first");
-  expect(await soon(`get /work/left --endpoints ${group.address}`)).toBe("later");
+  expect(await soon(`get /tasks/left --endpoints ${group.address}`)).toBe("later");
   await soon("status");
 
   expect((await run("group remove jobs")).stderr).toContain("meridian zone move /kept");

@@ -151,7 +151,8 @@ function viewOf(member: GroupMember, groups: Map<string, Group>): PlatformView {
     region: own,
     clusters: [...groups.keys()],
     ownerOf: (path) => member.tree.ownership(path).cluster,
-    mayHold: (path, holder) => mayHold(member.tree.ownership(path), holder),
+    mayHold: (path, holder) =>
+      !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     zones: () => member.tree.zonesInForce,
     has: (path) => member.tree.stat(path) !== undefined,
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
