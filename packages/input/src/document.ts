@@ -217,11 +217,14 @@ interface Definition {
   readonly element?: $ZodType;
   readonly valueType?: $ZodType;
   readonly innerType?: $ZodType;
+  /** The input of a transformation. */
+  readonly in?: $ZodType;
 }
 
 function definitionOf(schema: $ZodType): Definition {
   const definition = schema._zod.def as Definition;
-  return definition.innerType === undefined ? definition : definitionOf(definition.innerType);
+  const inner = definition.innerType ?? definition.in;
+  return inner === undefined ? definition : definitionOf(inner);
 }
 
 function valueAt(root: unknown, path: readonly PropertyKey[]): unknown {

@@ -60,7 +60,7 @@ test("every key that a node accepts is listed, and no other", () => {
   const parseText = (text: string): unknown => parseNodeConfig("node.yaml", text);
   const accepted = acceptedKeys(parseText);
   expect(accepted).toContain("limits.callers.*.watchesMax");
-  const inMember = /^(?:cluster|global|edges|regions\.\*)\[\]\./;
+  const inMember = /^(?:cluster|global|edges|(?:regions|groups)\.\*)\[\]\./;
   for (const key of accepted) {
     expect(inMember.test(key) ? termsOf(member) : listed).toContain(key.replace(inMember, ""));
   }
