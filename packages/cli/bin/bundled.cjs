@@ -7,14 +7,13 @@ const fs = require("node:fs");
 const { homedir } = require("node:os");
 const path = require("node:path");
 const { Script } = require("node:vm");
-const { wrap } = require("node:module");
+const { wrapper } = require("node:module");
 
 exports.run = function run(file, args) {
-  // The bundle is plain ASCII, and latin1 is the fastest way to decode it.
-  const text = fs.readFileSync(file, "latin1");
+  const text = wrappedSource(file);
   const kept = keptCode(text, args[0]);
   const cachedData = kept === undefined ? undefined : read(kept);
-  const script = new Script(wrap(text), { filename: file, cachedData });
+  const script = new Script(text, { filename: file, cachedData });
   if (kept !== undefined && (cachedData === undefined || script.cachedDataRejected)) {
     process.once("exit", (code) => {
       if (code === 0) keep(kept, script);
@@ -24,6 +23,22 @@ exports.run = function run(file, args) {
   script.runInThisContext()(module.exports, require, module, file, path.dirname(file));
   return module.exports.main(args);
 };
+
+/** Reads the bundle into a module's wrapper. Wrapping a string would copy all of it once more. */
+function wrappedSource(file) {
+  const [head, tail] = wrapper;
+  const handle = fs.openSync(file);
+  const { size } = fs.fstatSync(handle);
+  const bytes = Buffer.alloc(head.length + size + tail.length);
+  let end = bytes.write(head);
+  for (let count = 1; count > 0; end += count) {
+    count = fs.readSync(handle, bytes, end, head.length + size - end);
+  }
+  fs.closeSync(handle);
+  bytes.write(tail, end);
+  // latin1 is the fastest way to decode it.
+  return bytes.toString("latin1");
+}
 
 /** Whether the bundle is newer than the latest build. Also true if only the bundle is present. */
 exports.isFresh = function isFresh(file) {
@@ -48,7 +63,7 @@ function keptCode(text, command = "") {
   const cache = cacheFolder();
   if (cache === undefined) return undefined;
   const directory = path.join(cache, "meridian");
-  const contents = text.slice(3, text.indexOf("\n"));
+  const contents = text.slice(wrapper[0].length + 3, text.indexOf("\n"));
   const limits = process.execArgv.flatMap((flag) => /^--max-[a-z-]+=(\d+)$/.exec(flag)?.[1] ?? []);
   const name = [/^[a-z]+$/.test(command) ? command : "other", ...limits].join("-");
   return path.join(directory, `${contents}-${process.version}-${process.arch}-${name}.code`);
