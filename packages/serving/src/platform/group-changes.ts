@@ -19,6 +19,7 @@ import { uncopied } from "./move-copies.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { addCluster } from "./region-changes.ts";
 import { listWith, refuseObstacles } from "./region-removal.ts";
+import { handOverStores } from "./store-handover.ts";
 import { theNode } from "./tables.ts";
 
 /** Adds and removes the platform's groups. They are stored in the region list. */
@@ -85,6 +86,8 @@ export class GroupChanges {
       refuseObstacles([`there is no group ${group}; the groups are ${groups.join(", ")}`]);
     }
     if (dryRun) return this.#obstacles(group, force);
+    refuseObstacles(this.#obstacles(group, force));
+    await handOverStores(this.#context, group);
     await tables.edit(caller, () => {
       refuseObstacles(this.#obstacles(group, force));
       return {

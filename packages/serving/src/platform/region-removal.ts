@@ -4,6 +4,7 @@ import type { AuditedCaller } from "../access/call-audit.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { adviceFor, obstaclesOf, zonesOnlyIn, zonesWithout } from "./region-obstacles.ts";
 import { type RegionsAsked, silentMs } from "./regions-asked.ts";
+import { handOverStores } from "./store-handover.ts";
 import type { TableEdit } from "./tables.ts";
 
 /** The result of checking whether a region can be removed. */
@@ -62,6 +63,7 @@ export class RegionRemoval {
     const isOver = (): boolean => this.#entry?.state !== "leaving" || this.#entry.sinceMs !== since;
     try {
       const isLost = await this.#drain();
+      if (!isOver()) await handOverStores(this.#context, region);
       await tables.edit(caller, () => {
         if (isOver()) return undefined;
         refuseObstacles(this.#obstacles);
