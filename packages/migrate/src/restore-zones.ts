@@ -8,6 +8,8 @@ import {
   zonesPath,
 } from "@meridian/tree";
 
+import { restoreTable } from "./restore-table.ts";
+
 type Refused = RestoreResult["refused"][number];
 
 /** The outcome of restoring a zone table. */
@@ -31,8 +33,10 @@ export async function restoreZones(
   const others = chosen.filter((node) => node !== table);
   if (table === undefined) return { ...nothing, nodes: others };
   const text = Buffer.from(table.data ?? "", "base64").toString();
-  const result = others.length === chosen.length ? nothing : await putTable(meridian, table, text);
   const then = tableOf(text);
+  const saved = JSON.parse(text) as readonly ZoneSettings[];
+  const isChosen = others.length < chosen.length;
+  const result = { ...nothing, ...(isChosen && (await restoreTable(meridian, saved))) };
   if (then.isRestricted && result.changed > 0) await awaitHomes(meridian);
   // A restore into one region works even if the owner of the zone table is unreachable.
   const { text: present } = await meridian.get(zonesPath, { consistency: "eventual" });
@@ -62,29 +66,6 @@ function obstacleOf(
   if (now.cluster === undefined || clusters.includes(now.cluster)) return undefined;
   const kind = now.zone.consistency === "strict" ? "group" : "region";
   return `there is no ${kind} ${now.cluster}: give the zone a different home, then restore again`;
-}
-
-/** Writes the zone table. If that fails, as when a region is gone, adds only the missing zones. */
-async function putTable(
-  meridian: Meridian,
-  table: NodeRecord,
-  text: string,
-): Promise<RestoreResult> {
-  const { restoreNodes } = await import("@meridian/backup");
-  const result = await restoreNodes(meridian, [table]);
-  if (result.refused.length === 0) return result;
-  const present = new Set((await meridian.zones.list()).map(({ prefix }) => prefix));
-  const missing = (JSON.parse(text) as ZoneSettings[]).filter(({ prefix }) => !present.has(prefix));
-  const refused = [...result.refused];
-  // Add outer zones before the zones nested in them.
-  for (const zone of missing.toSorted((a, b) => a.prefix.length - b.prefix.length)) {
-    const { prefix, ...change } = zone;
-    await meridian.zones.put(prefix, change).catch((error: unknown) => {
-      if (!(error instanceof MeridianError)) throw error;
-      refused.push({ path: prefix, reason: error.message });
-    });
-  }
-  return { ...result, refused };
 }
 
 /** Waits until the homes of zones with residency rules have applied the table, as `put` ensures. */

@@ -134,7 +134,7 @@ export {
 export { faultOfRegion } from "./zones/founding.ts";
 export { writtenPaths } from "./zones/withheld-writes.ts";
 export { faultOfAcks, otherHolders } from "./zones/acks.ts";
-export { fenceAfter, fenceOf, type Moved, type Moving } from "./zones/home-move.ts";
+export { fenceAfter, fenceOf, type Moved, moveKeys, type Moving } from "./zones/home-move.ts";
 export { isInGroup, type Ownership, type Zone } from "./zones/zone.ts";
 export type { ZoneDigest } from "./zones/zone-digest.ts";
 export type { ZoneViolation } from "./zones/zone-fit.ts";

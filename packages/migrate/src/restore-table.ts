@@ -1,0 +1,98 @@
+import { isDeepStrictEqual } from "node:util";
+
+import type { RestoreResult } from "@meridian/backup";
+import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
+import { fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/tree";
+
+type Zones = readonly ZoneSettings[];
+
+/**
+ * Restores a backup's zones and their policies. Moves and fencing offsets refer to the running
+ * platform's logs, so they stay. Only `zones.put`, which stops the old owner, changes an owner.
+ */
+export async function restoreTable(
+  meridian: Meridian,
+  saved: Zones,
+): Promise<Pick<RestoreResult, "changed" | "unchanged" | "refused">> {
+  const before = await meridian.zones.list();
+  const refused = new Map<string, string>();
+  const refuse = (path: string) => (error: unknown) => {
+    if (!(error instanceof MeridianError) || error.code === "GLOBAL_UNAVAILABLE") throw error;
+    refused.set(path, error.message);
+  };
+  const put = async (zone: ZoneSettings): Promise<void> => {
+    refused.delete(zone.prefix);
+    await meridian.zones
+      .put(zone.prefix, { home: "", ...policyOf(zone) })
+      .catch(refuse(zone.prefix));
+  };
+  const missing = saved.filter((zone) => isMissing(zone, before));
+  for (const zone of missing.toSorted((a, b) => a.prefix.length - b.prefix.length)) await put(zone);
+  // The data that was in an outer zone's way may belong to an inner zone now.
+  for (const zone of missing.filter(({ prefix }) => refused.has(prefix))) await put(zone);
+
+  const { text, stat } = await meridian.get(zonesPath, { consistency: "strict" });
+  const present = JSON.parse(text) as Zones;
+  const table = withPolicies(present, saved);
+  if (!isDeepStrictEqual(table, present)) {
+    const { version } = stat;
+    await meridian.set(zonesPath, JSON.stringify(table), { version }).catch(refuse(zonesPath));
+  }
+  const isSame = isDeepStrictEqual(before, refused.has(zonesPath) ? present : table);
+  return {
+    changed: Number(!isSame),
+    unchanged: Number(isSame && refused.size === 0),
+    refused: [...refused].map(([path, reason]) => ({ path, reason })),
+  };
+}
+
+/** Whether a saved zone is absent, or has another owner without having moved. */
+function isMissing(saved: ZoneSettings, present: Zones): boolean {
+  const own = present.find(({ prefix }) => prefix === saved.prefix);
+  if (own !== undefined) return !hasMoves(own) && !isOwnedAlike(own, saved);
+  // A zone that moves back to its template's home loses its entry.
+  const above = zoneAt(present, saved.prefix);
+  const isTemplate = above.prefix.includes("{region}") && depthOf(above) === depthOf(saved);
+  return !(isTemplate && hasMoves(above) && hasMoves(saved));
+}
+
+/** Returns the table that is closest to the saved one, with the present owners and moves. */
+function withPolicies(present: Zones, saved: Zones): Zones {
+  return present.flatMap((zone) => {
+    const old = saved.find(({ prefix }) => prefix === zone.prefix);
+    if (old === undefined) {
+      const others = present.filter((other) => other !== zone);
+      return !hasMoves(zone) && isOwnedAlike(zone, zoneAt(others, zone.prefix)) ? [] : zone;
+    }
+    if (zone.moving !== undefined || !isOwnedAlike(zone, old)) return zone;
+    const moves = Object.fromEntries(Object.entries(zone).filter(([key]) => isMoveKey(key)));
+    const isLower = zone.moved === undefined && fenceOf(zone) < fenceOf(old);
+    return { ...policyOf(old), ...moves, ...(isLower && { fence: fenceOf(old) }) };
+  });
+}
+
+function policyOf(zone: ZoneSettings): ZoneSettings {
+  const { prefix, consistency } = zone;
+  const settings = Object.entries(zone).filter(([key]) => !isMoveKey(key));
+  return { prefix, consistency, ...Object.fromEntries(settings) };
+}
+
+function isMoveKey(key: string): boolean {
+  return moveKeys.some((other) => other === key);
+}
+
+function hasMoves(zone: ZoneSettings): boolean {
+  return Object.keys(zone).some(isMoveKey);
+}
+
+function isOwnedAlike(a: ZoneSettings, b: ZoneSettings): boolean {
+  return a.consistency === b.consistency && (a.home ?? "") === (b.home ?? "");
+}
+
+function zoneAt(zones: Zones, path: string): ZoneSettings {
+  return new ZoneTable(zones as readonly Zone[]).ownership(path).zone;
+}
+
+function depthOf({ prefix }: ZoneSettings): number {
+  return prefix.split("/").length;
+}

@@ -1,0 +1,80 @@
+import { restoreBackup } from "@meridian/migrate/restore";
+import { compactionMark, shownAt, storeMark, zonesPath } from "@meridian/tree";
+import { expect, test } from "vitest";
+import { Stage } from "../writers/stage.ts";
+import { groupIn } from "./plans.ts";
+
+async function staged() {
+  // Virtual time would not wait for a restore to load this.
+  await import("@meridian/backup");
+  const groups = [groupIn("busy", ["us-west"]), groupIn("jobs", ["us-west"])];
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1, groups });
+  await stage.start([
+    { prefix: "/z", consistency: "strict", home: "jobs" },
+    { prefix: "/busy", consistency: "strict", home: "busy" },
+  ]);
+  const { client } = stage.client("us-west");
+  const done = stage.done.bind(stage);
+  for (let at = 0; at < 200; at += 1) await done(client.set("/busy", ""));
+  const backUp = async () => {
+    const data = Buffer.from((await done(client.get(zonesPath))).data).toString("base64");
+    const table = { path: zonesPath, data };
+    return () => done(restoreBackup(client, { nodes: [table], table }, () => {}, 1));
+  };
+  const token = async (path: string) => {
+    const held = await done(client.lock(path).acquire());
+    await done(held.release());
+    return held.fencingToken;
+  };
+  return { stage, client, done, backUp, token };
+}
+
+test.each([[["busy"]], [["busy", "jobs"]]])("a restore keeps the moves to %j", async (tour) => {
+  const { client, done, backUp, token } = await staged();
+  const restore = await backUp();
+  for (const home of tour) await done(client.zones.move("/z", home));
+  const before = await token("/z");
+  expect(await restore()).toMatchObject({ refused: [] });
+  expect(await token("/z")).toBeGreaterThan(before);
+  expect(await done(client.zones.show("/z"))).toMatchObject({ home: tour.at(-1) });
+});
+
+test("a restore does not repeat an old move", async () => {
+  const { stage, client, done, backUp } = await staged();
+  await done(client.zones.move("/z", "busy"));
+  const restore = await backUp();
+  await done(client.zones.move("/z", "jobs"));
+  await stage.scene.run(30_000);
+  await done(client.create("/z/later", "kept"));
+  expect(await restore()).toMatchObject({ changed: 0, unchanged: 1, refused: [] });
+  expect((await done(client.get("/z/later"))).text).toBe("kept");
+});
+
+test("a restore resets policies, and keeps a later zone that has its own home", async () => {
+  const { client, done, backUp, token } = await staged();
+  await done(client.zones.put("/z/gone", { home: "apac" }));
+  const zones = await done(client.zones.list());
+  const restore = await backUp();
+  await done(client.zones.remove("/z/gone"));
+  await done(client.zones.put("/z", { replicate: "all" }));
+  await done(client.zones.put("/z/part", {}));
+  const { after } = await done(client.zones.put("/z/later", { home: "busy" }));
+  const before = await token("/z/later");
+  expect(await restore()).toMatchObject({ changed: 1, refused: [] });
+  expect(new Set(await done(client.zones.list()))).toEqual(new Set([...zones, after]));
+  expect(await token("/z/later")).toBeGreaterThan(before);
+});
+
+test.each(["running", "lost"])("revisions leap when a store's %s group goes", async (state) => {
+  const { stage, client, done } = await staged();
+  await done(client.create(`/busy/${storeMark}`));
+  await done(client.zones.move("/busy", "jobs"));
+  const [old, { tree }] = [stage.group("busy").leader!.tree, stage.group("jobs").leader!];
+  const before = tree.appliedIndex;
+  if (state === "lost")
+    for (const { place } of stage.group("busy").members) stage.group("busy").crash(place.node, 0);
+  await done(client.groups.remove("busy", { force: true }));
+  expect(shownAt(tree.jumps, tree.appliedIndex)).toBeGreaterThan(old.appliedIndex);
+  const { text } = await done(client.get(`/busy/${compactionMark}`));
+  expect(Number(text)).toBeGreaterThan(before);
+});
