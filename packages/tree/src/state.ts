@@ -193,10 +193,11 @@ export class State {
     return mayBeHere(zones.ownership(path), this);
   }
 
-  /** Whether at least one zone's data is not allowed in this region. */
+  /** Whether at least one zone's data is not allowed in this region or group. */
   get isWithheld(): boolean {
     const { region } = this;
-    if (!this.zones.isRestricted || region === "") return false;
+    if (!this.zones.isRestricted) return false;
+    if (region === "") return this.zones.zones.some(({ prefix }) => this.holding.bars(prefix));
     return this.zones.zones.some(({ residency }) => residency?.includes(region) === false);
   }
 

@@ -100,7 +100,8 @@ export function effectOfResidency(
   if (now === undefined || now === "all") return ["All regions may copy the data again."];
   const where = listOf(now);
   return [
-    `The data is restricted to ${where}; other regions purge their copies, including from disk.`,
+    `The data is restricted to ${where}; other regions purge their copies, including from disk.` +
+      " Witnesses of a former home keep their logs.",
   ];
 }
 

@@ -4,7 +4,6 @@ import { Holding } from "./holding.ts";
 
 /** A cluster, or a copy of one, whose zone table has just changed. */
 export interface HoldingState extends ResidentState {
-  readonly holding: Holding;
   readonly edgeRegion: string | undefined;
   readonly handovers: { readonly dropped: Map<string, number> };
   copyAnew(cluster: string): void;
@@ -25,6 +24,8 @@ export function switchHolding(state: HoldingState, zones: ZoneTable): void {
   for (const root of new Set([...fixed, ...zones.roots(regions)])) {
     if (isAway(root)) {
       if (before.has(root)) state.handovers.dropped.set(root, state.appliedIndex);
+      // A later member of the group may be outside the residency, and would be sent the log.
+      if (before.has(root) && now.bars(root)) state.residueIndex = state.appliedIndex;
       if (before.has(root) || !fixed.has(root)) removeBelow({ nodes, fixed }, root, isAway);
     } else if (!before.has(root) && state.edgeRegion === undefined) {
       const { cluster } = now.zones.ownership(root);

@@ -49,6 +49,16 @@ export class Holding implements Holder {
   }
 
   /**
+   * Whether a group's log must not keep a path. Only the groups that store a restricted zone are
+   * known to have all their sites within its residency.
+   */
+  bars(path: string): boolean {
+    const { isGroup, zones } = this;
+    if (!isGroup || !zones.isRestricted) return false;
+    return zones.ownership(path).residency !== undefined && !this.has(path);
+  }
+
+  /**
    * The filter for the cluster's change streams. The consumer chooses it: under a newer table, a
    * producer would omit changes from a mirror that still counts as complete.
    */

@@ -158,7 +158,7 @@ function ruleFor(state: State, origin: string, change: Change): "mirror" | "merg
   const { path, stamp } = change;
   const ownership = state.zones.ownership(path);
   const { cluster } = ownership;
-  if (!state.mayKeep(path)) {
+  if (!state.mayKeep(path) || state.holding.bars(path)) {
     // The origin sent the change before it knew of the restriction. It must be purged from the log
     // as well.
     state.residueIndex = state.appliedIndex;

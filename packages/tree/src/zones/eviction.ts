@@ -1,5 +1,8 @@
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import type { Founding } from "../command.ts";
+import type { Change } from "../change.ts";
+import type { Holding } from "../groups/holding.ts";
+import type { HistoryEntry } from "../history/transaction-page.ts";
 import type { History } from "../history/history.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import { isWithin, nameOf } from "../nodes/path.ts";
@@ -21,6 +24,7 @@ export interface ResidentState {
   readonly founding: Founding | undefined;
   readonly regions: readonly string[];
   readonly zones: ZoneTable;
+  readonly holding: Holding;
   readonly appliedIndex: number;
   readonly nodes: NodeStore;
   readonly fixed: ReadonlySet<string>;
@@ -43,6 +47,7 @@ export interface ResidentState {
  * snapshot without this data and deleting the log before it.
  */
 export function evict(state: ResidentState, before: ZoneTable): boolean {
+  if (state.region === "") return evictFromGroup(state, before);
   const roots = narrowed(state, before);
   if (roots.length === 0) return false;
   state.residueIndex = state.appliedIndex;
@@ -50,12 +55,38 @@ export function evict(state: ResidentState, before: ZoneTable): boolean {
   state.eventual.evict(isAway);
   state.journal.evict(isAway);
   state.provisional.hide(isAway);
-  state.sessions.forgetAnswers(({ result }) => tells(result, isAway));
-  state.requests.withhold(isAway, `the result of the write may not be kept in ${state.region}`);
+  forgetResults(state, isAway, state.region);
   // Watchers of these paths must move from the edge to its region, even if there was no data yet.
   let isFound = state.isAtEdge;
   for (const root of roots) isFound = removeBelow(state, root, isAway) || isFound;
   return isFound || roots.some((root) => isInHistory(state, root));
+}
+
+/**
+ * Removes the traces of zones that a group may have stored, when their residency narrows. The tree
+ * does not know the group's sites. `switchHolding` removes the nodes.
+ */
+function evictFromGroup(state: ResidentState, before: ZoneTable): boolean {
+  const { zones, holding } = state;
+  if (!zones.isRestricted || state.founding === undefined) return false;
+  const isAway = (path: string): boolean => holding.bars(path);
+  const roots = allRoots(state, before).filter((root) => {
+    const [old, now] = [before.ownership(root).residency, zones.ownership(root)];
+    return isAway(root) && (old?.some((region) => !mayHold(now, region)) ?? true);
+  });
+  if (roots.length === 0) return false;
+  state.residueIndex = state.appliedIndex;
+  // Releases without groups keep the results, and the members of a cluster must not differ.
+  const hasLeft = roots.some((root) => zones.ownership(root).zone.moved?.from === holding.cluster);
+  if (holding.isSelective || hasLeft) forgetResults(state, isAway, holding.cluster);
+  // Every cluster has the blank root of every zone.
+  const isData = ({ path, stat }: Change): boolean => stat.mzxid !== 0 && isAway(path);
+  return roots.some((root) => isInHistory(state, root, isData));
+}
+
+function forgetResults(state: ResidentState, isAway: (path: string) => boolean, place: string) {
+  state.sessions.forgetAnswers(({ result }) => tells(result, isAway));
+  state.requests.withhold(isAway, `the result of the write may not be kept in ${place}`);
 }
 
 /** Whether a tree in a region, or on one of its edges, may hold paths with this ownership. */
@@ -68,13 +99,16 @@ export function mayBeHere(
 
 /** Roots of zones that were previously allowed in this region and no longer are. */
 function narrowed(state: ResidentState, before: ZoneTable): readonly string[] {
-  const { zones: now, region, isAtEdge } = state;
-  if (region === "" || !(now.isRestricted || (isAtEdge && now.sparesEdges))) return [];
-  const prefixes = [...now.zones, ...before.zones].map(({ prefix }) => prefix);
-  const roots = new Set(prefixes.flatMap((prefix) => rootsOf(state, prefix)));
-  return [...roots].filter((root) => {
+  const { zones: now, isAtEdge } = state;
+  if (!(now.isRestricted || (isAtEdge && now.sparesEdges))) return [];
+  return allRoots(state, before).filter((root) => {
     return !mayBeHere(now.ownership(root), state) && mayBeHere(before.ownership(root), state);
   });
+}
+
+function allRoots(state: ResidentState, before: ZoneTable): readonly string[] {
+  const prefixes = [...state.zones.zones, ...before.zones].map(({ prefix }) => prefix);
+  return [...new Set(prefixes.flatMap((prefix) => rootsOf(state, prefix)))];
 }
 
 /**
@@ -90,7 +124,10 @@ function rootsOf({ region, founding, nodes }: ResidentState, prefix: string): re
       return true;
     });
   }
-  return expandPrefix(prefix, [...new Set([...(founding?.regions ?? found), region])]);
+  return expandPrefix(
+    prefix,
+    [...new Set([...(founding?.regions ?? found), region])].filter(Boolean),
+  );
 }
 
 /**
@@ -126,15 +163,25 @@ export function removeBelow(
 }
 
 /** Whether the retained history contains a change at or below a path. */
-function isInHistory({ history }: ResidentState, root: string): boolean {
+function isInHistory(
+  { history, appliedIndex }: ResidentState,
+  root: string,
+  counts: (change: Change) => boolean = () => true,
+): boolean {
+  const isThere = ({ transaction }: HistoryEntry): boolean => {
+    return transaction.changes.some((change) => isWithin(change.path, root) && counts(change));
+  };
+  // Pages from before the last restart may have a zone whose nodes were dropped since.
+  for (let index = history.versionFloor; !history.reaches(index);) {
+    const part = history.versionsSince(index, root, appliedIndex);
+    if (part === undefined || part.through <= index || part.entries.some(isThere)) return true;
+    index = part.through;
+  }
   let from: number | undefined = 0;
   while (from !== undefined) {
     const read = history.after(new Map(), from, root);
     if (read.outcome !== "continue") return true;
-    const isThere = read.transactions.some(({ transaction }) => {
-      return transaction.changes.some(({ path }) => isWithin(path, root));
-    });
-    if (isThere) return true;
+    if (read.transactions.some(isThere)) return true;
     from = read.next;
   }
   return false;

@@ -1,0 +1,46 @@
+/** A residency reaches the disks of clusters that stored a zone earlier. */
+import { expect, test } from "vitest";
+import { Stage } from "../writers/stage.ts";
+import { groupIn } from "./plans.ts";
+
+/** Writes a secret to /z, and moves the zone to a group in us-west. */
+async function moved(settings: object) {
+  const groups = [groupIn("europe", ["eu-west"], 3), groupIn("jobs", ["us-west"])];
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1, groups });
+  await stage.start([{ prefix: "/z", consistency: "strict", ...settings }]);
+  const { client } = stage.client("us-west");
+  await stage.done(stage.client("eu-west").client.create("/z/secret", "secret"));
+  await stage.done(client.zones.move("/z", "jobs"));
+  await stage.done(client.zones.put("/z", { replicate: ["us-west"] }));
+  await stage.scene.run(30_000);
+  const holders = () => {
+    const nodes = stage.scene.topology.filter(({ cluster, node }) => {
+      return stage.group(cluster).disk(node)?.find(Buffer.from("secret")).length;
+    });
+    return [...new Set(nodes.map(({ cluster }) => cluster))].sort();
+  };
+  return { stage, client, holders };
+}
+
+test.each([
+  ["a group and its mirrors", { home: "europe", replicate: "all" }],
+  ["the global tier", {}],
+  ["a group that was permitted", { home: "europe", residency: ["eu-west", "us-west"] }],
+])("a later residency purges %s", async (_, settings) => {
+  const { stage, client, holders } = await moved(settings);
+  await stage.toggle("europe", 0);
+  await stage.scene.run(8_000);
+  await stage.done(client.zones.put("/z", { residency: ["us-west"] }));
+  await stage.mend();
+  await stage.scene.run(5_000);
+  expect(holders()).toEqual(["jobs", "us-west"]);
+  // Only the former home gives up its history.
+  const restarted = ["europe", "global"].filter((it) => stage.group(it).leader?.tree.evictedIndex);
+  expect(restarted).toEqual(["home" in settings ? "europe" : "global"]);
+});
+
+test("a restricted zone that leaves a group does not end the history of the others", async () => {
+  const { stage } = await moved({ home: "europe", residency: ["eu-west", "us-west"] });
+  const { tree } = await stage.group("europe").led();
+  expect([tree.evictedIndex, tree.residueIndex > 0]).toEqual([0, true]);
+});
