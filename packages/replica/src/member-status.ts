@@ -73,6 +73,7 @@ export function memberStatus(
     lastIndex,
     recovering,
     ageMs: ownAgeMs(member),
+    zonesVersion: tree.zones().version,
     unmirrored: unmirrored(member),
     platform: member.platform,
     alarms: member.health.alarms,

@@ -24,6 +24,7 @@ interface DeadlineOptions {
   readonly throttle: Throttle;
   /** Builds the error for a cluster that takes no requests. */
   readonly unavailable: (why: string, cause?: MeridianError) => MeridianError;
+  readonly whyPaused: (path: string) => string | undefined;
   readonly giveUp: (pending: PendingRequest, error: MeridianError) => void;
   /** Sends the requests that waited behind the overdue ones. */
   readonly pump: () => void;
@@ -81,9 +82,16 @@ export class Deadlines {
     if (pending.id === 0 && throttle.isNarrow) return overloaded(name, heldMaxMs);
     // If nothing has arrived since the request was sent, the node is down rather than slow.
     const isThere = stream !== undefined && stream.heardAtMs >= pending.sentAtMs;
+    return this.#unanswered(pending, isThere);
+  }
+
+  #unanswered({ ownedPath }: PendingRequest, isThere: boolean): MeridianError {
+    const { name, unavailable, whyPaused } = this.#options;
+    const why = ownedPath && whyPaused(ownedPath);
+    const paused = why && `timed out while ${why}`;
     // A node without a leader responds, but accepts no session requests.
     if (!isThere)
-      return unavailable("no node accepted the request in time; there may be no leader");
-    return new MeridianError("DEADLINE", `${name} did not respond before the deadline`);
+      return unavailable(paused ?? "no node accepted the request in time; there may be no leader");
+    return new MeridianError("DEADLINE", paused ?? `${name} did not respond before the deadline`);
   }
 }

@@ -40,6 +40,8 @@ export interface PipelineOptions {
   candidates(): readonly Place[];
   /** Whether the client has a watch on any pipeline, as it does for each of its locks. */
   isWatching(): boolean;
+  /** See `Pipelines.whyPaused`. */
+  readonly whyPaused: (path: string) => string | undefined;
   /** Called with the directories in which the session has created ephemeral nodes. */
   readonly onEphemerals?: (directories: readonly string[]) => void;
 }

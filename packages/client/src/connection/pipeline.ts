@@ -1,6 +1,7 @@
 import { type IResponse, MeridianError } from "@meridian/wire";
 import type { PositionMap } from "../causality/position.ts";
 import { type DraftRequest, emptyWrite } from "../operations/request.ts";
+import type { Moves } from "../sessions/move-watch.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
 import type { ClusterSession } from "../sessions/session.ts";
 import { type Subscription, Subscriptions } from "../watch/subscription.ts";
@@ -140,6 +141,7 @@ export class Pipeline {
       breaker: this.#breaker,
       throttle: this.#throttle,
       unavailable: (why, cause) => this.#unavailable(why, cause),
+      whyPaused: options.whyPaused,
       giveUp: (pending, error) => this.#giveUp(pending, error),
       pump: () => this.#pump(),
     }).timer;
@@ -197,8 +199,8 @@ export class Pipeline {
   }
 
   /** See `SessionKeeper.watchMove`. */
-  watchMove(keeper: string | undefined): void {
-    this.#session?.watchMove(keeper);
+  watchMove(moves: Moves | undefined): void {
+    this.#session?.watchMove(moves);
   }
 
   /** See `SessionKeeper.onZonesFollowed`. */

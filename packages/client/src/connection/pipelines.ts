@@ -53,10 +53,12 @@ export class Pipelines {
       unavailable: this.#directory().outageOf(cluster),
       candidates: () => this.#directory().candidates({ kind: "cluster", cluster }, "write"),
       isWatching: () => this.#isWatching(),
+      whyPaused: (path) => this.whyPaused(path),
       // A write's response may arrive after the zone table that moves its zone.
       onEphemerals: (directories) => {
         const homes = directories.map((directory) => this.#homeOf(directory));
-        if (homes.some((home) => home.isMoving || home.cluster !== cluster)) this.#followZones();
+        if (homes.some((home) => home.movingTo !== undefined || home.cluster !== cluster))
+          this.#followZones();
       },
     });
   }
@@ -75,6 +77,14 @@ export class Pipelines {
     return this.#homeOf(path).cluster;
   }
 
+  /** Describes the move for which a path's writes and strict reads wait, if there is one. */
+  whyPaused(path: string): string | undefined {
+    const { prefix, movingTo } = this.#directory().zones.policyOf(path);
+    if (movingTo === undefined) return undefined;
+    const needs = `both homes and the zone table in ${this.homeOf(zonesPath)}`;
+    return `${prefix} is moving to ${movingTo}, which needs ${needs}`;
+  }
+
   /** Whether a takeover has ended the ephemeral node that has this path and fencing token. */
   isTakenOver(path: string, fencingToken: number): boolean {
     return fencingToken < (this.#directory().zones.policyOf(path).lostBelow ?? 0);
@@ -83,12 +93,17 @@ export class Pipelines {
   #homeOf(path: string): PathHome {
     const directory = this.#directory();
     const policy = directory.zones.policyOf(path);
-    return { cluster: ownerOf(policy, directory), isMoving: policy.isMoving === true };
+    return { cluster: ownerOf(policy, directory), movingTo: policy.movingTo };
   }
 
   /** Moves sessions to the new homes of their ephemeral nodes after a possible zone change. */
   #followZones(): void {
-    this.#moved.follow(this.sessions(), this.homeOf(zonesPath), (path) => this.#homeOf(path));
+    this.#moved.follow(
+      this.sessions(),
+      this.homeOf(zonesPath),
+      (path) => this.#homeOf(path),
+      (cluster) => this.#directory().candidates({ kind: "cluster", cluster }),
+    );
     for (const pipeline of [...this.sessions(), ...this.#moved.all()]) pipeline.onZonesFollowed();
   }
 
@@ -119,6 +134,7 @@ export class Pipelines {
         followsLeader: cluster !== "" && cluster !== this.#directory().region,
         unavailable: this.#directory().outageOf(cluster),
         candidates: () => this.#directory().candidates(destination),
+        whyPaused: (path) => this.whyPaused(path),
         isWatching: () => this.#isWatching(),
       });
       this.#readers.set(key, pipeline);

@@ -19,8 +19,8 @@ export interface ZonePolicy extends PolicyResidency {
   readonly isProvisional: boolean;
   /** The previous home of a regional zone that has moved. */
   readonly movedFrom?: string | undefined;
-  /** Whether the zone is moving to another home. */
-  readonly isMoving?: boolean;
+  /** The new home, while the zone is moving. */
+  readonly movingTo?: string | undefined;
   /** If the zone was taken over from a lost home, a bound above that home's fencing tokens. */
   readonly lostBelow?: number | undefined;
   /** Whether writes wait until other regions keep them. */
@@ -162,7 +162,7 @@ function parsePattern(zone: Encodable<IZone>): ZonePattern {
     movedFrom: zone.moved?.from,
     lostBelow: zone.moved?.isLost === true ? zone.moved.fence : undefined,
     ...((zone.acks === "all" || Number(zone.acks) > 0) && { needsAcks: true }),
-    isMoving: zone.moving !== undefined,
+    movingTo: zone.moving?.to,
     isKeptFromEdges: zone.edge === "none",
   };
 }

@@ -1,10 +1,11 @@
 import type { Pipeline } from "../connection/pipeline.ts";
+import type { Place } from "../routing/directory.ts";
 import type { ClusterSession } from "./session.ts";
 
-/** The cluster that owns a path, and whether the path's zone is moving. */
+/** The cluster that owns a path, and the one to which its zone is moving. */
 export interface PathHome {
   readonly cluster: string;
-  readonly isMoving: boolean;
+  readonly movingTo: string | undefined;
 }
 
 interface MovedSession {
@@ -42,16 +43,21 @@ export class MovedSessions {
    * Resumes sessions at the current homes of their ephemeral nodes. `own` are the client's own
    * sessions, and `keeper` is the cluster that stores the zone table.
    */
-  follow(own: readonly Pipeline[], keeper: string, homeOf: (path: string) => PathHome): void {
+  follow(
+    own: readonly Pipeline[],
+    keeper: string,
+    homeOf: (path: string) => PathHome,
+    membersOf: (cluster: string) => readonly Place[],
+  ): void {
     this.#forgetEnded();
     const needed = new Map<string, string[]>();
     for (const pipeline of [...own, ...this.all()]) {
       const session = pipeline.openSession;
       if (session === undefined) continue;
-      let isMoving = false;
+      const coming = new Set<string | undefined>();
       for (const directory of session.directories) {
         const home = homeOf(directory);
-        isMoving ||= home.isMoving && home.cluster === pipeline.name;
+        if (home.cluster === pipeline.name) coming.add(home.movingTo);
         if (own.some(({ name, sessionId }) => name === home.cluster && sessionId === session.id)) {
           continue;
         }
@@ -61,7 +67,10 @@ export class MovedSessions {
         else there.push(directory);
         if (!this.#moved.has(key)) this.#resume(home.cluster, session);
       }
-      pipeline.watchMove(isMoving && pipeline.name !== keeper ? keeper : undefined);
+      const homes = [...coming].filter((to) => to !== undefined).map(membersOf);
+      pipeline.watchMove(
+        homes.length > 0 && pipeline.name !== keeper ? { keeper, homes } : undefined,
+      );
     }
     for (const [key, moved] of this.#moved) {
       moved.directories = needed.get(key) ?? [];

@@ -2,13 +2,11 @@ import { type IHello, type IStatusResponse, type IWelcome, MeridianError } from 
 import { DeadlineTimer } from "../connection/deadline-timer.ts";
 import type { NodeStream } from "../connection/node-stream.ts";
 import type { PipelineContext, SessionState } from "../connection/pipeline-context.ts";
-import { MoveWatch } from "./move-watch.ts";
+import { type Moves, MoveWatch, statusMs } from "./move-watch.ts";
 import { ClusterSession } from "./session.ts";
 
 /** Maximum interval between the pings of a client that is not idle. */
 const pingMaxMs = 2_000;
-/** Timeout for a node's status response. */
-const statusMs = 1_000;
 
 /**
  * Maintains the session of a pipeline. It opens the session with the first hello and tracks its
@@ -96,18 +94,17 @@ export class SessionKeeper {
     return this.confirmed.expiresAtMs;
   }
 
-  /**
-   * Starts or stops watching the move of a zone that holds ephemeral nodes of the session. `keeper`
-   * is the cluster that stores the zone table, or undefined to stop; see `MoveWatch`.
-   */
-  watchMove(keeper: string | undefined): void {
-    if (keeper !== undefined && this.#watch !== undefined) return;
+  /** Watches the moves of the session's ephemeral nodes, or stops; see `MoveWatch`. */
+  watchMove(moves: Moves | undefined): void {
+    if (moves !== undefined && this.#watch !== undefined) {
+      this.#watch.moves = moves;
+      return;
+    }
     this.#watch?.stop();
     const status = (): Promise<IStatusResponse> | undefined => {
       return this.#stream?.pooled.channel.status({ deadlineMs: statusMs });
     };
-    this.#watch =
-      keeper === undefined ? undefined : new MoveWatch(this.#context.runtime, keeper, status);
+    this.#watch = moves && new MoveWatch(this.#context, moves, status);
   }
 
   /**

@@ -158,6 +158,8 @@ export interface IStatusResponse {
   readonly damagesFound: number;
   /** The voter group that holds leadership, or empty. No other group takes over by itself. */
   readonly heldBy: string;
+  /** Members only: version of the zone table. 0 if the node's release does not report it. */
+  readonly zonesVersion: number;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -325,6 +327,9 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.heldBy !== undefined && m.heldBy !== "") {
     w.string(970, m.heldBy);
   }
+  if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
+    w.uint64(976, m.zonesVersion);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -375,6 +380,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let platformValue = "";
   let damagesFoundValue = 0;
   let heldByValue = "";
+  let zonesVersionValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -519,6 +525,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 970:
         heldByValue = readString(r);
         break;
+      case 976:
+        zonesVersionValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -571,6 +580,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     platform: platformValue,
     damagesFound: damagesFoundValue,
     heldBy: heldByValue,
+    zonesVersion: zonesVersionValue,
   };
 }
 

@@ -128,6 +128,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 platform: { type: "string", id: 84 },
                 damagesFound: { type: "uint64", id: 120, protoName: "damages_found" },
                 heldBy: { type: "string", id: 121, protoName: "held_by" },
+                zonesVersion: { type: "uint64", id: 122, protoName: "zones_version" },
               },
             },
             Alarm: { fields: { kind: { type: "string", id: 1 }, text: { type: "string", id: 2 } } },

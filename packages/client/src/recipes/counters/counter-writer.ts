@@ -121,7 +121,8 @@ export class CounterWriter {
       const open = some.filter(({ pending }) => !pending.isSettled);
       if (open.length === 0) continue;
       // These updates now succeed or fail together, because a retry must write the same value.
-      for (const { pending } of open) pending.send();
+      const obstacle = () => this.#renewing.context.pipelines.whyPaused(this.#path);
+      for (const { pending } of open) pending.send(obstacle);
       try {
         const outcomes = await this.#apply(open);
         for (const [place, { pending }] of open.entries()) {

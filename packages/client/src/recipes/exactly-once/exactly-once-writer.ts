@@ -135,7 +135,7 @@ export class ExactlyOnceWriter {
     const { context } = this.#renewing;
     const { client } = context;
     const backoff = new Backoff(context.runtime);
-    for (const { pending } of jobs) pending.send();
+    for (const { pending } of jobs) pending.send(() => context.pipelines.whyPaused(this.#folder));
     let isUnknown = false;
     while (jobs.some(({ pending }) => !pending.isSettled)) {
       try {

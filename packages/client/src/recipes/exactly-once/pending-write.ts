@@ -7,6 +7,7 @@ export class PendingWrite<T> {
   readonly #reject: (error: Error) => void;
   readonly #onAbort = (): void => this.#giveUp();
   #isSent = false;
+  #obstacle: (() => string | undefined) | undefined;
   #isSettled = false;
 
   /** @throws the signal's abort reason if the signal is already aborted. */
@@ -23,8 +24,12 @@ export class PendingWrite<T> {
     return this.#isSettled;
   }
 
-  /** Marks the write as sent. If the caller cancels after this point, it receives UNKNOWN. */
-  send(): void {
+  /**
+   * Marks the write as sent. If the caller cancels after this point, it receives UNKNOWN, with what
+   * `obstacle` then says.
+   */
+  send(obstacle: () => string | undefined): void {
+    this.#obstacle = obstacle;
     this.#isSent = true;
   }
 
@@ -46,7 +51,10 @@ export class PendingWrite<T> {
   #giveUp(): void {
     const { reason } = this.#signal;
     const cause = reason instanceof Error ? reason : new Error(String(reason));
-    this.reject(this.#isSent ? unknownFate("the caller canceled the request", cause) : cause);
+    const end =
+      cause instanceof MeridianError ? cause.description : "the caller canceled the request";
+    const why = [end, this.#obstacle?.()].filter(Boolean).join("; ");
+    this.reject(this.#isSent ? unknownFate(why, cause) : cause);
   }
 }
 
