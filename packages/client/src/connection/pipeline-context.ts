@@ -42,6 +42,10 @@ export interface PipelineOptions {
   isWatching(): boolean;
   /** See `Pipelines.whyPaused`. */
   readonly whyPaused: (path: string) => string | undefined;
+  /** Whether zone moves have left a session with nothing to lose at this cluster. */
+  readonly isVacated?: (session: ClusterSession) => boolean;
+  /** Called with each path that the pipeline has deleted. */
+  readonly onDeleted?: (path: string) => void;
   /** Called with the directories in which the session has created ephemeral nodes. */
   readonly onEphemerals?: (directories: readonly string[]) => void;
 }

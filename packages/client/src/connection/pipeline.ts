@@ -1,6 +1,6 @@
 import { type IResponse, MeridianError } from "@meridian/wire";
 import type { PositionMap } from "../causality/position.ts";
-import { type DraftRequest, emptyWrite } from "../operations/request.ts";
+import { type DraftRequest, emptyWrite, makesEphemeral } from "../operations/request.ts";
 import type { Moves } from "../sessions/move-watch.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
 import type { ClusterSession } from "../sessions/session.ts";
@@ -58,8 +58,7 @@ const lateDeadlineMs = 10_000;
 export class Pipeline {
   readonly name: string;
   readonly #context: PipelineContext;
-  readonly #unavailableCode: PipelineOptions["unavailable"];
-  readonly #onEphemerals: PipelineOptions["onEphemerals"];
+  readonly #options: PipelineOptions;
   readonly #connector: Connector;
   readonly #breaker: CircuitBreaker;
   readonly #session: SessionKeeper | undefined;
@@ -85,8 +84,7 @@ export class Pipeline {
     this.name = options.name;
     this.#context = context;
     this.#outbox = new Outbox(() => runtime.nowMs());
-    this.#unavailableCode = options.unavailable;
-    this.#onEphemerals = options.onEphemerals;
+    this.#options = options;
     this.#breaker = new CircuitBreaker({
       failuresMin,
       openAfterMs: limits.breakerOpenMs,
@@ -433,12 +431,29 @@ export class Pipeline {
     }
     if (pending.sequence > 0) this.#session?.current.answered(pending);
     if (error?.code === "MOVED") this.#outbox.moved(pending);
-    const made = pending.sequence > 0 && !error ? this.#session?.current.done(pending) : undefined;
-    if (made !== undefined) this.#onEphemerals?.(made);
+    if (pending.sequence > 0) this.#noteNodes(pending, response, error);
     this.#moveToken(stream, response);
     if (pending.isSettled) return;
     pending.isSettled = true;
     pending.settle(error, response, stream);
+  }
+
+  /** Records the ephemeral nodes that a numbered write has deleted and created. */
+  #noteNodes(pending: PendingRequest, response: IResponse, error?: MeridianError): void {
+    const { request, isSettled } = pending;
+    const session = this.#session?.current;
+    // A caller that has given up may have created the node again, at another home.
+    if (!error && !isSettled && !response.provisional) this.#noteDeleted(request);
+    if (session === undefined || !makesEphemeral(request)) return;
+    session.owned.add(request, response, error);
+    const made = error ? undefined : session.done(pending);
+    if (made !== undefined) this.#options.onEphemerals?.(made);
+  }
+
+  #noteDeleted(request: DraftRequest): void {
+    for (const part of request.multi?.operations ?? [request]) {
+      if (part.delete !== undefined) this.#options.onDeleted?.(part.delete.path);
+    }
   }
 
   #moveToken(stream: NodeStream, response: IResponse): void {
@@ -507,9 +522,11 @@ export class Pipeline {
     if (session === undefined || session.isExpired || this.#isClosed) return;
     this.#outbox.rewind();
     this.#throttle.rewind();
-    if (!session.isReplaceable) {
+    const isVacated = this.#options.isVacated?.(session.current) === true;
+    // A moved session takes no writes, and so needs no successor.
+    if (isVacated ? this.#options.moved !== undefined : !session.isReplaceable) {
       // Expire the session first, so that a caller that reacts immediately cannot reuse it.
-      session.expire();
+      session.expire(!isVacated);
       this.#connector.detach();
       this.#endAll(reason);
       return;
@@ -519,7 +536,7 @@ export class Pipeline {
         this.#end(pending, lostError(pending, reason));
       } else pending.sequence = 0;
     }
-    session.replace();
+    session.replace(!isVacated);
     this.#connector.restart();
     this.#pump();
   }
@@ -599,6 +616,6 @@ export class Pipeline {
     const { failure, refusal } = this.#connector;
     if (refusal !== undefined) return refusal;
     const last = failure === undefined ? "" : ` (${failure.description})`;
-    return new MeridianError(this.#unavailableCode, `${this.name}: ${why}${last}`, options);
+    return new MeridianError(this.#options.unavailable, `${this.name}: ${why}${last}`, options);
   }
 }

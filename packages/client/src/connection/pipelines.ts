@@ -54,6 +54,11 @@ export class Pipelines {
       candidates: () => this.#directory().candidates({ kind: "cluster", cluster }, "write"),
       isWatching: () => this.#isWatching(),
       whyPaused: (path) => this.whyPaused(path),
+      isVacated: (session) => this.#isVacated(cluster, session, moved !== undefined),
+      onDeleted: (path) => {
+        for (const { openSession } of [...this.sessions(), ...this.#moved.all()])
+          openSession?.owned.delete(path);
+      },
       // A write's response may arrive after the zone table that moves its zone.
       onEphemerals: (directories) => {
         const homes = directories.map((directory) => this.#homeOf(directory));
@@ -61,6 +66,18 @@ export class Pipelines {
           this.#followZones();
       },
     });
+  }
+
+  /** Whether a session has followed a zone, and lives on elsewhere for each node that it owns. */
+  #isVacated(cluster: string, session: ClusterSession, isMoved: boolean): boolean {
+    const isKeptElsewhere = (path: string): boolean => {
+      const home = this.homeOf(path);
+      // A takeover carries no nodes along.
+      if (this.isTakenOver(path, 0)) return false;
+      return home !== cluster && this.holder(home, session.id)?.isUsable === true;
+    };
+    const hasFollowed = isMoved || [...session.directories].some(isKeptElsewhere);
+    return hasFollowed && !session.isCreating && session.owned.every(isKeptElsewhere);
   }
 
   /**

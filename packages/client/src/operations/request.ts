@@ -135,6 +135,7 @@ export function parentsOfEphemerals({ create, multi }: IRequest): readonly strin
   });
 }
 
-function isEphemeral(mode: number): boolean {
+/** Whether a create mode makes an ephemeral node. */
+export function isEphemeral(mode: number): boolean {
   return mode === CreateMode.EPHEMERAL || mode === CreateMode.EPHEMERAL_SEQUENTIAL;
 }

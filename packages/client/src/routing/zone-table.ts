@@ -159,12 +159,15 @@ function parsePattern(zone: Encodable<IZone>): ZonePattern {
     conflict: zone.conflict ?? "lww",
     ...(zone.priority !== undefined && zone.priority.length > 0 && { priority: zone.priority }),
     isProvisional: zone.degraded === "provisional",
-    movedFrom: zone.moved?.from,
-    lostBelow: zone.moved?.isLost === true ? zone.moved.fence : undefined,
+    ...movesOf(zone),
     ...((zone.acks === "all" || Number(zone.acks) > 0) && { needsAcks: true }),
-    movingTo: zone.moving?.to,
     isKeptFromEdges: zone.edge === "none",
   };
+}
+
+function movesOf({ moving, moved }: Encodable<IZone>) {
+  const lostBelow = moved?.isLost === true ? moved.fence : undefined;
+  return { movingTo: moving?.to, movedFrom: moved?.from, lostBelow };
 }
 
 /** Parses a consistency name. An unknown name counts as the strongest level. */

@@ -180,16 +180,16 @@ export class SessionKeeper {
   }
 
   /** Marks the session as expired. A new one starts only when `renew` is called. */
-  expire(): void {
+  expire(isReported: boolean): void {
     this.watchMove(undefined);
     this.#isExpired = true;
     this.#alarm.clear();
-    this.#tell("expired");
+    if (isReported) this.#tell("expired");
   }
 
   /** Replaces an ended session with a new one immediately. */
-  replace(): void {
-    if (this.#current.isOpen) this.#tell("expired");
+  replace(isReported: boolean): void {
+    if (isReported && this.#current.isOpen) this.#tell("expired");
     this.#start();
   }
 

@@ -2,6 +2,7 @@ import type { IHello, IWelcome } from "@meridian/wire";
 import type { PendingRequest } from "../connection/pending-request.ts";
 import { makesEphemeral, parentsOfEphemerals } from "../operations/request.ts";
 import type { Runtime } from "../runtime.ts";
+import { OwnedNodes } from "./owned-nodes.ts";
 
 const secretBytes = 16;
 /**
@@ -27,6 +28,8 @@ export class ClusterSession {
    * moves, the session continues at its new home as well.
    */
   readonly directories: Set<string>;
+  /** The session's ephemeral nodes in all clusters. */
+  readonly owned: OwnedNodes;
   readonly #secret: Uint8Array;
   readonly #region: string;
   #timeoutMs: number;
@@ -50,6 +53,7 @@ export class ClusterSession {
     this.#region = region;
     this.#timeoutMs = moved?.timeoutMs ?? timeoutMs;
     this.directories = moved?.directories ?? new Set();
+    this.owned = moved?.owned ?? new OwnedNodes();
     this.#attachments = moved === undefined ? { count: 0 } : moved.#attachments;
     if (moved === undefined) return;
     this.ownsEphemerals = true;
@@ -151,6 +155,11 @@ export class ClusterSession {
     if (this.#firstOpen < 1_024 || this.#firstOpen * 2 < this.#numbered.length) return;
     this.#numbered = this.#numbered.slice(this.#firstOpen);
     this.#firstOpen = 0;
+  }
+
+  /** Whether an unanswered write may have created an ephemeral node. */
+  get isCreating(): boolean {
+    return this.#numbered.some(({ isAnswered, request }) => !isAnswered && makesEphemeral(request));
   }
 
   /** Highest sequence number up to which all responses have arrived. */
