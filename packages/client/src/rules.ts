@@ -17,6 +17,7 @@ export { readQuorum } from "./routing/quorum-query.ts";
 export type { Outcome } from "./routing/quorum-read.ts";
 export { mayBeIn } from "./routing/residency.ts";
 export {
+  isInGroup,
   needsRegion,
   originsOf,
   ownerOf,
@@ -29,3 +30,4 @@ export {
 } from "./routing/route.ts";
 export { passedOn, worse } from "./routing/route-errors.ts";
 export type { ZonePolicy } from "./routing/zone-table.ts";
+export { zoneOf } from "./zones/zone-choice.ts";

@@ -1,3 +1,5 @@
+import { posix } from "node:path";
+
 import type { ChildList, ChildrenOptions, Meridian } from "@meridian/client";
 
 import { failureOf } from "../failure/report.ts";
@@ -16,21 +18,30 @@ export interface Subtree {
 /**
  * Lists a node's descendants. Nodes are read separately, so the result is not a consistent
  * snapshot. Subtrees that the caller may not read, or that are unavailable, are omitted.
+ * `zoneAt` names the zone of a path: a list may have only an empty node for the root of another.
  * @throws {MeridianError} when the node itself cannot be listed.
  */
 export async function subtreeOf(
-  meridian: Pick<Meridian, "children">,
+  meridian: Pick<Meridian, "children" | "get">,
   path: string,
   options: ChildrenOptions,
+  zoneAt: (path: string) => string = () => "/",
 ): Promise<Subtree> {
   const asked = { ...options, withStats: true };
   const top = await meridian.children(path, asked);
   const base = path === "/" ? "" : path;
-  const found = [...top.children];
+  const found = new Map(top.children.map((child) => [child.name, child]));
+  const beginsZone = (name: string): boolean => {
+    return zoneAt(`${base}/${name}`) !== zoneAt(posix.dirname(`${base}/${name}`));
+  };
   let isPartial = false;
   const below = async (name: string): Promise<ChildList["children"]> => {
     try {
-      const { children } = await meridian.children(`${base}/${name}`, asked);
+      const { children, stat } = await meridian.children(`${base}/${name}`, asked);
+      if (beginsZone(name)) {
+        const own = options.withData ? await meridian.get(`${base}/${name}`, options) : undefined;
+        found.set(name, { name, stat, data: own?.data });
+      }
       return children.map((child) => ({ ...child, name: `${name}/${child.name}` }));
     } catch (error) {
       const { code, message } = failureOf(error);
@@ -43,7 +54,9 @@ export async function subtreeOf(
     }
   };
   for (let level = top.children; level.length > 0;) {
-    const parents = level.filter(({ stat }) => (stat?.numChildren ?? 0) > 0);
+    const parents = level.filter(
+      ({ name, stat }) => (stat?.numChildren ?? 0) > 0 || beginsZone(name),
+    );
     const next: ChildList["children"][number][] = [];
     for (let at = 0; at < parents.length; at += concurrency) {
       const some = parents.slice(at, at + concurrency);
@@ -51,10 +64,12 @@ export async function subtreeOf(
         for (const child of children) next.push(child);
       }
     }
-    for (const child of next) found.push(child);
+    for (const child of next) found.set(child.name, child);
     level = next;
   }
-  const children = found.toSorted((a, b) => (sortKey(a.name) < sortKey(b.name) ? -1 : 1));
+  const children = [...found.values()].toSorted((a, b) =>
+    sortKey(a.name) < sortKey(b.name) ? -1 : 1,
+  );
   const names = children.map(({ name }) => name);
   return { list: { ...top, children, names }, isPartial };
 }

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { FleetStatus } from "@meridian/admin";
 import type { TopologySnapshot } from "@meridian/client";
+import type { Directory } from "@meridian/client/rules";
 import type { Topology } from "@meridian/server/topology";
 import type { Channel } from "@meridian/transport";
 import type { ITopologyResponse } from "@meridian/wire";
@@ -54,6 +55,12 @@ export async function knownNodes(choice: PlatformChoice): Promise<TopologySnapsh
 /** Fetches the nodes and zones from the first node to respond. */
 export function askTopology(choice: PlatformChoice): Promise<ITopologyResponse> {
   return askFirst(choice, (channel, deadlineMs) => channel.topology({ deadlineMs }));
+}
+
+/** Interprets a topology as a client does, to look up the zones of paths. */
+export async function directoryOf(topology: TopologySnapshot): Promise<Directory> {
+  const rules = await import("@meridian/client/rules");
+  return new rules.Directory(topology, "", () => 0);
 }
 
 /**

@@ -143,6 +143,7 @@ export function watchSteps(
   consistency: Exclude<ReadConsistency, "quorum">,
   vantage: Vantage,
   below: readonly ZonePolicy[] = [],
+  path: string = policy.prefix,
 ): readonly Step[] {
   const all = needsRegion(policy, vantage, below)
     ? regionSteps(policy, consistency, vantage, below)
@@ -150,8 +151,11 @@ export function watchSteps(
   const steps = all.filter((step) => below.every((zone) => receives(step, zone, vantage)));
   if (steps.length > 0 || below.length === 0) return steps;
   const remedy = below.some(isInGroup) ? ", or mirror them with `replicate`" : "";
-  const message = `no cluster holds both ${policy.prefix} and the zones below it: watch each zone`;
-  throw new MeridianError("UNSUPPORTED", message + remedy);
+  const apart = below.filter((zone) => ownerOf(zone, vantage) !== ownerOf(policy, vantage));
+  const names = (apart.length > 0 ? apart : below).map(({ prefix }) => prefix);
+  const zones = [...new Set(names)].join(", ");
+  const message = `no cluster holds both ${path} and the zones below it (${zones})`;
+  throw new MeridianError("UNSUPPORTED", `${message}: watch each zone${remedy}`);
 }
 
 /** Whether a destination receives a zone. A group's zone reaches only regions that mirror it. */
@@ -161,7 +165,8 @@ function receives({ destination }: Step, zone: ZonePolicy, { region }: Vantage):
   return holds(zone, destination.kind === "cluster" ? destination.cluster : region);
 }
 
-function isInGroup({ consistency, home }: ZonePolicy): boolean {
+/** Whether a zone is strict and names its group. */
+export function isInGroup({ consistency, home }: ZonePolicy): boolean {
   return consistency === "strict" && home !== "";
 }
 

@@ -40,7 +40,7 @@ export class Streams {
       steps: (isRecursive) => {
         const { directory } = topology;
         const below = isRecursive ? directory.zones.zonesBelow(path, directory.regions) : [];
-        return watchSteps(directory.zones.policyOf(path), wanted, directory, below);
+        return watchSteps(directory.zones.policyOf(path), wanted, directory, below, path);
       },
       pipeline: ({ destination }) => pipelines.sessionless(destination),
     };

@@ -143,7 +143,7 @@ function clustersOf(
   const isStrict = asked === Consistency.STRICT;
   const policy = directory.zones.policyOf(path);
   const below = isRecursive(kind) ? directory.zones.zonesBelow(path, directory.regions) : [];
-  const steps = watchSteps(policy, isStrict ? "strict" : "regional", directory, below);
+  const steps = watchSteps(policy, isStrict ? "strict" : "regional", directory, below, path);
   const isAtRegion = needsRegion(policy, directory, below);
   const isHere =
     isAtRegion && (isStrict || node.place.tier === "global")

@@ -1,7 +1,9 @@
-import { type AccessList, permission, permits, type Tree } from "@meridian/tree";
+import { type AccessList, isInGroup, permission, permits, type Tree } from "@meridian/tree";
 import type { Encodable, IAccessList, IEphemerals, IRequest, IResponse } from "@meridian/wire";
 import { type Aspect, hiddenBy, type Reader } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
+import { encodeRefusal } from "../refusal.ts";
+import { gapsBelow } from "../watches/unheard-watch.ts";
 
 /** The part of a znode that a read returns. */
 export function aspectOf({ get, exists, children, getAccess, descendants }: IRequest): Aspect {
@@ -29,10 +31,19 @@ export function readAround(
 ): Encodable<IResponse> | undefined {
   const stat = tree.stat(path);
   if (stat === undefined) return undefined;
-  if (getAccess === undefined) return { count: { count: tree.countBelow(path) ?? 0 } };
+  if (getAccess === undefined) return readCount(tree, path);
   const acl = tree.accessOf(path);
   const shown = permits(acl, permission.admin, identities) ? acl : acl?.map(withoutProof);
   return { access: { access: encodeAccess(shown), stat: encodeStat(stat) } };
+}
+
+/** Counts a znode's descendants, unless groups keep some of them from this cluster. */
+function readCount(tree: Tree, path: string): Encodable<IResponse> {
+  const { zone: own } = tree.ownership(path);
+  const gap = gapsBelow(tree.holding, path).find((zone) => isInGroup(own) || isInGroup(zone));
+  if (gap === undefined) return { count: { count: tree.countBelow(path) ?? 0 } };
+  const message = `${tree.cluster} does not store ${gap.prefix}: count each zone separately`;
+  return { error: encodeRefusal({ code: "UNSUPPORTED", message }) };
 }
 
 /**

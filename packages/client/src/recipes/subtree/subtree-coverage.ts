@@ -13,7 +13,8 @@ interface Page {
  */
 export class SubtreeCoverage {
   readonly #pages = new Map<string, Page[]>();
-  #root: Position | undefined;
+  /** The nodes that were read on their own: the subtree's root, and roots of zones. */
+  readonly #roots = new Map<string, Position>();
   readonly #rootPath: string;
   /** The latest position of each cluster at which anything was read. */
   readonly #latest = new Map<string, Position>();
@@ -22,9 +23,9 @@ export class SubtreeCoverage {
     this.#rootPath = rootPath;
   }
 
-  /** Records that the root was read. */
-  noteRoot(position: Position): void {
-    this.#root = position;
+  /** Records that a root was read. */
+  noteRoot(position: Position, path: string = this.#rootPath): void {
+    this.#roots.set(path, position);
     this.#note(position);
   }
 
@@ -56,6 +57,7 @@ export class SubtreeCoverage {
   /** Returns the position at which a node is known to have existed or not existed. */
   #asOf(path: string): Position | undefined {
     for (let at = path; at !== this.#rootPath; at = parentOf(at)) {
+      if (this.#roots.has(at)) return this.#roots.get(at);
       const above = parentOf(at);
       if (above === "") return undefined;
       const pages = this.#pages.get(above);
@@ -64,7 +66,7 @@ export class SubtreeCoverage {
       const name = nameOf(at);
       return pages.find(({ upTo }) => upTo === undefined || name <= upTo)?.position;
     }
-    return this.#root;
+    return this.#roots.get(this.#rootPath);
   }
 
   #note(position: Position): void {

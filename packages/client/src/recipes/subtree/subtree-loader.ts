@@ -8,7 +8,7 @@ import {
   existence,
   nodeValue,
 } from "../../operations/result.ts";
-import type { ReadConsistency } from "../../routing/route.ts";
+import { isInGroup, type ReadConsistency } from "../../routing/route.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
@@ -58,23 +58,22 @@ export class SubtreeLoader {
    * returns; the signal's abort reason.
    */
   async load(): Promise<Loaded> {
-    await this.#loadRoot();
+    await this.#loadRoot(this.#options.path);
     await this.#loadDirectories();
     return { table: this.#table, coverage: this.#coverage, asOfMs: this.#asOfMs };
   }
 
-  async #loadRoot(): Promise<void> {
-    const { path } = this.#options;
+  async #loadRoot(path: string): Promise<void> {
     for (;;) {
       const { exists, receipt } = existence(await this.#read(path, () => existsDraft(path)));
       if (!exists) {
-        this.#coverage.noteRoot(receipt.position);
+        this.#coverage.noteRoot(receipt.position, path);
         return;
       }
       try {
         const root = nodeValue(await this.#read(path, () => getDraft(path)));
         this.#table.put(path, root.data, root.stat);
-        this.#coverage.noteRoot(root.receipt.position);
+        this.#coverage.noteRoot(root.receipt.position, path);
         if (root.stat.numChildren > 0) this.#directories.push(path);
         return;
       } catch (error) {
@@ -109,6 +108,10 @@ export class SubtreeLoader {
         if (child.stat === undefined) continue;
         const own = childOf(path, child.name);
         if (child.data?.byteLength !== child.stat.dataLength) throw hidden(own);
+        if (this.#isElsewhere(own, path)) {
+          await this.#loadRoot(own);
+          continue;
+        }
         this.#table.put(own, child.data, child.stat);
         if (child.stat.numChildren > 0) this.#directories.push(own);
       }
@@ -128,6 +131,14 @@ export class SubtreeLoader {
     }
   }
 
+  /** Whether a child begins a zone for which its parent's list may have only an empty node. */
+  #isElsewhere(child: string, parent: string): boolean {
+    const { router } = this.#context;
+    const [own, above] = [router.policyOf(child), router.policyOf(parent)];
+    if (own.prefix === above.prefix) return false;
+    return this.#options.consistency === "strict" || isInGroup(own) || isInGroup(above);
+  }
+
   async #readPage(path: string, after: string): Promise<ChildList | undefined> {
     const page = { withStats: true, withData: true, limit: pageMax, after };
     try {
@@ -140,7 +151,9 @@ export class SubtreeLoader {
 
   async #read(path: string, draft: () => DraftRequest): Promise<Answer> {
     const { router, runtime } = this.#context;
-    const { consistency, signal } = this.#options;
+    const { consistency: asked, signal } = this.#options;
+    const isUnordered = asked === "strict" && router.policyOf(path).consistency === "eventual";
+    const consistency = isUnordered ? "regional" : asked;
     const backoff = new Backoff(runtime);
     for (;;) {
       signal.throwIfAborted();
