@@ -203,3 +203,17 @@ test("strict writes cost what the present leader and the voters in service make 
   expect(costs("eu-west", "b", "c").presentMs).toBeUndefined();
   expect(costs(undefined).presentMs).toBeUndefined();
 });
+
+test.each([
+  ["jobs", "c", Infinity],
+  ["c", "c", Infinity],
+  ["global", "a", 7_400],
+  ["jobs", "a", 0],
+  ["c", "a", 0],
+])("an etcd store that stayed in %s stops without %s for %d ms", (cluster, lost, downtimeMs) => {
+  const nodes = [...platform.nodes, { ...voter("c", "primary"), memberOf: "jobs" }];
+  const moved = zone("/etcd", "regional", { home: "b", stores: { "/etcd": cluster } });
+  const [told] = loseRegion({ ...platform, nodes, zones: [moved] }, lost).zones;
+  expect(told?.downtimeMs).toBe(downtimeMs);
+  expect(told?.advice.includes(`/etcd stays in ${cluster}`)).toBe(downtimeMs > 0);
+});

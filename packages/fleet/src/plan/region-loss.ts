@@ -26,6 +26,8 @@ export interface PlacedZone {
   readonly residency?: readonly string[] | undefined;
   /** Number of other regions that must have a write before it is acknowledged; Infinity for all. */
   readonly acks: number;
+  /** The etcd stores in the zone that a former home serves: their clusters, by root. */
+  readonly stores?: Readonly<Record<string, string>>;
 }
 
 /** A platform in the region loss model. */
@@ -174,16 +176,33 @@ function zoneLoss(
 ): ZoneLoss {
   const { prefix, consistency, home } = zone;
   const group = home === "" || home === "global" ? undefined : home;
-  const [pause, loss] =
+  const [own, loss] =
     consistency === "strict"
       ? [then.in(group).strictPause(before.in(group)), then.in(group).strictLoss(zone)]
       : consistency === "eventual"
         ? eventualLoss(zone, then)
         : regionalLoss(zone, platform, then);
+  const pause = withStores(own, zone, before, then);
   const now = platform.verdictOn?.(prefix);
   // No bound can be promised for a zone that is not known to accept writes even now.
   const downtimeMs = (now ?? "good") === "good" ? pause.downtimeMs : Infinity;
   return { prefix, consistency, home, ...pause, downtimeMs, ...loss, now };
+}
+
+/** Adds the pauses of the etcd stores that stayed at a zone's former homes. */
+function withStores(own: Pause, zone: PlacedZone, before: Survivors, then: Survivors): Pause {
+  return Object.entries(zone.stores ?? {}).reduce((pause, [root, cluster]) => {
+    if (then.serves(cluster)) return pause;
+    const group = cluster === "global" ? undefined : cluster;
+    const { downtimeMs, remedy } = then.in(group).strictPause(before.in(group));
+    if (downtimeMs === 0) return pause;
+    const store = `the etcd store ${root} stays in ${cluster}, and stops until that has a leader`;
+    return {
+      downtimeMs: Math.max(pause.downtimeMs, downtimeMs),
+      remedy: pause.remedy || remedy,
+      advice: [pause.advice, store].filter(Boolean).join("; "),
+    };
+  }, own);
 }
 
 function regionalLoss(

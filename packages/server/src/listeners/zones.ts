@@ -141,7 +141,7 @@ function changeOf(zone: (Partial<IZone> & Pick<IZone, "prefix">) | undefined): {
   if (zone === undefined || zone.prefix === "") {
     throw new MeridianError("BAD_ARGUMENTS", "prefix is required to identify the zone");
   }
-  const { prefix, moving: _, moved: __, copiedBy: ___, ...settings } = zone;
+  const { prefix, moving: _, moved: __, copiedBy: ___, stores: ____, ...settings } = zone;
   const { acks = "", residency = [], replicate = [], ...others } = settings;
   const isCount = /^\d+$/.test(acks);
   const given = {

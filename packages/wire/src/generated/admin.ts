@@ -1545,6 +1545,8 @@ export interface IZone {
   readonly fence: number;
   /** Clusters that keep a copy because the zone is moving to them, or has moved away from them. */
   readonly copiedBy: readonly string[];
+  /** The etcd stores in the zone that a former home serves: their clusters, by root. */
+  readonly stores: Readonly<Record<string, string>>;
 }
 /** Codec of Zone. */
 export const Zone: Codec<IZone> = codec("Zone", writeZone, readZone);
@@ -1606,6 +1608,13 @@ export function writeZone(m: Encodable<IZone>, w: Writer): void {
     for (const item of m.copiedBy) {
       w.string(666, item);
     }
+  if (m.stores !== undefined)
+    for (const [key, value] of Object.entries(m.stores)) {
+      const start = w.begin(674);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
+    }
 }
 
 export function readZone(r: Reader): IZone {
@@ -1625,6 +1634,7 @@ export function readZone(r: Reader): IZone {
   let movedValue: IZoneMoved | undefined;
   let fenceValue = 0;
   const copiedByValue: string[] = [];
+  const storesValue: Record<string, string> = Object.create(null);
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1676,6 +1686,9 @@ export function readZone(r: Reader): IZone {
       case 666:
         copiedByValue.push(readString(r));
         break;
+      case 674:
+        readNested(r, (r) => readMapEntry(r, storesValue));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1697,6 +1710,7 @@ export function readZone(r: Reader): IZone {
     moved: movedValue,
     fence: fenceValue,
     copiedBy: copiedByValue,
+    stores: storesValue,
   };
 }
 

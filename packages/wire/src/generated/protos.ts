@@ -245,6 +245,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 moved: { type: "ZoneMoved", id: 81 },
                 fence: { type: "uint64", id: 82 },
                 copiedBy: { rule: "repeated", type: "string", id: 83, protoName: "copied_by" },
+                stores: { rule: "repeated", type: "StoresEntry", id: 84 },
+              },
+              nested: {
+                StoresEntry: {
+                  options: { map_entry: true },
+                  fields: { key: { type: "string", id: 1 }, value: { type: "string", id: 2 } },
+                },
               },
             },
             ZoneMoving: {

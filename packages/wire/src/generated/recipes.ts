@@ -12,7 +12,7 @@ import { readCallOptions, type ICallOptions, writeCallOptions } from "./coordina
 export interface IOpenSessionRequest {
   /**
    * A path in the zone in which the session will own nodes, such as that of a lock. The node need
-   * not exist. All strict zones count as one.
+   * not exist. The strict zones of one group count as one.
    */
   readonly path: string;
   /** Requested timeout. 0 selects 10 seconds. */
