@@ -61,7 +61,8 @@ export const generalCodes: CodeGroup = {
   errorName: "OperatorError",
   texts: {
     COMMAND: "The program given to `lock` or `elect` could not be started.",
-    INCOMPLETE: "The backup lacks a zone. Use a complete one, or pass `--without` for that zone.",
+    INCOMPLETE:
+      "The backup or promoted site lacks a zone. Use a complete one, or pass `--without ZONE`.",
     INTERNAL: "An unexpected error, which is a bug. The message holds the stack trace to report.",
     INTERRUPTED: "A signal ended the command before it finished.",
     IO: "A file, a data directory or a backup store cannot be read or written.",

@@ -135,6 +135,11 @@ function addForcePromote(global: Command): void {
       "--accept-loss",
       "accept the loss of acknowledged writes that exist only in other regions",
     )
+    .option(
+      "--without <zone>",
+      "accept the loss of a whole zone whose move the region missed (repeatable)",
+      collect,
+    )
     .addHelpText(
       "after",
       `
@@ -146,12 +151,23 @@ Examples:
   $ meridian global force-promote --region eu-central --accept-loss`,
     );
   outputOption(placeOptions(promote)).action(
-    async (options: Options & { cluster: string; region: string; acceptLoss?: boolean }) => {
-      const { cluster, region, acceptLoss = false, topology, endpoints, output } = options;
+    async (
+      options: Options & {
+        cluster: string;
+        region: string;
+        acceptLoss?: boolean;
+        without?: string[];
+      },
+    ) => {
+      const { cluster, region, acceptLoss = false, without, topology, endpoints, output } = options;
       const { forcePromote } = await import("../fleet/force-promote.ts");
       // Connect through the promoted region, because the caller's own region may be down.
       const choice = { topology, endpoints, region };
-      process.exitCode = await forcePromote(choice, { cluster, region, acceptLoss }, output);
+      process.exitCode = await forcePromote(
+        choice,
+        { cluster, region, acceptLoss, without },
+        output,
+      );
     },
   );
 }
