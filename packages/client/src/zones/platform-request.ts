@@ -26,7 +26,10 @@ export async function changePlatform(
   options: OperationOptions,
   inDoubt: (cause: MeridianError) => MeridianError,
 ): Promise<Partial<IPlatformResult>> {
-  const first = await reachPlatform(context, options);
+  let first = await reachPlatform(context, options);
+  // After a follower's answer, the client replaces that stream with one to the leader.
+  if (first?.welcome?.leader !== first?.servedBy?.node)
+    first = await reachPlatform(context, options);
   const result = await askPlatform(context, work, options).catch((error: unknown) => {
     if (options.signal?.aborted === true || !(error instanceof MeridianError)) throw error;
     throw isBarring(error.code) ? error : inDoubt(error);
