@@ -4,7 +4,7 @@ import { channelOpener } from "../connection/certificates.ts";
 import { findPlatform } from "../connection/whereabouts.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { knownNodes } from "../fleet/fleet.ts";
+import { askTopology, directoryOf, knownNodes } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { noteWildcard } from "../output/wildcard.ts";
@@ -30,6 +30,7 @@ export async function list(path: string | undefined, options: DataOptions): Prom
       note(`no member of cluster ${cluster} is responding`);
     }
   }
+  await noteUncovered(quotas, options);
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
@@ -49,6 +50,7 @@ export async function put(
     const quotas = await putQuota(meridian, { path, nodesMax, bytesMax });
     await tell(path, quotas, options);
   });
+  await noteUncovered([{ path }], options);
   return exitCodes.ok;
 }
 
@@ -65,6 +67,25 @@ export async function remove(path: string, options: DataOptions): Promise<ExitCo
     await tell(path, await removeQuota(meridian, path), options);
   });
   return exitCodes.ok;
+}
+
+/** Names the zones below each quota that it does not cover: groups count only their own zones. */
+async function noteUncovered(quotas: readonly Quota[], options: DataOptions): Promise<void> {
+  if (quotas.length === 0) return;
+  const { isInGroup, ownerOf } = await import("@meridian/client/rules");
+  const directory = await directoryOf(await askTopology(options));
+  for (const { path } of quotas) {
+    const own = directory.zones.policyOf(path);
+    const apart = directory.zones.zonesBelow(path, directory.regions).filter((zone) => {
+      if (own.consistency !== "strict" && !isInGroup(zone)) return false;
+      return ownerOf(zone, directory) !== ownerOf(own, directory);
+    });
+    for (const prefix of new Set(apart.map((zone) => zone.prefix))) {
+      note(
+        `the quota on ${path} does not cover ${prefix}, which has another home: give it its own`,
+      );
+    }
+  }
 }
 
 async function tell(

@@ -1,4 +1,4 @@
-import { groupOf, isWithin, tablesPath, zonesPath } from "@meridian/tree";
+import { groupOf, isWithin, tablesPath, type Tree, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { entryOf, template, zoneAt, type ZoneEntry } from "./zone-entries.ts";
 import { faultOfGroupSites, type Sites } from "../writes/zone-sites.ts";
@@ -51,6 +51,26 @@ export function movableZone(
   return { ...zone, home };
 }
 
+/**
+ * Checks a move to or from a group, which counts only its own zones.
+ * @throws {MeridianError} BAD_ARGUMENTS if it would divide the nodes of a quota between two homes.
+ */
+export function checkQuotas(tree: Tree, { prefix, home }: HomedZone): void {
+  const roots = tree.holding.zones.roots(tree.regions);
+  const { zone } = tree.ownership(prefix);
+  const moves = (path: string) => isWithin(path, prefix) && tree.ownership(path).zone === zone;
+  const isHere = (path: string) => tree.ownership(path).cluster === home;
+  for (const { path } of tree.quotas()) {
+    const below = roots.filter((root) => isWithin(root, path) && isHere(root));
+    const parted = below.find((root) => moves(root) !== moves(path));
+    if (parted === undefined || !isHere(path)) continue;
+    throw refused(
+      `the quota on ${path} would not cover ${parted} in another home: ` +
+        `run \`meridian quota rm ${path}\` first, and set a quota for each zone after the move`,
+    );
+  }
+}
+
 /** The cluster that owns a zone; empty for an eventual zone, or if there is no zone. */
 function homeOf(zone: ZoneEntry | undefined): string {
   return zone?.consistency === "strict" ? groupOf(zone) : (zone?.home ?? "");
@@ -70,7 +90,10 @@ function checkTarget(
     );
   }
   if (groups.has(to)) {
-    const fault = faultOfGroupSites({ ...zone, copiedBy: [to] }, groups);
+    const fault = faultOfGroupSites(
+      { ...zone, consistency: "strict", home: to, copiedBy: [] },
+      groups,
+    );
     if (fault !== undefined) throw new MeridianError("RESIDENCY_DENIED", `${prefix}: ${fault}`);
   } else if (!regions.includes(to)) {
     const others = groups.size > 1 ? `, and the groups are ${[...groups.keys()].join(", ")}` : "";

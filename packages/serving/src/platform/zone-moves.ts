@@ -10,7 +10,7 @@ import type { AuditedCaller } from "../access/call-audit.ts";
 import { isPassing } from "../redirect.ts";
 import { moveLost } from "./lost-home.ts";
 import { approach, drainMaxMs, type Homes, refuseSplit } from "./move-drain.ts";
-import { type HomedZone, movableZone } from "./move-refusal.ts";
+import { checkQuotas, type HomedZone, movableZone } from "./move-refusal.ts";
 import { MoveRun, type SealedMove, takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
@@ -116,7 +116,9 @@ export class ZoneMoves {
   #movable(prefix: string, to: string): HomedZone {
     const { tables, member, topology } = this.#context;
     const { groups } = sitesOf(topology(), []);
-    return movableZone(tables.zones, prefix, to, member.tree.regions, groups);
+    const zone = movableZone(tables.zones, prefix, to, member.tree.regions, groups);
+    if (!zone.moving && this.#hasGroup({ from: zone.home, to })) checkQuotas(member.tree, zone);
+    return zone;
   }
 
   #hasGroup({ from, to }: Pick<Homes, "from" | "to">): boolean {

@@ -57,6 +57,10 @@ export function faultOfGroupSites(
       groups.get(group)?.filter((site) => zone.residency?.includes(site) === false) ?? [];
     if (missing.length === 0) continue;
     const name = group === globalCluster ? "the global tier" : `group ${group}`;
+    if (zone.consistency !== "strict" || group !== groupOf(zone)) {
+      const wait = "try again when `meridian zone show` no longer lists that copy";
+      return `${name} keeps a copy in ${listOf(missing)} because of a move: ${wait}`;
+    }
     const remedy = "permit every site of it, witnesses included, or choose another home";
     return `${name} also stores the log of strict zones in ${listOf(missing)}: ${remedy}`;
   }
