@@ -41,3 +41,13 @@ test("a new cluster that others follow already has lost nothing", async () => {
   expect(await isLost(2, 2)).toBe(false);
   expect(await isLost(2, 3)).toBe(true);
 });
+
+test("a lost group is promised no copy: a region follows it without its zones", async () => {
+  const status = () => Promise.resolve({ mirrors: [{ origin: "solo", index: 7 }] });
+  const connect = (() => ({ status })) as unknown as EarlierHistoryOptions["connect"];
+  const member = { ...config, role: "global-voter", memberOf: "solo" } as const;
+  const { message } = await new Promise<Error>((onLost) => {
+    void new EarlierHistory({ config: member, connect, onLost, appliedIndex: () => 0 }).isNone;
+  });
+  expect(message).toMatch(/has followed the group .* only zones with `replicate`/);
+});

@@ -56,7 +56,7 @@ export class EarlierHistory {
     const mirror = await furthestMirror(config, connect);
     const isLost = mirror !== undefined && mirror.index > appliedIndex();
     this.#state = isLost ? "lost" : "none";
-    if (isLost) onLost(lost(`is new, but ${clusterOf(config)} has lost its data`, mirror));
+    if (isLost) onLost(lost(`is new, but ${clusterOf(config)} has lost its data`, mirror, config));
   }
 }
 
@@ -79,14 +79,27 @@ export async function checkSoleVoter(
   const { tree, configuration } = await readSurvivor(storage, initial, systemClock);
   const isForeign = ![mirror.platform, ""].includes(platformOf(tree));
   if (isForeign || !isSole(votersOf(configuration))) return;
-  throw lost(`is an outdated copy that ends at index ${lastIndex}`, mirror);
+  throw lost(`is an outdated copy that ends at index ${lastIndex}`, mirror, config);
 }
 
-function lost(what: string, { region, index }: MirrorPosition): LostClusterError {
+function lost(
+  what: string,
+  { region, index }: MirrorPosition,
+  { memberOf }: NodeConfig,
+): LostClusterError {
+  // A region follows every group, even if it stores none of its zones.
+  const [has, source, where] =
+    memberOf === undefined
+      ? ["has a copy of the cluster's data", "create one from the copy", region]
+      : [
+          "has followed the group",
+          "only zones with `replicate` can be saved, from a region that mirrors them",
+          "REGION",
+        ];
   return new LostClusterError(
-    `${what}: ${region} has a copy of the cluster's data up to index ${index}. ` +
+    `${what}: ${region} ${has} up to index ${index}. ` +
       "Start all nodes of the cluster with an empty data directory and --restore. " +
-      "If there is no backup, create one from the copy: " +
-      `\`meridian backup create --region ${region} --to DIRECTORY\``,
+      `If there is no backup, ${source}: ` +
+      `\`meridian backup create --region ${where} --to DIRECTORY\``,
   );
 }
