@@ -1,12 +1,12 @@
 import type { Meridian, ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
-import { line, listOf } from "@meridian/input";
+import { hasCode, line, listOf } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
-import { print, printJson } from "../output/print.ts";
+import { note, print, printJson } from "../output/print.ts";
 import { noteWildcard } from "../output/wildcard.ts";
 import { storesInWords } from "./zone-move.ts";
 
@@ -50,7 +50,9 @@ const edgeColumn: Column<ZoneSettings> = { head: "EDGE", cell: ({ edge = "mirror
 
 /** Implements `meridian zone ls`. */
 export async function list(options: DataOptions): Promise<ExitCode> {
-  const zones = await withMeridian(options, (meridian) => meridian.zones.list());
+  const zones = await withMeridian(options, (meridian) =>
+    meridian.zones.list().catch(showingCopy(meridian, options)),
+  );
   if (options.output === "json") await printJson({ zones });
   else await print(tableOf(zones));
   return exitCodes.ok;
@@ -58,7 +60,9 @@ export async function list(options: DataOptions): Promise<ExitCode> {
 
 /** Implements `meridian zone show`. */
 export async function show(path: string, options: DataOptions): Promise<ExitCode> {
-  const zone = await withMeridian(options, (meridian) => meridian.zones.show(path));
+  const zone = await withMeridian(options, (meridian) =>
+    meridian.zones.show(path).catch(showingCopy(meridian, options, path)),
+  );
   if (zone === undefined) {
     throw new CommandError(exitCodes.noNode, "NO_NODE", `${path} is not in any zone`);
   }
@@ -69,6 +73,21 @@ export async function show(path: string, options: DataOptions): Promise<ExitCode
     await print([tableOf([zone]), ...notes].join(""));
   }
   return exitCodes.ok;
+}
+
+/** Prints a region's copy of the table in an outage. It may be outdated, so the command fails. */
+function showingCopy(meridian: Meridian, { output }: DataOptions, path?: string) {
+  return async (error: unknown): Promise<never> => {
+    if (output === "json" || !hasCode(error, "GLOBAL_UNAVAILABLE")) throw error;
+    const read = meridian.get("/meridian/zones", { consistency: "regional" });
+    const copy = await read.catch(() => undefined);
+    if (copy === undefined) throw error;
+    const { zoneOf } = await import("@meridian/client/rules");
+    const zones = JSON.parse(copy.text) as readonly ZoneSettings[];
+    await print(tableOf(path === undefined ? zones : [zoneOf(zones, path) ?? []].flat()));
+    note(`this is the copy in ${copy.receipt.servedBy.region}, which may lack the latest changes`);
+    throw error;
+  };
 }
 
 /** Implements `meridian zone put`. */
