@@ -8,8 +8,9 @@ import type { Output } from "../command/options.ts";
 import { accessTo } from "../connection/fleet-access.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { interruption } from "../data/interruption.ts";
+import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { checkGroup, lookAtFleet } from "../fleet/fleet.ts";
+import { checkGroup, directoryOf, lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 
@@ -28,7 +29,17 @@ export async function check(choice: CheckChoice, output: Output): Promise<ExitCo
   const violations: Violation[] = [];
   const { cluster = globalCluster } = choice;
   const records = cluster === globalCluster ? undefined : `${groupsPath}/${cluster}`;
-  if (records !== undefined) checkGroup(await lookAtFleet(choice), cluster);
+  if (records !== undefined) {
+    const fleet = await lookAtFleet(choice);
+    checkGroup(fleet, cluster);
+    const { zones } = await directoryOf({ zones: fleet.zones });
+    if (zones.policyOf(records).home !== cluster) {
+      throw usageError(
+        `${cluster} accepts no writes while no zone is in a group: ` +
+          `run \`meridian zone put PREFIX --home ${cluster}\` first`,
+      );
+    }
+  }
   const onViolation = (violation: Violation): void => {
     if (violations.length < violationsMax) violations.push(violation);
     if (output === "text") note(`${violation.text}: ${JSON.stringify(violation.evidence)}`);
