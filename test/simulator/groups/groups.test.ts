@@ -190,6 +190,7 @@ test("bad input is refused with what to change", async () => {
   await refused(zones.move("/meridian", "jobs")).toThrow(/must stay in global/);
   await refused(zones.moveLost("/z")).toThrow(/fails over by itself/);
   await refused(known.remove("jobs")).toThrow(/zone move \/j --to/);
+  await refused(client.regions.remove("us-west")).toThrow(/group europe has .*group jobs has /s);
   await refused(client.multi(both)).toThrow(/europe.*jobs/);
   await refused(zones.put("/z", { residency: ["eu-west", "us-west"] })).toThrow(/in apac: permit/);
   await done(zones.put("/j", { residency: ["us-west"] }));

@@ -139,7 +139,7 @@ async function printWritten(
 /** If a write is provisional, prints a notice with the command that shows its outcome. */
 export function noteProvisional({ id, servedBy: { region } }: Receipt): void {
   if (id === undefined) return;
-  note(`${region} is cut off from the global tier; this write is provisional until it reconnects`);
+  note(`${region} is cut off from the zone's home; this write is provisional until it reconnects`);
   note(`check its outcome with: meridian receipts ${id} --region ${region}`);
 }
 

@@ -114,6 +114,7 @@ async function tell(operator: GroupOperator, signal: AbortSignal): Promise<void>
 }
 
 function waitedFor({ leader, changing, members }: IMembership): string {
+  if (leader === "") return "no leader has been elected yet";
   const behind = members
     .filter(({ behind: entries, standing }) => entries > 0 || standing === "learner")
     .map(({ node, behind: entries, state, active }) =>
@@ -124,7 +125,7 @@ function waitedFor({ leader, changing, members }: IMembership): string {
   const what = changing
     ? "a membership change is in progress"
     : "no membership change is in progress";
-  return [leader === "" ? "no leader" : `${leader} is the leader`, what, ...behind].join("; ");
+  return [`${leader} is the leader`, what, ...behind].join("; ");
 }
 
 function chosen(choice: GroupChoice, clusters: readonly string[]): string {

@@ -61,7 +61,10 @@ export async function move(
 /** Describes the etcd stores in a zone that its home does not serve. */
 export function storesInWords({ stores = {} }: Pick<HomeMovePlan, "stores">): readonly string[] {
   return Object.entries(stores).map(([root, cluster]) => {
-    return `the etcd store ${root} stays in ${cluster}: its clients stop if ${cluster} is lost`;
+    return (
+      `the etcd store ${root} stays in ${cluster}: its clients stop if ${cluster} is lost, ` +
+      "and new etcd locks and elections in this zone are refused"
+    );
   });
 }
 

@@ -25,19 +25,19 @@ export function obstaclesOf(region: string, { zones, regions, topology }: Platfo
   const voters = topology.filter((node) => {
     return node.region === region && isGroupMember(node);
   });
-  const names = voters.map(({ node }) => node).join(", ");
-  const cluster = voters[0]?.cluster;
-  const group = cluster === globalCluster ? "the global tier" : `group ${cluster}`;
+  const members = [...new Set(voters.map(({ cluster }) => cluster))].map((cluster) => {
+    const names = voters.flatMap((it) => (it.cluster === cluster ? it.node : [])).join(", ");
+    const group = cluster === globalCluster ? "the global tier" : `group ${cluster}`;
+    return (
+      `${group} has members in this region (${names}): ` +
+      "replace them with `meridian member` first"
+    );
+  });
   const keeper = new ZoneTable(zones).ownership(zonesPath).cluster;
   const acks = faultOfAcks(zones, others);
   return [
     ...(keeper === region ? [`${region} stores the zone table: start a global tier first`] : []),
-    ...(voters.length === 0
-      ? []
-      : [
-          `${group} has members in this region (${names}): ` +
-            "replace them with `meridian member` first",
-        ]),
+    ...members,
     ...zones.flatMap((zone) => obstaclesIn(zone, region, others)),
     ...(acks === undefined ? [] : [`without ${region}, ${acks}: lower its --acks first`]),
   ];
