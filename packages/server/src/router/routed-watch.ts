@@ -18,6 +18,7 @@ import { ForwardedWatch } from "./forwarded-watch.ts";
 import type { RouterWays } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { checkLevel } from "./operation.ts";
+import { followingMoves, orAtOwner } from "./reopened-watch.ts";
 
 /** Serves `Watch` for any path: from this node's copy if it has one, or else from a cluster's. */
 export function routedWatch(
@@ -25,7 +26,7 @@ export function routedWatch(
   view: NodeView,
   ways: RouterWays,
 ): CoordinationHandlers["watch"] {
-  return (given, out, caller, options) => {
+  const serve: CoordinationHandlers["watch"] = (given, out, caller, options) => {
     const { consistency = 0, token = "", after = [], region = "" } = options ?? {};
     const reached = new PositionMap();
     reached.addAll([...given.from, ...after, ...decodeToken(token)]);
@@ -52,46 +53,17 @@ export function routedWatch(
       ways.clock,
     );
   };
-}
-
-/** Opens a watch again when the cluster that has served it ceases to store its zone. */
-function followingMoves(
-  out: WatchStream,
-  open: (stream: WatchStream) => WatchHandler,
-  clock: RouterWays["clock"],
-): WatchHandler {
-  let hasStarted = false;
-  let cancel: (() => void) | undefined;
-  const reopen = (): void => {
-    hasStarted = false;
-    try {
-      handler = open(stream);
-    } catch (error) {
-      if (!(error instanceof MeridianError)) throw error;
-      out.close(error);
+  return (watch, out, caller, options) => {
+    // Without a token, a second attempt would start later than the first.
+    if (!options?.token || options.consistency === Consistency.STRICT) {
+      return serve(watch, out, caller, options);
     }
-  };
-  const stream: WatchStream = {
-    get bufferedBytes() {
-      return out.bufferedBytes;
-    },
-    send(frame) {
-      hasStarted = true;
-      out.send(frame);
-    },
-    close(error) {
-      const isMoved = error instanceof MeridianError && error.code === "MOVED";
-      if (isMoved && hasStarted) cancel = clock.after(0, reopen);
-      else out.close(error);
-    },
-  };
-  let handler = open(stream);
-  return {
-    onDrain: () => handler.onDrain?.(),
-    onClose(error) {
-      cancel?.();
-      handler.onClose(error);
-    },
+    const strict = { ...options, consistency: Consistency.STRICT };
+    return orAtOwner(
+      out,
+      (stream, isAtOwner) => serve(watch, stream, caller, isAtOwner ? strict : options),
+      ways.clock,
+    );
   };
 }
 

@@ -1,0 +1,89 @@
+import type { WatchHandler, WatchStream } from "@meridian/transport";
+import { MeridianError } from "@meridian/wire";
+import type { RouterWays } from "./forwarder.ts";
+
+type Clock = RouterWays["clock"];
+
+/** How one attempt to serve a watch has ended. */
+interface Attempt {
+  error: Error | undefined;
+  hasStarted: boolean;
+  hasEvents: boolean;
+}
+
+/** Opens a watch again when the cluster that has served it ceases to store its zone. */
+export function followingMoves(
+  out: WatchStream,
+  open: (stream: WatchStream) => WatchHandler,
+  clock: Clock,
+): WatchHandler {
+  return reopening(out, open, clock, ({ error, hasStarted }) => {
+    return hasStarted && codeOf(error) === "MOVED" ? "again" : error;
+  });
+}
+
+/**
+ * Turns to the zone's owner if a copy begins after the watch's position, as that of a new region
+ * does. If the owner cannot serve the watch either, it ends with the copy's error.
+ */
+export function orAtOwner(
+  out: WatchStream,
+  open: (stream: WatchStream, isAtOwner: boolean) => WatchHandler,
+  clock: Clock,
+): WatchHandler {
+  let compacted: Error | undefined;
+  const openNext = (stream: WatchStream): WatchHandler => open(stream, compacted !== undefined);
+  return reopening(out, openNext, clock, ({ error, hasStarted, hasEvents }) => {
+    if (compacted !== undefined) return hasStarted ? error : compacted;
+    if (hasEvents || codeOf(error) !== "COMPACTED") return error;
+    compacted = error;
+    return "again";
+  });
+}
+
+/** Opens a watch until `judge` returns the error, if any, with which it ends for its caller. */
+function reopening(
+  out: WatchStream,
+  open: (stream: WatchStream) => WatchHandler,
+  clock: Clock,
+  judge: (attempt: Attempt) => Error | undefined | "again",
+): WatchHandler {
+  let [hasStarted, hasEvents] = [false, false];
+  let cancel: (() => void) | undefined;
+  const reopen = (): void => {
+    [hasStarted, hasEvents] = [false, false];
+    try {
+      handler = open(stream);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      stream.close(error);
+    }
+  };
+  const stream: WatchStream = {
+    get bufferedBytes() {
+      return out.bufferedBytes;
+    },
+    send(frame) {
+      hasStarted = true;
+      hasEvents ||= (frame.events?.events?.length ?? 0) > 0;
+      out.send(frame);
+    },
+    close(error) {
+      const verdict = judge({ error, hasStarted, hasEvents });
+      if (verdict === "again") cancel = clock.after(0, reopen);
+      else out.close(verdict);
+    },
+  };
+  let handler = open(stream);
+  return {
+    onDrain: () => handler.onDrain?.(),
+    onClose(error) {
+      cancel?.();
+      handler.onClose(error);
+    },
+  };
+}
+
+function codeOf(error: Error | undefined): string | undefined {
+  return error instanceof MeridianError ? error.code : undefined;
+}
