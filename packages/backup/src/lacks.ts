@@ -89,7 +89,7 @@ export function lackInWords({ path, cause, home, residency }: Lack, region = "it
         `from \`meridian certs issue NAME --role admin --region ${region}\``
       );
     case "group":
-      return `${path}, which lives in group ${home}; back up every cluster, with {region} in --to`;
+      return `${path}, which lives in group ${home}; with {region} in --to, it has its own backup`;
     case "moved":
       return `${path}, which came to ${home} later; its former home's backup may have it`;
     case "uncopied":

@@ -45,6 +45,11 @@ test("a majority that is down is named, and one that is gone is replaced by forc
   await typeBlock(down, 1, run);
 
   const client = await cluster.client();
+  const { revision } = await until("the revisions leap", 30_000, async () => {
+    const { leader } = await survivor.status();
+    using leading = channelTo(cluster.nodes.find(({ name }) => name === leader) ?? survivor);
+    return await leading.raiseRevisions({ above: 2 ** 40 });
+  });
   const before = await client.create("/job-", "kept", { sequential: true });
   const { platform } = await survivor.status();
   await until("the survivor has it", 10_000, async () => {
@@ -66,6 +71,8 @@ test("a majority that is down is named, and one that is gone is replaced by forc
   expect([after.path > lost.path, after.stat.mzxid > lost.stat.mzxid]).toEqual([true, true]);
   expect(await fresh.get(before.path)).toMatchObject({ text: "kept" });
   expect(await survivor.status()).toMatchObject({ platform, incarnation: 2 });
+  using recovered = channelTo(survivor);
+  expect((await recovered.raiseRevisions({ above: 0 })).revision).toBeGreaterThan(revision);
 
   // One machine returns with its old data, and one with none.
   rmSync(third.data, { recursive: true });

@@ -155,6 +155,7 @@ async function refound(
       founding: foundingOf(config, tree.regions, dataAt(zonesPath)),
       quotas: dataAt(quotasPath),
       clock: { ms: Math.max(lastWriteMs, Date.now()), counter: 0 },
+      jumps: tree.jumps,
       incarnation,
       index,
       sequenceGap: sequenceGap * gapShare,

@@ -1,4 +1,5 @@
 import { type HybridTime, utf8Text } from "@meridian/merge";
+import type { Jumps } from "../authority/jumps.ts";
 import type { Founding } from "../command.ts";
 import type { NodeRecord } from "../nodes/node-view.ts";
 import { comparePaths } from "../nodes/path.ts";
@@ -21,6 +22,8 @@ export interface NextIncarnation {
   /** The first index. It exceeds every index used before, so that no index is ambiguous. */
   readonly index: number;
   readonly clock: HybridTime;
+  /** The leaps of the doors' revisions so far, if they are known. */
+  readonly jumps?: Jumps;
   /** How many sequence numbers each of this cluster's nodes skips. Defaults to none. */
   readonly sequenceGap?: number;
 }
