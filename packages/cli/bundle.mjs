@@ -45,6 +45,9 @@ const requireBanner = {
 /** Directories that libraries read at runtime. They are copied next to the bundle. */
 const filesOfLibraries = { "classic-level": "prebuilds", "@grpc/reflection": "build/proto" };
 
+/** Every process parses the whole command, so a large library that few need has its own file. */
+const apart = { library: "@aws-sdk/client-s3", file: "s3.cjs" };
+
 // npm also runs `prepare` after a plain install, which needs no bundle. When npm packs the package,
 // it sets this variable to the package's directory.
 const packed = process.env["npm_package_resolved"];
@@ -143,12 +146,37 @@ async function bundleCommand(build) {
     plugins: [
       placesOfSources("require('node:url').pathToFileURL(__filename).href"),
       reflectionProtos(),
+      libraryApart(),
     ],
   });
-  const [{ text }] = outputFiles;
+  const library = await build({
+    ...common,
+    stdin: { contents: `export * from "${apart.library}";`, resolveDir: join(here, "../backup") },
+    format: "cjs",
+    minify: true,
+    lineLimit: 200,
+    metafile: true,
+    outfile: join(out, apart.file),
+  });
+  // The bundle is read as latin1, and esbuild escapes nothing in regular expressions.
+  const text = outputFiles[0].text.replaceAll(/[\u0080-\uffff]/g, (unit) => {
+    return `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  });
   const hash = createHash("sha256").update(text).digest("hex").slice(0, 32);
   writeFileSync(join(out, "meridian.cjs"), `// ${hash}\n${text}`);
-  writeFileSync(join(out, "LICENSES.txt"), licensesOf(Object.keys(metafile.inputs)));
+  const inputs = { ...metafile.inputs, ...library.metafile.inputs };
+  writeFileSync(join(out, "LICENSES.txt"), licensesOf(Object.keys(inputs)));
+}
+
+function libraryApart() {
+  return {
+    name: "library-apart",
+    setup({ onResolve }) {
+      onResolve({ filter: new RegExp(`^${apart.library}$`) }, () => {
+        return { path: `./${apart.file}`, external: true };
+      });
+    },
+  };
 }
 
 /** Makes the reflection library look for its .proto files next to the bundle. */

@@ -61,6 +61,7 @@ test("the packed command runs on every Node that is supported, and needs no regi
   const bundle = "packed/lib/node_modules/meridian/packages/cli/dist/bundle/meridian.cjs";
   const lines = readFileSync(join(scratch.path, bundle), "latin1").split("\n");
   expect(lines.filter((line) => line.length > 3_000).length).toBe(0);
+  expect(lines.filter((line) => /[\u0080-\u00ff]/.test(line))).toEqual([]);
 });
 
 test("the packed command compares Meridian with the floor", async () => {

@@ -1,13 +1,13 @@
 "use strict";
 /**
- * Runs the command from its bundle. Compiling two megabytes of source at every start would dominate
+ * Runs the command from its bundle. Compiling megabytes of source at every start would dominate
  * the run time of a short command, so the compiled code is cached in the user's cache directory.
  */
 const fs = require("node:fs");
 const { homedir } = require("node:os");
 const path = require("node:path");
 const { Script } = require("node:vm");
-const { wrapper } = require("node:module");
+const { createRequire, wrapper } = require("node:module");
 
 exports.run = function run(file, args) {
   const text = wrappedSource(file);
@@ -20,7 +20,7 @@ exports.run = function run(file, args) {
     });
   }
   const module = { exports: {} };
-  script.runInThisContext()(module.exports, require, module, file, path.dirname(file));
+  script.runInThisContext()(module.exports, createRequire(file), module, file, path.dirname(file));
   return module.exports.main(args);
 };
 

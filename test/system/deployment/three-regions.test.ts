@@ -71,7 +71,9 @@ test("access rules and revocations shut a client out", async () => {
   await expectSteps("operating/revocation.md", "Revoke an owner");
 });
 
-test("DNS answers with the caller's region", async ({ skip }) => {
+test("DNS answers with the caller's region", async ({ skip, onTestFailed }) => {
+  const from = shell.output.length;
+  onTestFailed(() => console.error(shell.output.slice(from).replaceAll(/^(;;|---).*\n/gm, "")));
   skip((await shell.run("command -v dig")).code !== 0, "needs dig: apt install bind9-dnsutils");
   await expectSteps("operating/names.md", "Try it", "Delegation");
 });

@@ -1,7 +1,7 @@
 import type { Report } from "@meridian/bench";
 import { readText } from "@meridian/input";
 import { readDocument } from "@meridian/input/document";
-import { z } from "zod";
+import * as z from "zod";
 
 const figure = z.number().nullable();
 

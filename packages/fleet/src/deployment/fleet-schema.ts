@@ -6,7 +6,7 @@ import {
   pathSchema,
   type ZoneConfig,
 } from "@meridian/server/config";
-import { z } from "zod";
+import * as z from "zod";
 
 /**
  * Settings for a group of nodes: the keys below, and every node configuration key that the fleet

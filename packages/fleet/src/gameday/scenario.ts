@@ -1,6 +1,6 @@
 import { durationForm, millisecondsOf } from "@meridian/input";
 import { readDocument } from "@meridian/input/document";
-import { z } from "zod";
+import * as z from "zod";
 
 /** One step of a game day. All fields except `within` are mutually exclusive. */
 export interface Step {

@@ -1,6 +1,6 @@
 import { ConfigError, readText } from "@meridian/input";
 import { readDocument } from "@meridian/input/document";
-import { z } from "zod";
+import * as z from "zod";
 
 import { measuredRoundTripTimes, type RoundTripTimes } from "./round-trip-times.ts";
 

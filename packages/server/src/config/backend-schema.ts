@@ -1,5 +1,5 @@
 import { faultOfList, parseSource, sourceForm } from "@meridian/connectors/address";
-import { z } from "zod";
+import * as z from "zod";
 
 import { filePath, pathPrefix } from "./path-schema.ts";
 import type { BackendConfig, BackendPolicy } from "./settings.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 import { filePath, pathPrefix } from "./path-schema.ts";
 import type { DoorsConfig } from "./settings.ts";

@@ -1,5 +1,5 @@
 import { faultOfVoters, globalCluster } from "@meridian/tree";
-import { z } from "zod";
+import * as z from "zod";
 
 import { clusterOf, type Role, tierOf } from "./role.ts";
 import type { Member } from "./settings.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 import type { Limits, Timeouts } from "./settings.ts";
 import { milliseconds } from "./value-schema.ts";

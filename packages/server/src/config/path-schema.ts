@@ -1,5 +1,5 @@
 import { faultOfPath } from "@meridian/input";
-import { z } from "zod";
+import * as z from "zod";
 
 /** Schema for a file or directory path. `form` describes the expected value in type errors. */
 export function pathSchema(form?: string): z.ZodType<string> {

@@ -1,7 +1,7 @@
 import type { TraceSettings } from "@meridian/metrics";
 import type { TokenSettings } from "@meridian/security";
 import { globalCluster, parseZones } from "@meridian/tree";
-import { z } from "zod";
+import * as z from "zod";
 
 import { backendPolicySchema, backendsSchema } from "./backend-schema.ts";
 import { doorsSchema } from "./doors-schema.ts";

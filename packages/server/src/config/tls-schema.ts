@@ -1,5 +1,5 @@
 import { faultOfIdentityRule } from "@meridian/transport/identity-mapping";
-import { z } from "zod";
+import * as z from "zod";
 
 import { filePath } from "./path-schema.ts";
 import type { NodeTls } from "./settings.ts";

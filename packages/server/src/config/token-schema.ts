@@ -2,7 +2,7 @@ import { isAbsolute, resolve } from "node:path";
 
 import type { TokenSettings } from "@meridian/security";
 import { isLoopback } from "@meridian/transport/address";
-import { z } from "zod";
+import * as z from "zod";
 
 import { filePath } from "./path-schema.ts";
 

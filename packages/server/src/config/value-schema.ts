@@ -1,5 +1,5 @@
 import { addressForm, meantAddress, parseAddress } from "@meridian/input";
-import { z } from "zod";
+import * as z from "zod";
 
 /**
  * The name of a node, a region or a voter group. The `title` of a schema is its type name in the

@@ -1,6 +1,6 @@
 import { conflictPolicies } from "@meridian/merge";
 import { defaultReplicate } from "@meridian/tree";
-import { z } from "zod";
+import * as z from "zod";
 
 import { pathPrefix } from "./path-schema.ts";
 import type { ZoneConfig } from "./settings.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { InputError, replaceFile } from "@meridian/input";
 import { type DenyList, type Holder, identityUri } from "@meridian/transport";
 import { parseRevocations, serialTarget, type Stat } from "@meridian/tree";
-import { z } from "zod";
+import * as z from "zod";
 
 import type { Log } from "../observability/log.ts";
 
