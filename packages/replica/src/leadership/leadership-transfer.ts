@@ -55,7 +55,8 @@ export class LeadershipTransfer {
     const begun = this.#replica.transferLeadership(target);
     if (begun === "held") {
       const message = `leadership is held by a group that does not include ${target}`;
-      const advice = "release it first (meridian global release)";
+      const { cluster } = this.#replica.tree;
+      const advice = `release it first (meridian global release --cluster ${cluster})`;
       throw new MeridianError("CHANGE_REFUSED", `${message}: ${advice}`, { hint: begun });
     }
     if (begun !== "started") {

@@ -199,7 +199,8 @@ class Draft {
     const { heldBy } = this.#configuration;
     if (heldBy !== undefined && !groups.some(({ name }) => name === heldBy)) {
       const message = `leadership is held by group ${heldBy}, which would have no voter left`;
-      throw new Refused("held", `${message}: release it first (meridian global release)`);
+      const advice = "release it first (meridian global release, with the same --cluster)";
+      throw new Refused("held", `${message}: ${advice}`);
     }
     const to = { ...this.#configuration, groups, learners: this.#learners };
     const all = { ...to, witnesses: this.#witnesses, outgoingGroups: [], autoLeave: false };

@@ -272,7 +272,8 @@ export class Membership implements MembershipHandlers {
     const { leader = "" } = this.#replica.soft;
     if (!found.voters.includes(leader)) {
       const message = `the leader ${leader} is not in group ${group}`;
-      const advice = "transfer the leadership there first (meridian global transfer)";
+      const command = `meridian global transfer --cluster ${this.#replica.tree.cluster}`;
+      const advice = `transfer the leadership there first (${command})`;
       return { kind: "refused", reason: "held", message: `${message}: ${advice}` };
     }
     return { kind: "change", to: { ...base, heldBy: group } };
