@@ -20,7 +20,8 @@ exports.run = function run(file, args) {
     });
   }
   const module = { exports: {} };
-  script.runInThisContext()(module.exports, createRequire(file), module, file, path.dirname(file));
+  const requireBeside = createRequire(path.resolve(file));
+  script.runInThisContext()(module.exports, requireBeside, module, file, path.dirname(file));
   return module.exports.main(args);
 };
 
