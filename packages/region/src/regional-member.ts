@@ -25,7 +25,6 @@ import {
   type PartitionEvent,
   PartitionMonitor,
   partitionStates,
-  type PartitionThresholds,
   partitionThresholds,
 } from "./partition-monitor.ts";
 import { Settler } from "./provisional/settler.ts";
@@ -48,7 +47,6 @@ export interface RegionalMemberOptions
     GroupMemberOptions,
     Omit<PullingOptions, "random">,
     Pick<MemberBackendsOptions, "backends" | "failover"> {
-  readonly thresholds?: PartitionThresholds;
   /** How long tombstones are retained for a region that is away. */
   readonly retention?: Retention;
 }
@@ -95,8 +93,8 @@ export class RegionalMember {
 
   constructor(options: RegionalMemberOptions) {
     this.#options = options;
-    const { clock, thresholds = partitionThresholds } = options;
-    this.#monitor = new PartitionMonitor(thresholds, clock.nowMs());
+    const { clock } = options;
+    this.#monitor = new PartitionMonitor(partitionThresholds, clock.nowMs());
     this.member = new GroupMember({ ...options, tier: this.#tier() });
     this.#backends = new MemberBackends(this.member, options);
     const { replica } = this.member;
@@ -133,11 +131,14 @@ export class RegionalMember {
   }
 
   #isCutOff(group: string): boolean {
-    const { operate, thresholds = partitionThresholds } = this.#options;
+    const { operate } = this.#options;
     // Provisional writes are settled by calls to their owner.
     if (operate === undefined) return false;
     if (group === globalCluster) return ["SUSPECT", "ISOLATED"].includes(this.#monitor.state);
-    return this.member.tree.cursors().has(group) && this.member.ageMs(group) > thresholds.suspectMs;
+    return (
+      this.member.tree.cursors().has(group) &&
+      this.member.ageMs(group) > partitionThresholds.suspectMs
+    );
   }
 
   /** The partition state changes, oldest first. */

@@ -60,11 +60,6 @@ export class Persister {
     this.#later = later;
   }
 
-  /** Whether a write is in flight or waiting. */
-  get busy(): boolean {
-    return this.#busy;
-  }
-
   /** Whether the disk is full or failing. Queued writes are retried until they succeed. */
   get stalled(): boolean {
     return this.#stalled || this.isFailing;

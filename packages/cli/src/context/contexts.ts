@@ -30,8 +30,8 @@ export interface Contexts {
  * Path of the contexts file: `$MERIDIAN_CONTEXTS`, or else a file in the user's configuration
  * directory. Undefined for a user without a home directory, as is common in containers.
  */
-function contextsFile(environment: NodeJS.ProcessEnv = process.env): string | undefined {
-  const { MERIDIAN_CONTEXTS: named = "", XDG_CONFIG_HOME: home = "" } = environment;
+function contextsFile(): string | undefined {
+  const { MERIDIAN_CONTEXTS: named = "", XDG_CONFIG_HOME: home = "" } = process.env;
   if (named !== "") return named;
   try {
     return join(home === "" ? join(homedir(), ".config") : home, "meridian", "contexts.json");

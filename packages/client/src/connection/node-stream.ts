@@ -171,11 +171,6 @@ export class NodeStream {
     this.#flushLater();
   }
 
-  /** Whether the stream has ended. */
-  get isDown(): boolean {
-    return this.#down;
-  }
-
   /** Whether a large amount of sent data may still be in flight to the node. */
   get isSending(): boolean {
     return this.#isSending;

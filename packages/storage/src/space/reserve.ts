@@ -19,13 +19,8 @@ export class Reserve {
   readonly #spare = new SpareRoom();
   #isThere = false;
 
-  constructor(
-    directory: string,
-    bytes: number,
-    onFreed: () => void,
-    free: FreeSpace = new FreeSpace(directory),
-  ) {
-    this.#free = free;
+  constructor(directory: string, bytes: number, onFreed: () => void) {
+    this.#free = new FreeSpace(directory);
     this.#path = join(directory, "reserve");
     this.#bytes = bytes;
     this.#onFreed = onFreed;

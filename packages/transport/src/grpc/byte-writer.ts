@@ -4,13 +4,10 @@ import { prefixBytes } from "./message-stream.ts";
 /** Passes messages to a gRPC call and counts bytes not yet accepted by the operating system. */
 export class ByteWriter {
   readonly #target: Writable;
-  readonly #drained: () => void;
   #bufferedBytes = 0;
 
-  /** `drained` runs whenever the operating system has accepted all written data. */
-  constructor(target: Writable, drained: () => void = () => undefined) {
+  constructor(target: Writable) {
     this.#target = target;
-    this.#drained = drained;
   }
 
   get bufferedBytes(): number {
@@ -28,7 +25,6 @@ export class ByteWriter {
       this.#bufferedBytes -= byteLength + prefixBytes;
       if (error !== undefined && error !== null) return;
       taken?.();
-      if (this.#bufferedBytes === 0) this.#drained();
     });
   }
 }

@@ -9,7 +9,6 @@ export interface Method {
   readonly httpPath: string;
   readonly request: protobuf.Type;
   readonly response: protobuf.Type;
-  readonly isRequestStream: boolean;
   readonly isResponseStream: boolean;
 }
 
@@ -38,7 +37,6 @@ export function loadMethods(): ReadonlyMap<string, Method> {
         httpPath: String(method.options?.[httpOption] ?? ""),
         request,
         response,
-        isRequestStream: method.requestStream === true,
         isResponseStream: method.responseStream === true,
       });
     }
