@@ -46,7 +46,7 @@ export type {
 } from "./command.ts";
 export type { Refused } from "./failure.ts";
 export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
-export type { HistoryPart, HistoryRead, LastMerge } from "./history/history.ts";
+export { type HistoryPart, type HistoryRead, type LastMerge, isMerged } from "./history/history.ts";
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";

@@ -8,7 +8,7 @@ import {
 } from "@meridian/tree";
 import { type Encodable, type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
 import type { AuditedCaller } from "../access/call-audit.ts";
-import { type HomedZone, movableZone } from "./move-refusal.ts";
+import { type HomedZone, movableZone, refused } from "./move-refusal.ts";
 import { takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { reachedBy, type RegionsAsked, type ZoneCopy } from "./regions-asked.ts";
@@ -235,8 +235,4 @@ function reportOf(
 ): Encodable<IZoneMove> {
   const { nodes = 0, bytes = 0, ephemerals = 0, ageMs: keptAgeMs = 0 } = copy ?? {};
   return { prefix, from: kept.cluster, to: region, nodes, bytes, ephemerals, kept, keptAgeMs };
-}
-
-function refused(message: string): MeridianError {
-  return new MeridianError("BAD_ARGUMENTS", message);
 }

@@ -152,6 +152,7 @@ function oneOf(prefix: string, [region = ""]: readonly string[]): string {
   return prefix.replace(template, () => region);
 }
 
-function refused(message: string): MeridianError {
+/** The error for a move that is not allowed. */
+export function refused(message: string): MeridianError {
   return new MeridianError("BAD_ARGUMENTS", message);
 }

@@ -1,5 +1,6 @@
 import {
   type Change,
+  isMerged,
   type LastMerge,
   parentOf,
   type Position,
@@ -178,11 +179,6 @@ function impliedBefore(change: Change, { changes }: Transaction, tree: Tree): re
     implied.unshift({ kind: "created", path, data, stat, mode: "persistent", ttlMs: 0 });
   }
   return implied;
-}
-
-/** Whether a change belongs to an eventual zone or to an implicit parent. */
-function isMerged({ kind, stat, stamp }: Change): boolean {
-  return stamp !== undefined || (kind === "deleted" ? stat.mzxid : stat.czxid) === 0;
 }
 
 /** Whether two positions are equal. Each position in an origin's history is merged only once. */

@@ -403,7 +403,7 @@ function isSeen(
 }
 
 /** Whether a change is in an eventual zone or affects an implicitly created node. */
-function isMerged({ kind, stat, stamp }: Change): boolean {
+export function isMerged({ kind, stat, stamp }: Change): boolean {
   return stamp !== undefined || (kind === "deleted" ? stat.mzxid : stat.czxid) === 0;
 }
 

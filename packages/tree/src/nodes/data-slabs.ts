@@ -1,13 +1,14 @@
-const slabBytes = 32 * 1024;
+/** Size of a slab's buffer. */
+export const slabBytes: number = 32 * 1024;
 /** Maximum size of data in a slab. Larger data gets its own buffer. */
-const sharedBytesMax = 4 * 1024;
+export const sharedBytesMax: number = 4 * 1024;
 /** The unused memory that larger data may keep alive, as a share of its size. */
 const wasteShareMax = 1 / 32;
 /**
  * Maximum number of nodes in a slab. This limits the time to evacuate a slab to a few tens of
  * microseconds.
  */
-const nodesPerSlabMax = 4_096;
+export const nodesPerSlabMax = 4_096;
 
 /** The view of a node that a slab needs to store its data. */
 export interface SlabTenant {
@@ -89,6 +90,7 @@ export class DataSlabs {
   }
 }
 
-function newSlab(): Slab {
+/** Allocates an empty slab. */
+export function newSlab(): Slab {
   return { bytes: new Uint8Array(slabBytes), nodes: [], usedBytes: 0, liveBytes: 0 };
 }

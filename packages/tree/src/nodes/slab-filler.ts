@@ -1,12 +1,7 @@
-import type { Slab } from "./data-slabs.ts";
+import { newSlab, nodesPerSlabMax, sharedBytesMax, type Slab, slabBytes } from "./data-slabs.ts";
 import type { PlainNode } from "./plain-node.ts";
 import type { Znode } from "./znode.ts";
 
-const slabBytes = 32 * 1024;
-/** Maximum size of data in a slab. Larger data gets its own buffer. */
-const sharedBytesMax = 4 * 1024;
-/** Maximum number of nodes in one slab, as in `DataSlabs`. */
-const nodesPerSlabMax = 4_096;
 /** Size up to which a word-by-word copy is faster than creating a view of the source. */
 const movedBytesMax = 256;
 
@@ -41,10 +36,6 @@ export class SlabFiller {
     }
     return this.#slab;
   }
-}
-
-function newSlab(): Slab {
-  return { bytes: new Uint8Array(slabBytes), nodes: [], usedBytes: 0, liveBytes: 0 };
 }
 
 function move(from: DataView, fromAt: number, to: DataView, toAt: number, length: number): void {

@@ -1,4 +1,4 @@
-import type { Key, KeyRange } from "@meridian/tree";
+import { hasKey, type Key, type KeyRange } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import type {
   DeleteRangeRequest,
@@ -70,7 +70,7 @@ class Writes {
    */
   put(keys: readonly Key[]): void {
     const isWritten = (key: Key): boolean => {
-      return this.puts.has(key) || this.deletes.some((range) => holds(range, key));
+      return this.puts.has(key) || this.deletes.some((range) => hasKey(range, key));
     };
     if (keys.some(isWritten)) throw refusal("duplicateKey");
     for (const key of keys) this.puts.add(key);
@@ -94,8 +94,4 @@ function checkWrites(operations: readonly RequestOperation[]): Writes {
   }
   for (const { request_put: put } of operations) if (put) writes.put([keyOf(put.key)]);
   return writes;
-}
-
-function holds({ from, to }: KeyRange, key: Key): boolean {
-  return key >= from && (to === undefined || key < to);
 }
