@@ -7,8 +7,6 @@ export {
   listBackups,
   type Moment,
   replay,
-  type Replayed,
-  type RestoredState,
   stateAt,
   storedBackups,
   verifyBackup,
@@ -20,6 +18,6 @@ export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";
 export { restoreNodes, type RestoreResult, type RestoringClient } from "./restore.ts";
 export { openStore } from "./store/open-store.ts";
-export { type NamedKey, newKey, parseKey, parseKeys } from "./store/keys.ts";
+export { newKey, parseKey, parseKeys } from "./store/keys.ts";
 export { SealedError, sealedStore } from "./store/sealed-store.ts";
 export type { BackupStore, StoreOptions } from "./store/store.ts";

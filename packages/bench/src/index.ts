@@ -1,4 +1,4 @@
-export { compare, type Comparison, type ComparisonOptions } from "./comparison/comparison.ts";
+export { compare, type Comparison } from "./comparison/comparison.ts";
 export { askZookeeper, stateOf as zookeeperStateOf } from "./peers/four-letter-word.ts";
 export { PeerServer } from "./peers/peer-server.ts";
 export {
@@ -12,7 +12,7 @@ export { programs } from "./programs.ts";
 export { caveatsOf } from "./report/caveats.ts";
 export { cellsOf, columnsOf, figure } from "./report/figure.ts";
 export { beginMarker, embed, endMarker, hasMarkers, markdownOf } from "./report/markdown.ts";
-export { reportOf, type Report, type ReportRow } from "./report/report.ts";
+export { reportOf, type Report } from "./report/report.ts";
 export type { Row } from "./row.ts";
 export { rows } from "./rows.ts";
 export { runLoad, type LoadProgress, type LoadRunResult } from "./run/load-run.ts";

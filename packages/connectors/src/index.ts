@@ -1,3 +1,3 @@
-export type { OnRead, Snapshot, SourceEvent, SourceNode } from "./source-events.ts";
+export type { Snapshot, SourceEvent, SourceNode } from "./source-events.ts";
 export { followSystem, snapshotOf, startOf, systemAt } from "./systems.ts";
 export { capabilitiesOf } from "./capabilities.ts";

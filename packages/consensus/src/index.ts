@@ -18,24 +18,13 @@ export type {
   VoterGroup,
 } from "./log/entry.ts";
 export type { Message } from "./messages/message.ts";
-export type { MessageOf } from "./messages/message-of.ts";
 export type { Limits, RaftOptions, Timing } from "./options.ts";
 export { defaultLimits } from "./options.ts";
-export type { ProgressState } from "./replication/progress.ts";
-export type { Proposal, ProposalRefusal } from "./proposal.ts";
-export type { VoteResult } from "./configuration/quorum.ts";
+export type { Proposal } from "./proposal.ts";
 export { Quorum } from "./configuration/quorum.ts";
 export { Raft } from "./raft.ts";
 export type { Random } from "./random.ts";
 export type { Log, Persist, PersistMark, ReadState, Ready, SoftState } from "./ready.ts";
-export type { PeerStatus, Status } from "./status.ts";
-export type {
-  Trace,
-  TraceChange,
-  TraceEvent,
-  TraceEventName,
-  TraceMessage,
-  TraceMessageType,
-} from "./trace.ts";
-export type { TransferAnswer } from "./election/transfer.ts";
+export type { Status } from "./status.ts";
+export type { Trace, TraceEvent, TraceMessage } from "./trace.ts";
 export { invariant } from "./invariant.ts";

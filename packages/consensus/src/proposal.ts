@@ -33,7 +33,7 @@ export type Proposal =
  * - "learner-behind": a new voter is not yet a responsive, nearly caught-up learner.
  * - "unreachable": the leader has not heard from a quorum of the proposed voters.
  */
-export type ProposalRefusal =
+type ProposalRefusal =
   | "not-leader"
   | "overloaded"
   | "transferring"

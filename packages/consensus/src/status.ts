@@ -36,7 +36,7 @@ export interface Status {
 }
 
 /** The leader's view of another member. */
-export interface PeerStatus {
+interface PeerStatus {
   readonly state: ProgressState;
   /** Highest index that is known to match the leader's log and to be durable on the member. */
   readonly match: number;

@@ -16,7 +16,7 @@ export type Trace = (event: TraceEvent) => void;
  * Names of transitions. Received messages are traced before they are processed; all other events
  * are traced afterwards.
  */
-export type TraceEventName =
+type TraceEventName =
   | "InitState"
   | "BecomeCandidate"
   | "BecomeFollower"
@@ -70,7 +70,7 @@ export interface TraceMessage {
 }
 
 /** Names of the messages that are traced. */
-export type TraceMessageType =
+type TraceMessageType =
   | "MsgApp"
   | "MsgAppResp"
   | "MsgHeartbeat"
@@ -80,7 +80,7 @@ export type TraceMessageType =
   | "MsgVoteResp";
 
 /** The changes in a configuration (for "ChangeConf"), or its voters (for "ApplyConfChange"). */
-export interface TraceChange {
+interface TraceChange {
   readonly changes?: readonly {
     readonly nid: NodeId;
     readonly action: "AddNewServer" | "RemoveServer" | "AddLearner";

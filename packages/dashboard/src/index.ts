@@ -4,7 +4,6 @@ export {
   type DashboardOptions,
   serveDashboard,
 } from "./server/dashboard-server.ts";
-export type { ObservedChecks } from "./server/observer.ts";
 export type { Action, JsonCall, Platform } from "./server/platform.ts";
 export type { TokenAccess } from "./server/token-visits.ts";
 export type { View } from "./server/view.ts";

@@ -1,7 +1,7 @@
-export { EtcdDoor, type EtcdDoorOptions } from "./etcd/door.ts";
+export { EtcdDoor } from "./etcd/door.ts";
 export { RelayHost } from "./etcd/relay/relay-host.ts";
 export { loadMethods as etcdMethods, type Method as EtcdMethod } from "./etcd/protocol/protocol.ts";
-export type { NodeAccess, Visitor } from "./node/access.ts";
+export type { Visitor } from "./node/access.ts";
 export type { PlatformView } from "./node/clusters.ts";
 export { OwnNode } from "./node/own-node.ts";
-export { ZookeeperDoor, type DoorClientView, type ZookeeperDoorOptions } from "./zookeeper/door.ts";
+export { ZookeeperDoor, type ZookeeperDoorOptions } from "./zookeeper/door.ts";

@@ -23,7 +23,6 @@ export {
   requestHeader,
   setAclRequest,
   setDataRequest,
-  statOnly,
   watchEvent,
 } from "./zookeeper/protocol/record.ts";
 export { RootedPaths } from "./zookeeper/rooted-paths.ts";

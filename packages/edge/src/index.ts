@@ -1,1 +1,1 @@
-export { EdgeObserver, type EdgeObserverOptions } from "./edge-observer.ts";
+export { EdgeObserver } from "./edge-observer.ts";

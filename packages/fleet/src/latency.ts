@@ -1,9 +1,3 @@
 export { groupNames } from "./plan/region-loss.ts";
-export {
-  bestPlacement,
-  costOf,
-  type Placement,
-  type PlacementCost,
-  strictWriteMs,
-} from "./plan/strict-writes.ts";
+export { bestPlacement, costOf, type Placement, strictWriteMs } from "./plan/strict-writes.ts";
 export { type PlannedNode, type WriteLatency, writeLatency } from "./plan/write-latency.ts";

@@ -1,4 +1,4 @@
-export { GlobalMember, type GlobalMemberOptions } from "./global-member.ts";
+export { GlobalMember } from "./global-member.ts";
 export type { IncarnationChange } from "./incarnations/newer-incarnation.ts";
 export { moveToIncarnation } from "./incarnations/next-incarnation.ts";
 export { electionTiming, globalTickMs, type GroupRank } from "./leadership/election-timing.ts";

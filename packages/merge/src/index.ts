@@ -15,7 +15,7 @@ export {
   unfitWrite,
   writeValue,
 } from "./conflict-policy.ts";
-export { type CounterText, parseCounter } from "./counter-text.ts";
+export { parseCounter } from "./counter-text.ts";
 export { deleteValue, type Dot } from "./edit.ts";
 export { driftMaxMs, hybridStart, observe, tick } from "./hybrid-clock.ts";
 export { dataOf, nullData } from "./null-data.ts";
@@ -27,11 +27,6 @@ export {
   type Version,
 } from "./replicated-value.ts";
 export { compareStamps, compareTimes, type HybridTime, type Stamp } from "./stamp.ts";
-export { type Divergence, type LateMerge, mergeLate } from "./three-way.ts";
+export { mergeLate } from "./three-way.ts";
 export { utf8Bytes, utf8Text } from "./utf8.ts";
-export {
-  compareVectors,
-  mergeVectors,
-  type VectorOrder,
-  type VersionVector,
-} from "./version-vector.ts";
+export { compareVectors, mergeVectors, type VersionVector } from "./version-vector.ts";

@@ -15,7 +15,7 @@ export interface Observed {
 }
 
 /** What `/readyz` answers. */
-export interface Readiness {
+interface Readiness {
   readonly isReady: boolean;
   readonly problems: readonly string[];
 }

@@ -7,7 +7,7 @@ import { type Move, sourceEvents } from "./move.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
 
 /** A path where the target differs from the source. */
-export interface Difference {
+interface Difference {
   readonly path: string;
   readonly what: "differs" | "missing" | "only here";
 }

@@ -8,16 +8,15 @@ export type { RecentLeader } from "./leadership/recent-leader.ts";
 export { type Fork, forkOf, withFork } from "./membership/fork-note.ts";
 export { configurationCodec } from "./raft-options.ts";
 export { AdmissionError } from "./recovery/admission.ts";
-export { type FirstSnapshot, writeFirstSnapshot } from "./recovery/first-snapshot.ts";
+export { writeFirstSnapshot } from "./recovery/first-snapshot.ts";
 export {
   type MemberData,
-  type MemberDataOptions,
   type MemberDisk,
   NoBetterCopyError,
   openMemberData,
 } from "./recovery/member-data.ts";
 export { Replica } from "./replica.ts";
-export type { Arbiter, ReplicaListener, ReplicaOptions, ReplicaTiming } from "./replica-options.ts";
+export type { Arbiter, ReplicaTiming } from "./replica-options.ts";
 export { restoreTree } from "./snapshots/restore-tree.ts";
 export { viewOf } from "./cluster-view.ts";
 export type { MemoryBudget } from "./health/capacity.ts";

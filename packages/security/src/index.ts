@@ -13,12 +13,6 @@ export {
   watchCertificates,
   type WatchedCertificates,
 } from "./certificate-files.ts";
-export { createSecretToken, type SecretToken, type SecretTokens } from "./tokens/secret-tokens.ts";
-export type { TrustedIssuer } from "./tokens/signed-tokens.ts";
-export {
-  readSecretTokens,
-  TokenBook,
-  type TokenSettings,
-  type TokenSurroundings,
-} from "./tokens/token-book.ts";
+export { createSecretToken, type SecretToken } from "./tokens/secret-tokens.ts";
+export { readSecretTokens, TokenBook, type TokenSettings } from "./tokens/token-book.ts";
 export { readTextFile } from "./text-file.ts";

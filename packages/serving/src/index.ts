@@ -1,4 +1,4 @@
-export type { AuditedAct, CallAudit, RecordAct } from "./access/call-audit.ts";
+export type { AuditedAct, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
 export { mayInspect, withOperatorRules } from "./access/operator-rules.ts";
 export { aclPermits, rulesShow } from "./access/visibility.ts";
@@ -11,29 +11,17 @@ export {
   type OpenFollow,
 } from "./changes/change-follower.ts";
 export { silentMs } from "./platform/member-health.ts";
-export { type ClockNotice, SteadyClock } from "./steady-clock.ts";
+export { SteadyClock } from "./steady-clock.ts";
 export { type Clock, every, inStep, inTurn, sleep, systemClock } from "./clock.ts";
 export { encodeResult, outcomeOf } from "./codec/answer-codec.ts";
-export {
-  decodeChange,
-  decodeStat,
-  decodeTransaction,
-  encodeChange,
-  encodeStat,
-  encodeTransaction,
-} from "./codec/change-codec.ts";
+export { decodeChange, decodeStat, decodeTransaction, encodeChange } from "./codec/change-codec.ts";
 export { decodeCommand, encodeCommand, operationOf } from "./codec/command-codec.ts";
 export { decodeLoss } from "./codec/replicated-value-codec.ts";
 export { crash, invariant } from "./invariant.ts";
 export { type Log, silentLog } from "./log.ts";
 export type { ServingNode, ForkPoint, Place } from "./serving-node.ts";
 export { Freshness } from "./staleness/freshness.ts";
-export {
-  durationBoundsSeconds,
-  OperationMeter,
-  type OperationCounts,
-  type OperationName,
-} from "./operation-meter.ts";
+export { durationBoundsSeconds, OperationMeter, type OperationName } from "./operation-meter.ts";
 export { encodeRefusal, type Refusal } from "./refusal.ts";
 export { ReaderBalance } from "./sessions/reader-balance.ts";
 export { SessionRoster } from "./sessions/session-roster.ts";
@@ -49,13 +37,7 @@ export {
   topologyResponse,
 } from "./status.ts";
 export { addressFor, isGroupMember, type TopologyNode, topologyWith } from "./topology.ts";
-export {
-  soundTraceparent,
-  type TracedChange,
-  type Traces,
-  type TraceSpan,
-  type TraceStep,
-} from "./traces/traces.ts";
+export type { TracedChange, Traces, TraceSpan, TraceStep } from "./traces/traces.ts";
 export type { UnnumberedOutcome } from "./writes/writes.ts";
 export type { AdmissionCounts } from "./admission/admission-controller.ts";
 export type { GivenAdmissionLimits } from "./admission/admission-limits.ts";
@@ -73,14 +55,9 @@ export {
   OtherClusters,
 } from "./platform/other-clusters.ts";
 export { PlatformWork } from "./platform/platform-work.ts";
-export type {
-  CallerAccount,
-  CallerLimits,
-  CallerStream,
-  RequestCost,
-} from "./callers/caller-account.ts";
-export type { CallerAccounts, CallerLimitsTable } from "./callers/caller-accounts.ts";
-export { isHeldAt, refuseOutside } from "./residency.ts";
+export type { CallerAccount, CallerStream, RequestCost } from "./callers/caller-account.ts";
+export type { CallerLimitsTable } from "./callers/caller-accounts.ts";
+export { refuseOutside } from "./residency.ts";
 export { mayHaveLeft } from "./reads/sealed-zone.ts";
 export { planRead } from "./reads/read-plan.ts";
 export type { Route, Routed, UnaryOperation } from "./calls/unary-calls.ts";

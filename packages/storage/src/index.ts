@@ -1,13 +1,11 @@
 export type {
   Acquaintance,
-  ForcedConfiguration,
   FreshSnapshot,
   Identity,
   MemberRecord,
   SnapshotRecords,
   Space,
   Storage,
-  StorageErrorCode,
   Write,
 } from "./storage.ts";
 export { reasonOf, StorageError } from "./storage.ts";
@@ -24,13 +22,11 @@ export {
 } from "./level/level-storage.ts";
 export { isSetAside } from "./member/retirement.ts";
 export type { Refounding } from "./member/refounding.ts";
-export type { OpenProgress, StorageNotice, StorageOptions } from "./options.ts";
+export type { StorageNotice, StorageOptions } from "./options.ts";
 export type { ConfigurationCodec } from "./snapshot/snapshot-description.ts";
 export type { Crash, CrashOutcome, DiskPart } from "./memory/damage.ts";
 export type { DiskOperation } from "./memory/medium.ts";
-export type { DiskSchedule } from "./memory/disk.ts";
 export { MemoryDisk } from "./memory/disk.ts";
-export type { MemoryStorageOptions } from "./memory/memory-storage.ts";
 export {
   openMemoryStorage,
   rebuildMemoryStorage,

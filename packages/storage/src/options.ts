@@ -40,7 +40,7 @@ export interface StorageOptions {
 export const pageBytesDefault: number = 512 * 1024 * 1024;
 
 /** Progress of the log verification. */
-export interface OpenProgress {
+interface OpenProgress {
   readonly checkedIndex: number;
   readonly lastIndex: number;
 }

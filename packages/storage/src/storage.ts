@@ -17,7 +17,7 @@ export interface Identity {
 }
 
 /** A configuration forced by an operator, which overrides everything in the log up to `index`. */
-export interface ForcedConfiguration {
+interface ForcedConfiguration {
   readonly index: number;
   readonly configuration: Configuration;
 }

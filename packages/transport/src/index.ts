@@ -5,42 +5,30 @@ export type { ClientTls, RenewedTls, Tls } from "./grpc/credentials/certificates
 export { machineClock } from "./clock.ts";
 export { renewedCertificates } from "./grpc/credentials/renewed-certificates.ts";
 export type { Keepalive } from "./grpc/client-options.ts";
-export { PEER_CONNECTING, type PeerConnecting } from "./grpc/peer-connector.ts";
-export { createPeerTransport, type PeerTransportOptions } from "./grpc/peer-transport.ts";
+export { createPeerTransport } from "./grpc/peer-transport.ts";
 export {
   createSocketServer,
   ownerOfSocket,
   type SocketOwner,
   type SocketServerOptions,
 } from "./grpc/admission/socket-server.ts";
-export {
-  type CertificatePolicy,
-  type DenyList,
-  type Holder,
-  identityOfPem,
-} from "./identity/certificate-holder.ts";
+export { type DenyList, type Holder, identityOfPem } from "./identity/certificate-holder.ts";
 export type { IdentityRule } from "./identity/identity-mapping.ts";
 export type { TokenVerifier } from "./identity/token-verifier.ts";
 export type { OnRefusal, Refusal } from "./grpc/admission/refusal.ts";
 export { serve, type ServeOptions, type Server } from "./grpc/server.ts";
-export type { ConnectionAccount, ConnectionCounts } from "./ports/connection-account.ts";
+export type { ConnectionAccount } from "./ports/connection-account.ts";
 export { connectionAccount, guardPort, httpPortRules } from "./ports/guarded-port.ts";
 export { openFilesMax } from "./ports/open-files.ts";
 export {
   type Identity,
   identityOfNames,
   type IdentityRole,
-  identityRoles,
   identityUri,
   isIdentityPart,
   parseIdentity,
 } from "./identity/identity.ts";
-export {
-  type InputAccount,
-  InputBudget,
-  type InputLimits,
-  type UnfinishedMessage,
-} from "./input-budget.ts";
+export { type InputAccount, InputBudget, type UnfinishedMessage } from "./input-budget.ts";
 export { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 export { ListenError } from "./listen-error.ts";
 export { saysNeverSent } from "./never-sent.ts";
@@ -60,33 +48,23 @@ export type {
   TakenPosition,
   TracedEntry,
 } from "./peers/peer.ts";
-export {
-  MemoryNetwork,
-  type MemoryNetworkOptions,
-  type MemoryPeerOptions,
-  type MemoryServing,
-} from "./memory/network.ts";
+export { MemoryNetwork, type MemoryServing } from "./memory/network.ts";
 export type { LinkState } from "./memory/pipe.ts";
-export type { PeerLimits } from "./peers/peer-link.ts";
-export { PEER_LIMITS } from "./peers/peer-transport.ts";
 export { decodeConfiguration, encodeConfiguration } from "./peers/peer-codec.ts";
 export type {
   AdminHandlers,
   MembershipHandlers,
   ZoneHandlers,
-  ChangesHandlers,
   CoordinationHandlers,
   ForwardedHandlers,
   WatchStream,
   EventHandlers,
   Eventually,
   Executed,
-  FollowAcceptor,
   PeerIdentity,
   PeerMember,
   PlatformHandlers,
   Services,
-  SessionAcceptor,
   WatchHandler,
 } from "./service.ts";
 export { saysSuperseded } from "./peers/foreign-peer.ts";

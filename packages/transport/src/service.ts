@@ -80,10 +80,10 @@ import type { Acceptor, Caller, FrameStream } from "./streams/stream.ts";
 export type Eventually<T> = T | Promise<T>;
 
 /** Accepts session streams on the server. */
-export type SessionAcceptor = Acceptor<IClientFrame, Encodable<IServerFrame>>;
+type SessionAcceptor = Acceptor<IClientFrame, Encodable<IServerFrame>>;
 
 /** Accepts change streams on the server. */
-export type FollowAcceptor = Acceptor<IFollowFrame, Encodable<IChangeFrame>>;
+type FollowAcceptor = Acceptor<IFollowFrame, Encodable<IChangeFrame>>;
 
 /** The result of one operation without a session. */
 export interface Executed {
@@ -138,7 +138,7 @@ export type RecipeHandlers = {
 };
 
 /** The handlers of the Changes service. */
-export interface ChangesHandlers {
+interface ChangesHandlers {
   readonly follow: FollowAcceptor;
 }
 

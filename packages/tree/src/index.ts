@@ -17,12 +17,11 @@ export {
   revocationsPath,
   serialTarget,
 } from "./access/revocations.ts";
-export type { RootAuthority } from "./authority/authorities.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
-export type { Rehearse, Rehearsed } from "./authority/rehearsal.ts";
+export type { Rehearsed } from "./authority/rehearsal.ts";
 export { abilities, type Ability, type Lacking, lackingFor, readableBy } from "./abilities.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";
 export {
@@ -46,21 +45,20 @@ export type {
 } from "./command.ts";
 export type { Refused } from "./failure.ts";
 export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
-export { type HistoryPart, type HistoryRead, type LastMerge, isMerged } from "./history/history.ts";
+export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts";
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";
-export { comparePaths, isWithin, joinPath, nameOf, parentOf, validatePath } from "./nodes/path.ts";
+export { isWithin, joinPath, nameOf, parentOf, validatePath } from "./nodes/path.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";
 export { receiptOf } from "./provisional/provisional-commands.ts";
 export {
   partsOf,
-  type ProvisionalState,
   type ProvisionalWrite,
   type Settlement,
 } from "./provisional/provisional-writes.ts";
 export type { QuotaRecord, QuotaUsage } from "./quotas/quota-meter.ts";
-export { parseQuotas, type Quota, quotasPath } from "./quotas/quota-table.ts";
+export { type Quota, quotasPath } from "./quotas/quota-table.ts";
 export type {
   Applied,
   Attached,
@@ -72,13 +70,11 @@ export type {
 export type { FormerHome } from "./requests/former-homes.ts";
 export {
   pathsOf,
-  type RememberedRequest,
   requestKeptMs,
   requestWaitMs,
   requestWindowMs,
 } from "./requests/request-table.ts";
-export type { SeedFilter, SeedRange } from "./remote/seed.ts";
-export type { RememberedAnswer, Session, SessionRecord } from "./sessions/session-table.ts";
+export type { Session, SessionRecord } from "./sessions/session-table.ts";
 export {
   checkpointIntervalMs,
   guestMarks,
@@ -91,12 +87,12 @@ export {
 } from "./sessions/guests.ts";
 export type { SnapshotRecord, SnapshotSink, TreeSnapshot } from "./snapshot/snapshot.ts";
 export { sequenceGap } from "./nodes/sequence-numbers.ts";
-export { type NextIncarnation, nextIncarnation } from "./snapshot/next-incarnation.ts";
+export { nextIncarnation } from "./snapshot/next-incarnation.ts";
 export type { TreeLimits } from "./state.ts";
 export type { CreateMode, Stat } from "./nodes/stat.ts";
 export type { HistoryEntry } from "./history/transaction-page.ts";
-export { Tree, type TreeOptions, type TreeRestorer } from "./tree.ts";
-export type { Listed, ValueReader } from "./values/reader.ts";
+export { Tree, type TreeRestorer } from "./tree.ts";
+export type { Listed } from "./values/reader.ts";
 export { type ValueChange, valueChangesOf } from "./values/value-change.ts";
 export { type Key, keyAt, pathOf } from "./keys/key-path.ts";
 export {
@@ -112,7 +108,6 @@ export { revisionsOf } from "./values/revisions.ts";
 export { compactionIn, compactionMark, storeMark } from "./values/versioned-roots.ts";
 export { Siblings } from "./nodes/siblings.ts";
 export {
-  type Census,
   order,
   type Span,
   testTargets,
@@ -121,9 +116,9 @@ export {
 } from "./values/operation.ts";
 export { isOfRevision, passes } from "./values/value-test.ts";
 export { hasValueIn, type Value } from "./values/value.ts";
-export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./zones/edge-policy.ts";
+export { type EdgeConsumer, mayCopy } from "./zones/edge-policy.ts";
 export { tablesPath, zonesAdopted, zonesHandedOver } from "./zones/growth.ts";
-export { mayHold, type ResidencyPolicy } from "./zones/residency.ts";
+export { mayHold } from "./zones/residency.ts";
 export {
   parseRegions,
   type RegionEntry,
@@ -136,7 +131,6 @@ export { writtenPaths } from "./zones/withheld-writes.ts";
 export { faultOfAcks, otherHolders } from "./zones/acks.ts";
 export { fenceAfter, fenceOf, type Moved, moveKeys, type Moving } from "./zones/home-move.ts";
 export { isInGroup, type Ownership, type Zone } from "./zones/zone.ts";
-export type { ZoneDigest } from "./zones/zone-digest.ts";
 export type { ZoneViolation } from "./zones/zone-fit.ts";
 export {
   defaultReplicate,

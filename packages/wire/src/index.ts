@@ -13,8 +13,7 @@ export {
 export { fillClientFrame, fillResponse, fillServerFrame } from "./generated/fill.ts";
 export * from "./generated/index.ts";
 export { PlainNodeReader } from "./plain-node.ts";
-export { plainNodeBytesMax, type PlainNodeFields, PlainNodeWriter } from "./plain-node-writer.ts";
-export { type DecodedTally, type DecodedValue, type DecodedVersion } from "./replicated-value.ts";
+export { plainNodeBytesMax, PlainNodeWriter } from "./plain-node-writer.ts";
 export { decodeValue } from "./replicated-value.ts";
 export { STATUS_DETAILS_KEY, decodeStatusDetails, encodeStatusDetails } from "./status-details.ts";
-export { WireError, type WireErrorCode } from "./wire-error.ts";
+export { WireError } from "./wire-error.ts";

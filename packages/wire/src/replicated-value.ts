@@ -4,7 +4,7 @@ import type { IAuthor, IReplicatedValue, IStamp, ITally, IVersion } from "./gene
  * A stamp with the value that a region wrote. `count` is the write's sequence number in that
  * region.
  */
-export interface DecodedVersion extends IStamp {
+interface DecodedVersion extends IStamp {
   readonly count: number;
   readonly key: string;
   readonly text: string;
@@ -12,7 +12,7 @@ export interface DecodedVersion extends IStamp {
 }
 
 /** The amount that a region has added to a counter, and how much of it was deleted. */
-export interface DecodedTally {
+interface DecodedTally {
   readonly region: string;
   readonly count: number;
   readonly sum: number;

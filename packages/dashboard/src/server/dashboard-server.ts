@@ -31,7 +31,7 @@ export interface DashboardOptions extends VisitRules {
 }
 
 /** The page's TLS certificate, and notifications of its renewal. */
-export interface DashboardTls {
+interface DashboardTls {
   readonly current: { readonly certificate: Buffer; readonly key: Buffer };
   /** Calls the listener after `current` has changed. Returns a function that unsubscribes. */
   onRenewal(listener: () => void): () => void;

@@ -28,7 +28,7 @@ export type Figure =
   | "globalAgeMs";
 
 /** The metrics of one region or node, with one value per timestamp. Null marks a gap. */
-export interface Line extends Readonly<Record<Figure, readonly (number | null)[]>> {
+interface Line extends Readonly<Record<Figure, readonly (number | null)[]>> {
   readonly name: string;
   /** For each timestamp, whether some nodes did not respond, so that the values leave them out. */
   readonly isPartial: readonly boolean[];

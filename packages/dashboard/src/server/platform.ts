@@ -29,7 +29,7 @@ export interface Action {
 }
 
 /** Passes JSON requests to the admin API. */
-export interface JsonGateway {
+interface JsonGateway {
   /** Whether a method modifies the platform. Such a method requires POST. */
   changes(method: string): boolean;
   call(call: JsonCall): Promise<object>;

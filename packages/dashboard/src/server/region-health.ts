@@ -7,7 +7,7 @@ import {
 } from "@meridian/admin";
 
 /** The result of one check for a region. "none" means that the check does not apply. */
-export type Health = "good" | "warning" | "bad" | "unknown" | "none";
+type Health = "good" | "warning" | "bad" | "unknown" | "none";
 
 /** The state of a region on the map. */
 export type Condition = "healthy" | "slow" | "degraded" | "unavailable" | "down" | "unknown";

@@ -19,7 +19,7 @@ export interface UpgradeActions {
 }
 
 /** Thrown when a rolling upgrade cannot continue. */
-export class UpgradeStopped extends Error {
+class UpgradeStopped extends Error {
   override readonly name = "UpgradeStopped";
 }
 

@@ -79,7 +79,7 @@ export interface Abort {
 }
 
 /** The permitted blast radius of a game day on a non-local platform. */
-export interface Guard {
+interface Guard {
   /** Regions in which nodes may stop responding. A failure elsewhere ends the game day. */
   readonly regions: readonly string[];
 }

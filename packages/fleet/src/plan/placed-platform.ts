@@ -77,7 +77,7 @@ export async function runningPlatform(access: FleetAccess): Promise<FoundPlatfor
  * leadership: "" if none does, and undefined if that is not known. `holds` tells the same of each
  * further group.
  */
-export function platformOfFleet(
+function platformOfFleet(
   fleet: FleetStatus,
   heldBy: string | undefined,
   holds: ReadonlyMap<string, string | undefined> = new Map(),

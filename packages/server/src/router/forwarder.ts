@@ -22,7 +22,7 @@ import {
 import type { NodeView } from "./node-view.ts";
 
 /** A connection with room for one more stream, until it is released. */
-export interface Line {
+interface Line {
   readonly channel: Pick<Channel, "forward" | "forwardWatch">;
   release(): void;
 }

@@ -41,7 +41,7 @@ export interface FollowedParts {
 }
 
 /** The beginning of a snapshot that a producer keeps under the name `id`. */
-export interface CopiedParts {
+interface CopiedParts {
   readonly id: string;
   readonly parts: number;
 }

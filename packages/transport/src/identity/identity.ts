@@ -17,7 +17,7 @@ export interface Identity {
 export type IdentityRole = "node" | "admin" | "client";
 
 /** All roles that a certificate may have. */
-export const identityRoles: readonly IdentityRole[] = ["node", "admin", "client"];
+const identityRoles: readonly IdentityRole[] = ["node", "admin", "client"];
 
 const part = /^[a-z0-9](?:[a-z0-9._-]{0,61}[a-z0-9])?$/;
 

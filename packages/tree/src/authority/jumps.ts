@@ -7,7 +7,7 @@
  * 1,053,535}` reports index 41 as 1,053,576. Index 40 is still reported as 40, and no index maps to
  * the numbers in between.
  */
-export interface Jump {
+interface Jump {
   /** The first index to which this offset applies. */
   readonly index: number;
   /** The offset added to each index up to the next jump. */
