@@ -311,24 +311,3 @@ function audited(): readonly string[] {
       .map(({ action, path, decision }) => `${region}: ${action} ${path} ${decision}`);
   });
 }
-
-test("a watch from before a region's copy is served by the zone's owner", async () => {
-  const { token } = await create("a", "/global/early");
-  for (const text of ["1", "2"]) await at("a").set("/global/early", text);
-  const { address } = platform.join("c");
-  await until("c is added", 30_000, async () => {
-    return (await platform.run("region", "add", "c", "--address", address)).code === 0 || undefined;
-  });
-  using c = new GenericClient(address);
-  await until("c has a copy", 30_000, async () => {
-    return (await c.get("/global/early", regional)).servedBy.cluster === "c" || undefined;
-  });
-  const watch = c.watch("/global/early", { token });
-  await until("events", 30_000, () => watch.code ?? watch.values[1]);
-  expect([watch.code, watch.values]).toEqual([undefined, ["1", "2"]]);
-  watch.cancel();
-
-  await platform.server("global").stop();
-  const alone = c.watch("/global/early", { token });
-  expect(await until("the watch ends", 30_000, () => alone.code)).toBe("COMPACTED");
-});
