@@ -20,6 +20,8 @@ export interface EitherWrite {
 
 /** How often the caller's region is asked whether it is cut off from the owner of a path. */
 const cutOffPollMs = 1_000;
+/** The same, once the owner has failed and only the region can still take the write. */
+const failedPollMs = 100;
 /**
  * Deadline for querying the caller's region. It can be short, because that region is nearby and
  * responds quickly unless it is down too.
@@ -47,10 +49,12 @@ export async function writeEither(context: RouterContext, write: EitherWrite): P
   });
   void ended.finally(() => (isOpen = false));
   while (runtime.nowMs() < deadlineAtMs && !signal.aborted) {
-    const paused = pause(runtime, cutOffPollMs, ending.signal).catch(() => undefined);
-    const answer = await Promise.race([ended, paused]);
+    const waitMs = isOpen ? cutOffPollMs : Math.min(failedPollMs, deadlineAtMs - runtime.nowMs());
+    const paused = pause(runtime, waitMs, ending.signal).catch(() => undefined);
+    const answer = await (isUnavailable(failure) ? paused : Promise.race([ended, paused]));
     if (answer !== undefined) return answer;
     if (!isOpen && !isUnavailable(failure)) throw failure;
+    if (runtime.nowMs() >= deadlineAtMs) break;
     // A counter update that was sent may have been applied, and must not be applied twice.
     if (isOpen && policy.conflict === "counter") continue;
     const late = await writeProvisionally(context, write);
