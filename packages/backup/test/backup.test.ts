@@ -231,3 +231,10 @@ test("without a first number, a restored node passes those it used, or says so",
     { path: "/many", reason: expect.stringContaining("could not be advanced") },
   ]);
 });
+
+test.each(["S3://b/x", "s3:/b/x", "gs://b/x", " s3://b"])(
+  "%j is no directory",
+  async (location) => {
+    await expect(openStore(location)).rejects.toThrow("s3://BUCKET/FOLDER");
+  },
+);
