@@ -19,7 +19,7 @@ import type { DraftRequest } from "../operations/request.ts";
 import { textOf } from "../operations/text.ts";
 import type { Directory } from "../routing/directory.ts";
 import { errorAt } from "../routing/route-errors.ts";
-import type { Destination, ReadConsistency, Step } from "../routing/route.ts";
+import { ownerOf, type Destination, type ReadConsistency, type Step } from "../routing/route.ts";
 import { submitUntil } from "../routing/submission.ts";
 import type { Runtime } from "../runtime.ts";
 import { EventQueue } from "./event-queue.ts";
@@ -356,7 +356,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   #onEvents({ events: all, positions, error }: IWatchEvents): void {
-    if (this.#isOver || (all.length === 0 && error === undefined && this.#reroute())) return;
+    const isProgress = all.length === 0 && error === undefined;
+    if (this.#isOver || (isProgress && this.#reroute(positions))) return;
     const events = all.filter(({ position }) => !this.#wasSeen(position));
     const before = this.#reached.list();
     const isFull = !this.#queue.hasRoomFor(events.length);
@@ -384,8 +385,16 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
    * Resumes a recursive watch elsewhere if new zones rule its destination out.
    * Returns whether it has left. Runs at each progress notification.
    */
-  #reroute(): boolean {
-    if (!this.isRecursive) return false;
+  #reroute(progress: readonly Position[]): boolean {
+    const { directory } = this.#context;
+    if (!this.isRecursive || directory === this.#directory) return false;
+    const owner = ownerOf(directory.zones.policyOf(this.path), directory);
+    const below = directory.zones.zonesBelow(this.path, directory.regions);
+    if (below.every((zone) => ownerOf(zone, directory) === owner)) {
+      // After a move, the new home may no longer have the history of the old one.
+      if (!progress.some(({ cluster }) => cluster === owner)) return false;
+      this.#reached.addAll(progress);
+    }
     if (!this.#renewSteps()) return true;
     if (this.#step !== -1) return false;
     this.#pipeline?.unsubscribe(this.#subscription);
