@@ -45,6 +45,19 @@ test("a watch skips no write when the global tier's writes arrive with the move"
   expect(values).toEqual(["COMPACTED"]);
 });
 
+test("a watch ends at a skipped version when its zone was away between two tables", async () => {
+  const { client, far, done, run, cut } = await staged({ replicate: "all" });
+  const values = heard(far.watch("/z/a"));
+  await run(500);
+  cut("apac", "global");
+  for (const home of ["blue", "red"]) {
+    await done(client.zones.move("/z", home));
+    await done(client.set("/z/a", home));
+  }
+  await run(500);
+  expect(values).toEqual(["COMPACTED"]);
+});
+
 test("a read that waits at a mirror goes to the home when the mirror is dropped", async () => {
   const { client, far, done, run, cut } = await staged({ replicate: "all" });
   cut("apac", "red");

@@ -120,7 +120,15 @@ export function mirrorChange(state: State, draft: Draft, change: Change): void {
     // A blank root that the origin has just created must not overwrite a node that is already in
     // use here.
     const isBlank = change.kind === "created" && change.stat.czxid === 0;
-    if (!isBlank) draft.take(node, arrived(state, draft, lasting(state, change), node));
+    if (isBlank) return;
+    const taken = arrived(state, draft, lasting(state, change), node);
+    // The zone may have been away and come back under tables that have yet to arrive.
+    const mayLack = state.zones.hasMoved || state.zones.usesGroups;
+    const isGap = mayLack && change.stamp === undefined && change.stat.version > node.version + 1;
+    draft.take(
+      node,
+      isGap && continues(state, node, change) ? { ...taken, skipsWrites: true } : taken,
+    );
     return;
   }
   implyParents(state, draft, change.path);
