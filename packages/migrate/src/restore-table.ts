@@ -26,7 +26,7 @@ export async function restoreTable(
       .put(zone.prefix, { home: "", ...policyOf(zone) })
       .catch(refuse(zone.prefix));
   };
-  const missing = saved.filter((zone) => isMissing(zone, before));
+  const missing = saved.filter((zone) => isMissing(zone, before, saved));
   for (const zone of missing.toSorted((a, b) => a.prefix.length - b.prefix.length)) await put(zone);
   // The data that was in an outer zone's way may belong to an inner zone now.
   for (const zone of missing.filter(({ prefix }) => refused.has(prefix))) await put(zone);
@@ -47,13 +47,19 @@ export async function restoreTable(
 }
 
 /** Whether a saved zone is absent, or has another owner without having moved. */
-function isMissing(saved: ZoneSettings, present: Zones): boolean {
+function isMissing(saved: ZoneSettings, present: Zones, table: Zones): boolean {
   const own = present.find(({ prefix }) => prefix === saved.prefix);
-  if (own !== undefined) return !hasMoves(own) && !isOwnedAlike(own, saved);
+  if (own !== undefined) return !hasMoves(own) && !spreads(own, saved) && !isOwnedAlike(own, saved);
   // A zone that moves back to its template's home loses its entry.
   const above = zoneAt(present, saved.prefix);
+  // An exception from an outer zone's restriction comes back only if that restriction is as old.
+  const outer = zoneAt(
+    table.filter((zone) => zone !== saved),
+    saved.prefix,
+  );
+  if (spreads(above, saved) && spreads(above, outer)) return false;
   const isTemplate = above.prefix.includes("{region}") && depthOf(above) === depthOf(saved);
-  return !(isTemplate && hasMoves(above) && hasMoves(saved));
+  return !(isTemplate && hasHistory(above) && hasHistory(saved));
 }
 
 /** Returns the table that is closest to the saved one, with the present owners and moves. */
@@ -62,9 +68,11 @@ function withPolicies(present: Zones, saved: Zones): Zones {
     const old = saved.find(({ prefix }) => prefix === zone.prefix);
     if (old === undefined) {
       const others = present.filter((other) => other !== zone);
-      return !hasMoves(zone) && isOwnedAlike(zone, zoneAt(others, zone.prefix)) ? [] : zone;
+      const above = zoneAt(others, zone.prefix);
+      const isPlain = !hasMoves(zone) && fenceOf(zone) <= fenceOf(above) && !spreads(zone, above);
+      return isPlain && isOwnedAlike(zone, above) ? [] : zone;
     }
-    if (zone.moving !== undefined || !isOwnedAlike(zone, old)) return zone;
+    if (zone.moving !== undefined || !isOwnedAlike(zone, old) || spreads(zone, old)) return zone;
     const moves = Object.fromEntries(Object.entries(zone).filter(([key]) => isMoveKey(key)));
     const isLower = zone.moved === undefined && fenceOf(zone) < fenceOf(old);
     return { ...policyOf(old), ...moves, ...(isLower && { fence: fenceOf(old) }) };
@@ -81,8 +89,21 @@ function isMoveKey(key: string): boolean {
   return moveKeys.some((other) => other === key);
 }
 
-function hasMoves(zone: ZoneSettings): boolean {
+function hasHistory(zone: ZoneSettings): boolean {
   return Object.keys(zone).some(isMoveKey);
+}
+
+function hasMoves(zone: ZoneSettings): boolean {
+  return Object.keys(zone).some((key) => key !== "fence" && isMoveKey(key));
+}
+
+/** Whether other settings would let a zone's data reach a place that it is kept from now. */
+function spreads(now: ZoneSettings, other: ZoneSettings): boolean {
+  if (now.edge === "none" && other.edge !== "none") return true;
+  if (now.outside === "refused" && other.outside !== "refused") return true;
+  const [{ residency: permitted = "all" }, { residency: wanted = "all" }] = [now, other];
+  if (permitted === "all") return false;
+  return wanted === "all" || wanted.some((region) => !permitted.includes(region));
 }
 
 function isOwnedAlike(a: ZoneSettings, b: ZoneSettings): boolean {

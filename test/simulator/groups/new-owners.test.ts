@@ -4,18 +4,18 @@ import { expect, test } from "vitest";
 import { Stage } from "../writers/stage.ts";
 import { groupIn } from "./plans.ts";
 
-async function staged() {
+async function staged(elsewhere = "us-west") {
   const groups = ["red", "blue"].map((name) => groupIn(name, ["us-west"]));
   const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1, groups });
   await stage.start([{ prefix: "/z", consistency: "strict", home: "red" }]);
-  const [{ client }, { client: other }] = [stage.client("us-west"), stage.client("us-west")];
+  const [{ client }, { client: other }] = [stage.client("us-west"), stage.client(elsewhere)];
   return { stage, client, other, done: stage.done.bind(stage) };
 }
 
-test.each(["/z", "/global", "/regions/us-west"])(
+test.each(["/z", "/global", "/regions/us-west", "/shared"])(
   "a write below %s that races with a new owner is kept",
   async (parent) => {
-    const { stage, client, other, done } = await staged();
+    const { stage, client, other, done } = await staged(parent === "/shared" ? "apac" : "us-west");
     const others = ["red", "us-west", "apac"].flatMap((it) => stage.group(it).names);
     stage.scene.link(stage.group("global").names, others, { delayMs: 40 });
     const outcomes = new Set<string>();
@@ -49,6 +49,62 @@ test.each(["red", "global", "apac"])("tokens grow when an empty zone leaves %s",
   const before = await token();
   await done(client.zones.put("/e", { home: "blue" }));
   expect(await token()).toBeGreaterThan(before);
+});
+
+test.each(["/z", "/global", "/regions/apac"])(
+  "tokens grow when a zone below %s comes and goes",
+  async (parent) => {
+    const { client, done } = await staged();
+    const [path, tokens] = [`${parent}/e`, [] as number[]];
+    const beside = await done(client.lock(`${parent}/beside`).acquire());
+    for (const change of [{ home: "blue" }, undefined, { home: "us-west" }, undefined, {}]) {
+      for (let at = tokens.length + 10; at > 0; at -= 2) {
+        const lock = await done(client.lock(path).acquire());
+        await done(lock.release());
+        tokens.push(lock.fencingToken);
+      }
+      await done(change ? client.zones.put(path, change) : client.zones.remove(path));
+    }
+    expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b));
+    expect(beside.lost.aborted).toBe(false);
+  },
+);
+
+test.each(["/z", "/z/s"])("a watch of %s skips no stay at another owner", async (path) => {
+  const { stage, client, done } = await staged();
+  await done(client.create("/z/s"));
+  const from = client.token;
+  const touch = async (name: string): Promise<void> => {
+    await done(client.create(`/z/s/${name}`));
+    await done(client.delete(`/z/s/${name}`));
+  };
+  await done(client.zones.put("/z/s", { home: "blue" }));
+  await touch("away");
+  await done(client.zones.remove("/z/s"));
+  await done(client.exists("/z/s"));
+  await done(client.create("/z/other"));
+  const later = client.token;
+  await stage.scene.run(2_000);
+  await touch("back");
+  const first = async (token: string): Promise<string | undefined> => {
+    for await (const event of client.watch(path, { from: token, recursive: true })) {
+      if (event.path.startsWith("/z/s/")) return event.path;
+    }
+    return undefined;
+  };
+  expect(await done(first(from).catch(({ code }) => code))).toBe("COMPACTED");
+  expect(await done(first(later))).toBe("/z/s/back");
+});
+
+test("the servers reopen an eventual zone that was left closed", async () => {
+  const { stage, client, done } = await staged();
+  const zones = await done(client.zones.list());
+  const moving = { to: "", id: "1" };
+  const closed = zones.map((it) => (it.prefix === "/shared" ? { ...it, moving } : it));
+  await done(client.set(zonesPath, JSON.stringify(closed)));
+  await stage.scene.run(20_000);
+  expect(await done(client.zones.list())).toEqual(zones);
+  await done(client.create("/shared/k"));
 });
 
 test("the servers reopen a zone whose client died while it was closed", async () => {

@@ -61,8 +61,24 @@ test("a restore resets policies, and keeps a later zone that has its own home", 
   const { after } = await done(client.zones.put("/z/later", { home: "busy" }));
   const before = await token("/z/later");
   expect(await restore()).toMatchObject({ changed: 1, refused: [] });
-  expect(new Set(await done(client.zones.list()))).toEqual(new Set([...zones, after]));
+  const policies = (all: readonly (object | undefined)[]) =>
+    new Set(all.map((zone) => ({ ...zone, fence: undefined })));
+  expect(policies(await done(client.zones.list()))).toEqual(policies([...zones, after]));
   expect(await token("/z/later")).toBeGreaterThan(before);
+});
+
+test("a restore lifts no restriction that is newer than its backup", async () => {
+  const { client, done, backUp } = await staged();
+  await done(client.zones.put("/r", { home: "apac" }));
+  await done(client.zones.put("/r/gone", {}));
+  const restore = await backUp();
+  await done(client.zones.remove("/r/gone"));
+  for (const path of ["/r", "/shared/own"])
+    await done(client.zones.put(path, { residency: ["apac"] }));
+  await done(client.zones.put("/global/keys", { edge: "none" }));
+  const zones = await done(client.zones.list());
+  await restore();
+  expect(await done(client.zones.list())).toEqual(zones);
 });
 
 test.each(["running", "lost"])("revisions leap when a store's %s group goes", async (state) => {

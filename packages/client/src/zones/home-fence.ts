@@ -9,14 +9,16 @@ export function fenceOf({ fence = 0, moved }: ZoneSettings): number {
 
 /**
  * Adjusts a zone table after a change to one prefix so that fencing tokens never decrease: the zone
- * that now covers the prefix gets at least the previous zone's offset.
+ * that now covers the prefix gets at least `fence`, which defaults to the previous zone's offset.
  */
 export function keepingFence(
   before: readonly ZoneSettings[],
   after: readonly ZoneSettings[],
   prefix: string,
+  fence?: number,
 ): readonly ZoneSettings[] {
   const [old, now] = [before, after].map((zones) => zoneOf(zones, prefix));
-  if (old === undefined || now === undefined || fenceOf(now) >= fenceOf(old)) return after;
-  return zonesWith(after, now.prefix, { ...now, fence: fenceOf(old) });
+  if (old === undefined || now === undefined) return after;
+  const least = fence ?? fenceOf(old);
+  return fenceOf(now) >= least ? after : zonesWith(after, now.prefix, { ...now, fence: least });
 }

@@ -9,6 +9,7 @@ import { awaitTable } from "./platform-request.ts";
 import { settingsAt } from "./zone-at.ts";
 import { template } from "./zone-choice.ts";
 import { attemptsMax, readZones, type ZoneFile, zonesWith } from "./zone-file.ts";
+import { holdersOf } from "./zone-residency.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 import { zonesPath } from "./zones-path.ts";
 
@@ -23,6 +24,12 @@ export interface TableChange {
   readonly after: ZoneSettings | undefined;
   /** Throws if the zone's data forbids the change. */
   readonly check: () => Promise<unknown>;
+}
+
+/** A prefix's new entry, and the least offset that its fencing tokens need. */
+interface Edit {
+  readonly entry: ZoneSettings | undefined;
+  readonly fence?: number;
 }
 
 /**
@@ -41,26 +48,26 @@ export async function writeChange(
   const [old, now] = [file.zones, zonesWith(file.zones, prefix, after)].map((zones) => {
     return settingsAt(zones, prefix);
   });
-  const owner = ownerOf(old);
-  if (
-    old === undefined ||
-    owner === undefined ||
-    owner === ownerOf(now) ||
-    prefix.includes(template)
-  ) {
-    return await write(context, file, prefix, after, options);
+  const [owner, heir] = [ownerOf(old), ownerOf(now)];
+  if (old === undefined || owner === heir || prefix.includes(template)) {
+    return await write(context, file, prefix, { entry: after }, options);
   }
-  const entry = async (): Promise<ZoneSettings | undefined> => {
-    if (after === undefined || old.prefix !== prefix || ownerOf(after) === undefined) return after;
-    return { ...after, fence: await lastToken(context, old, options) };
+  const { regions, sites } = context.router;
+  // The first SDK ignores offsets, so a platform without groups gets none for a new or deleted zone.
+  const isKept = after !== undefined && old.prefix === prefix && heir !== undefined;
+  const isFenced = owner !== undefined && (isKept || sites.groups.length > 1);
+  const edit = async (): Promise<Edit> => {
+    if (!isFenced) return { entry: after };
+    return { entry: after, fence: await fenceFor(context, { ...old, prefix }, heir, options) };
   };
   const isKeeper = owner === ownerOf(settingsAt(file.zones, zonesPath));
   const id = isKeeper ? undefined : await close(context, change, old, options);
-  if (id === undefined) return await write(context, file, prefix, await entry(), options);
+  if (id === undefined) return await write(context, file, prefix, await edit(), options);
   try {
-    await awaitTable(context, owner, options);
+    const writers = owner === undefined ? holdersOf(old, regions) : [owner];
+    await Promise.all(writers.map((cluster) => awaitTable(context, cluster, options)));
     await change.check();
-    const fenced = await entry();
+    const fenced = await edit();
     await replaceClosed(context, id, () => fenced, options);
   } catch (error) {
     // The caller needs the first error. If reopening fails too, the servers do it.
@@ -79,8 +86,8 @@ function close(
   const id = Buffer.from(context.runtime.randomBytes(8)).toString("hex");
   const isNew = old.prefix !== prefix;
   const own = isNew ? { ...old, prefix, moved: undefined, stores: undefined } : old;
-  const closed = { ...own, moving: { to: old.home, id, isNew } } as ZoneSettings;
-  return write(context, file, prefix, closed, options).then(() => id, ofEarlierRelease);
+  const closed = { ...own, moving: { to: old.home ?? "", id, isNew } } as ZoneSettings;
+  return write(context, file, prefix, { entry: closed }, options).then(() => id, ofEarlierRelease);
 }
 
 /** The table after a change, as JSON. */
@@ -88,8 +95,9 @@ export function tableAfter(
   zones: readonly ZoneSettings[],
   prefix: string,
   after: ZoneSettings | undefined,
+  fence?: number,
 ): string {
-  return JSON.stringify(keepingFence(zones, zonesWith(zones, prefix, after), prefix));
+  return JSON.stringify(keepingFence(zones, zonesWith(zones, prefix, after), prefix, fence));
 }
 
 function ownerOf(zone: ZoneSettings | undefined): string | undefined {
@@ -100,40 +108,47 @@ async function write(
   { client }: RecipeContext,
   { zones, version }: ZoneFile,
   prefix: string,
-  entry: ZoneSettings | undefined,
+  { entry, fence }: Edit,
   options: OperationOptions,
 ): Promise<void> {
-  await client.set(zonesPath, tableAfter(zones, prefix, entry), { ...options, version });
+  await client.set(zonesPath, tableAfter(zones, prefix, entry, fence), { ...options, version });
 }
 
 /** Servers of an earlier release cannot close a zone, nor can any until an upgrade is finalized. */
 function ofEarlierRelease(error: unknown): undefined {
   const isUnknown =
-    error instanceof MeridianError && /already the home|unknown key/.test(error.description);
+    error instanceof MeridianError &&
+    /already the home|a named home|unknown key/.test(error.description);
   if (isUnknown || hasCode(error, "UNSUPPORTED")) return undefined;
   throw error;
 }
 
-/** A bound on the fencing tokens that a zone's owner has issued. */
-async function lastToken(
-  { client }: RecipeContext,
+/** An offset that puts the tokens of a zone's next owner above those that its owner has issued. */
+async function fenceFor(
+  context: RecipeContext,
   zone: ZoneSettings,
+  heir: string | undefined,
   options: OperationOptions,
 ): Promise<number> {
-  const { receipt } = await client.exists(zone.prefix, { ...options, consistency: "strict" });
-  const { incarnation, index } = receipt.position;
-  return fencingToken(incarnation, index + tokenMargin, fenceOf(zone));
+  const strict = { ...options, consistency: "strict" } as const;
+  const { incarnation, index } = (await context.client.exists(zone.prefix, strict)).receipt
+    .position;
+  const last = fencingToken(incarnation, index + tokenMargin, fenceOf(zone));
+  if (heir === undefined || last < fencingToken(2, 1)) return last;
+  // If every change added an incarnation's range, a thousand changes would use up the tokens.
+  const { welcome } = (await awaitTable(context, heir, options)).stream;
+  return Math.max(0, last - fencingToken(welcome?.incarnation || 1, 1));
 }
 
-function reopened({ moving, ...open }: ZoneSettings): ZoneSettings | undefined {
-  return moving?.isNew === true ? undefined : open;
+function reopened({ moving, ...open }: ZoneSettings): Edit {
+  return { entry: moving?.isNew === true ? undefined : open };
 }
 
 /** Replaces the entry of a zone that is still closed, whatever else has changed in the table. */
 async function replaceClosed(
   context: RecipeContext,
   id: string,
-  entryOf: (closed: ZoneSettings) => ZoneSettings | undefined,
+  editOf: (closed: ZoneSettings) => Edit,
   options: OperationOptions,
 ): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
@@ -141,7 +156,7 @@ async function replaceClosed(
     const zone = file.zones.find(({ moving }) => moving?.id === id);
     if (zone === undefined) throw new MeridianError("BAD_VERSION", "the zone has been reopened");
     try {
-      return await write(context, file, zone.prefix, entryOf(zone), options);
+      return await write(context, file, zone.prefix, editOf(zone), options);
     } catch (error) {
       if (attempt === attemptsMax || !hasCode(error, "BAD_VERSION")) throw error;
     }

@@ -3,6 +3,7 @@ import { isBarring } from "../connection/request-error.ts";
 import { existsDraft } from "../operations/draft.ts";
 import { draftRequest } from "../operations/request.ts";
 import type { Source } from "../operations/result.ts";
+import type { Answer } from "../operations/result.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import type { OperationOptions } from "../routing/router.ts";
@@ -128,8 +129,8 @@ export async function awaitTable(
   { router }: RecipeContext,
   cluster: string,
   { deadlineMs, signal }: OperationOptions,
-): Promise<void> {
+): Promise<Answer> {
   const draft = () => existsDraft(zonesPath);
   const reading = { path: zonesPath, maxStalenessMs: undefined, deadlineMs, signal, draft };
-  await router.askCluster(cluster, { ...reading, consistency: "eventual" });
+  return await router.askCluster(cluster, { ...reading, consistency: "eventual" });
 }

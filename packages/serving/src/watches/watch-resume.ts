@@ -48,6 +48,7 @@ export class WatchResume {
     const reached = resumePositions(watch, seen, none, tree, own);
     const outcome = tree.outcomeAt(reached);
     if (outcome !== "continue") return outcome;
+    if (skipsAbsence(watch, tree, seen, reached)) return "compacted";
     const here = [own, ...tree.cursors().values()];
     watch.seen = new ResumeFilter(originsOf(watch, seen, tree).starts.values(), here);
     comeBackTo(here, reached);
@@ -190,4 +191,19 @@ function comeBackTo(here: readonly Position[], reached: Map<string, Position>): 
 function skipsGap({ path, kind }: RegisteredWatch, tree: Tree, from?: Position): boolean {
   if (from === undefined || isOnce(kind)) return false;
   return from.index <= lastGap(tree, path, isRecursive(kind));
+}
+
+/** Whether a lasting watch would pass over a time in which this cluster did not store its zone. */
+function skipsAbsence(
+  { path, kind }: RegisteredWatch,
+  tree: Tree,
+  seen: ReadonlyMap<string, Position>,
+  reached: ReadonlyMap<string, Position>,
+): boolean {
+  const start = reached.get(tree.cluster)?.index ?? Infinity;
+  if (start === Infinity || isOnce(kind)) return false;
+  // Only a move brings the last writes of the other home along.
+  const isMoved = tree.ownership(path).zone.moved !== undefined;
+  const from = isMoved ? start : (seen.get(tree.cluster)?.index ?? 0);
+  return tree.handovers.wasDropped(path, from, isRecursive(kind));
 }

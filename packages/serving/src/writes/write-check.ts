@@ -169,8 +169,8 @@ function refuseForNow(
   { cluster, zone }: Ownership,
 ): Refusal | undefined {
   const { place } = member;
-  if (cluster === place.cluster && zone.moving !== undefined) {
-    const message = `${path} is in a zone that is moving to ${zone.moving.to}`;
+  if (zone.moving !== undefined && (cluster ?? place.cluster) === place.cluster) {
+    const message = `${path} is in a zone that is moving to ${zone.moving.to || "a home"}`;
     return { code: "MOVED", message, retryAfterMs: movingMs };
   }
   if (cluster !== undefined || member.isReturning?.() !== true) return undefined;

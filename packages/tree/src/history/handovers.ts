@@ -81,10 +81,10 @@ export class Handovers {
     }
   }
 
-  /** Whether the history after a local index omits writes at or below a path. */
-  wasDropped(path: string, afterIndex: number): boolean {
+  /** Whether the history after a local index omits writes at a path, or by default below it. */
+  wasDropped(path: string, afterIndex: number, isRecursive: boolean = true): boolean {
     return [...this.dropped].some(([root, index]) => {
-      return index > afterIndex && (isWithin(root, path) || isWithin(path, root));
+      return index > afterIndex && (isWithin(path, root) || (isRecursive && isWithin(root, path)));
     });
   }
 

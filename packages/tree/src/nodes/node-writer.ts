@@ -200,7 +200,7 @@ export function refuseForeign(
     return zone.moving === undefined ? undefined : refuseMoving(path, zone.moving);
   }
   if (cluster === undefined && !state.holding.isGroup) {
-    if (state.mayKeep(path)) return undefined;
+    if (state.mayKeep(path)) return zone.moving && refuseMoving(path, zone.moving);
     return {
       code: "MOVED",
       message: `${zone.prefix} is not allowed in ${state.cluster}`,
@@ -216,7 +216,7 @@ export function refuseForeign(
 function refuseMoving(path: string, { to }: Moving): Failure {
   return {
     code: "MOVED",
-    message: `${quote(path)} is in a zone that is moving to ${to}`,
+    message: `${quote(path)} is in a zone that is moving to ${to || "a home"}`,
     hint: "",
   };
 }

@@ -144,10 +144,16 @@ function parseCopies({ copiedBy, stores }: HomeMoves): HomeMoves | string {
 function parseMove(fields: ReadonlyMap<string, unknown>, zone: Homed): HomeMoves | string {
   const [moving, moved] = moveKeys.map((key) => fields.get(key));
   if (moving === undefined && moved === undefined) return {};
+  const isClosed = zone.consistency === "eventual" && isMoving(moving, (to) => to === "");
+  if (isClosed && moved === undefined) return { moving };
+  return parseHomedMove(moving, moved, zone);
+}
+
+function parseHomedMove(moving: unknown, moved: unknown, zone: Homed): HomeMoves | string {
   if (zone.home === "" || zone.home.includes("{")) {
     return "moving and moved require a zone with a named home";
   }
-  if (moving !== undefined && !isMoving(moving)) {
+  if (moving !== undefined && !isMoving(moving, isName)) {
     return "moving must have a region name in `to`, and an `id`";
   }
   const fault = moving === undefined ? undefined : faultOfNewHome(zone, moving.to);
@@ -167,10 +173,10 @@ function faultOfNewHome({ home, residency, copiedBy = [] }: Homed, to: string): 
   return `the residency ${quote(residency.join(","))} excludes the new home, ${to}`;
 }
 
-function isMoving(value: unknown): value is Moving {
+function isMoving(value: unknown, isHome: (to: unknown) => boolean): value is Moving {
   if (typeof value !== "object" || value === null) return false;
   const { to, id } = value as Partial<Moving>;
-  return isName(to) && typeof id === "string";
+  return isHome(to) && typeof id === "string";
 }
 
 function isMoved(value: unknown): value is Moved {
