@@ -53,7 +53,7 @@ export async function writeChange(
     return await write(context, file, prefix, { entry: after }, options);
   }
   const { regions, sites } = context.router;
-  // The first SDK ignores offsets, so a platform without groups gets none for a new or deleted zone.
+  // The first SDK ignores offsets, so without groups a new or deleted zone gets none.
   const isKept = after !== undefined && old.prefix === prefix && heir !== undefined;
   const isFenced = owner !== undefined && (isKept || sites.groups.length > 1);
   const edit = async (): Promise<Edit> => {
