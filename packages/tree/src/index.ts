@@ -79,6 +79,7 @@ export {
   checkpointIntervalMs,
   guestMarks,
   isGuest,
+  isCopy,
   isLease,
   isPlainSession,
   isSameSecret,

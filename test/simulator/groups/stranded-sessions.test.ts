@@ -16,3 +16,16 @@ test("an old home knows where a session's lock went, even without its copy", asy
   expect(tree.get("/z/held")).toBeUndefined();
   expect(tree.branchesOf(stat.ephemeralOwner).clusters).toEqual(["jobs"]);
 });
+
+test("the copy of a long lease lasts as long as the lease", async () => {
+  const groups = [groupIn("jobs", ["us-west"])];
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1, groups });
+  await stage.start([]);
+  const sessions = ["kept", "else"].map((mark, at) => {
+    return { sessionId: at + 1, secret: Buffer.from(mark.padEnd(16)), timeoutMs: 900_000 };
+  });
+  const { others } = await stage.group("global").led();
+  await stage.done(others.execute("jobs", { keepSessions: { sessions, open: true } }));
+  const { tree } = await stage.group("jobs").led();
+  expect([1, 2].map((id) => tree.session(id)?.timeoutMs)).toEqual([900_000, 120_000]);
+});

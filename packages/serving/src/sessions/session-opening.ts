@@ -1,6 +1,7 @@
 import { type Caller, requestCost } from "@meridian/transport";
 import {
   type Attached,
+  isCopy,
   isLease,
   isPlainSession,
   isSameSecret,
@@ -109,14 +110,14 @@ export class SessionOpening {
     if (sessions.length > 0 && !this.#member.vouches) return noLeader(this.#member);
     const isOpen = ({ sessionId }: IKeptSession): boolean => !this.#isWithheld(sessionId, caller);
     const kept = await Promise.all([
-      ...sessions.filter(isOpen).map((session) => this.#keep(session, open)),
+      ...sessions.filter(isOpen).map((session) => this.#keep(session, open, caller)),
       ...closed.filter(isOpen).map((session) => this.#close(session)),
     ]);
     return kept.find((refusal) => refusal !== undefined);
   }
 
-  #keep(kept: IKeptSession, isOpened: boolean): Promise<Refusal | undefined> {
-    const { sessionId: session, secret, timeoutMs } = kept;
+  #keep(kept: IKeptSession, isOpened: boolean, caller: Caller): Promise<Refusal | undefined> {
+    const { sessionId: session, secret } = kept;
     const refusal = this.#refuse(kept);
     if (refusal !== undefined) return Promise.resolve(refusal);
     const known = this.#member.tree.session(session);
@@ -125,7 +126,7 @@ export class SessionOpening {
       return Promise.resolve(undefined);
     }
     if (!isOpened) return Promise.resolve(undefined);
-    const granted = this.grant(timeoutMs);
+    const granted = this.#timeoutOf(kept, caller);
     const operation = { kind: "open-session", session, secret, timeoutMs: granted } as const;
     return new Promise((resolve) => {
       this.#writes.submit(operation, (outcome) => {
@@ -186,7 +187,7 @@ export class SessionOpening {
       kind: "open-session",
       session: hello.sessionId,
       secret: hello.secret,
-      timeoutMs: this.grant(hello.timeoutMs),
+      timeoutMs: this.#timeoutOf(hello, stream.peer),
     };
     // The stream's requests wait for the outcome: the session may already exist with another
     // secret, and this node may not have seen it yet.
@@ -224,6 +225,12 @@ export class SessionOpening {
     if (session === undefined) return false;
     const isBound = isPlainSession(session) || (tree.rules !== undefined && isLease(session));
     return isBound && !mayBringVisitors(caller);
+  }
+
+  /** A copy must not expire before its original, and a lease may be longer than any session. */
+  #timeoutOf(session: IKeptSession, caller: Partial<Caller>): number {
+    const least = isCopy(session) && mayBringVisitors(caller) ? session.timeoutMs : 0;
+    return Math.max(least, this.grant(session.timeoutMs));
   }
 
   #welcome(stream: SessionStream, hello: IHello): void {

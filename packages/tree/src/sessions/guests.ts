@@ -47,7 +47,12 @@ export function checkpointIntervalMs(session: Pick<Session, "secret" | "timeoutM
 
 /** Whether a session belongs to an etcd or ZooKeeper client, or is a copy of such a session. */
 export function isGuestOrCopy(session: Pick<Session, "secret">): boolean {
-  return isGuest(session) || copyMark.every((byte, place) => session.secret[place] === byte);
+  return isGuest(session) || isCopy(session);
+}
+
+/** Whether a session is the copy of an etcd or ZooKeeper client's session in another cluster. */
+export function isCopy({ secret }: Pick<Session, "secret">): boolean {
+  return copyMark.every((byte, place) => secret[place] === byte);
 }
 
 /** Returns the secret that a session uses in the clusters to which its ephemeral nodes move. */
