@@ -1,7 +1,7 @@
 import type { FleetStatus } from "@meridian/admin";
 import type { Lack, Manifest } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
-import { makeDirectory } from "@meridian/input";
+import { hasCode, makeDirectory } from "@meridian/input";
 
 import { readCertificates } from "../connection/certificates.ts";
 import { findContext, readContexts } from "../context/contexts.ts";
@@ -66,7 +66,7 @@ export async function create(choice: CreateChoice): Promise<ExitCode> {
     note("the nodes encrypt their data, but this backup is NOT encrypted; pass --key FILE");
   }
   if (isOfAll) return await createAll(choice, run);
-  const made = await createOne(choice, run);
+  const made = await createThroughForks(choice, run);
   if (output === "json") await printJson(madeJson(made));
   else await print(`${made.manifest.id}\n`);
   return isComplete(made) ? exitCodes.ok : exitCodes.partial;
@@ -82,7 +82,7 @@ async function createAll(choice: CreateChoice, run: Run): Promise<ExitCode> {
     parts.map(async ({ cluster, own }) => {
       try {
         if (choice.follow !== true) checkAnswers(run.fleet, cluster);
-        return { cluster, to: own.to, made: await createOne(own, run, cluster) };
+        return { cluster, to: own.to, made: await createThroughForks(own, run, cluster) };
       } catch (error) {
         const { message } = failureOf(error);
         note(`the backup lacks ${cluster}: ${message}`);
@@ -131,6 +131,22 @@ function checkAnswers({ nodes }: FleetStatus, cluster: string): void {
     "REGION_UNAVAILABLE",
     "none of its nodes is responding",
   );
+}
+
+/** Like `createOne`, but `--follow` starts anew when its cluster was restored or recovered. */
+async function createThroughForks(
+  choice: CreateChoice & SessionOptions,
+  run: Run,
+  cluster?: string,
+): Promise<Made> {
+  for (let { fleet } = run; ; fleet = await lookAtFleet(choice)) {
+    try {
+      return await createOne(choice, { ...run, fleet }, cluster);
+    } catch (error) {
+      if (choice.follow !== true || !hasCode(error, "FORKED")) throw error;
+      note(`${cluster ?? "the cluster"} has abandoned its history; starting a new backup`);
+    }
+  }
 }
 
 /** Backs up the caller's region, or one cluster's part, and reports what is missing. */
