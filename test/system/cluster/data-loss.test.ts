@@ -4,8 +4,9 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
 import { AcknowledgedWrites } from "../support/acknowledged-writes.ts";
-import { Cluster } from "../support/cluster.ts";
+import { Cluster, type Server } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
+import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
 test("it takes the vote of the lost member, again and again, and nothing is lost", async () => {
@@ -38,6 +39,37 @@ test("it takes the vote of the lost member, again and again, and nothing is lost
   await until("writes go on", 60_000, () => writes.count > before + 50 || undefined);
   await writes.stop();
   expect(await writes.broken(client)).toEqual({ missing: [], applied: [] });
+});
+
+test("members rejoin after all others have, and a backup follows through a recovery", async () => {
+  await using scratch = new Scratch("all-replaced");
+  await using cluster = await Cluster.start(scratch, 3, { dataLoss: "rejoin" });
+  const [survivor, ...others] = cluster.nodes as [Server, Server, Server];
+  const replace = async (node: Server): Promise<void> => {
+    rmSync(node.data, { recursive: true });
+    node.start();
+    await until(`${node.name} has a successor`, 60_000, async () => {
+      const { stdout } = await cluster.run(["member", "list", "-o", "json"]);
+      const { members = [] } = JSON.parse(stdout) as { readonly members?: readonly Listed[] };
+      const own = members.filter((it) => it.node.startsWith(node.name));
+      const isDone = own.every((it) => it.node !== node.name && it.standing === "voter");
+      return (own.length === 1 && isDone) || undefined;
+    });
+  };
+  for (const node of cluster.nodes) {
+    await node.stop("SIGKILL");
+    await replace(node);
+  }
+  const follow = ["backup", "create", "--follow", "--to", `${scratch.path}/backup/{region}`];
+  await using backup = new RunningCommand(follow, cluster.environment);
+  const hasMade = (count: number) => backup.stderr.split("is complete").length > count || undefined;
+  await until("a backup", 30_000, () => hasMade(1));
+  await Promise.all(cluster.nodes.map((node) => node.stop("SIGKILL")));
+  const recover = ["member", "recover", "--config", survivor.config, "--accept-loss"];
+  expect(await cluster.run(recover)).toMatchObject({ code: 0 });
+  survivor.start();
+  for (const node of others) await replace(node);
+  await until("a backup of the new history", 60_000, () => hasMade(2));
 });
 
 test("a member that moved is found where it is", async () => {

@@ -1,22 +1,27 @@
-import { MeridianError, PeerService } from "@meridian/wire";
+import { type IMeetRequest, MeetOutcome, MeridianError, PeerService } from "@meridian/wire";
+import type { Identity } from "../identity/identity.ts";
 import type { PeerMember } from "../service.ts";
-import { isFormer, memberFor } from "./foreign-peer.ts";
+import { ForeignPeerError, isFormer, memberFor } from "./foreign-peer.ts";
+import { baseName, generationOf } from "./member-name.ts";
 import { unaryCall, type UnaryCall } from "../calls/unary-call.ts";
 
 /** The unary methods of the Peer service. Foreign peers are refused, as on streams. */
 export function peerCalls(members: ReadonlyMap<string, PeerMember>): readonly UnaryCall[] {
   return [
-    unaryCall(PeerService.meet, (request, { identity }) => {
-      const known = members.get(request.hello?.cluster ?? "");
-      if (known?.meetFormer !== undefined && isFormer(request.hello, known)) {
-        known.onForeignPeer?.(`incarnation ${request.hello?.incarnation} was abandoned`);
-        return known.meetFormer(request.hello?.from ?? "");
-      }
-      const member = memberFor(request.hello, members, identity);
-      if (member.meet === undefined) {
-        throw new MeridianError("UNSUPPORTED", "this member does not accept introductions");
-      }
-      return member.meet(request.hello?.from ?? "", request.birth);
+    unaryCall(PeerService.meet, async (request, { identity }) => {
+      const { hello } = request;
+      const to = members.get(hello?.cluster ?? "")?.identity.node ?? "";
+      if (hello === undefined || !hasReplaced(to, hello.to))
+        return meet(request, members, identity);
+      // Settings go on naming `a` after `a.2` has replaced it.
+      const answer = await meet(
+        { ...request, hello: { ...hello, to, birth: "" } },
+        members,
+        identity,
+      );
+      // The births that `a` knew are lost, so `a.2` vouches only for names that the cluster chose.
+      if (answer.outcome !== MeetOutcome.WELCOME || generationOf(hello.from) > 1) return answer;
+      throw new ForeignPeerError(`"${to}" has replaced "${hello.to}"`);
     }),
     unaryCall(PeerService.refound, (request, { identity }) => {
       const member = memberFor(request.hello, members, identity);
@@ -26,4 +31,25 @@ export function peerCalls(members: ReadonlyMap<string, PeerMember>): readonly Un
       return member.refound(request.hello?.from ?? "", request);
     }),
   ];
+}
+
+function meet(
+  { hello, birth }: IMeetRequest,
+  members: ReadonlyMap<string, PeerMember>,
+  identity: Identity | undefined,
+) {
+  const known = members.get(hello?.cluster ?? "");
+  if (known?.meetFormer !== undefined && isFormer(hello, known)) {
+    known.onForeignPeer?.(`incarnation ${hello?.incarnation} was abandoned`);
+    return known.meetFormer(hello?.from ?? "");
+  }
+  const member = memberFor(hello, members, identity);
+  if (member.meet === undefined) {
+    throw new MeridianError("UNSUPPORTED", "this member does not accept introductions");
+  }
+  return member.meet(hello?.from ?? "", birth);
+}
+
+function hasReplaced(node: string, other: string): boolean {
+  return baseName(node) === baseName(other) && generationOf(node) > generationOf(other);
 }
