@@ -46,7 +46,7 @@ const requireBanner = {
 const filesOfLibraries = { "classic-level": "prebuilds", "@grpc/reflection": "build/proto" };
 
 /** Every process parses the whole command, so a large library that few need has its own file. */
-const apart = { library: "@aws-sdk/client-s3", file: "s3.cjs" };
+const apart = { name: "@aws-sdk/client-s3", file: "s3.cjs" };
 
 // npm also runs `prepare` after a plain install, which needs no bundle. When npm packs the package,
 // it sets this variable to the package's directory.
@@ -149,9 +149,9 @@ async function bundleCommand(build) {
       libraryApart(),
     ],
   });
-  const library = await build({
+  const second = await build({
     ...common,
-    stdin: { contents: `export * from "${apart.library}";`, resolveDir: join(here, "../backup") },
+    stdin: { contents: `export * from "${apart.name}";`, resolveDir: join(here, "../backup") },
     format: "cjs",
     minify: true,
     lineLimit: 200,
@@ -164,7 +164,7 @@ async function bundleCommand(build) {
   });
   const hash = createHash("sha256").update(text).digest("hex").slice(0, 32);
   writeFileSync(join(out, "meridian.cjs"), `// ${hash}\n${text}`);
-  const inputs = { ...metafile.inputs, ...library.metafile.inputs };
+  const inputs = { ...metafile.inputs, ...second.metafile.inputs };
   writeFileSync(join(out, "LICENSES.txt"), licensesOf(Object.keys(inputs)));
 }
 
@@ -172,7 +172,7 @@ function libraryApart() {
   return {
     name: "library-apart",
     setup({ onResolve }) {
-      onResolve({ filter: new RegExp(`^${apart.library}$`) }, () => {
+      onResolve({ filter: new RegExp(`^${apart.name}$`) }, () => {
         return { path: `./${apart.file}`, external: true };
       });
     },

@@ -99,7 +99,7 @@ export class Pipelines {
     const { prefix, movingTo } = this.#directory().zones.policyOf(path);
     if (movingTo === undefined) return undefined;
     const needs = `both homes and the zone table in ${this.homeOf(zonesPath)}`;
-    return `${prefix} is moving to ${movingTo}, which needs ${needs}`;
+    return `${prefix} is moving to ${movingTo || "a home"}, which needs ${needs}`;
   }
 
   /** Whether a takeover has ended the ephemeral node that has this path and fencing token. */

@@ -1,3 +1,4 @@
+import { hasCode } from "@meridian/input";
 import type { WatchHandler, WatchStream } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
 import type { RouterWays } from "./forwarder.ts";
@@ -18,7 +19,7 @@ export function followingMoves(
   clock: Clock,
 ): WatchHandler {
   return reopening(out, open, clock, ({ error, hasStarted }) => {
-    return hasStarted && codeOf(error) === "MOVED" ? "again" : error;
+    return hasStarted && hasCode(error, "MOVED") ? "again" : error;
   });
 }
 
@@ -35,7 +36,7 @@ export function orAtOwner(
   const openNext = (stream: WatchStream): WatchHandler => open(stream, compacted !== undefined);
   return reopening(out, openNext, clock, ({ error, hasStarted, hasEvents }) => {
     if (compacted !== undefined) return hasStarted ? error : compacted;
-    if (hasEvents || codeOf(error) !== "COMPACTED") return error;
+    if (hasEvents || !hasCode(error, "COMPACTED")) return error;
     compacted = error;
     return "again";
   });
@@ -82,8 +83,4 @@ function reopening(
       handler.onClose(error);
     },
   };
-}
-
-function codeOf(error: Error | undefined): string | undefined {
-  return error instanceof MeridianError ? error.code : undefined;
 }

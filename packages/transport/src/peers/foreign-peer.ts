@@ -1,7 +1,7 @@
 import { MeridianError, type IPeerHello } from "@meridian/wire";
 import { type Identity, identityUri } from "../identity/identity.ts";
 import type { PeerIdentity, PeerMember } from "../service.ts";
-import { baseName, generationOf } from "./member-name.ts";
+import { baseName, hasReplaced } from "./member-name.ts";
 
 /** Thrown when a stream is rejected because its sender is not a peer. */
 export class ForeignPeerError extends MeridianError {
@@ -80,8 +80,7 @@ function refusalBy(
 function isForReplaced(hello: IPeerHello, member: PeerMember, attested?: Identity): boolean {
   const own = member.identity;
   if (baseName(hello.to) !== baseName(own.node)) return false;
-  const isLater = generationOf(own.node) > generationOf(hello.to);
-  if (!isLater && member.isNew?.() !== true) return false;
+  if (!hasReplaced(own.node, hello.to) && member.isNew?.() !== true) return false;
   const fault = mismatchOf({ ...hello, to: own.node }, own) ?? otherPlatform(hello, member);
   return (fault ?? forgedReason(hello, attested, member)) === undefined;
 }

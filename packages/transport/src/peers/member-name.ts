@@ -13,3 +13,8 @@ export function baseName(node: string): string {
 export function generationOf(node: string): number {
   return Number(numbered.exec(node)?.[1] ?? 1);
 }
+
+/** Whether a member is a later generation of another, as `a.2` is of `a`. */
+export function hasReplaced(node: string, other: string): boolean {
+  return baseName(node) === baseName(other) && generationOf(node) > generationOf(other);
+}

@@ -2,7 +2,7 @@ import { type IMeetRequest, MeetOutcome, MeridianError, PeerService } from "@mer
 import type { Identity } from "../identity/identity.ts";
 import type { PeerMember } from "../service.ts";
 import { ForeignPeerError, isFormer, memberFor } from "./foreign-peer.ts";
-import { baseName, generationOf } from "./member-name.ts";
+import { generationOf, hasReplaced } from "./member-name.ts";
 import { unaryCall, type UnaryCall } from "../calls/unary-call.ts";
 
 /** The unary methods of the Peer service. Foreign peers are refused, as on streams. */
@@ -48,8 +48,4 @@ function meet(
     throw new MeridianError("UNSUPPORTED", "this member does not accept introductions");
   }
   return member.meet(hello?.from ?? "", birth);
-}
-
-function hasReplaced(node: string, other: string): boolean {
-  return baseName(node) === baseName(other) && generationOf(node) > generationOf(other);
 }
