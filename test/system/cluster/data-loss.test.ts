@@ -46,8 +46,12 @@ test("members rejoin after all others have, and a backup follows through a recov
   await using cluster = await Cluster.start(scratch, 3, { dataLoss: "rejoin" });
   const [survivor, ...others] = cluster.nodes as [Server, Server, Server];
   const replace = async (node: Server): Promise<void> => {
+    const count = (): number => node.output.split("replaced the lost member").length;
+    const before = count();
     rmSync(node.data, { recursive: true });
     node.start();
+    // The list shows the new voter during joint consensus, when a second loss ends the old quorum.
+    await until(`${node.name} is replaced`, 60_000, () => count() > before || undefined);
     await until(`${node.name} has a successor`, 60_000, async () => {
       const { stdout } = await cluster.run(["member", "list", "-o", "json"]);
       const { members = [] } = JSON.parse(stdout) as { readonly members?: readonly Listed[] };
