@@ -1,6 +1,6 @@
 import { MeetOutcome } from "@meridian/wire";
 import { afterEach, describe, expect, test } from "vitest";
-import type { PeerHandler, PeerIdentity, PeerMember } from "../src/index.ts";
+import type { PeerHandler, PeerIdentity, PeerMember, Refusal } from "../src/index.ts";
 import { networks } from "./networks.ts";
 
 const closing: (() => unknown)[] = [];
@@ -56,6 +56,23 @@ describe.each(networks)("an introduction over $name", (network) => {
     await expect(peers.meet("a", "born")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
     expect(strangers).toHaveLength(1);
     expect(strangers[0]).toContain(reason);
+  });
+
+  test("to a member that has been replaced is refused, and is no news for operators", async () => {
+    const strangers: string[] = [];
+    const member: PeerMember = {
+      identity: { ...a, node: "a.3" },
+      handler: deaf,
+      onForeignPeer: (why) => strangers.push(why),
+      meet: () => ({ outcome: MeetOutcome.WELCOME }),
+    };
+    const onRefusal = ({ reason }: Refusal): void => void strangers.push(reason);
+    const { address } = track(await network.serve({ peers: new Map([["c", member]]), onRefusal }));
+    const peers = track(network.peers({ identity: b, resolve: () => address }));
+    for (const former of ["a", "a.2"]) {
+      await expect(peers.meet(former, "born")).rejects.toThrow(`"a.3" has replaced "${former}"`);
+    }
+    expect(strangers).toEqual([]);
   });
 
   test("fails if the peer cannot be reached", async () => {

@@ -24,6 +24,11 @@ const supersededHint = "superseded";
 /** The error hint for rejecting a call to the member that this node has replaced at its address. */
 const replacedHint = "replaced";
 
+/** The error that rejects a call to `former`, which `node` has replaced. */
+export function replaced(node: string, former: string): ForeignPeerError {
+  return new ForeignPeerError(`"${node}" has replaced "${former}"`, replacedHint);
+}
+
 /** Whether a peer refused a stream because the cluster has a later incarnation. */
 export function saysSuperseded(error: Error): boolean {
   return error instanceof MeridianError && error.hint === supersededHint;

@@ -1,7 +1,7 @@
 import { type IMeetRequest, MeetOutcome, MeridianError, PeerService } from "@meridian/wire";
 import type { Identity } from "../identity/identity.ts";
 import type { PeerMember } from "../service.ts";
-import { ForeignPeerError, isFormer, memberFor } from "./foreign-peer.ts";
+import { isFormer, memberFor, replaced } from "./foreign-peer.ts";
 import { generationOf, hasReplaced } from "./member-name.ts";
 import { unaryCall, type UnaryCall } from "../calls/unary-call.ts";
 
@@ -21,7 +21,7 @@ export function peerCalls(members: ReadonlyMap<string, PeerMember>): readonly Un
       );
       // The births that `a` knew are lost, so `a.2` vouches only for names that the cluster chose.
       if (answer.outcome !== MeetOutcome.WELCOME || generationOf(hello.from) > 1) return answer;
-      throw new ForeignPeerError(`"${to}" has replaced "${hello.to}"`);
+      throw replaced(to, hello.to);
     }),
     unaryCall(PeerService.refound, (request, { identity }) => {
       const member = memberFor(request.hello, members, identity);
