@@ -36,8 +36,8 @@ export interface Change {
   /** Access control list of the node. If absent, access is unrestricted. */
   readonly acl?: AccessList;
   /**
-   * Set if a recopied mirror has skipped earlier writes of the node. Only the member's live watches
-   * see this flag; it is neither kept in the history nor sent to followers.
+   * Set if a mirror may have skipped writes of the node, or children that came and went. Only live
+   * watches see this flag; it is neither kept in the history nor sent to followers.
    */
   readonly skipsWrites?: true;
 }

@@ -35,6 +35,7 @@ export {
 export { nullData } from "@meridian/merge";
 export type { Change, Position, Stamp, Transaction } from "./change.ts";
 export { skipsWrites } from "./change.ts";
+export { skippedPaths } from "./remote/skipped-writes.ts";
 export type {
   Command,
   Founding,

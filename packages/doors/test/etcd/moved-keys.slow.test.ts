@@ -12,6 +12,11 @@ const zone = { prefix: `${root}/z`, consistency: "regional", home: "us" };
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const key = base64("/z/k");
 
+/** These changes are too large for one entry in a mirror's log, so the mirror copies the home. */
+const tooLargeToMirror = Array.from({ length: 12_000 }, (_, at) => {
+  return { create: { path: `/regions/eu/${String(at).padStart(130, "0")}` } };
+});
+
 type KeyValue = Readonly<Record<"create_revision" | "mod_revision" | "value", string>>;
 interface Message {
   readonly header: { readonly revision: string };
@@ -119,11 +124,7 @@ test("watches of both doors end where a copy of the home skips writes", async ()
   const own = new OwnNode(platform.group("eu").leader!.sessions.handlers());
   const set = { set: { path: `${zone.prefix}/k`, data: Buffer.from("x"), version: -1 } };
   await Promise.all([own.execute(set), own.execute(set)]);
-  // This transaction's changes are too large for one entry in the mirror's log.
-  const operations = Array.from({ length: 12_000 }, (_, at) => {
-    return { create: { path: `/regions/eu/${String(at).padStart(130, "0")}` } };
-  });
-  await own.execute({ multi: { operations } });
+  await own.execute({ multi: { operations: tooLargeToMirror } });
   await Promise.all([own.execute(set), own.execute(set)]);
   platform.scene.link(near, home, { cut: false });
 
@@ -133,6 +134,32 @@ test("watches of both doors end where a copy of the home skips writes", async ()
   // The two writes before the large transaction may arrive one by one.
   expect(watcher.events.length).toBeLessThanOrEqual(2);
 });
+
+test.each(["/z/gone", "/z/absent/gone"])(
+  "a watch of %s ends where a copy of the home hides a key that came and went",
+  async (name) => {
+    const { platform, client, put } = await started();
+    await put("0");
+    await move(platform, zone);
+    await put("1");
+    const watch = client.exchange("Watch/Watch");
+    watch.send({ create_request: { key: base64(name) } });
+    await eventually(() => watch.messages.length > 0);
+
+    const [near, home] = [platform.group("us").names, platform.group("eu").names];
+    platform.scene.link(near, home, { cut: true });
+    const own = new OwnNode(platform.group("eu").leader!.sessions.handlers());
+    await own.execute({ multi: { operations: tooLargeToMirror } });
+    await own.execute({ create: { path: root + name, parents: true } });
+    for (const path of new Set([root + name, `${root}/z/${name.split("/")[2]}`])) {
+      await own.execute({ delete: { path, version: -1 } });
+    }
+    platform.scene.link(near, home, { cut: false });
+
+    await eventually(() => watch.messages.at(-1)?.compact_revision !== undefined);
+    expect(watch.messages.at(-1)?.canceled).toBe(true);
+  },
+);
 
 test("a lease is renewed at the home of its keys, and never confirmed without it", async () => {
   const platform = await livePlatform();

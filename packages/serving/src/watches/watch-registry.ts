@@ -113,7 +113,8 @@ export class WatchRegistry {
     if (this.#size === 0) return;
     let isOpen: boolean | undefined;
     const { changes } = transaction;
-    for (const [group, places] of withoutGaps(this.#concerned(changes), changes)) {
+    if (changes.some(({ skipsWrites }) => skipsWrites)) this.#endAtSkips(transaction, tree);
+    for (const [group, places] of this.#concerned(changes)) {
       isOpen ??= isOpenToAll(tree, changes);
       const shared = reportOf(group, transaction, tree, { places });
       if (shared === undefined && isOpen) continue;
@@ -147,10 +148,34 @@ export class WatchRegistry {
     const added = [...gaps, ...unseen].filter((gap) => !known.has(gap));
     [this.#gaps, this.#unseen] = [gaps, unseen];
     if (added.length === 0) return;
-    for (const group of [...this.#exact.values(), ...this.#recursive.values()].flat()) {
-      const { path, kind, watches } = group;
-      if (isOnce(kind) || !added.some((gap) => isInGap(gap, path, isRecursive(kind)))) continue;
-      for (const watch of watches.slice()) watch.sink.fail(watch, lost(path, "compacted"));
+    this.#endLasting(({ path, kind }) => added.some((it) => isInGap(it, path, isRecursive(kind))));
+  }
+
+  /**
+   * Ends the persistent watches that would skip writes. A node that does not exist may have come
+   * and gone below its nearest ancestor.
+   */
+  #endAtSkips({ changes, index, origin }: Transaction, tree: Tree): void {
+    const skipped = new Set(changes.flatMap(({ path, skipsWrites }) => (skipsWrites ? path : [])));
+    const above = new Set<string>();
+    for (let path of skipped) for (; !above.has(path); path = parentOf(path)) above.add(path);
+    this.#endLasting(({ path: watched, kind, seen }) => {
+      // The watcher has seen the state of this copy, or `#endAtCopies` has ended its watch.
+      if (index === 0 && seen?.awaited.has(origin) === true) return false;
+      let path = watched;
+      while (path !== "/" && !skipped.has(path) && !tree.stat(path)) path = parentOf(path);
+      return skipped.has(path) || (isRecursive(kind) && above.has(watched));
+    });
+  }
+
+  #endLasting(isConcerned: (watch: RegisteredWatch) => boolean): void {
+    for (const { path, kind, watches } of [
+      ...this.#exact.values(),
+      ...this.#recursive.values(),
+    ].flat()) {
+      if (isOnce(kind)) continue;
+      for (const watch of watches.filter(isConcerned))
+        watch.sink.fail(watch, lost(path, "compacted"));
     }
   }
 
@@ -195,21 +220,6 @@ export class WatchRegistry {
 export function watchOf(id: number, request: IWatch, sink: WatchSink): RegisteredWatch {
   const { path, kind, withData, hidden, isUnresumable } = request;
   return { id, path, kind, withData, hidden, isUnresumable, sink, seen: undefined, place: 0 };
-}
-
-/** Ends the persistent watches that would skip writes, and returns the other groups. */
-function withoutGaps(
-  concerned: Map<Group, readonly number[]>,
-  changes: readonly Change[],
-): ReadonlyMap<Group, readonly number[]> {
-  if (!changes.some(({ skipsWrites }) => skipsWrites)) return concerned;
-  for (const [group, places] of concerned) {
-    if (isOnce(group.kind) || !places.some((at) => changes[at]?.skipsWrites)) continue;
-    concerned.delete(group);
-    const refusal = lost(group.path, "compacted");
-    for (const watch of group.watches.slice()) watch.sink.fail(watch, refusal);
-  }
-  return concerned;
 }
 
 function isSame(one: WatchSubject, other: WatchSubject): boolean {

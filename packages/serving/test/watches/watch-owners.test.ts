@@ -217,6 +217,14 @@ test.each(kinds)("a copy that the token covers is not reported (%i)", (kind) => 
   }
 });
 
+test("a copy that the token covers ends no watch, whatever it skips", () => {
+  const node = mirror();
+  expect(node.watch([inEurope(90)])).toBe("");
+  const change = changeOf("/apps/a", Buffer.from("seen"), 80);
+  node.copy("eu-west", 90, [{ ...change, stat: { ...change.stat, version: 5 } }]);
+  expect([node.events, node.ends]).toEqual([[], []]);
+});
+
 test.each(kinds)("a copy that passes over the token ends the watch (%i)", (kind) => {
   // Without a difference, the copy hides the deletion of a node that only the watcher has seen.
   for (const nodes of [[changeOf("/apps/a", Buffer.from("seen"), 80)], []]) {

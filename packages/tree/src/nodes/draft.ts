@@ -107,10 +107,10 @@ export class Draft {
 
   /**
    * Adds a node without updating its parent. The parent's Stat came from the same source and
-   * already counts it. See `Change.skipsWrites` for the flag.
+   * already counts it.
    */
-  place(node: Znode, skipsWrites: boolean): void {
-    this.#add(node, skipsWrites);
+  place(node: Znode): void {
+    this.#add(node);
     this.#nodes.settleData(node);
   }
 
@@ -150,13 +150,21 @@ export class Draft {
     this.#record(node.change("changed"));
   }
 
-  /** Sets a node to exactly the state that a change carries. */
-  take(node: Znode, change: Change): void {
+  /** Sets a node to exactly the state that a change carries. See `Change.skipsWrites`. */
+  take(node: Znode, change: Change, skipsWrites = false): void {
     this.#remember(node);
     this.#touch(node);
     this.#nodes.take(node, change);
     const taken = node.change("changed");
-    this.#record(change.skipsWrites === true ? { ...taken, skipsWrites: true } : taken);
+    this.#record(skipsWrites ? { ...taken, skipsWrites } : taken);
+  }
+
+  /** Sets `Change.skipsWrites` on the changes so far at these paths. */
+  flagSkips(paths: ReadonlySet<string>): void {
+    if (paths.size === 0) return;
+    this.#changes = this.#changes.map((change) => {
+      return paths.has(change.path) ? { ...change, skipsWrites: true } : change;
+    });
   }
 
   /** Writes a value. With `isNew`, the node had no value and is treated as newly created. */
@@ -270,11 +278,10 @@ export class Draft {
     this.#losses = noLosses;
   }
 
-  #add(node: Znode, skipsWrites = false): void {
+  #add(node: Znode): void {
     this.#nodes.insert(node);
     this.#undo?.push(() => this.#nodes.remove(node));
-    const created = node.change("created");
-    this.#record(skipsWrites ? { ...created, skipsWrites } : created);
+    this.#record(node.change("created"));
   }
 
   /** Gives a written node the version that it has in a backend, unless that would lower it. */

@@ -1,10 +1,12 @@
 import { rulesInForce } from "../access/rules-in-force.ts";
 import type { Change, Position, Transaction } from "../change.ts";
+import type { Draft } from "../nodes/draft.ts";
 import type { Applied } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { switchRegions } from "../zones/region-switch.ts";
 import { switchZones } from "../zones/zone-switch.ts";
 import { mirrorChange, placeChange } from "./mirror.ts";
+import { flaggingSkips } from "./skipped-writes.ts";
 
 /** Applies a transaction to a tree without a log. See `Tree.mirror`. */
 export function mirrorTransaction(state: State, transaction: Transaction): Applied {
@@ -13,9 +15,8 @@ export function mirrorTransaction(state: State, transaction: Transaction): Appli
   const reached = known?.incarnation === incarnation ? known.index : 0;
   if (index !== 0 && index <= reached) return unchanged(index);
   const draft = state.draft(index, timeMs);
-  for (const change of changes) {
-    if (state.mayKeep(change.path)) mirrorChange(state, draft, change);
-  }
+  if (index !== 0) mirrorChanges(state, draft, changes);
+  else flaggingSkips(state, draft, changes, () => mirrorChanges(state, draft, changes));
   // Transactions before the next `mirrorProgress` belong after the current index.
   const source = { origin, incarnation, index, timeMs, isKept: changes.length === 0 };
   const applied = state.finish(draft, source, state.appliedIndex + 1);
@@ -29,6 +30,12 @@ export function mirrorTransaction(state: State, transaction: Transaction): Appli
   }
   state.nodes.settle();
   return applied;
+}
+
+function mirrorChanges(state: State, draft: Draft, changes: readonly Change[]): void {
+  for (const change of changes) {
+    if (state.mayKeep(change.path)) mirrorChange(state, draft, change);
+  }
 }
 
 /** Adds nodes from a snapshot to a tree without a log. */

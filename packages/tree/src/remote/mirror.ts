@@ -1,9 +1,10 @@
-import { type Change, skipsWrites, type Transaction } from "../change.ts";
+import type { Change, Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { comparePaths } from "../nodes/path.ts";
 import type { Difference, Share } from "./copies.ts";
+import { continues, flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
 import { mayHold } from "../zones/residency.ts";
@@ -60,6 +61,11 @@ export function takeSeed(
   seed: SeedRemote,
   missing: readonly Znode[] = missingFrom(state, seed),
 ): void {
+  const differences = [...missing.map((node) => node.deletion(seed.index)), ...seed.nodes];
+  flaggingSkips(state, draft, differences, () => placeSeed(state, draft, seed, missing));
+}
+
+function placeSeed(state: State, draft: Draft, seed: SeedRemote, missing: readonly Znode[]): void {
   const childrenFirst = missing.toReversed();
   // Parents in a snapshot already count their children. Followers of this tree see only changes and
   // would count the children again, so they receive the parents' final state at the end.
@@ -121,14 +127,11 @@ export function mirrorChange(state: State, draft: Draft, change: Change): void {
     // use here.
     const isBlank = change.kind === "created" && change.stat.czxid === 0;
     if (isBlank) return;
-    const taken = arrived(state, draft, lasting(state, change), node);
     // The zone may have been away and come back under tables that have yet to arrive.
     const mayLack = state.zones.hasMoved || state.zones.usesGroups;
     const isGap = mayLack && change.stamp === undefined && change.stat.version > node.version + 1;
-    draft.take(
-      node,
-      isGap && continues(state, node, change) ? { ...taken, skipsWrites: true } : taken,
-    );
+    const skips = isGap && continues(state, node, change);
+    draft.take(node, arrived(state, draft, lasting(state, change), node), skips);
     return;
   }
   implyParents(state, draft, change.path);
@@ -143,17 +146,12 @@ export function placeChange(state: State, draft: Draft, change: Change): Znode |
   const node = state.nodes.get(change.path);
   if (node !== undefined) {
     const wanted = lasting(state, change);
-    if (isAlready(node, wanted)) return undefined;
-    const taken = arrived(state, draft, wanted, node);
-    const isGap = continues(state, node, change) && skipsWrites(node.stat(), change.stat);
-    draft.take(node, isGap ? { ...taken, skipsWrites: true } : taken);
+    if (!isAlready(node, wanted)) draft.take(node, arrived(state, draft, wanted, node));
     return undefined;
   }
   implyParents(state, draft, change.path);
   const made = nodeOf(arrived(state, draft, change));
-  // A first copy skips nothing, because no watch has followed its origin yet.
-  const { cluster = "" } = state.zones.ownership(change.path);
-  draft.place(made, made.version > 0 && state.cursors.has(cluster));
+  draft.place(made);
   return made.parent;
 }
 
@@ -238,15 +236,6 @@ function takenOf({ absences, cluster }: State): number {
 function lasting(state: State, change: Change): Change {
   if (change.mode === "persistent" || !state.fixed.has(change.path)) return change;
   return { ...change, mode: "persistent", ttlMs: 0, stat: { ...change.stat, ephemeralOwner: 0 } };
-}
-
-/**
- * Whether a change applies to this same node, rather than to a different node with the same path at
- * the zone's new owner.
- */
-function continues(state: State, node: Znode, { stat }: Change): boolean {
-  if (node.mzxid === 0) return false;
-  return node.czxid === stat.czxid || state.zones.ownership(node.path).zone.moved !== undefined;
 }
 
 /** Assigns local revisions to a key. An edge has no log of its own, and serves no keys. */

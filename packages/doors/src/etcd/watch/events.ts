@@ -1,10 +1,14 @@
 import { aclPermits } from "@meridian/serving";
 import {
   type HistoryEntry,
+  isWithin,
   type Key,
   permission,
   revisionsOf,
+  skippedPaths,
   skipsWrites,
+  type Stat,
+  type Transaction,
   type Value,
 } from "@meridian/tree";
 import { bytesOf } from "../protocol/key-bytes.ts";
@@ -37,7 +41,10 @@ export function eventsOf(
   if (transaction.origin !== store.node.place.cluster) {
     const isTorn = ({ change }: KeyChange): boolean =>
       store.tree.copies.tornAt(change.path, false, revision - 1) !== undefined;
-    if (changes.some(isGap) || (transaction.index === 0 && changes.some(isTorn))) return undefined;
+    if (changes.some(isGap)) return undefined;
+    const isCopy = transaction.index === 0;
+    if (isCopy && (changes.some(isTorn) || hidesWrites(store, transaction, within)))
+      return undefined;
   }
   const events: KeyEvent[] = [];
   // As in etcd, `prev_kv` is from the previous revision, even if a transaction changes its key
@@ -51,6 +58,18 @@ export function eventsOf(
   // One request may delete many keys, and etcd reports them in key order.
   if (!events.every(({ isDeletion }) => isDeletion)) return events;
   return events.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** Whether the differences of a copy may hide writes at or below a path. */
+function hidesWrites({ tree }: Store, copy: Transaction, within: string): boolean {
+  const before = new Map<string, Stat | undefined>();
+  for (const { kind, path } of copy.changes) if (kind === "created") before.set(path, undefined);
+  for (const { path, stat } of copy.replaced ?? []) if (!before.has(path)) before.set(path, stat);
+  const isAbsent = tree.stat(within) === undefined;
+  return [...skippedPaths(copy.changes, before)].some((path) => {
+    const isNear = isWithin(path, within) || (isAbsent && isWithin(within, path));
+    return isNear && tree.ownership(path).cluster !== undefined;
+  });
 }
 
 /**
