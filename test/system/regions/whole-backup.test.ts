@@ -37,6 +37,8 @@ test("each zone stays in its region, and a home refuses a backup without it", as
   expect([verified.code, verified.stdout]).toEqual([8, expect.stringContaining("lacks /patients")]);
   const written = await backup("restore", ...ofOne, "--path", "/patients", "--region", "us-west");
   expect(written.stderr).toContain("lacks /patients");
+  const mistyped = await backup("create", "--to", placeOf("{Region}"));
+  expect(mistyped).toMatchObject({ code: 2, stderr: expect.stringContaining("write {region}") });
   expect(await backup("create", "--to", placeOf("{region}"))).toMatchObject({ code: 0 });
   expect(await backup("verify", "--to", placeOf("us-west"))).toMatchObject({ code: 0 });
   for (const cluster of ["global", "eu-west", "us-west"]) {

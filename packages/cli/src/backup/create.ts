@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
 import type { FleetStatus } from "@meridian/admin";
 import type { Lack, Manifest } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
@@ -43,6 +45,8 @@ interface Made {
 
 /** Default interval between the snapshots of a continuous backup. */
 const renewMsDefault = 86_400_000;
+/** Pause before a new backup after a fork, which the cluster's nodes learn of one by one. */
+const forkPauseMs = 1_000;
 
 /**
  * `meridian backup create`: takes a snapshot and, with `--follow`, records every later change.
@@ -51,6 +55,10 @@ const renewMsDefault = 86_400_000;
 export async function create(choice: CreateChoice): Promise<ExitCode> {
   const { to, key, path, follow, renew, regionContext, output } = choice;
   const isOfAll = to.includes(regionMark);
+  const [mistyped] = /\{\s*regions?\s*\}/i.exec(to.replaceAll(regionMark, "")) ?? [];
+  if (mistyped !== undefined) {
+    throw usageError(`${mistyped} in --to is not a placeholder: write ${regionMark}`);
+  }
   if (renew !== undefined && follow !== true) throw usageError("--renew requires --follow");
   if (isOfAll && path !== "/")
     throw usageError(`--path requires a single destination, without ${regionMark}`);
@@ -145,6 +153,7 @@ async function createThroughForks(
     } catch (error) {
       if (choice.follow !== true || !hasCode(error, "FORKED")) throw error;
       note(`${cluster ?? "the cluster"} has abandoned its history; starting a new backup`);
+      await sleep(forkPauseMs);
     }
   }
 }
