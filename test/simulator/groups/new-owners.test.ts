@@ -1,7 +1,7 @@
 /** An empty zone gets another owner without a move. */
 import { zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
-import { Stage } from "../writers/stage.ts";
+import { Stage, writerRegions } from "../writers/stage.ts";
 import { groupIn } from "./plans.ts";
 
 async function staged(elsewhere = "us-west") {
@@ -36,6 +36,63 @@ test.each(["/z", "/global", "/regions/us-west", "/shared"])(
     expect([...outcomes]).toEqual(["BAD_ARGUMENTS", "put"]);
   },
 );
+
+test.each([
+  ["/global/N", "/global/N", "apac"],
+  ["/regions/{region}/N", "/regions/us-west/N", "apac"],
+  ["/shared/N/{region}", "/shared/N/apac", "{region}"],
+])(
+  "without groups, a write that races with a new owner of %s is kept",
+  async (zone, root, home) => {
+    const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1 });
+    await stage.start();
+    const [{ client }, { client: other }] = [stage.client("eu-west"), stage.client("us-west")];
+    const regions = writerRegions.flatMap((it) => stage.group(it).names);
+    stage.scene.link(stage.group("global").names, regions, { delayMs: 40 });
+    stage.scene.link(stage.group("us-west").names, stage.group("apac").names, { delayMs: 300 });
+    const outcomes = new Set<string>();
+    for (const delayMs of [0, 10, 20, 40, 60, 80, 100, 130, 160, 200, 300, 400, 500, 3_000]) {
+      const [prefix = "", path = ""] = [zone, `${root}/k`].map((it) =>
+        it.replace("N", `${delayMs}`),
+      );
+      const put = client.zones.put(prefix, { home }).then(
+        () => "put",
+        ({ code }) => code,
+      );
+      await stage.scene.run(delayMs);
+      await stage.done(other.create(path, "v", { parents: true }));
+      outcomes.add(await stage.done(put));
+      await stage.scene.run(2_000);
+      for (const reader of [client, other])
+        expect((await stage.done(reader.get(path))).text).toBe("v");
+      const zones = await stage.done(client.zones.list());
+      expect(zones.filter(({ moving }) => moving !== undefined)).toEqual([]);
+    }
+    expect([...outcomes]).toEqual(["BAD_ARGUMENTS", "put"]);
+  },
+);
+
+test("a template is refused over data whose name is not a region's", async () => {
+  const { client, done } = await staged();
+  await done(client.create("/global/ada/city", "Lisbon", { parents: true }));
+  const put = client.zones.put("/global/{region}", { home: "{region}" });
+  await expect(done(put)).rejects.toThrow(/\/global\/ada: existing data would not move/);
+  expect((await done(client.get("/global/ada/city"))).text).toBe("Lisbon");
+});
+
+test("tokens grow when a template gives its paths to other homes", async () => {
+  const { client, done } = await staged();
+  const tokens: number[] = [];
+  for (const home of ["{region}", "us-west", "{region}"]) {
+    await done(client.zones.put("/t/{region}", { home }));
+    for (let at = 0; at < 40 - tokens.length; at += 1) {
+      const lock = await done(client.lock("/t/apac").acquire());
+      await done(lock.release());
+      tokens.push(lock.fencingToken);
+    }
+  }
+  expect(tokens).toEqual([...new Set(tokens)].toSorted((a, b) => a - b));
+});
 
 test.each(["red", "global", "apac"])("tokens grow when an empty zone leaves %s", async (home) => {
   const { client, done } = await staged();

@@ -7,7 +7,7 @@ import type { OperationOptions } from "../routing/router.ts";
 import { fenceOf, keepingFence } from "./home-fence.ts";
 import { awaitTable } from "./platform-request.ts";
 import { settingsAt } from "./zone-at.ts";
-import { template } from "./zone-choice.ts";
+import { rootsOf } from "./zone-choice.ts";
 import { attemptsMax, readZones, type ZoneFile, zonesWith } from "./zone-file.ts";
 import { holdersOf } from "./zone-residency.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
@@ -26,18 +26,26 @@ export interface TableChange {
   readonly check: () => Promise<unknown>;
 }
 
-/** A prefix's new entry, and the least offset that its fencing tokens need. */
-interface Edit {
-  readonly entry: ZoneSettings | undefined;
-  readonly fence?: number;
+type Zones = readonly ZoneSettings[];
+
+/** A path that a change gives to another owner. An eventual zone has no owner. */
+interface Handover {
+  readonly path: string;
+  readonly old: ZoneSettings;
+  readonly owner: string | undefined;
+  readonly heir: string | undefined;
 }
+
+/** The least offsets that fencing tokens need, by path. */
+type Fences = readonly (readonly [string, number])[];
 
 /**
  * Writes a change to the zone table, or fails with BAD_VERSION if the table has changed.
  *
  * Only an empty zone gets another owner without a move. The old owner learns of the new table late,
  * and would acknowledge writes until then. So the zone is first closed, as a move to its own home,
- * and checked again. If this client dies, the servers reopen it.
+ * and checked again. If this client dies, the servers reopen it. The table's own cluster stays
+ * open: its writes reach the new owner before the table does.
  */
 export async function writeChange(
   context: RecipeContext,
@@ -45,59 +53,71 @@ export async function writeChange(
   options: OperationOptions,
 ): Promise<void> {
   const { file, prefix, after } = change;
-  const [old, now] = [file.zones, zonesWith(file.zones, prefix, after)].map((zones) => {
-    return settingsAt(zones, prefix);
-  });
-  const [owner, heir] = [ownerOf(old), ownerOf(now)];
-  if (old === undefined || owner === heir || prefix.includes(template)) {
-    return await write(context, file, prefix, { entry: after }, options);
+  const { regions } = context.router;
+  const handovers = handoversOf(change, regions);
+  const keeper = ownerOf(settingsAt(file.zones, zonesPath));
+  const others = handovers.filter(({ owner }) => owner !== keeper);
+  const ids = await close(context, file, others, options);
+  if (ids.length === 0) {
+    const fences = await fencesFor(context, change, handovers, options);
+    return await write(context, file, changed(file.zones, prefix, after, fences), options);
   }
-  const { regions, sites } = context.router;
-  // The first SDK ignores offsets, so without groups a new or deleted zone gets none.
-  const isKept = after !== undefined && old.prefix === prefix && heir !== undefined;
-  const isFenced = owner !== undefined && (isKept || sites.groups.length > 1);
-  const edit = async (): Promise<Edit> => {
-    if (!isFenced) return { entry: after };
-    return { entry: after, fence: await fenceFor(context, { ...old, prefix }, heir, options) };
-  };
-  const isKeeper = owner === ownerOf(settingsAt(file.zones, zonesPath));
-  const id = isKeeper ? undefined : await close(context, change, old, options);
-  if (id === undefined) return await write(context, file, prefix, await edit(), options);
   try {
-    const writers = owner === undefined ? holdersOf(old, regions) : [owner];
-    await Promise.all(writers.map((cluster) => awaitTable(context, cluster, options)));
+    const writers = others.flatMap(({ old, owner }) => owner ?? holdersOf(old, regions));
+    await Promise.all([...new Set(writers)].map((it) => awaitTable(context, it, options)));
     await change.check();
-    const fenced = await edit();
-    await replaceClosed(context, id, () => fenced, options);
+    const fences = await fencesFor(context, change, handovers, options);
+    await reopen(context, ids, (zones) => changed(zones, prefix, after, fences), options);
   } catch (error) {
     // The caller needs the first error. If reopening fails too, the servers do it.
-    await replaceClosed(context, id, reopened, options).catch(() => undefined);
+    await reopen(context, ids, (zones) => zones, options).catch(() => undefined);
     throw error;
   }
 }
 
-/** Stops the writes below a prefix, and returns the id of that attempt. */
-function close(
-  context: RecipeContext,
-  { file, prefix }: TableChange,
-  old: ZoneSettings,
-  options: OperationOptions,
-): Promise<string | undefined> {
-  const id = Buffer.from(context.runtime.randomBytes(8)).toString("hex");
-  const isNew = old.prefix !== prefix;
-  const own = isNew ? { ...old, prefix, moved: undefined, stores: undefined } : old;
-  const closed = { ...own, moving: { to: old.home ?? "", id, isNew } } as ZoneSettings;
-  return write(context, file, prefix, { entry: closed }, options).then(() => id, ofEarlierRelease);
+function handoversOf(
+  { file: { zones }, prefix, after }: TableChange,
+  regions: readonly string[],
+): readonly Handover[] {
+  const next = zonesWith(zones, prefix, after);
+  return rootsOf(prefix, regions).flatMap((path) => {
+    const old = settingsAt(zones, path);
+    const [owner, heir] = [ownerOf(old), ownerOf(settingsAt(next, path))];
+    return old === undefined || owner === heir ? [] : { path, old, owner, heir };
+  });
 }
 
-/** The table after a change, as JSON. */
-export function tableAfter(
-  zones: readonly ZoneSettings[],
+/** Stops the writes below each path, and returns the ids of those attempts. */
+async function close(
+  context: RecipeContext,
+  file: ZoneFile,
+  handovers: readonly Handover[],
+  options: OperationOptions,
+): Promise<readonly string[]> {
+  let { zones } = file;
+  const ids = handovers.map(({ path: prefix, old }) => {
+    const id = Buffer.from(context.runtime.randomBytes(8)).toString("hex");
+    const isNew = old.prefix !== prefix;
+    const own = isNew ? { ...old, prefix, moved: undefined, stores: undefined } : old;
+    const closed = { ...own, moving: { to: old.home ?? "", id, isNew } } as ZoneSettings;
+    zones = changed(zones, prefix, closed);
+    return id;
+  });
+  if (ids.length === 0) return ids;
+  return await write(context, file, zones, options).then(() => ids, ofEarlierRelease);
+}
+
+/** The table after a change. */
+export function changed(
+  zones: Zones,
   prefix: string,
   after: ZoneSettings | undefined,
-  fence?: number,
-): string {
-  return JSON.stringify(keepingFence(zones, zonesWith(zones, prefix, after), prefix, fence));
+  fences: Fences = [],
+): Zones {
+  const least = new Map<string, number | undefined>([[prefix, undefined], ...fences]);
+  let next = zonesWith(zones, prefix, after);
+  for (const [path, fence] of least) next = keepingFence(zones, next, path, fence);
+  return next;
 }
 
 function ownerOf(zone: ZoneSettings | undefined): string | undefined {
@@ -106,57 +126,70 @@ function ownerOf(zone: ZoneSettings | undefined): string | undefined {
 
 async function write(
   { client }: RecipeContext,
-  { zones, version }: ZoneFile,
-  prefix: string,
-  { entry, fence }: Edit,
+  { version }: ZoneFile,
+  zones: Zones,
   options: OperationOptions,
 ): Promise<void> {
-  await client.set(zonesPath, tableAfter(zones, prefix, entry, fence), { ...options, version });
+  await client.set(zonesPath, JSON.stringify(zones), { ...options, version });
 }
 
 /** Servers of an earlier release cannot close a zone, nor can any until an upgrade is finalized. */
-function ofEarlierRelease(error: unknown): undefined {
+function ofEarlierRelease(error: unknown): readonly string[] {
   const isUnknown =
     error instanceof MeridianError &&
     /already the home|a named home|unknown key/.test(error.description);
-  if (isUnknown || hasCode(error, "UNSUPPORTED")) return undefined;
+  if (isUnknown || hasCode(error, "UNSUPPORTED")) return [];
   throw error;
+}
+
+/** The first SDK ignores offsets, so without groups a new or deleted zone gets none. */
+function fencesFor(
+  context: RecipeContext,
+  { prefix, after }: TableChange,
+  handovers: readonly Handover[],
+  options: OperationOptions,
+): Promise<Fences> {
+  const fenced = handovers.filter(({ old, owner, heir }) => {
+    const isKept = after !== undefined && old.prefix === prefix && heir !== undefined;
+    return owner !== undefined && (isKept || context.router.sites.groups.length > 1);
+  });
+  return Promise.all(
+    fenced.map(async (it) => [it.path, await fenceFor(context, it, options)] as const),
+  );
 }
 
 /** An offset that puts the tokens of a zone's next owner above those that its owner has issued. */
 async function fenceFor(
   context: RecipeContext,
-  zone: ZoneSettings,
-  heir: string | undefined,
+  { path, old, heir }: Handover,
   options: OperationOptions,
 ): Promise<number> {
   const strict = { ...options, consistency: "strict" } as const;
-  const { incarnation, index } = (await context.client.exists(zone.prefix, strict)).receipt
-    .position;
-  const last = fencingToken(incarnation, index + tokenMargin, fenceOf(zone));
+  const { incarnation, index } = (await context.client.exists(path, strict)).receipt.position;
+  const last = fencingToken(incarnation, index + tokenMargin, fenceOf(old));
   if (heir === undefined || last < fencingToken(2, 1)) return last;
   // If every change added an incarnation's range, a thousand changes would use up the tokens.
   const { welcome } = (await awaitTable(context, heir, options)).stream;
   return Math.max(0, last - fencingToken(welcome?.incarnation || 1, 1));
 }
 
-function reopened({ moving, ...open }: ZoneSettings): Edit {
-  return { entry: moving?.isNew === true ? undefined : open };
-}
-
-/** Replaces the entry of a zone that is still closed, whatever else has changed in the table. */
-async function replaceClosed(
+/** Reopens the closed zones and edits the table, whatever else has changed in it. */
+async function reopen(
   context: RecipeContext,
-  id: string,
-  editOf: (closed: ZoneSettings) => Edit,
+  ids: readonly string[],
+  edit: (zones: Zones) => Zones,
   options: OperationOptions,
 ): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const file = await readZones(context.client, options);
-    const zone = file.zones.find(({ moving }) => moving?.id === id);
-    if (zone === undefined) throw new MeridianError("BAD_VERSION", "the zone has been reopened");
+    const zones = ids.reduce((table, id) => {
+      const zone = table.find(({ moving }) => moving?.id === id);
+      if (zone === undefined) throw new MeridianError("BAD_VERSION", "the zone has been reopened");
+      const { moving, ...open } = zone;
+      return changed(table, zone.prefix, moving?.isNew === true ? undefined : open);
+    }, file.zones);
     try {
-      return await write(context, file, zone.prefix, editOf(zone), options);
+      return await write(context, file, edit(zones), options);
     } catch (error) {
       if (attempt === attemptsMax || !hasCode(error, "BAD_VERSION")) throw error;
     }

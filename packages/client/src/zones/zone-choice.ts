@@ -29,6 +29,13 @@ export function covers(prefix: string, path: string): boolean {
   });
 }
 
+/** The paths that a prefix stands for: itself, or one for each region. */
+export function rootsOf(prefix: string, regions: readonly string[]): readonly string[] {
+  const parts = prefix.split("/");
+  const place = parts.indexOf(template);
+  return place === -1 ? [prefix] : regions.map((region) => parts.with(place, region).join("/"));
+}
+
 function precedes(a: string, b: string): boolean {
   if (depthOf(a) !== depthOf(b)) return depthOf(a) > depthOf(b);
   return templateIn(a) > templateIn(b);

@@ -19,7 +19,8 @@ interface Survey {
   readonly options: ReadOptions;
 }
 
-const incompatibleMax = 10;
+/** Maximum number of misfits in a plan. */
+export const incompatibleMax = 10;
 const nodesMax = 100_000;
 
 /** Scans the nodes of a zone, stopping after 100,000 nodes or ten incompatible ones. */

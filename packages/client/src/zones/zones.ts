@@ -7,7 +7,7 @@ import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import { acksAfter, checkAcks } from "./zone-acks.ts";
 import { edgeAfter } from "./zone-edge.ts";
-import { tableAfter, writeChange } from "./owner-change.ts";
+import { changed, writeChange } from "./owner-change.ts";
 import { awaitRegions, followZones } from "./platform-request.ts";
 import {
   type HomeMove,
@@ -19,13 +19,13 @@ import {
   planMove,
 } from "./zone-move.ts";
 import { settingsAt } from "./zone-at.ts";
-import { covers, zoneOf } from "./zone-choice.ts";
+import { covers, rootsOf, zoneOf } from "./zone-choice.ts";
 import { conflictOf, effectsOf } from "./zone-effects.ts";
-import { attemptsMax, readZones } from "./zone-file.ts";
+import { attemptsMax, readZones, zonesWith } from "./zone-file.ts";
 import { zonesPath } from "./zones-path.ts";
 import type { ZoneSettings } from "./zone-settings.ts";
 import { checkResidency, holdersOf, residencyOf } from "./zone-residency.ts";
-import { type Misfit, survey } from "./zone-survey.ts";
+import { incompatibleMax, type Misfit, survey } from "./zone-survey.ts";
 import { GLOBAL } from "../routing/route.ts";
 
 /** The settings to change. A zone that does not exist is created. */
@@ -86,7 +86,7 @@ export class Zones {
     const { zones } = await readZones(this.#context.client, options);
     const plan = await this.#plan(zones, prefix, change, options);
     if (plan.misfits.length > 0) return plan;
-    const table = tableAfter(zones, prefix, plan.after);
+    const table = JSON.stringify(changed(zones, prefix, plan.after));
     const misfits = await this.#misfitsOf(prefix, table, options);
     return { ...plan, misfits };
   }
@@ -201,9 +201,16 @@ export class Zones {
     const others = zones.filter((zone) => zone !== own);
     const ruling = after ?? settingsAt(others, prefix);
     if (after !== undefined) checkResidency(after, this.#context.router.sites);
-    const inner = others.filter((zone) => covers(prefix, zone.prefix));
-    const checked = await this.#check(prefix, inner, before, ruling, options);
-    return { prefix, before, after, ...checked, effects: effectsOf(before, ruling) };
+    const next = zonesWith(zones, prefix, after);
+    const checked = await Promise.all(
+      rootsOf(prefix, this.#context.router.regions).map((root) => {
+        const inner = others.filter((zone) => covers(root, zone.prefix));
+        return this.#check(root, inner, settingsAt(zones, root), settingsAt(next, root), options);
+      }),
+    );
+    const nodes = checked.reduce((sum, root) => sum + root.nodes, 0);
+    const misfits = checked.flatMap((root) => root.misfits).slice(0, incompatibleMax);
+    return { prefix, before, after, nodes, misfits, effects: effectsOf(before, ruling) };
   }
 
   /**
@@ -246,7 +253,7 @@ export class Zones {
       before?.consistency !== after?.consistency ||
       (before?.home || GLOBAL) !== (after?.home || GLOBAL);
     const isTyped = conflict === "counter" || conflict === "set" || conflict === "map";
-    if (prefix.includes("{region}") || (!isMoved && !isTyped)) return { nodes: 0, misfits: [] };
+    if (!isMoved && !isTyped) return { nodes: 0, misfits: [] };
     const refuse = (data: Uint8Array): string | undefined => {
       return isMoved || conflict === undefined ? unmoved : unfitData(conflict, data);
     };

@@ -1,11 +1,12 @@
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import { unfitData } from "@meridian/merge";
+import { pageOfNames } from "../nodes/child-names.ts";
 import { isWithin } from "../nodes/path.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import { changedPrefixes } from "./zone-switch.ts";
 import { tablesPath } from "./growth.ts";
-import { expandPrefix, globalCluster, type ZoneTable } from "./zone-table.ts";
+import { expandPrefix, globalCluster, regionTemplate, type ZoneTable } from "./zone-table.ts";
 
 /** A node that conflicts with a proposed zone table. */
 export interface ZoneViolation {
@@ -26,12 +27,8 @@ const unmoved =
  * first 100,000 nodes.
  */
 export function zoneViolations(state: State, table: ZoneTable): readonly ZoneViolation[] {
-  const { nodes, regions } = state;
   // Nodes that either table requires have no owner of their own.
-  const implied = new Set([...state.fixed, ...table.roots(regions)]);
-  const changed = changedPrefixes(state.zones, table)
-    .flatMap((prefix) => expandPrefix(prefix, regions))
-    .sort();
+  const implied = new Set([...state.fixed, ...table.roots(state.regions)]);
   const violations: ZoneViolation[] = [];
   let left = nodesMax;
   const visit = (node: Znode): boolean => {
@@ -40,13 +37,13 @@ export function zoneViolations(state: State, table: ZoneTable): readonly ZoneVio
     left -= 1;
     return violations.length < violationsMax && left > 0;
   };
+  const changed = new Set(changedRoots(state, table));
   // A zone nested in another changed zone is visited with the outer zone.
-  const outer = changed.filter(
-    (path, at) => !changed.slice(0, at).some((up) => isWithin(path, up)),
-  );
-  for (const path of outer) {
-    const node = nodes.get(path);
-    if (node !== undefined && !(visit(node) && visitBelow(node, visit))) break;
+  const isNested = ({ parent }: Znode): boolean => {
+    return parent !== undefined && (changed.has(parent) || isNested(parent));
+  };
+  for (const node of changed) {
+    if (!isNested(node) && !(visit(node) && visitBelow(node, visit))) break;
   }
   return violations;
 }
@@ -58,17 +55,24 @@ export function zoneViolations(state: State, table: ZoneTable): readonly ZoneVio
 export function faultOfStranded(state: State, table: ZoneTable): string | undefined {
   if (!table.usesGroups) return undefined;
   const implied = new Set([...state.fixed, ...table.roots(state.regions)]);
-  const fits = (node: Znode | undefined): boolean => {
-    if (node === undefined) return true;
+  const fits = (node: Znode): boolean => {
     if (reasonOf(state, table, node, implied) === unmoved) return false;
     const { cluster, zone } = table.ownership(node.path);
     const isLeft = state.owns(node.path) && ![cluster, zone.moved?.from].includes(state.cluster);
     return !isLeft || (node.children?.visit(undefined, fits) ?? true);
   };
-  const stranded = changedPrefixes(state.zones, table)
-    .flatMap((prefix) => expandPrefix(prefix, state.regions))
-    .find((path) => !fits(state.nodes.get(path)));
-  return stranded && `${stranded}: ${unmoved}`;
+  const stranded = changedRoots(state, table).find((node) => !fits(node));
+  return stranded && `${stranded.path}: ${unmoved}`;
+}
+
+/** The root nodes of the zones that a table changes. A template matches any name. */
+function changedRoots({ nodes, zones }: State, table: ZoneTable): readonly Znode[] {
+  const paths = changedPrefixes(zones, table).flatMap((prefix) => {
+    const place = `${prefix}/`.indexOf(`/${regionTemplate}/`);
+    const parent = place === -1 ? undefined : nodes.get(prefix.slice(0, place) || "/");
+    return expandPrefix(prefix, parent ? pageOfNames(parent, { limit: nodesMax }).names : []);
+  });
+  return paths.sort().flatMap((path) => nodes.get(path) ?? []);
 }
 
 function reasonOf(
