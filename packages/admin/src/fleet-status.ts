@@ -1,4 +1,5 @@
 import type { ClientChannel, TopologySnapshot } from "@meridian/client";
+import { hasReplaced } from "@meridian/wire/member-name";
 import {
   type ITopologyResponse,
   type IZone,
@@ -52,7 +53,7 @@ export async function fleetStatus(
   options: FleetStatusOptions,
 ): Promise<FleetStatus> {
   const places = (topology.nodes ?? []).map((node) => placeOf(node, options.region));
-  const views = await Promise.all(places.map((place) => look(place, options)));
+  const views = underPresentNames(await Promise.all(places.map((place) => look(place, options))));
   const names = Object.values(clusterStatuses(views)).map(({ leader }) => leader);
   const leaders = views.filter(({ node, status }) => {
     return status?.state === "leader" && names.includes(node);
@@ -105,6 +106,15 @@ function placeOf(
     cluster: node.cluster ?? "",
     address: addressFor(node, region),
   };
+}
+
+/** Other clusters go on listing `a` after `a.2` has replaced it at the same address. */
+function underPresentNames(views: readonly NodeView[]): readonly NodeView[] {
+  const listed = new Set(views.map(({ node }) => node));
+  return views.map((view) => {
+    const { node = "" } = view.status ?? {};
+    return hasReplaced(node, view.node) && !listed.has(node) ? { ...view, node } : view;
+  });
 }
 
 /** Updates the topology's view of each cluster with the membership that its leader reports. */

@@ -154,6 +154,20 @@ test("members that came and went since are known from the leader", async () => {
   expect(later.unreachable).toEqual([]);
 });
 
+test.each([true, false])(
+  "a leader that has replaced a listed node is found (it lists its members: %s)",
+  async (listsMembers) => {
+    const leader = { leader: "g1.2", term: 3 };
+    const g1 = { ...healthy.g1, ...leader, node: "g1.2" };
+    const answers = { ...healthy, g1, g2: { ...healthy.g2, ...leader }, w1: leader };
+    const members = topology.nodes.map((it) => (it.node === "g1" ? { ...it, node: "g1.2" } : it));
+    const { openChannel } = saying(answers, listsMembers ? { g1: members } : {});
+    const { nodes, clusters } = await fleetStatus(topology, { openChannel });
+    expect(nodes.map(({ node }) => node)).toEqual(["g1.2", "g2", "w1", "r1", "e1"]);
+    expect(clusters["global"]).toMatchObject({ leader: "g1.2", leaderRegion: "us-east" });
+  },
+);
+
 test("a group that the topology file lacks is polled too", async () => {
   const added = { node: "j1", role: "global-voter", cluster: "jobs", address: "j1:1" };
   const nodes = saying(

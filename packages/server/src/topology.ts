@@ -1,6 +1,6 @@
 export { defaultZones, zonesOwnedBy } from "./config/default-zones.ts";
 export { clusterOf, type Role, type TierName, tierOf } from "./config/role.ts";
-export { baseName } from "@meridian/transport/member-name";
+export { baseName } from "@meridian/wire/member-name";
 export {
   addressOf,
   formatTopology,

@@ -6,7 +6,7 @@ import { addressFor } from "@meridian/admin";
 import { parseAddress } from "@meridian/input";
 import { type ClientTls, parseIdentity } from "@meridian/transport";
 import { serialTarget } from "@meridian/tree";
-import { baseName } from "@meridian/transport/member-name";
+import { baseName } from "@meridian/wire/member-name";
 
 import { commandCertificates } from "../connection/certificates.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";

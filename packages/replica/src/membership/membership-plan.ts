@@ -9,7 +9,7 @@ import {
 } from "@meridian/consensus";
 import { noteOf, wasRemoved, withNote, withRemovals } from "./member-note.ts";
 import { isGroupMember, type TopologyNode } from "@meridian/serving";
-import { baseName } from "@meridian/transport/member-name";
+import { baseName } from "@meridian/wire/member-name";
 
 /** Members to add, remove, promote or demote, all in one step. */
 export interface MembershipChange {

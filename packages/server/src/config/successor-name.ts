@@ -1,4 +1,4 @@
-import { baseName, generationOf } from "@meridian/transport/member-name";
+import { baseName, generationOf } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "./node-config.ts";
 import type { Member } from "./settings.ts";

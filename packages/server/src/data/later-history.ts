@@ -13,7 +13,7 @@ import {
   zonesPath,
 } from "@meridian/tree";
 import type { IChange } from "@meridian/wire";
-import { baseName } from "@meridian/transport/member-name";
+import { baseName } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";

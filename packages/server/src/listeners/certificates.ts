@@ -3,7 +3,7 @@ import type { WatchedCertificates } from "@meridian/security";
 import { systemClock } from "@meridian/serving";
 import { type DenyList, identityOfPem, identityUri } from "@meridian/transport";
 import { isLoopback } from "@meridian/transport/address";
-import { baseName } from "@meridian/transport/member-name";
+import { baseName } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { callerLog } from "../observability/caller-log.ts";

@@ -5,7 +5,7 @@ import { AdmissionError, configurationCodec } from "@meridian/replica";
 import { levelIdentity, retireLevelStorage } from "@meridian/storage";
 import { openChannel, type RenewedTls } from "@meridian/transport";
 import { type IMembership, MeridianError } from "@meridian/wire";
-import { baseName } from "@meridian/transport/member-name";
+import { baseName } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { nextName, withName } from "../config/successor-name.ts";

@@ -1,7 +1,7 @@
 import { MeridianError, type IPeerHello } from "@meridian/wire";
 import { type Identity, identityUri } from "../identity/identity.ts";
 import type { PeerIdentity, PeerMember } from "../service.ts";
-import { baseName, hasReplaced } from "./member-name.ts";
+import { baseName, hasReplaced } from "@meridian/wire/member-name";
 
 /** Thrown when a stream is rejected because its sender is not a peer. */
 export class ForeignPeerError extends MeridianError {

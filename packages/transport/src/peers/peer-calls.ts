@@ -2,7 +2,7 @@ import { type IMeetRequest, MeetOutcome, MeridianError, PeerService } from "@mer
 import type { Identity } from "../identity/identity.ts";
 import type { PeerMember } from "../service.ts";
 import { isFormer, memberFor, replaced } from "./foreign-peer.ts";
-import { generationOf, hasReplaced } from "./member-name.ts";
+import { generationOf, hasReplaced } from "@meridian/wire/member-name";
 import { unaryCall, type UnaryCall } from "../calls/unary-call.ts";
 
 /** The unary methods of the Peer service. Foreign peers are refused, as on streams. */
