@@ -72,6 +72,21 @@ test.each([
   },
 );
 
+test.each([
+  ["/global/e", "/global/e"],
+  ["/regions/us-west/e", "/regions/us-west/e"],
+  ["/global/{region}", "/global/us-west"],
+  ["/global/{region}", "/global/e"],
+])("%s gets no other owner while %s is an ephemeral node", async (prefix, path) => {
+  const { stage, client, done } = await staged();
+  const lock = await done(client.lock("/z/l").acquire());
+  await done(client.create(path, "", { mode: "ephemeral" }));
+  await expect(done(client.zones.put(prefix, { home: "apac" }))).rejects.toThrow(/would not move/);
+  await stage.scene.run(2_000);
+  expect(lock.isHeld).toBe(true);
+  expect((await done(client.get(path))).stat.ephemeralOwner).not.toBe(0);
+});
+
 test("a template is refused over data whose name is not a region's", async () => {
   const { client, done } = await staged();
   await done(client.create("/global/ada/city", "Lisbon", { parents: true }));

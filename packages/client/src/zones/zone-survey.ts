@@ -32,10 +32,10 @@ export async function survey(
     return inner.some((zone) => covers(zone.prefix, path) || covers(path, zone.prefix));
   };
   const root = await dataOf(client, prefix, options);
-  const reasonOfRoot = root.byteLength === 0 ? undefined : refuse(root);
+  const reasonOfRoot = root && refuse(root);
   const misfits: Misfit[] = [];
   if (reasonOfRoot !== undefined) misfits.push({ path: prefix, reason: reasonOfRoot });
-  let nodes = root.byteLength === 0 ? 0 : 1;
+  let nodes = root === undefined ? 0 : 1;
   const open = [prefix];
   for (let path = open.pop(); path !== undefined; path = open.pop()) {
     for (const { name, data = new Uint8Array(0) } of await childrenOf(client, path, options)) {
@@ -51,16 +51,17 @@ export async function survey(
   return { nodes, misfits };
 }
 
-/** Reads the data of the zone's root node, which exists even if no client wrote it. */
+/** Reads the data of the zone's root node. Undefined unless it has data, or a session owns it. */
 async function dataOf(
   client: RecipeClient,
   path: string,
   options: ReadOptions,
-): Promise<Uint8Array> {
+): Promise<Uint8Array | undefined> {
   try {
-    return (await client.get(path, options)).data;
+    const { data, stat } = await client.get(path, options);
+    return data.byteLength > 0 || stat.ephemeralOwner !== 0 ? data : undefined;
   } catch (error) {
-    if (hasCode(error, "NO_NODE")) return new Uint8Array(0);
+    if (hasCode(error, "NO_NODE")) return undefined;
     throw error;
   }
 }

@@ -81,7 +81,8 @@ export class ZoneCheck {
     const own = tree.zoneViolations(table);
     const others = tree.regions.filter((region) => region !== place.cluster);
     const asked = own.length > 0 ? [] : others.map((region) => this.#ask(region, bytes));
-    return [own, ...(await Promise.all(asked))].flat()[0];
+    // This cluster has taken writes while the others were asked.
+    return [own, ...(await Promise.all(asked))].flat()[0] ?? tree.zoneViolations(table)[0];
   }
 
   /** The conflicts in another cluster. A group must respond, since it may have the only copy. */

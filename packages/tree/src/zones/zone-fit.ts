@@ -78,7 +78,7 @@ function changedRoots({ nodes, zones }: State, table: ZoneTable): readonly Znode
 function reasonOf(
   { zones, cluster }: State,
   table: ZoneTable,
-  { path, data, dataLength }: Znode,
+  { path, data, dataLength, owner }: Znode,
   implied: ReadonlySet<string>,
 ): string | undefined {
   const [before, after] = [zones.ownership(path), table.ownership(path)];
@@ -88,7 +88,8 @@ function reasonOf(
   if (after.cluster === globalCluster && isWithin(path, tablesPath)) return undefined;
   if (before.cluster !== after.cluster) {
     const hasMoved = after.zone.moved !== undefined && after.zone.moved.from === before.cluster;
-    return hasMoved || (dataLength === 0 && implied.has(path)) ? undefined : unmoved;
+    const isEmptyRoot = dataLength === 0 && owner === undefined && implied.has(path);
+    return hasMoved || isEmptyRoot ? undefined : unmoved;
   }
   const { conflict } = after.zone;
   if (after.cluster !== undefined || conflict === before.zone.conflict) return undefined;
