@@ -78,7 +78,7 @@ class Brokers {
 
   #java(main: string, ...words: readonly string[]): string[] {
     const logging = `-Dlog4j.configuration=file:${join(this.#directory, "log4j.properties")}`;
-    return ["-Xmx256m", logging, "-cp", this.#classes, main, ...words];
+    return ["-Xmx256m", "-XX:TieredStopAtLevel=1", logging, "-cp", this.#classes, main, ...words];
   }
 }
 
