@@ -9,7 +9,8 @@ import { joinEdge } from "./support/edge.ts";
 
 const home = "/regions/eu-west";
 const paths = ["", "/d", "/d/k", "/d/new", "/d/new/deep", "/quiet", "/quiet/absent"];
-const subjects = [WatchKind.PERSISTENT, WatchKind.PERSISTENT_RECURSIVE].flatMap((kind) => {
+const { PERSISTENT, PERSISTENT_RECURSIVE, EXISTS, CHILD } = WatchKind;
+const subjects = [PERSISTENT, PERSISTENT_RECURSIVE, EXISTS, CHILD].flatMap((kind) => {
   return paths.map((path) => ({ path: home + path, kind }));
 });
 
@@ -45,12 +46,14 @@ async function watch(scene: Scene, node: string, subject: (typeof subjects)[numb
   const client = new SessionClient(scene, `${node} ${subject.path} ${subject.kind}`, 0);
   await client.open(node);
   await scene.answered(client.ask({ watch: subject }));
-  return (): string | readonly string[] => {
+  return (): readonly string[] => {
     const { error } = client.events.at(-1) ?? {};
-    if (error !== undefined) return MeridianError.fromWire(error).code;
+    if (error !== undefined) return [MeridianError.fromWire(error).code];
     const events = client.events.flatMap((report) => report.events);
     // A copy sends a parent's state again after its children.
     const lines = events.map(({ kind, path, stat }) => `${kind} ${path} ${stat?.version}`);
+    // A one-time watch tells its client to read again, whichever event it gets.
+    if (subject.kind === EXISTS || subject.kind === CHILD) return lines.map(() => "fired");
     return [...new Set(lines)];
   };
 }
@@ -64,6 +67,7 @@ test.each([
   ["a write and a deletion", ["set /d/k", "delete /d/k"], true],
   ["a deletion and a creation", ["delete /d/k", "create /d/k"], true],
   ["a node that came and went", ["create /d/new", "delete /d/new"], true],
+  ["a node that came again", ["create /d/new", "delete /d/new", "create /d/new"], true],
   [
     "a subtree that came and went",
     ["create /d/new", "create /d/new/deep", "delete /d/new/deep", "delete /d/new"],
@@ -88,14 +92,14 @@ test.each([
   for (let count = 0; count < 20; count += 1) await write("set /noise");
   cut(false);
   await scene.run(20_000);
-  for (const { subject, told } of watches) {
-    const [atHome, ...mirrored] = told.map((events) => events());
-    const hearsNoise = subject.path === home && subject.kind === WatchKind.PERSISTENT_RECURSIVE;
-    if (hearsNoise) expect(mirrored).toEqual(["COMPACTED", "COMPACTED"]);
-    const mayEnd = hearsNoise || (isSkipped && subject.path.startsWith(`${home}/d`));
-    for (const events of mirrored) {
-      if (mayEnd && events === "COMPACTED") continue;
-      expect(events, JSON.stringify(subject)).toEqual(expect.arrayContaining([...atHome!]));
-    }
-  }
+  const wrong = watches.filter(({ subject, told }) => {
+    const [atHome = [], ...mirrored] = told.map((events) => events());
+    const hearsNoise = subject.path === home && subject.kind === PERSISTENT_RECURSIVE;
+    const mayEnd = isSkipped && subject.path.startsWith(`${home}/d`);
+    return mirrored.some((events) => {
+      if (events.includes("COMPACTED")) return !hearsNoise && !mayEnd;
+      return hearsNoise || atHome.some((event) => !events.includes(event));
+    });
+  });
+  expect(wrong.map(({ subject, told }) => [subject, told.map((events) => events())])).toEqual([]);
 });

@@ -135,9 +135,13 @@ test("watches of both doors end where a copy of the home skips writes", async ()
   expect(watcher.events.length).toBeLessThanOrEqual(2);
 });
 
-test.each(["/z/gone", "/z/absent/gone"])(
+test.each([
+  ["/z/gone", false],
+  ["/z/absent/gone", false],
+  ["/z/absent/back", true],
+])(
   "a watch of %s ends where a copy of the home hides a key that came and went",
-  async (name) => {
+  async (name, comesAgain) => {
     const { platform, client, put } = await started();
     await put("0");
     await move(platform, zone);
@@ -154,6 +158,7 @@ test.each(["/z/gone", "/z/absent/gone"])(
     for (const path of new Set([root + name, `${root}/z/${name.split("/")[2]}`])) {
       await own.execute({ delete: { path, version: -1 } });
     }
+    if (comesAgain) await own.execute({ create: { path: root + name, parents: true } });
     platform.scene.link(near, home, { cut: false });
 
     await eventually(() => watch.messages.at(-1)?.compact_revision !== undefined);

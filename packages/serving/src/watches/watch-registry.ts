@@ -10,6 +10,7 @@ import type { IWatch } from "@meridian/wire";
 import { isOpenToAll } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
 import { EarlyWatches } from "./early-watches.ts";
+import { missedBy } from "./missed-writes.ts";
 import { newsOf, type RegisteredWatch, reportOf, type WatchSink } from "./registered-watch.ts";
 import { isOnce, isRecursive, type WatchSubject } from "./watch-events.ts";
 import { lost, WatchResume } from "./watch-resume.ts";
@@ -111,9 +112,17 @@ export class WatchRegistry {
   /** Notifies watches of a transaction that was just applied to the tree. */
   notify(transaction: Transaction, tree: Tree): void {
     if (this.#size === 0) return;
+    if (!transaction.changes.some((it) => it.skipsWrites)) return this.#report(transaction, tree);
+    const misses = missedBy(transaction, tree);
+    this.#endAll((watch) => !isOnce(watch.kind) && misses(watch));
+    this.#report(transaction, tree);
+    // A one-shot watch that has fired needs no further event.
+    this.#endAll(misses);
+  }
+
+  #report(transaction: Transaction, tree: Tree): void {
     let isOpen: boolean | undefined;
     const { changes } = transaction;
-    if (changes.some(({ skipsWrites }) => skipsWrites)) this.#endAtSkips(transaction, tree);
     for (const [group, places] of this.#concerned(changes)) {
       isOpen ??= isOpenToAll(tree, changes);
       const shared = reportOf(group, transaction, tree, { places });
@@ -148,32 +157,13 @@ export class WatchRegistry {
     const added = [...gaps, ...unseen].filter((gap) => !known.has(gap));
     [this.#gaps, this.#unseen] = [gaps, unseen];
     if (added.length === 0) return;
-    this.#endLasting(({ path, kind }) => added.some((it) => isInGap(it, path, isRecursive(kind))));
-  }
-
-  /**
-   * Ends the persistent watches that would skip writes. A node that does not exist may have come
-   * and gone below its nearest ancestor.
-   */
-  #endAtSkips({ changes, index, origin }: Transaction, tree: Tree): void {
-    const skipped = new Set(changes.flatMap(({ path, skipsWrites }) => (skipsWrites ? path : [])));
-    const above = new Set<string>();
-    for (let path of skipped) for (; !above.has(path); path = parentOf(path)) above.add(path);
-    this.#endLasting(({ path: watched, kind, seen }) => {
-      // The watcher has seen the state of this copy, or `#endAtCopies` has ended its watch.
-      if (index === 0 && seen?.awaited.has(origin) === true) return false;
-      let path = watched;
-      while (path !== "/" && !skipped.has(path) && !tree.stat(path)) path = parentOf(path);
-      return skipped.has(path) || (isRecursive(kind) && above.has(watched));
+    this.#endAll(({ path, kind }) => {
+      return !isOnce(kind) && added.some((gap) => isInGap(gap, path, isRecursive(kind)));
     });
   }
 
-  #endLasting(isConcerned: (watch: RegisteredWatch) => boolean): void {
-    for (const { path, kind, watches } of [
-      ...this.#exact.values(),
-      ...this.#recursive.values(),
-    ].flat()) {
-      if (isOnce(kind)) continue;
+  #endAll(isConcerned: (watch: RegisteredWatch) => boolean): void {
+    for (const { path, watches } of [...this.#exact.values(), ...this.#recursive.values()].flat()) {
       for (const watch of watches.filter(isConcerned))
         watch.sink.fail(watch, lost(path, "compacted"));
     }

@@ -65,7 +65,7 @@ function hidesWrites({ tree }: Store, copy: Transaction, within: string): boolea
   const before = new Map<string, Stat | undefined>();
   for (const { kind, path } of copy.changes) if (kind === "created") before.set(path, undefined);
   for (const { path, stat } of copy.replaced ?? []) if (!before.has(path)) before.set(path, stat);
-  const isAbsent = tree.stat(within) === undefined;
+  const isAbsent = (before.has(within) ? before.get(within) : tree.stat(within)) === undefined;
   return [...skippedPaths(copy.changes, before)].some((path) => {
     const isNear = isWithin(path, within) || (isAbsent && isWithin(within, path));
     return isNear && tree.ownership(path).cluster !== undefined;
