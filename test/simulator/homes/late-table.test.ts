@@ -96,9 +96,7 @@ test("a watch skips no write of the old home that the table has overtaken", asyn
   expect(told).toContain("last");
 });
 
-test("neither does a watch without a session that leaves an edge of that region", async () => {
-  const { stage, cut, writer } = await shop();
-  const { scene } = stage;
+async function edgeOf({ scene }: Stage): Promise<EdgeObserver> {
   const { topology, random } = scene;
   const clock = new NodeClock(scene.clock, 0);
   scene.join("edge");
@@ -106,6 +104,13 @@ test("neither does a watch without a session that leaves an edge of that region"
   const process = { version: "0.0.0", log: silentLog, limits: memberLimits, memoryBytes: () => 0 };
   const edge = new EdgeObserver({ ...place, ...process, topology, clock, random });
   await scene.until("the edge serves", () => edge.ready);
+  return edge;
+}
+
+test("neither does a watch without a session that leaves an edge of that region", async () => {
+  const { stage, cut, writer } = await shop();
+  const { scene } = stage;
+  const edge = await edgeOf(stage);
   const paths: string[] = [];
   const reached = new Map<string, IPosition>();
   const watchAt = (
@@ -138,6 +143,23 @@ test("neither does a watch without a session that leaves an edge of that region"
   watchAt(stage.group(next).leader, from);
   await scene.run(2_000);
   expect(paths).toContain("/shop/carts/last");
+});
+
+test("a watch at an edge survives a zone's stay in the edge's own region", async () => {
+  const { stage, writer } = await shop();
+  const edge = await edgeOf(stage);
+  const told: string[] = [];
+  edge.sessions.watch(Watch.decode(Watch.encode({ path: "/shop/carts", from: [] })), {
+    send: ({ events: report }) => told.push(...(report?.events ?? []).map(({ path = "" }) => path)),
+    bufferedBytes: 0,
+    close: (error) => told.push(String(error)),
+  });
+  for (const home of [late, next]) {
+    await stage.done(writer.zones.move("/shop/carts", home));
+    await stage.done(writer.create(`/shop/carts/${home}`));
+    await stage.scene.run(2_000);
+  }
+  expect(told).toEqual([`/shop/carts/${late}`, `/shop/carts/${next}`]);
 });
 
 test("the void writes of a lost home hold up nothing, even without the global tier", async () => {

@@ -27,6 +27,7 @@ interface Unseen {
 
 /** The part of a tree's state that handovers depend on. */
 interface Zoned {
+  readonly cluster: string;
   readonly zones: ZoneTable;
   /** Undefined on a member. */
   readonly edgeRegion: string | undefined;
@@ -77,7 +78,9 @@ export class Handovers {
     }
     if (this.#tree.edgeRegion === undefined) return;
     for (const { prefix, home, moved } of this.#tree.zones.zones) {
-      if (moved !== undefined && zones.ownership(prefix).cluster !== home) this.#awaited.add(home);
+      // A region never copies itself.
+      if (moved === undefined || home === this.#tree.cluster) continue;
+      if (zones.ownership(prefix).cluster !== home) this.#awaited.add(home);
     }
   }
 
