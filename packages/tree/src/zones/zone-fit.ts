@@ -65,12 +65,16 @@ export function faultOfStranded(state: State, table: ZoneTable): string | undefi
   return stranded && `${stranded.path}: ${unmoved}`;
 }
 
-/** The root nodes of the zones that a table changes. A template matches any name. */
-function changedRoots({ nodes, zones }: State, table: ZoneTable): readonly Znode[] {
+/**
+ * The root nodes of the zones that a table changes. A template matches any name: it stands for the
+ * regions, and for the first 100,000 names that exist in its place.
+ */
+function changedRoots({ nodes, zones, regions }: State, table: ZoneTable): readonly Znode[] {
   const paths = changedPrefixes(zones, table).flatMap((prefix) => {
     const place = `${prefix}/`.indexOf(`/${regionTemplate}/`);
     const parent = place === -1 ? undefined : nodes.get(prefix.slice(0, place) || "/");
-    return expandPrefix(prefix, parent ? pageOfNames(parent, { limit: nodesMax }).names : []);
+    const names = parent ? pageOfNames(parent, { limit: nodesMax }).names : [];
+    return expandPrefix(prefix, [...new Set([...regions, ...names])]);
   });
   return paths.sort().flatMap((path) => nodes.get(path) ?? []);
 }

@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { type Operation, parseZones, Tree, type ZoneTable } from "../../src/index.ts";
+
+const tableOf = (...zones: readonly object[]): string => {
+  return JSON.stringify([{ prefix: "/", consistency: "strict" }, ...zones]);
+};
+
+test("a template is checked in every region, however many other names there are", () => {
+  const tree = new Tree();
+  const apply = (operation: Operation): void => {
+    const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation };
+    tree.apply(tree.appliedIndex + 1, 1, command);
+  };
+  const create = (path: string): void => {
+    const node = { data: Buffer.from("x"), mode: "persistent", ttlMs: 0, parents: true } as const;
+    apply({ kind: "create", path, ...node });
+  };
+  apply({ kind: "bootstrap", cluster: "global", regions: ["west"], zones: Buffer.from(tableOf()) });
+  for (let at = 0; at < 100_000; at += 1) create(`/users/a${at}`);
+  create("/users/west/orders");
+  const zone = { prefix: "/users/{region}/orders", consistency: "regional", home: "{region}" };
+  const violations = tree.zoneViolations(parseZones(tableOf(zone)) as ZoneTable);
+  expect(violations.map(({ path }) => path)).toEqual(["/users/west/orders"]);
+});
