@@ -60,14 +60,14 @@ export async function writeChange(
   const ids = await close(context, file, others, options);
   if (ids.length === 0) {
     const fences = await fencesFor(context, change, handovers, options);
-    return await write(context, file, changed(file.zones, prefix, after, fences), options);
+    return await write(context, file, tableAfter(file.zones, prefix, after, fences), options);
   }
   try {
     const writers = others.flatMap(({ old, owner }) => owner ?? holdersOf(old, regions));
     await Promise.all([...new Set(writers)].map((it) => awaitTable(context, it, options)));
     await change.check();
     const fences = await fencesFor(context, change, handovers, options);
-    await reopen(context, ids, (zones) => changed(zones, prefix, after, fences), options);
+    await reopen(context, ids, (zones) => tableAfter(zones, prefix, after, fences), options);
   } catch (error) {
     // The caller needs the first error. If reopening fails too, the servers do it.
     await reopen(context, ids, (zones) => zones, options).catch(() => undefined);
@@ -100,7 +100,7 @@ async function close(
     const isNew = old.prefix !== prefix;
     const own = isNew ? { ...old, prefix, moved: undefined, stores: undefined } : old;
     const closed = { ...own, moving: { to: old.home ?? "", id, isNew } } as ZoneSettings;
-    zones = changed(zones, prefix, closed);
+    zones = tableAfter(zones, prefix, closed);
     return id;
   });
   if (ids.length === 0) return ids;
@@ -108,7 +108,7 @@ async function close(
 }
 
 /** The table after a change. */
-export function changed(
+export function tableAfter(
   zones: Zones,
   prefix: string,
   after: ZoneSettings | undefined,
@@ -186,7 +186,7 @@ async function reopen(
       const zone = table.find(({ moving }) => moving?.id === id);
       if (zone === undefined) throw new MeridianError("BAD_VERSION", "the zone has been reopened");
       const { moving, ...open } = zone;
-      return changed(table, zone.prefix, moving?.isNew === true ? undefined : open);
+      return tableAfter(table, zone.prefix, moving?.isNew === true ? undefined : open);
     }, file.zones);
     try {
       return await write(context, file, edit(zones), options);

@@ -7,7 +7,7 @@ import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import { acksAfter, checkAcks } from "./zone-acks.ts";
 import { edgeAfter } from "./zone-edge.ts";
-import { changed, writeChange } from "./owner-change.ts";
+import { tableAfter, writeChange } from "./owner-change.ts";
 import { awaitRegions, followZones } from "./platform-request.ts";
 import {
   type HomeMove,
@@ -86,7 +86,7 @@ export class Zones {
     const { zones } = await readZones(this.#context.client, options);
     const plan = await this.#plan(zones, prefix, change, options);
     if (plan.misfits.length > 0) return plan;
-    const table = JSON.stringify(changed(zones, prefix, plan.after));
+    const table = JSON.stringify(tableAfter(zones, prefix, plan.after));
     const misfits = await this.#misfitsOf(prefix, table, options);
     return { ...plan, misfits };
   }
