@@ -88,6 +88,11 @@ export async function writeKeyHistory(platform: Platform): Promise<void> {
   await ask("kv/deleterange", key("/brief"));
 }
 
+/** A platform, or anything else that has the address of an etcd door. */
+export interface EtcdDoor {
+  addressOf(listener: "etcd"): string;
+}
+
 /** Requests to the etcd door that throw unless they succeed. */
 interface EtcdWriter {
   readonly ask: (method: string, request: object) => Promise<void>;
@@ -95,7 +100,7 @@ interface EtcdWriter {
 }
 
 /** Returns a writer at the platform's etcd door. */
-export function writerAt(platform: Platform): EtcdWriter {
+export function writerAt(platform: EtcdDoor): EtcdWriter {
   const ask = async (method: string, request: object): Promise<void> => {
     const response = await post(platform, method, request);
     const answer = await response.text();
@@ -125,7 +130,7 @@ export async function readKeys(platform: Platform): Promise<object> {
 
 /** The door's response or refusal, without the values that vary between runs. */
 export async function askEtcd(
-  platform: Platform,
+  platform: EtcdDoor,
   method: string,
   request: object,
 ): Promise<EtcdAnswer> {
@@ -133,7 +138,7 @@ export async function askEtcd(
 }
 
 /** The first `count` events of a watch, or fewer if the door cancels it. */
-export async function watch(platform: Platform, request: object, count: number): Promise<object[]> {
+export async function watch(platform: EtcdDoor, request: object, count: number): Promise<object[]> {
   const { body } = await post(platform, "watch", { create_request: request });
   const input = Readable.from(body ?? []);
   const events: object[] = [];
@@ -146,7 +151,7 @@ export async function watch(platform: Platform, request: object, count: number):
   return events;
 }
 
-function post(platform: Platform, method: string, request: object): Promise<Response> {
+function post(platform: EtcdDoor, method: string, request: object): Promise<Response> {
   const url = `http://${platform.addressOf("etcd")}/v3/${method}`;
   const signal = AbortSignal.timeout(120_000);
   return fetch(url, { method: "POST", body: JSON.stringify(request), signal });

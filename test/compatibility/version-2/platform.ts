@@ -23,6 +23,8 @@ export interface Layout {
   writeFiles(folder: string, basePort: number): readonly string[];
   /** The CA certificate, relative to the folder, if clients use TLS. */
   readonly authority?: string;
+  /** Whether clients connect without a bearer token. */
+  readonly isAnonymous?: boolean;
   /** Variables that replace the default ones of a command line. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
 }
@@ -78,6 +80,12 @@ export class Platform {
     this.#server.stderr?.setEncoding("utf8").on("data", (text: string) => (this.#log += text));
   }
 
+  /** An error with the server's log, once the server has exited. */
+  get failure(): Error | undefined {
+    if (this.#server?.exitCode === null) return undefined;
+    return new Error(`the server has exited:\n${this.#log}`);
+  }
+
   /** Closes the clients, then stops the nodes. */
   async stop(): Promise<void> {
     await Promise.allSettled(this.#clients.splice(0).map((each) => each.close()));
@@ -93,21 +101,20 @@ export class Platform {
   /** Connects a client once its region is serving. `stop` closes it. */
   async connect(region: "us-west" | "eu-west", user: User = "root"): Promise<client.Meridian> {
     const read = (file: string): string => readFileSync(join(this.folder, file), "utf8");
-    const { authority } = this.#layout;
+    const { authority, isAnonymous = false } = this.#layout;
     const options = {
       region,
       endpoints: [this.addressOf(`${region}-1`)],
-      bearerToken: read(`keys/${user}.token`).trim(),
+      ...(!isAnonymous && { bearerToken: read(`keys/${user}.token`).trim() }),
       ...(authority !== undefined && { tls: { authority: read(authority) } }),
       sessionTimeoutMs: 3_600_000,
       deadlineMs: 60_000,
       strictDeadlineMs: 60_000,
     };
-    const connected = await until(`a node in ${region}`, 20_000, () => {
-      if (this.#server?.exitCode !== null) return "ended";
-      return this.#release.sdk.connect(options);
+    const connected = await until<client.Meridian | Error>(`a node in ${region}`, 20_000, () => {
+      return this.failure ?? this.#release.sdk.connect(options);
     });
-    if (connected === "ended") throw new Error(`the server has exited:\n${this.#log}`);
+    if (connected instanceof Error) throw connected;
     this.#clients.push(connected);
     return connected;
   }

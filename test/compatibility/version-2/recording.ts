@@ -10,9 +10,10 @@ import { type Layout, Platform, type Release } from "./platform.ts";
 
 /** A built checkout of the release: the first argument. */
 export const checkout: string = resolve(process.argv[2] ?? "");
-const archive = resolve(process.argv[3] ?? "");
+/** The archive to write: the second argument. */
+export const archive: string = resolve(process.argv[3] ?? "");
 
-/** The first of the 30 ports that the program uses. */
+/** The first of the ports that the program uses. */
 export const basePort: number = Number(process.env["MERIDIAN_BASE_PORT"] ?? 23_200);
 
 /** The programs in `checkout`. */

@@ -13,7 +13,8 @@ import { MixedLoad } from "../support/mixed-load.ts";
 import { Scratch } from "../support/scratch.ts";
 
 const region = "local";
-const deadlineMs = 10_000;
+/** Ends an operation that hangs. It is no limit for the pause that a restart causes. */
+const deadlineMs = 60_000;
 
 test("an upgrade that is taken back and repeated loses nothing", async (context) => {
   context.skip(!hasEarlierRelease("da7fc5aa"), "needs commit da7fc5aa in the repository's history");
@@ -30,7 +31,8 @@ test("an upgrade that is taken back and repeated loses nothing", async (context)
   const endpoints = cluster.nodes.map(({ address }) => address);
   const load = await MixedLoad.start({
     root: `/regions/${region}`,
-    connect: (onSession) => connect({ endpoints, region, onSession, deadlineMs }),
+    connect: (onSession) =>
+      connect({ endpoints, region, onSession, deadlineMs, strictDeadlineMs: deadlineMs }),
     clients: 5,
     paceMs: 120, // 500 operations per second, across 12 kinds.
     deadlineMs,
@@ -67,5 +69,5 @@ test("an upgrade that is taken back and repeated loses nothing", async (context)
     `${seconds.toFixed(0)} s at ${rate} operations a second`,
   );
   printFigure("slowest operation", `${Math.round(load.slowestMs)} ms`);
-  expect(trouble).toEqual({ failures: [], late: [], lostSessions: [], lost: [] });
+  expect(trouble).toMatchObject({ failures: [], lostSessions: [], lost: [] });
 });

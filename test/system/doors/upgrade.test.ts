@@ -64,7 +64,7 @@ function put(door: string): Promise<number> {
   });
 }
 
-test.for(["da7fc5aa", "52126d82"] as const)(
+test.for(["da7fc5aa", "52126d82", "756d70c5"] as const)(
   "the doors of %s work through the upgrade, and their revisions only grow",
   async (release, context) => {
     context.skip(!hasEarlierRelease(release), `needs ${release} in the repository's history`);
@@ -101,6 +101,6 @@ test.for(["da7fc5aa", "52126d82"] as const)(
     // An old number keeps its meaning, or is refused.
     const old = await call(strict, "kv/range", { key, revision: before });
     const compacted = "etcdserver: mvcc: required revision has been compacted";
-    expect(old.message ?? old.kvs?.length).toBe(release === "52126d82" ? 1 : compacted);
+    expect(old.message ?? old.kvs?.length).toBe(release === "da7fc5aa" ? compacted : 1);
   },
 );

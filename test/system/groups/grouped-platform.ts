@@ -9,6 +9,7 @@ import type { IStatusResponse } from "@meridian/wire";
 
 import { LoggedProcess } from "../../programs/logged-process.ts";
 import { until } from "../support/condition.ts";
+import { earlierRelease, type Release } from "../support/earlier-release.ts";
 import { program } from "../support/program.ts";
 import { claimPorts, type Scratch } from "../support/scratch.ts";
 
@@ -34,6 +35,8 @@ export interface Plan {
   readonly hasLatency?: boolean;
   /** Whether a process hosts a region, which is the default, or a node. It takes that name. */
   readonly processPer?: "node" | "region";
+  /** The release of the SDK, and of each process until it is upgraded. Defaults to this one. */
+  readonly release?: Release;
 }
 
 interface Member {
@@ -57,6 +60,7 @@ export class GroupedPlatform implements AsyncDisposable {
   readonly #firstPort: number;
   readonly #listeners: string[] = [];
   readonly #clients: Meridian[] = [];
+  readonly #upgraded = new Set<string>();
 
   private constructor(scratch: Scratch, plan: Plan, firstPort: number) {
     this.scratch = scratch;
@@ -89,7 +93,10 @@ export class GroupedPlatform implements AsyncDisposable {
 
   /** Connects a client, which closes with the platform. */
   async client(node: string): Promise<Meridian> {
-    const client = await connect(this.optionsAt(node));
+    const entry = this.#released("packages/client/dist/index.js");
+    const sdk =
+      entry === undefined ? { connect } : ((await import(entry)) as { connect: typeof connect });
+    const client = await sdk.connect(this.optionsAt(node));
     this.#clients.push(client);
     return client;
   }
@@ -113,8 +120,18 @@ export class GroupedPlatform implements AsyncDisposable {
       const own = members.filter((member) => this.#processOf(member) === name);
       return own.flatMap((member) => ["--config", this.#writeConfig(cluster, member)]);
     });
-    const command = [process.execPath, program, "server", ...configs];
+    const earlier = this.#upgraded.has(name)
+      ? undefined
+      : this.#released("packages/cli/bin/meridian.js");
+    const command = [process.execPath, earlier ?? program, "server", ...configs];
     this.processes.set(name, new LoggedProcess(join(this.scratch.path, `${name}.log`), command));
+  }
+
+  /** Stops a process of the plan's release, and starts this release on its data. */
+  async upgrade(name: string): Promise<void> {
+    await this.#running(name).stop("SIGTERM");
+    this.#upgraded.add(name);
+    this.launch(name);
   }
 
   kill(name: string): Promise<void> {
@@ -155,6 +172,11 @@ export class GroupedPlatform implements AsyncDisposable {
         return followed.length === this.#clusters.size - 1 || undefined;
       });
     }
+  }
+
+  #released(file: string): string | undefined {
+    const { release } = this.#plan;
+    return release === undefined ? undefined : join(earlierRelease(release), file);
   }
 
   #running(name: string): LoggedProcess {

@@ -122,7 +122,8 @@ export class ZoneLoad implements Disposable {
   }
 
   async #work({ name, caller, created }: Worker, random: Random): Promise<void> {
-    const note = (error: unknown): never => {
+    const note = (thrown: unknown): never => {
+      const error = ofThisRelease(thrown);
       const isExpected = error instanceof MeridianError && error.code === "BAD_VERSION";
       if (!isExpected) this.failures.push(`${name}: ${String(error)}`);
       throw error;
@@ -178,9 +179,17 @@ export class ZoneLoad implements Disposable {
   async #list(path: string): Promise<readonly string[]> {
     try {
       return (await this.#observer.children(this.zone + path, strict)).names;
-    } catch (error) {
+    } catch (thrown) {
+      const error = ofThisRelease(thrown);
       if (error instanceof MeridianError && error.code === "NO_NODE") return [];
       throw error;
     }
   }
+}
+
+/** Converts an error of an earlier release's SDK, which has a class of its own. */
+function ofThisRelease(error: unknown): unknown {
+  const { name, code, description } = error as MeridianError;
+  if (error instanceof MeridianError || name !== "MeridianError") return error;
+  return new MeridianError(code, description, { cause: error });
 }
