@@ -14,17 +14,13 @@ export function seenByAll(
   const { regions, cluster: own } = tree;
   const seen: Position[] = [];
   for (const cluster of regions) {
-    const indexes = regions
-      .filter((by) => by !== cluster && !without.includes(by))
-      .map((by) => {
-        return by === own
-          ? (tree.cursors().get(cluster)?.index ?? 0)
-          : pullers.get(by)?.seenOf(cluster);
-      });
-    if (indexes.includes(undefined)) return undefined;
-    // In a single-region platform, no other region needs to see the writes.
-    const most = cluster === own ? tree.appliedIndex : Infinity;
-    const index = Math.min(most, ...(indexes as readonly number[]));
+    const others = regions
+      .filter((by) => by !== cluster && by !== own && !without.includes(by))
+      .map((by) => pullers.get(by)?.seenOf(cluster));
+    if (others.includes(undefined)) return undefined;
+    // This region always counts, even while it is listed as away.
+    const here = cluster === own ? tree.appliedIndex : (tree.cursors().get(cluster)?.index ?? 0);
+    const index = Math.min(here, ...(others as readonly number[]));
     const { incarnation } = tree.cursors().get(cluster) ?? tree;
     seen.push({ cluster, incarnation, index });
   }
