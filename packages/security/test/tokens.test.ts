@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openChannel, serve } from "@meridian/transport";
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from "jose";
-import { afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeAll, expect, test, vi } from "vitest";
 import { createSecretToken, TokenBook, type TokenSettings } from "../src/index.ts";
 
 const closing: (() => unknown)[] = [];
@@ -37,8 +37,8 @@ function directory(): string {
 }
 
 /** The issuer's key server, which can be cut off. */
-async function keyServer(): Promise<{ readonly url: string; readonly close: () => void }> {
-  const key = { ...(await exportJWK(keys.publicKey)), kid: "1", alg: "ES256" };
+async function keyServer() {
+  let key = { ...(await exportJWK(keys.publicKey)), kid: "1", alg: "ES256" };
   const server = createServer((_, response) => response.end(JSON.stringify({ keys: [key] })));
   await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
   const close = (): void => {
@@ -46,7 +46,10 @@ async function keyServer(): Promise<{ readonly url: string; readonly close: () =
     server.closeAllConnections();
   };
   closing.push(close);
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`, close };
+  const rotate = async (): Promise<void> => {
+    key = { ...(await exportJWK(others.publicKey)), kid: "2", alg: "ES256" };
+  };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`, close, rotate };
 }
 
 async function book(settings: Partial<TokenSettings>, data?: string): Promise<TokenBook> {
@@ -83,6 +86,27 @@ test("a token proves its subject and groups, also while its issuer is cut off", 
   expect(await first.verify(await sign({ jti: "2" }))).toEqual(proved);
   const restarted = await book(settings, data);
   expect(await restarted.verify(await sign({ jti: "3" }))).toEqual(proved);
+});
+
+test.each([
+  ["a token with the new key", "2", true],
+  ["a token with an unknown key", "9", true],
+  ["a fetch that could not be saved", "2", false],
+])("a withdrawn key stays refused after %s and a restart", async (_, kid, isSaved) => {
+  const { url, close, rotate } = await keyServer();
+  const data = directory();
+  const settings = { issuers: [{ issuer, jwks: url, audience }] };
+  const first = await book(settings, data);
+  await first.verify(await sign());
+  await rotate();
+  if (!isSaved) mkdirSync(join(data, `${readdirSync(data)[0]}.part`));
+  using _later = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 31_000);
+  await Promise.allSettled([first.verify(await sign({}, { key: others.privateKey, kid }))]);
+  close();
+  const restarted = await book(settings, data);
+  await expect(restarted.verify(await sign())).rejects.toThrow(/no such key|cannot be verified/);
+  const next = restarted.verify(await sign({}, { key: others.privateKey, kid: "2" }));
+  expect(await next.then(Boolean, () => false)).toBe(isSaved);
 });
 
 test.each<[string, () => Promise<string>, RegExp]>([

@@ -1,4 +1,5 @@
-import { readFileSync, renameSync, unwatchFile, watchFile, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, rmSync, unwatchFile, watchFile, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import type { JSONWebKeySet, JWKSCacheInput, JWTVerifyGetKey } from "jose";
 import { readTextFile } from "../text-file.ts";
 
@@ -33,17 +34,29 @@ export async function openIssuerKeys(source: KeySource): Promise<IssuerKeys> {
 
 async function remoteKeys({ jwks, cache, onFault }: KeySource): Promise<IssuerKeys> {
   const { createRemoteJWKSet, jwksCache } = await import("jose");
-  const known = cache === undefined ? {} : readCache(cache);
-  const find = createRemoteJWKSet(new URL(jwks), {
+  const known: JWKSCacheInput = cache === undefined ? {} : readCache(cache);
+  const remote = createRemoteJWKSet(new URL(jwks), {
     cacheMaxAge: Infinity,
     cooldownDuration: cooldownMs,
     timeoutDuration: fetchMs,
     [jwksCache]: known,
   });
+  let saved = known.jwks;
+  const save = (): void => {
+    if (cache === undefined || known.jwks === saved) return;
+    saved = known.jwks;
+    try {
+      writeCache(cache, known);
+    } catch (error) {
+      onFault(new Error(`cannot save the keys from ${jwks}: ${(error as Error).message}`));
+    }
+  };
+  // jose also fetches the keys by itself, for a token with an unknown key ID.
+  const find: JWTVerifyGetKey = (header, token) => remote(header, token).finally(save);
   const refresh = async (): Promise<void> => {
     try {
-      await find.reload();
-      if (cache !== undefined) writeWhole(cache, JSON.stringify(known));
+      await remote.reload();
+      save();
     } catch (error) {
       onFault(new Error(`cannot refresh the keys from ${jwks}: ${(error as Error).message}`));
     }
@@ -88,7 +101,13 @@ function readCache(path: string): JWKSCacheInput {
   }
 }
 
-function writeWhole(path: string, text: string): void {
-  writeFileSync(`${path}.part`, text, { mode: 0o600, flush: true });
-  renameSync(`${path}.part`, path);
+/** Replaces the cached keys. If that fails, outdated keys are deleted: one may be withdrawn. */
+function writeCache(path: string, keys: JWKSCacheInput): void {
+  try {
+    writeFileSync(`${path}.part`, JSON.stringify(keys), { mode: 0o600, flush: true });
+    renameSync(`${path}.part`, path);
+  } catch (error) {
+    if (!isDeepStrictEqual(readCache(path).jwks, keys.jwks)) rmSync(path, { force: true });
+    throw error;
+  }
 }
