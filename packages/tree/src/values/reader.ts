@@ -37,6 +37,11 @@ export class ValueReader {
     visitKeys(this.#state.nodes, root, range, (key, node) => visit(key, () => this.#valueOf(node)));
   }
 
+  /** Whether a session owns a node with a matching path, in this cluster's zones or its mirrors. */
+  ownsSome(session: number, matches: (path: string) => boolean): boolean {
+    return !this.#state.nodes.ownedBy(session).visit(undefined, ({ path }) => !matches(path));
+  }
+
   /** Lists up to `limit` children of a node in code unit order, starting at the name `from`. */
   list(path: string, from: string, limit: number): readonly Listed[] {
     const listed: Listed[] = [];

@@ -10,7 +10,7 @@ import type {
   LeaseRequest,
   LeaseTimeToLiveRequest,
 } from "../protocol/messages.ts";
-import { EtcdError, meridianCodeOf, refusal } from "../protocol/status.ts";
+import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
 import { leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
 import { refuse, type Store } from "../store/store.ts";
 import type { LeaseAccess } from "./lease-access.ts";
@@ -76,10 +76,14 @@ export class LeaseService {
     const { caller } = call.request;
     const { isEnforcing } = this.#guard;
     // A follower may have the lease but not yet its latest keys.
-    if (isEnforcing) await this.#store.catchUp();
+    await this.#store.catchUp();
     const id = bigintOf(request.ID);
-    const found = await this.#find(id);
+    const found = this.#store.lease(id);
     if (found === undefined) throw refusal("leaseNotFound");
+    if (this.#store.hasKeysOutside(found.session)) {
+      const message = "meridian: the lease also has keys of another store; let it expire";
+      throw new EtcdError(StatusCode.FAILED_PRECONDITION, message);
+    }
     if (isEnforcing) this.#guard.checkKeys("erase", this.#access.keysOf(found.session), caller);
     const session = sessionOf(id);
     const { endedSessions, index } = await this.#store.submit(
@@ -136,10 +140,13 @@ export class LeaseService {
     };
   }
 
-  /** Lists all leases. As in etcd, a user needs permission to read all of their keys. */
+  /** Lists the store's leases. As in etcd, a user needs permission to read all of their keys. */
   async leases(_request: object, { request: { caller } }: EtcdCall): Promise<object> {
     await this.#store.catchUp();
-    const sessions = [...this.#store.tree.sessions()].filter((session) => leaseOf(session));
+    const sessions = [...this.#store.tree.sessions()].filter((session) => {
+      const lease = leaseOf(session);
+      return lease !== undefined && this.#store.lease(lease.id) !== undefined;
+    });
     if (this.#guard.accounts.enabled && !this.#guard.mayManage(caller)) {
       const keys = sessions.flatMap((session) => this.#access.keysOf(session));
       this.#guard.checkKeys("read", keys, caller);
@@ -211,11 +218,5 @@ export class LeaseService {
     } catch (error) {
       throw error instanceof EtcdError ? refusal("leaderFailed") : error;
     }
-  }
-
-  /** Finds a lease and its session. On a miss, catches up and retries: the lease may be new. */
-  async #find(id: bigint): Promise<ReturnType<Store["lease"]>> {
-    if (this.#store.lease(id) === undefined) await this.#store.catchUp();
-    return this.#store.lease(id);
   }
 }

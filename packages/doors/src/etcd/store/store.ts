@@ -8,6 +8,7 @@ import {
 import {
   type Applied,
   directoryOf,
+  isWithin,
   type Key,
   keyAt,
   type KeyRange,
@@ -139,14 +140,24 @@ export class Store {
 
   /** The key of a path; undefined if no key maps to it. */
   keyAt(path: string): Key | undefined {
-    return keyAt(this.root, path);
+    return isWithin(path, this.root) ? keyAt(this.root, path) : undefined;
   }
 
-  /** Looks up a lease and its session in local state. Sessions that are not leases are ignored. */
+  /**
+   * Looks up a lease and its session in local state. Stores in one cluster share its sessions, so a
+   * lease whose keys are all outside the root is ignored, as are sessions that are not leases.
+   */
   lease(id: bigint): { readonly session: Session; readonly lease: Lease } | undefined {
     const session = this.tree.session(sessionOf(id));
     const lease = session && leaseOf(session);
-    return session && lease?.id === id ? { session, lease } : undefined;
+    if (session === undefined || lease?.id !== id) return undefined;
+    const hasKeys = this.tree.values.ownsSome(session.id, (path) => isWithin(path, this.root));
+    return hasKeys || !this.hasKeysOutside(session) ? { session, lease } : undefined;
+  }
+
+  /** Whether ending a lease's session would delete keys of another store. */
+  hasKeysOutside({ id }: Session): boolean {
+    return this.tree.values.ownsSome(id, (path) => !isWithin(path, this.root));
   }
 
   /** Converts a value to the form that clients receive. @throws {EtcdError} if its ACL hides it. */
