@@ -136,6 +136,7 @@ export { isInGroup, type Ownership, type Zone } from "./zones/zone.ts";
 export type { ZoneViolation } from "./zones/zone-fit.ts";
 export {
   defaultReplicate,
+  expandPrefix,
   globalCluster,
   groupOf,
   groupsPath,

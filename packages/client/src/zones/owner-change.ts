@@ -28,7 +28,7 @@ export interface TableChange {
 
 type Zones = readonly ZoneSettings[];
 
-/** A path that a change gives to another owner. An eventual zone has no owner. */
+/** A path that a change takes from a cluster that writes it. An eventual zone has no owner. */
 interface Handover {
   readonly path: string;
   readonly old: ZoneSettings;
@@ -81,9 +81,13 @@ function handoversOf(
 ): readonly Handover[] {
   const next = zonesWith(zones, prefix, after);
   return rootsOf(prefix, regions).flatMap((path) => {
-    const old = settingsAt(zones, path);
-    const [owner, heir] = [ownerOf(old), ownerOf(settingsAt(next, path))];
-    return old === undefined || owner === heir ? [] : { path, old, owner, heir };
+    const [old, now] = [settingsAt(zones, path), settingsAt(next, path)];
+    if (old === undefined) return [];
+    const [owner, heir] = [ownerOf(old), ownerOf(now)];
+    const remaining = holdersOf(now ?? {}, regions);
+    const isLeft =
+      owner === undefined && holdersOf(old, regions).some((it) => !remaining.includes(it));
+    return owner === heir && !isLeft ? [] : { path, old, owner, heir };
   });
 }
 

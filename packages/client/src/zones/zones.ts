@@ -159,6 +159,11 @@ export class Zones {
       const file = await readZones(this.#context.client, options);
       const check = () => this.#plan(file.zones, prefix, change, options).then(refuseMisfits);
       const plan = await check();
+      // Closing an eventual zone stops its writes everywhere, so a hopeless change must not begin.
+      if (plan.before?.consistency === "eventual") {
+        const table = JSON.stringify(tableAfter(file.zones, prefix, plan.after));
+        refuseMisfits({ ...plan, misfits: await this.#misfitsOf(prefix, table, options) });
+      }
       try {
         await writeChange(this.#context, { file, prefix, after: plan.after, check }, options);
       } catch (error) {

@@ -8,6 +8,7 @@ import { noLeader } from "../redirect.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { UnnumberedOutcome } from "../writes/writes.ts";
+import { tablePosition } from "./table-position.ts";
 import type { ZoneEntry } from "./zone-entries.ts";
 
 /** The new contents of tables, by path. Each is serialized as JSON. */
@@ -42,8 +43,7 @@ export class Tables {
 
   /** The position that a cluster must reach to have the same zone table as this node. */
   get position(): Position {
-    const { place, incarnation, tree } = this.#member;
-    return { cluster: place.cluster, incarnation, index: tree.stat(zonesPath)?.mzxid ?? 0 };
+    return tablePosition(this.#member);
   }
 
   /** Waits until this node has the current tables. */

@@ -9,14 +9,19 @@ import {
   type ZoneViolation,
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import type { Clock } from "../clock.ts";
+import { RegionsAsked } from "../platform/regions-asked.ts";
+import { tablePosition } from "../platform/table-position.ts";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
+import { type Departure, departuresIn, faultOfDeparture } from "./leaving-regions.ts";
 import { faultOfSites, groupsOf, type Sites, sitesOf } from "./zone-sites.ts";
 
 /** The dependencies of `ZoneCheck`. */
 export interface ZoneCheckOptions {
-  readonly member: Pick<ServingNode, "place" | "tree">;
+  readonly member: Pick<ServingNode, "place" | "tree" | "incarnation">;
+  readonly clock: Clock;
   readonly topology: () => readonly TopologyNode[];
   readonly others: OtherClusters;
 }
@@ -58,8 +63,23 @@ export class ZoneCheck {
     const ended = [...known.values()];
     isRuledAnew ||= ended.some((zone) => !isRuledAlike(zone, rulesAt(table, zone)));
     const asked = this.#groupsAffected(table, sites).map((group) => this.#ask(group, bytes));
+    const departures = departuresIn(member.tree, table);
+    asked.push(...departures.map((departure) => this.#confirm(departure, bytes)));
     const found = await Promise.all([isRuledAnew ? this.#violation(table, bytes) : [], ...asked]);
     return found.flat().find((violation) => violation !== undefined);
+  }
+
+  /** What a region would lose by purging an eventual zone. */
+  async #confirm(departure: Departure, table: Uint8Array): Promise<readonly ZoneViolation[]> {
+    const { member, others, clock } = this.#options;
+    const asked = new RegionsAsked(others, () => tablePosition(member), clock);
+    try {
+      const fault = await faultOfDeparture(departure, asked);
+      return fault ? [fault] : await this.#ask(departure.region, table, true);
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      return [{ path: departure.path, reason: error.description }];
+    }
   }
 
   /** The groups that would drop a zone without a move, or that a residency would newly bind. */
@@ -85,16 +105,22 @@ export class ZoneCheck {
     return [own, ...(await Promise.all(asked))].flat()[0] ?? tree.zoneViolations(table)[0];
   }
 
-  /** The conflicts in another cluster. A group must respond, since it may have the only copy. */
-  async #ask(region: string, table: Uint8Array): Promise<readonly ZoneViolation[]> {
+  /** The conflicts in another cluster. One that may have the only copy must respond. */
+  async #ask(
+    region: string,
+    table: Uint8Array,
+    isNeeded = false,
+  ): Promise<readonly ZoneViolation[]> {
     try {
       const request = { fitZones: { table, everywhere: false } };
       const { response } = await this.#options.others.execute(region, request, answerMaxMs);
       return response?.zoneFit?.misfits ?? [];
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
-      const reason = `group ${region} must confirm the change, but does not respond: try again`;
-      return this.#options.member.tree.isGroup(region) ? [{ path: zonesPath, reason }] : [];
+      const isGroup = this.#options.member.tree.isGroup(region);
+      const name = isGroup ? `group ${region}` : region;
+      const reason = `${name} must confirm the change, but does not respond: try again`;
+      return isGroup || isNeeded ? [{ path: zonesPath, reason }] : [];
     }
   }
 }

@@ -6,6 +6,8 @@ import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import { changedPrefixes } from "./zone-switch.ts";
 import { tablesPath } from "./growth.ts";
+import { mayHold } from "./residency.ts";
+import type { Ownership } from "./zone.ts";
 import { expandPrefix, globalCluster, regionTemplate, type ZoneTable } from "./zone-table.ts";
 
 /** A node that conflicts with a proposed zone table. */
@@ -23,8 +25,8 @@ const unmoved =
 
 /**
  * Finds this cluster's nodes that conflict with a proposed zone table: their owner would change
- * without a move, or their value is invalid under the new policy. Returns at most ten, from the
- * first 100,000 nodes.
+ * without a move, no region would keep them, or their value is invalid under the new policy.
+ * Returns at most ten, from the first 100,000 nodes.
  */
 export function zoneViolations(state: State, table: ZoneTable): readonly ZoneViolation[] {
   // Nodes that either table requires have no owner of their own.
@@ -80,7 +82,7 @@ function changedRoots({ nodes, zones, regions }: State, table: ZoneTable): reado
 }
 
 function reasonOf(
-  { zones, cluster }: State,
+  { zones, cluster, regions }: State,
   table: ZoneTable,
   { path, data, dataLength, owner }: Znode,
   implied: ReadonlySet<string>,
@@ -90,12 +92,27 @@ function reasonOf(
   if (before.cluster !== undefined && before.cluster !== cluster) return undefined;
   // A region that hands its tables to the global tier has copied them there.
   if (after.cluster === globalCluster && isWithin(path, tablesPath)) return undefined;
+  const isEmptyRoot = dataLength === 0 && owner === undefined && implied.has(path);
   if (before.cluster !== after.cluster) {
     const hasMoved = after.zone.moved !== undefined && after.zone.moved.from === before.cluster;
-    const isEmptyRoot = dataLength === 0 && owner === undefined && implied.has(path);
     return hasMoved || isEmptyRoot ? undefined : unmoved;
   }
+  if (after.cluster !== undefined) return undefined;
   const { conflict } = after.zone;
-  if (after.cluster !== undefined || conflict === before.zone.conflict) return undefined;
-  return unfitData(conflict, data);
+  const purged = isEmptyRoot ? undefined : faultOfHolders(before, after, regions);
+  return purged ?? (conflict === before.zone.conflict ? undefined : unfitData(conflict, data));
+}
+
+/** Refuses a residency under which every region that has an eventual node would purge it. */
+function faultOfHolders(
+  before: Ownership,
+  after: Ownership,
+  regions: readonly string[],
+): string | undefined {
+  const holders = regions.filter((region) => mayHold(before, region));
+  if (holders.some((region) => mayHold(after, region))) return undefined;
+  return (
+    `the data is only in ${holders.join(", ")}, and would be purged: ` +
+    "first add the new regions to the residency, then remove the old ones"
+  );
 }
