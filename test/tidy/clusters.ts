@@ -4,7 +4,7 @@ import { type Source, nameOf } from "./syntax.ts";
 
 /** The packages that route, store or serve data. Tools may name the global tier to a person. */
 const dataPath =
-  /^packages\/((client|doors|edge|global|region|replica|server|serving|tree)\/src\/.*)\.ts$/;
+  /^packages\/((client|doors|edge|global|region|replica|server|serving|tree|zones)\/src\/.*)\.ts$/;
 
 /** The files that treat the global tier specially, mostly as the keeper of the system tables. */
 const exempt: ReadonlySet<string> = new Set([
@@ -33,7 +33,7 @@ const exempt: ReadonlySet<string> = new Set([
   "tree/src/zones/growth",
   "tree/src/zones/zone-fit",
   "tree/src/zones/zone-switch",
-  "tree/src/zones/zone-table",
+  "zones/src/schema",
 ]);
 
 /**

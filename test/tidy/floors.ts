@@ -2,19 +2,20 @@ import { dirname, join } from "node:path/posix";
 import { type Breach, type TextFile, breach } from "./repository.ts";
 import { type Import, type Source, imports } from "./syntax.ts";
 
-const pure = ["consensus", "merge", "tree"];
+const pure = ["consensus", "merge", "tree", "zones"];
 
 /** The sibling packages that each package may import, lowest layer first. */
 export const floors: Readonly<Record<string, readonly string[]>> = {
   consensus: [],
   merge: [],
   input: [],
-  tree: ["merge"],
+  zones: ["merge"],
+  tree: ["merge", "zones"],
   wire: [],
   storage: ["consensus"],
   transport: ["consensus", "wire"],
-  serving: ["consensus", "merge", "transport", "tree", "wire"],
-  client: ["merge", "transport", "wire"],
+  serving: ["consensus", "merge", "transport", "tree", "wire", "zones"],
+  client: ["merge", "transport", "wire", "zones"],
   security: ["input", "transport"],
   replica: ["consensus", "serving", "storage", "transport", "tree", "wire"],
   admin: ["client", "tree", "wire"],
@@ -48,7 +49,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "tree",
     "wire",
   ],
-  migrate: ["admin", "backup", "client", "connectors", "input", "tree"],
+  migrate: ["admin", "backup", "client", "connectors", "input", "tree", "zones"],
   fleet: [
     "admin",
     "bench",

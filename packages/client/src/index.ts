@@ -102,8 +102,7 @@ export type { JsonValue } from "./recipes/shared-values/parts.ts";
 export { ReplicatedMap } from "./recipes/shared-values/replicated-map.ts";
 export { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 export { Siblings } from "./recipes/shared-values/siblings.ts";
-export { Zones, type ZoneChange, type ZonePlan } from "./zones/zones.ts";
-export type { MovedHome, ZoneSettings } from "./zones/zone-settings.ts";
+export { type ZonePlan, Zones } from "./zones/zones.ts";
 export type {
   HomeMove,
   HomeMoveOptions,
@@ -172,3 +171,4 @@ export { decodeToken, encodeToken } from "./causality/token.ts";
 export { Watch, WatchEvent, type WatchKindName, type WatchOptions } from "./watch/watch.ts";
 export { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 export type { RecipeClient } from "./recipes/recipe-context.ts";
+export type { MovedHome, ZoneChange, ZoneSettings } from "@meridian/zones";

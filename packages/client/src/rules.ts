@@ -30,4 +30,4 @@ export {
 } from "./routing/route.ts";
 export { passedOn, worse } from "./routing/route-errors.ts";
 export type { ZonePolicy } from "./routing/zone-table.ts";
-export { zoneOf } from "./zones/zone-choice.ts";
+export { zoneOf } from "@meridian/zones";

@@ -1,11 +1,10 @@
-import { accessPath } from "./access/access-table.ts";
 import { revocationsPath } from "./access/revocations.ts";
 import { exceedsFirstBounds } from "./bounds.ts";
 import type { Command, NodeOperation, Operation } from "./command.ts";
 import { utf8Text } from "@meridian/merge";
+import { accessPath, parseZones, zonesPath, type ZoneTable } from "@meridian/zones";
 import { absencesPath } from "./zones/absences.ts";
 import { regionsPath } from "./zones/region-list.ts";
-import { parseZones, type ZoneTable, zonesPath } from "./zones/zone-table.ts";
 import { withoutNull } from "./nodes/without-null.ts";
 
 /**

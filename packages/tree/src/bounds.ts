@@ -1,6 +1,6 @@
+import { firstPathBounds, type PathBounds, pathBounds, validatePathIn } from "@meridian/zones";
 import type { Change } from "./change.ts";
 import type { Command, NodeOperation, Operation } from "./command.ts";
-import { firstPathBounds, pathBounds, type PathBounds, validatePathIn } from "./nodes/path.ts";
 import { utf8Length } from "./utf8.ts";
 import type { ValueOperation } from "./values/operation.ts";
 

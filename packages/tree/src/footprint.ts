@@ -1,9 +1,9 @@
+import { tablesPath } from "@meridian/zones";
 import type { NodeOperation, Operation } from "./command.ts";
 import { heapBytesOf } from "./nodes/access-list.ts";
 import type { NodeStore } from "./nodes/node-store.ts";
 import type { State } from "./state.ts";
 import type { ValueOperation } from "./values/operation.ts";
-import { tablesPath } from "./zones/growth.ts";
 
 /**
  * Estimates of a tree's memory and disk usage. They depend only on its content, so all members

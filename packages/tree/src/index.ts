@@ -1,7 +1,6 @@
 export { AccessRules, isAdministrator, isSuper, type Permit } from "./access/access-rules.ts";
 export {
   type AccessBinding,
-  accessPath,
   type AccessRule,
   type AccessTable,
   faultOfIdentity,
@@ -50,7 +49,6 @@ export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";
-export { isWithin, joinPath, nameOf, parentOf, validatePath } from "./nodes/path.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";
 export { receiptOf } from "./provisional/provisional-commands.ts";
 export {
@@ -59,7 +57,7 @@ export {
   type Settlement,
 } from "./provisional/provisional-writes.ts";
 export type { QuotaRecord, QuotaUsage } from "./quotas/quota-meter.ts";
-export { type Quota, quotasPath } from "./quotas/quota-table.ts";
+export type { Quota } from "./quotas/quota-table.ts";
 export type {
   Applied,
   Attached,
@@ -118,9 +116,7 @@ export {
 } from "./values/operation.ts";
 export { isOfRevision, passes } from "./values/value-test.ts";
 export { hasValueIn, type Value } from "./values/value.ts";
-export { type EdgeConsumer, mayCopy } from "./zones/edge-policy.ts";
-export { tablesPath, zonesAdopted, zonesHandedOver } from "./zones/growth.ts";
-export { mayHold } from "./zones/residency.ts";
+export { zonesAdopted, zonesHandedOver } from "./zones/growth.ts";
 export {
   parseRegions,
   type RegionEntry,
@@ -130,23 +126,41 @@ export {
 } from "./zones/region-list.ts";
 export { faultOfRegion } from "./zones/founding.ts";
 export { writtenPaths } from "./zones/withheld-writes.ts";
-export { faultOfAcks, otherHolders } from "./zones/acks.ts";
-export { fenceAfter, fenceOf, type Moved, moveKeys, type Moving } from "./zones/home-move.ts";
-export { isInGroup, type Ownership, type Zone } from "./zones/zone.ts";
 export type { ZoneViolation } from "./zones/zone-fit.ts";
-export {
-  defaultReplicate,
-  expandPrefix,
-  globalCluster,
-  groupOf,
-  groupsPath,
-  isUncovered,
-  parseZones,
-  ZoneTable,
-  zonesPath,
-} from "./zones/zone-table.ts";
 export type { Footprint } from "./footprint.ts";
 export { identityPath, platformOf } from "./zones/identity.ts";
 export type { CopyProgress } from "./remote/copies.ts";
 export { faultOfVoters, type GroupVoter } from "./groups/group-voters.ts";
 export { Holding, selectedBy, type ZoneSelection } from "./groups/holding.ts";
+export {
+  accessPath,
+  defaultReplicate,
+  type EdgeConsumer,
+  expandPrefix,
+  faultOfAcks,
+  fenceAfter,
+  fenceOf,
+  globalCluster,
+  groupOf,
+  groupsPath,
+  isInGroup,
+  isUncovered,
+  isWithin,
+  joinPath,
+  mayCopy,
+  mayHold,
+  type Moved,
+  moveKeys,
+  type Moving,
+  nameOf,
+  otherHolders,
+  type Ownership,
+  parentOf,
+  parseZones,
+  quotasPath,
+  tablesPath,
+  validatePath,
+  type Zone,
+  zonesPath,
+  ZoneTable,
+} from "@meridian/zones";

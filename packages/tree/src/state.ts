@@ -1,3 +1,4 @@
+import { globalCluster, isInGroup, ZoneTable } from "@meridian/zones";
 import type { AccessRules } from "./access/access-rules.ts";
 import { rulesInForce } from "./access/rules-in-force.ts";
 import { Authorities } from "./authority/authorities.ts";
@@ -27,9 +28,7 @@ import { Admissions } from "./zones/admissions.ts";
 import { type RegionEntry, stateIn } from "./zones/region-list.ts";
 import { switchRegions } from "./zones/region-switch.ts";
 import { mayBeHere } from "./zones/eviction.ts";
-import { globalCluster, ZoneTable } from "./zones/zone-table.ts";
 import { Holding } from "./groups/holding.ts";
-import { isInGroup } from "./zones/zone.ts";
 
 /** Limits for a tree. */
 export type TreeLimits = HistoryLimits & JournalLimits & RequestLimits;

@@ -1,5 +1,13 @@
 import { applyCommand } from "./apply-command.ts";
 import { concurrentValues, type ReplicatedValue, type Version } from "@meridian/merge";
+import {
+  type EdgeCopies,
+  fenceOf,
+  type Ownership,
+  type Zone,
+  zonesPath,
+  type ZoneTable,
+} from "@meridian/zones";
 import type { AccessRules } from "./access/access-rules.ts";
 import type { Authorities } from "./authority/authorities.ts";
 import type { Jumps } from "./authority/jumps.ts";
@@ -32,9 +40,6 @@ import { State, type TreeLimits } from "./state.ts";
 import type { AccessList } from "./nodes/access-list.ts";
 import { countBelow } from "./nodes/subtree-walk.ts";
 import type { Stat } from "./nodes/stat.ts";
-import type { Ownership, Zone } from "./zones/zone.ts";
-import type { EdgeCopies } from "./zones/edge-policy.ts";
-import { fenceOf } from "./zones/home-move.ts";
 import {
   type Branches,
   branchesOf,
@@ -46,7 +51,6 @@ import { type ZoneViolation, zoneViolations } from "./zones/zone-fit.ts";
 import type { RegionEntry } from "./zones/region-list.ts";
 import { standInFor } from "./zones/withheld-writes.ts";
 import { ValueReader } from "./values/reader.ts";
-import { type ZoneTable, zonesPath } from "./zones/zone-table.ts";
 import { Znode } from "./nodes/znode.ts";
 import { mirrorNodes, mirrorProgress, mirrorTransaction } from "./remote/edge-mirror.ts";
 import type { Holding } from "./groups/holding.ts";

@@ -1,7 +1,7 @@
+import { comparePaths } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { NodeStore } from "../src/nodes/node-store.ts";
 import { type NodeView, ViewLostError } from "../src/nodes/node-view.ts";
-import { comparePaths } from "../src/nodes/path.ts";
 import { Znode } from "../src/nodes/znode.ts";
 import { seeded } from "./support/random.ts";
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
+import { comparePaths } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { isWithin, joinPath, nameOf, parentOf, validatePath } from "../src/index.ts";
-import { comparePaths } from "../src/nodes/path.ts";
 import { text } from "./support/bytes.ts";
 import { Cluster, codeOf } from "./support/cluster.ts";
 

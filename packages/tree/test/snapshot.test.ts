@@ -1,7 +1,7 @@
 import fc from "fast-check";
+import { comparePaths } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { parentOf, type SnapshotRecord, type Stat, Tree, type TreeSnapshot } from "../src/index.ts";
-import { comparePaths } from "../src/nodes/path.ts";
 import { churn } from "./support/churn.ts";
 import { Cluster, codeOf, create, recordsOf, recordsWith, sliceOf } from "./support/cluster.ts";
 import { restored, set } from "./support/cluster.ts";

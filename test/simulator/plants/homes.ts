@@ -44,7 +44,7 @@ export const homePlants: readonly Plant[] = [
   {
     name: "fencing-tokens-fall-with-a-move",
     what: "the new home of a zone begins anew with fencing tokens",
-    file: "packages/tree/src/zones/home-move.ts",
+    file: "packages/zones/src/home-move.ts",
     find: "  return Math.max(0, tokenAt(old, fenceOf(zone)) - tokenAt(now, 0));",
     replace: "  return Math.max(0, tokenAt(old, fenceOf(zone)) * (1 - tokenAt(now, 0)));",
     scenario: "homes",

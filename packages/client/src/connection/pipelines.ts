@@ -1,8 +1,8 @@
+import { zonesPath } from "@meridian/zones";
 import type { Directory } from "../routing/directory.ts";
 import { type Destination, ownerOf } from "../routing/route.ts";
 import { MovedSessions, type PathHome } from "../sessions/moved-sessions.ts";
 import type { ClusterSession } from "../sessions/session.ts";
-import { zonesPath } from "../zones/zones-path.ts";
 import type { PipelineContext } from "./pipeline-context.ts";
 import { Pipeline } from "./pipeline.ts";
 

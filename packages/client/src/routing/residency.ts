@@ -9,9 +9,6 @@ export interface PolicyResidency {
   readonly isClosed?: boolean;
 }
 
-/** Placeholder for any region name, in a path component or a residency list. */
-export const TEMPLATE = "{region}";
-
 /** Whether a zone's data may be stored in a region. */
 export function mayBeIn({ residency }: PolicyResidency, region: string): boolean {
   return residency === undefined || residency.includes(region);

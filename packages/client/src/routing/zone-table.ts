@@ -1,5 +1,6 @@
 import type { Encodable, IZone } from "@meridian/wire";
-import { copiesWithin, type PolicyResidency, TEMPLATE } from "./residency.ts";
+import { beginsBelow, regionTemplate, ZoneMatcher } from "@meridian/zones";
+import { copiesWithin, type PolicyResidency } from "./residency.ts";
 
 /** The default consistency of a zone. */
 type ZoneConsistency = "strict" | "regional" | "eventual";
@@ -47,8 +48,8 @@ const OUTSIDE: ZonePolicy = {
 
 /** Each group's own records. No table lists them, and watches above them leave them out. */
 const GROUP_RECORDS = parsePattern({
-  prefix: `/meridian/groups/${TEMPLATE}`,
-  home: TEMPLATE,
+  prefix: `/meridian/groups/${regionTemplate}`,
+  home: regionTemplate,
   replicate: ["none"],
 });
 
@@ -61,6 +62,7 @@ const regionPoliciesMax = 1_000;
 /** Finds the zone of a path: the longest prefix wins. */
 export class ZoneTable {
   readonly #patterns: readonly ZonePattern[];
+  readonly #matcher: ZoneMatcher<ZonePattern, ZonePolicy>;
   /** Cached template policies by region, because every operation looks one up. */
   readonly #ofRegions = new Map<ZonePattern, Map<string, ZonePolicy>>();
 
@@ -70,22 +72,19 @@ export class ZoneTable {
     });
     this.#patterns = zones
       .map(parsePattern)
-      .concat(usesGroups ? GROUP_RECORDS : [])
-      .sort(byPrecedence);
+      .sort((a, b) => b.components.length - a.components.length);
+    const resolve = (pattern: ZonePattern, region: string): ZonePolicy => {
+      if (pattern.regionAt < 0) return pattern;
+      // The servers refuse a path with an empty component.
+      return region === "" ? OUTSIDE : this.#policyIn(pattern, region);
+    };
+    const all = this.#patterns.concat(usesGroups ? GROUP_RECORDS : []);
+    this.#matcher = new ZoneMatcher(all, resolve, OUTSIDE);
   }
 
   /** The policy of a path. Paths outside all zones are strict. */
   policyOf(path: string): ZonePolicy {
-    for (const pattern of this.#patterns) {
-      if (pattern.regionAt < 0) {
-        if (isAtOrBelow(path, pattern.prefix)) return pattern;
-        continue;
-      }
-      const region = regionIn(path, pattern);
-      if (region === undefined) continue;
-      return this.#policyIn(pattern, region);
-    }
-    return OUTSIDE;
+    return this.#matcher.ownership(path);
   }
 
   #policyIn(pattern: ZonePattern, region: string): ZonePolicy {
@@ -107,7 +106,7 @@ export class ZoneTable {
    * subtree.
    */
   hasZonesBelow(path: string): boolean {
-    return this.zonesBelow(path, [TEMPLATE]).length > 0;
+    return this.zonesBelow(path, [regionTemplate]).length > 0;
   }
 
   /** The zones that begin below a path. A template stands for its zone in each of the regions. */
@@ -115,11 +114,8 @@ export class ZoneTable {
     const components = path.split("/").filter((component) => component !== "");
     return this.#patterns.flatMap((pattern) => {
       const { regionAt } = pattern;
-      if (pattern === GROUP_RECORDS || pattern.components.length <= components.length) return [];
-      const isBelow = components.every((component, place) => {
-        return place === regionAt || component === pattern.components[place];
-      });
-      if (!isBelow || regionAt < 0) return isBelow ? [pattern] : [];
+      if (!beginsBelow(pattern.components, components)) return [];
+      if (regionAt < 0) return [pattern];
       const named = components[regionAt];
       return (named === undefined ? regions : [named]).map((it) => this.#policyIn(pattern, it));
     });
@@ -131,11 +127,11 @@ export class ZoneTable {
  * instance of the zone.
  */
 function withRegion(pattern: ZonePattern, region: string): ZonePolicy {
-  const nameOf = (name: string): string => (name === TEMPLATE ? region : name);
+  const nameOf = (name: string): string => (name === regionTemplate ? region : name);
   const { prefix, home, replicate, residency } = pattern;
   return {
     ...pattern,
-    prefix: prefix.replace(TEMPLATE, () => region),
+    prefix: prefix.replace(regionTemplate, () => region),
     home: nameOf(home),
     replicate: replicate === "all" ? replicate : replicate.map(nameOf),
     residency: residency?.map(nameOf),
@@ -150,7 +146,7 @@ function parsePattern(zone: Encodable<IZone>): ZonePattern {
   return {
     prefix,
     components,
-    regionAt: components.indexOf(TEMPLATE),
+    regionAt: components.indexOf(regionTemplate),
     consistency: consistencyOf(zone.consistency ?? ""),
     home: zone.home ?? "",
     replicate: copiesWithin(replicationOf(zone.replicate ?? []), residency),
@@ -178,31 +174,4 @@ function consistencyOf(word: string): ZoneConsistency {
 function replicationOf(words: readonly string[]): "all" | readonly string[] {
   if (words.length === 0 || words.includes("all")) return "all";
   return words.filter((word) => word !== "none");
-}
-
-/**
- * Orders zones as the servers do, longest prefix first. Among equally long prefixes, a literal name
- * wins over the template at the first component that differs.
- */
-function byPrecedence(a: ZonePattern, b: ZonePattern): number {
-  const regionIn = ({ regionAt, components }: ZonePattern): number => {
-    return regionAt < 0 ? components.length : regionAt;
-  };
-  return b.components.length - a.components.length || regionIn(b) - regionIn(a);
-}
-
-function isAtOrBelow(path: string, prefix: string): boolean {
-  if (prefix === "/") return true;
-  if (!path.startsWith(prefix)) return false;
-  return path.length === prefix.length || path.charCodeAt(prefix.length) === 47;
-}
-
-function regionIn(path: string, pattern: ZonePattern): string | undefined {
-  const components = path.split("/", pattern.components.length + 1);
-  for (const [place, wanted] of pattern.components.entries()) {
-    const found = components[place + 1];
-    if (found === undefined || found === "") return undefined;
-    if (place !== pattern.regionAt && found !== wanted) return undefined;
-  }
-  return components[pattern.regionAt + 1];
 }

@@ -1,17 +1,21 @@
 import { MeridianError } from "@meridian/wire";
+import {
+  expandPrefix,
+  fenceOf,
+  keepingFence,
+  settingsAt,
+  type ZoneSettings,
+  zonesPath,
+  zonesWith,
+} from "@meridian/zones";
 import { fencingToken } from "../recipes/fencing/fencing-token.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import { GLOBAL } from "../routing/route.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import { fenceOf, keepingFence } from "./home-fence.ts";
 import { awaitTable } from "./platform-request.ts";
-import { settingsAt } from "./zone-at.ts";
-import { rootsOf } from "./zone-choice.ts";
-import { attemptsMax, readZones, type ZoneFile, zonesWith } from "./zone-file.ts";
+import { attemptsMax, readZones, type ZoneFile } from "./zone-file.ts";
 import { holdersOf } from "./zone-residency.ts";
-import type { ZoneSettings } from "./zone-settings.ts";
-import { zonesPath } from "./zones-path.ts";
 
 /** Covers the tokens that the table's own cluster issues until the new table is in its log. */
 const tokenMargin = 2 ** 20;
@@ -80,7 +84,7 @@ function handoversOf(
   regions: readonly string[],
 ): readonly Handover[] {
   const next = zonesWith(zones, prefix, after);
-  return rootsOf(prefix, regions).flatMap((path) => {
+  return expandPrefix(prefix, regions).flatMap((path) => {
     const [old, now] = [settingsAt(zones, path), settingsAt(next, path)];
     if (old === undefined) return [];
     const [owner, heir] = [ownerOf(old), ownerOf(now)];

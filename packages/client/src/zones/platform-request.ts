@@ -1,4 +1,5 @@
 import { type IPlatformResult, type IRequest, MeridianError } from "@meridian/wire";
+import { zonesPath } from "@meridian/zones";
 import { isBarring } from "../connection/request-error.ts";
 import { existsDraft } from "../operations/draft.ts";
 import { draftRequest } from "../operations/request.ts";
@@ -7,7 +8,6 @@ import type { Answer } from "../operations/result.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import { zonesPath } from "./zones-path.ts";
 
 /** Timeout for a region that may be cut off. */
 const regionMsMax = 3_000;

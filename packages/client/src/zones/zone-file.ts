@@ -1,7 +1,6 @@
+import { type ZoneSettings, zonesPath } from "@meridian/zones";
 import type { RecipeClient } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import type { ZoneSettings } from "./zone-settings.ts";
-import { zonesPath } from "./zones-path.ts";
 
 /** Maximum number of attempts when another client writes the table concurrently. */
 export const attemptsMax = 16;
@@ -20,16 +19,4 @@ export async function readZones(
   const { text, stat } = await client.get(zonesPath, { ...options, consistency: "strict" });
   // The tree validates the table on write, so no check is needed.
   return { zones: JSON.parse(text) as readonly ZoneSettings[], version: stat.version };
-}
-
-/** Returns the table with the zone at a prefix replaced, or removed if `after` is undefined. */
-export function zonesWith(
-  zones: readonly ZoneSettings[],
-  prefix: string,
-  after: ZoneSettings | undefined,
-): readonly ZoneSettings[] {
-  const own = after === undefined ? [] : [after];
-  const isKnown = zones.some((zone) => zone.prefix === prefix);
-  if (!isKnown) return [...zones, ...own];
-  return zones.flatMap((zone) => (zone.prefix === prefix ? own : [zone]));
 }

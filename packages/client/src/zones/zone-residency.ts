@@ -1,15 +1,5 @@
 import { MeridianError } from "@meridian/wire";
-
-/** The residency settings of a zone, as given by callers. */
-export interface ResidencySettings {
-  /** Regions that may store the zone's data and node names. `all` lifts the restriction. */
-  readonly residency?: "all" | readonly string[];
-  /**
-   * How callers in other regions are handled. With `routed`, the default, a permitted region serves
-   * them.
-   */
-  readonly outside?: "routed" | "refused";
-}
+import { regionTemplate, type ResidencySettings } from "@meridian/zones";
 
 /** The platform's regions, grouped by the roles of their nodes. */
 export interface Sites {
@@ -29,32 +19,12 @@ interface Restricted extends ResidencySettings {
   readonly home?: string;
 }
 
-const template = "{region}";
-
-/**
- * The residency of a changed zone. A new zone inherits its parent zone's restriction unless the
- * caller overrides it, so that creating a zone never exposes data.
- */
-export function residencyOf(
-  own: ResidencySettings | undefined,
-  above: ResidencySettings | undefined,
-  change: ResidencySettings,
-): ResidencySettings {
-  const known = own ?? above;
-  const residency = change.residency ?? known?.residency;
-  if (residency === undefined || residency === "all") {
-    return change.outside === undefined ? {} : { outside: change.outside };
-  }
-  const outside = change.outside ?? known?.outside;
-  return { residency, ...(outside && { outside }) };
-}
-
 /** The regions that may hold the data of a zone, if the zone lists them. */
 export function holdersOf(
   { residency = "all" }: ResidencySettings,
   regions: readonly string[],
 ): readonly string[] {
-  if (residency === "all" || residency.includes(template)) return regions;
+  if (residency === "all" || residency.includes(regionTemplate)) return regions;
   return regions.filter((region) => residency.includes(region));
 }
 
@@ -65,7 +35,7 @@ export function holdersOf(
 export function checkResidency(zone: Restricted, sites: Sites): void {
   const { prefix, consistency, residency } = zone;
   if (residency === undefined || residency === "all") return;
-  const unknown = residency.find((name) => name !== template && !sites.all.includes(name));
+  const unknown = residency.find((name) => name !== regionTemplate && !sites.all.includes(name));
   if (unknown !== undefined) {
     const found = unknown === "" ? "an empty name" : unknown;
     throw refused(
@@ -81,28 +51,13 @@ export function checkResidency(zone: Restricted, sites: Sites): void {
         "or make the zone regional with a home in a permitted region",
     );
   }
-  const isKept = residency.some((name) => name === template || sites.regional.includes(name));
+  const isKept = residency.some((name) => name === regionTemplate || sites.regional.includes(name));
   if (consistency === "eventual" && !isKept) {
     throw refused(
       `none of ${listOf(residency)} stores eventual zones; ` +
         `regions that do: ${listOf(sites.regional)}`,
     );
   }
-}
-
-/** Describes the effect of a new restriction on data that is already stored elsewhere. */
-export function effectOfResidency(
-  before: ResidencySettings | undefined,
-  after: ResidencySettings,
-): readonly string[] {
-  const [old, now] = [before?.residency, after.residency];
-  if (String(old) === String(now)) return [];
-  if (now === undefined || now === "all") return ["All regions may copy the data again."];
-  const where = listOf(now);
-  return [
-    `The data is restricted to ${where}; other regions purge their copies, including from disk.` +
-      " Witnesses of a former home keep their logs.",
-  ];
 }
 
 function listOf(names: readonly string[]): string {

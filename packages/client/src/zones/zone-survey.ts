@@ -1,7 +1,7 @@
+import { covers } from "@meridian/zones";
 import type { ReadOptions } from "../options.ts";
 import type { RecipeClient } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
-import { covers } from "./zone-choice.ts";
 
 /** A node whose data is incompatible with a zone change. */
 export interface Misfit {

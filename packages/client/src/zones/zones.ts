@@ -1,12 +1,24 @@
 import { unfitData } from "@meridian/merge";
 import { MeridianError } from "@meridian/wire";
+import {
+  conflictOf,
+  covers,
+  effectsOf,
+  expandPrefix,
+  settingsAt,
+  settingsOf,
+  type ZoneChange,
+  zoneOf,
+  type ZoneSettings,
+  zonesPath,
+  zonesWith,
+} from "@meridian/zones";
 import { fitZonesDraft } from "../operations/draft.ts";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
-import { acksAfter, checkAcks } from "./zone-acks.ts";
-import { edgeAfter } from "./zone-edge.ts";
+import { checkAcks } from "./zone-acks.ts";
 import { tableAfter, writeChange } from "./owner-change.ts";
 import { awaitRegions, followZones } from "./platform-request.ts";
 import {
@@ -18,18 +30,10 @@ import {
   moveLost,
   planMove,
 } from "./zone-move.ts";
-import { settingsAt } from "./zone-at.ts";
-import { covers, rootsOf, zoneOf } from "./zone-choice.ts";
-import { conflictOf, effectsOf } from "./zone-effects.ts";
-import { attemptsMax, readZones, zonesWith } from "./zone-file.ts";
-import { zonesPath } from "./zones-path.ts";
-import type { ZoneSettings } from "./zone-settings.ts";
-import { checkResidency, holdersOf, residencyOf } from "./zone-residency.ts";
+import { attemptsMax, readZones } from "./zone-file.ts";
+import { checkResidency, holdersOf } from "./zone-residency.ts";
 import { incompatibleMax, type Misfit, survey } from "./zone-survey.ts";
 import { GLOBAL } from "../routing/route.ts";
-
-/** The settings to change. A zone that does not exist is created. */
-export type ZoneChange = Partial<Omit<ZoneSettings, "prefix">>;
 
 /** The expected effects of a zone change. */
 export interface ZonePlan {
@@ -202,13 +206,13 @@ export class Zones {
     };
     const after = change && settingsOf(prefix, own, before, { ...change, ...kind });
     checkHome(after, this.#context.router.regions, groups);
-    if (after !== undefined) checkAcks(after, holdersOf(after, this.#context.router.regions));
+    if (after && change) checkAcks(after, change, holdersOf(after, this.#context.router.regions));
     const others = zones.filter((zone) => zone !== own);
     const ruling = after ?? settingsAt(others, prefix);
     if (after !== undefined) checkResidency(after, this.#context.router.sites);
     const next = zonesWith(zones, prefix, after);
     const checked = await Promise.all(
-      rootsOf(prefix, this.#context.router.regions).map((root) => {
+      expandPrefix(prefix, this.#context.router.regions).map((root) => {
         const inner = others.filter((zone) => covers(root, zone.prefix));
         return this.#check(root, inner, settingsAt(zones, root), settingsAt(next, root), options);
       }),
@@ -301,64 +305,3 @@ function aboutZone(prefix: string, error: unknown): unknown {
 
 const unmoved =
   "existing data would not move: move the zone instead, or create it before writing data";
-
-/**
- * Applies a change to a zone. Inherited settings that belong to another consistency level are
- * dropped. Settings given in the change are kept, so that the error can name any that are
- * incompatible.
- */
-function settingsOf(
-  prefix: string,
-  own: ZoneSettings | undefined,
-  above: ZoneSettings | undefined,
-  change: ZoneChange,
-): ZoneSettings {
-  const consistency = change.consistency ?? own?.consistency ?? impliedBy(change, above);
-  const residency = residencyOf(own, above, change);
-  const kept = { residency: undefined, outside: undefined, ...residency };
-  const settings: Record<string, unknown> = { ...own, ...change, ...kept, prefix, consistency };
-  const inherited = own === undefined && above?.consistency === consistency ? above : undefined;
-  const same = own?.consistency === consistency ? own : inherited;
-  Object.assign(settings, placeOf(same, change));
-  if (settings["conflict"] !== "region-priority") settings["priority"] = change.priority;
-  if (consistency !== "strict") settings["degraded"] = change.degraded;
-  delete settings["acks"];
-  delete settings["acksShort"];
-  delete settings["edge"];
-  Object.assign(settings, acksAfter(consistency ?? "strict", own, above, change));
-  Object.assign(settings, edgeAfter(own, above, change));
-  Object.assign(settings, movesOf(own, settings["home"]));
-  // Drop the undefined settings.
-  return JSON.parse(JSON.stringify(settings)) as ZoneSettings;
-}
-
-/** The home of a changed zone. A part of a group's zone is stored wherever that zone is. */
-function placeOf(same: ZoneSettings | undefined, change: ZoneChange): object {
-  const home = change.home ?? same?.home ?? "";
-  if (home === "" || home !== same?.home) return { home };
-  const mirrors = same.consistency === "strict" && {
-    replicate: change.replicate ?? same.replicate,
-  };
-  return { home, ...mirrors, copiedBy: same.copiedBy };
-}
-
-/** Returns the default consistency level for a new zone. */
-function impliedBy(
-  { home, conflict, degraded }: ZoneChange,
-  above: ZoneSettings | undefined,
-): ZoneSettings["consistency"] | undefined {
-  if (home !== undefined && home !== "") return "regional";
-  if (degraded === "provisional") return "strict";
-  return conflict === undefined ? above?.consistency : "eventual";
-}
-
-/**
- * Returns the move records to keep when a zone changes. They are kept only if the home is
- * unchanged.
- */
-function movesOf(own: ZoneSettings | undefined, home: unknown): Partial<ZoneSettings> {
-  const { moving, moved } = own?.home === home ? (own ?? {}) : {};
-  // A zone that was modified during a move is no longer deleted if the move is rolled back.
-  const kept = moving && { ...moving, ...(moving.isNew === true && { isNew: false }) };
-  return { moving: kept, moved } as Partial<ZoneSettings>;
-}

@@ -1,7 +1,7 @@
+import { edgeAfter } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { readSteps, watchSteps } from "../../src/routing/route.ts";
 import { ZoneTable } from "../../src/routing/zone-table.ts";
-import { edgeAfter } from "../../src/zones/zone-edge.ts";
 
 test("a new zone keeps from edges what the zone above it does, unless its maker says else", () => {
   const above = { edge: "none" } as const;

@@ -1,5 +1,6 @@
+import { residencyOf } from "@meridian/zones";
 import { expect, test } from "vitest";
-import { checkResidency, residencyOf, type Sites } from "../../src/zones/zone-residency.ts";
+import { checkResidency, type Sites } from "../../src/zones/zone-residency.ts";
 
 const sites: Sites = {
   all: ["apac", "eu-central", "eu-west", "us-east"],

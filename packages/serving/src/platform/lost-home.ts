@@ -7,13 +7,13 @@ import {
   zonesPath,
 } from "@meridian/tree";
 import { type Encodable, type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
+import { zoneAt, type ZoneEntry, zonesWith } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import { type HomedZone, movableZone, refused } from "./move-refusal.ts";
 import { takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { reachedBy, type RegionsAsked, type ZoneCopy } from "./regions-asked.ts";
 import type { Tables } from "./tables.ts";
-import { zoneAt, type ZoneEntry, zonesWith } from "./zone-entries.ts";
 
 /** A region's copy of a zone, and how far it has replicated from the lost home. */
 interface Candidate {

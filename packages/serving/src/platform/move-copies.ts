@@ -1,12 +1,12 @@
 import { defaultReplicate, type Zone, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import type { ZoneEntry } from "@meridian/zones";
 import { sleep } from "../clock.ts";
 import type { Homes } from "./move-drain.ts";
 import type { HomedZone } from "./move-refusal.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { silentMs, type ZoneCopy } from "./regions-asked.ts";
 import { theNode } from "./tables.ts";
-import type { ZoneEntry } from "./zone-entries.ts";
 
 /** How long a copy must be unused before it is dropped. Watchers learn of a move meanwhile. */
 const unusedMs = 15_000;

@@ -1,6 +1,6 @@
 import { groupOf, isWithin, tablesPath, type Tree, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { entryOf, template, zoneAt, type ZoneEntry } from "./zone-entries.ts";
+import { regionTemplate as template, zoneAt, type ZoneEntry, zoneOf } from "@meridian/zones";
 import { faultOfGroupSites, type Sites } from "../writes/zone-sites.ts";
 
 /** A zone that can move. */
@@ -35,9 +35,9 @@ export function movableZone(
       `the home of ${prefix} depends on the path: move one region's zone, such as ${one}`,
     );
   }
-  const above = entryOf(zones, prefix);
+  const above = zoneOf(zones, prefix);
   if (above?.prefix !== prefix) checkExpansion(above, home, groups.has(home) ? [home] : regions);
-  if (above === entryOf(zones, zonesPath)) {
+  if (above === zoneOf(zones, zonesPath)) {
     throw refused(`${prefix} contains the zone table, which must stay in ${home}`);
   }
   checkTarget(zone, to, regions, groups);
@@ -136,7 +136,7 @@ function hintOf(zones: readonly ZoneEntry[], prefix: string, regions: readonly s
       `, only ${below.prefix}: move one region's zone, such ` + `as ${oneOf(below.prefix, regions)}`
     );
   }
-  const above = entryOf(zones, prefix);
+  const above = zoneOf(zones, prefix);
   if (above === undefined) return "";
   if (above.consistency === "eventual") {
     return `: it belongs to ${above.prefix}, which is ${above.consistency} and has no home`;

@@ -1,11 +1,11 @@
 import { fenceAfter, fenceOf, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import { zoneAt, zonesRejoined, zonesWith } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import { drain, type Drained, drainMaxMs, type Homes, refuseSplit } from "./move-drain.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
 import { type Tables, theNode } from "./tables.ts";
-import { zoneAt, zonesRejoined, zonesWith } from "./zone-entries.ts";
 import { arrived, uncopied } from "./move-copies.ts";
 
 /** The last completed step of a move. */

@@ -7,8 +7,8 @@ import {
   zonesPath,
   ZoneTable,
 } from "@meridian/tree";
+import { regionTemplate as template, zoneAt, type ZoneEntry } from "@meridian/zones";
 import { isGroupMember, type TopologyNode } from "../topology.ts";
-import { template, zoneAt, type ZoneEntry } from "./zone-entries.ts";
 import { uncopied } from "./move-copies.ts";
 
 /** The platform as seen by the cluster that stores the tables. */

@@ -1,6 +1,7 @@
 import { utf8Bytes, utf8Text } from "@meridian/merge";
 import { type NodeOperation, type Position, zonesPath } from "@meridian/tree";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import type { ZoneEntry } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import type { Clock } from "../clock.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
@@ -9,7 +10,6 @@ import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { UnnumberedOutcome } from "../writes/writes.ts";
 import { tablePosition } from "./table-position.ts";
-import type { ZoneEntry } from "./zone-entries.ts";
 
 /** The new contents of tables, by path. Each is serialized as JSON. */
 export type TableEdit = Readonly<Record<string, unknown>>;

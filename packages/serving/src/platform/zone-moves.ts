@@ -6,6 +6,7 @@ import {
   type IZoneMove,
   MeridianError,
 } from "@meridian/wire";
+import { zoneAt, zonesWith } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import { isPassing } from "../redirect.ts";
 import { moveLost } from "./lost-home.ts";
@@ -14,7 +15,6 @@ import { checkQuotas, type HomedZone, movableZone } from "./move-refusal.ts";
 import { MoveRun, type SealedMove, takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
-import { zoneAt, zonesWith } from "./zone-entries.ts";
 import { arrived, copiedTo, firstCopy } from "./move-copies.ts";
 import { sitesOf } from "../writes/zone-sites.ts";
 

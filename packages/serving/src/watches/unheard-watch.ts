@@ -1,10 +1,10 @@
 import { Holding, isInGroup, type Zone } from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
+import { beginsBelow } from "@meridian/zones";
 import { refuseUncopied } from "../reads/missing-copy.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { isRecursive, type WatchSubject } from "./watch-events.ts";
-import { beginsBelow } from "./watch-span.ts";
 
 /** Redirects a watcher if this node would miss events, because it does not store their zone. */
 export function refuseUnheard(

@@ -1,5 +1,6 @@
 import { isWithin, type Tree, type Zone } from "@meridian/tree";
 import { WatchKind } from "@meridian/wire";
+import { beginsBelow } from "@meridian/zones";
 import type { WatchSubject } from "./watch-events.ts";
 
 /** Whether a watch can receive events from a zone that begins below its path. */
@@ -43,10 +44,4 @@ function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
   }
   const above = path === "/" ? [] : path.slice(1).split("/");
   return prefixes.some((parts) => beginsBelow(parts, above));
-}
-
-/** Whether a zone's prefix is below a path. Both are given as their components. */
-export function beginsBelow(parts: readonly string[], above: readonly string[]): boolean {
-  if (parts.length <= above.length) return false;
-  return above.every((part, place) => part === parts[place] || parts[place] === "{region}");
 }

@@ -1,7 +1,6 @@
 import { globalCluster, groupOf, isInGroup, type Zone } from "@meridian/tree";
+import { regionTemplate } from "@meridian/zones";
 import { isGroupMember, type TopologyNode } from "../topology.ts";
-
-const template = "{region}";
 
 /** The regions of a platform, grouped by the roles of their nodes. */
 export interface Sites {
@@ -110,7 +109,7 @@ function faultOfRegions(zone: Zone, { all, regional }: Sites): string | undefine
 }
 
 function isAmong(name: string, regions: readonly string[]): boolean {
-  return name === template || regions.includes(name);
+  return name === regionTemplate || regions.includes(name);
 }
 
 function listOf(names: readonly string[]): string {

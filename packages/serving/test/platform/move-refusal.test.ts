@@ -1,6 +1,6 @@
+import { zoneAt, type ZoneEntry } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { movableZone } from "../../src/platform/move-refusal.ts";
-import { zoneAt, type ZoneEntry } from "../../src/platform/zone-entries.ts";
 
 const regions = ["apac", "eu-west", "us-west"];
 const users: ZoneEntry = {

@@ -1,9 +1,9 @@
+import { accessPath, quote } from "@meridian/zones";
 import type { AccessOperation, Command, NodeOperation } from "../command.ts";
 import type { Failure } from "../failure.ts";
-import { quote } from "../nodes/path.ts";
 import type { Znode } from "../nodes/znode.ts";
 import { AccessRules, isSuper } from "./access-rules.ts";
-import { accessPath, type AccessTable, type Verb, verbFor } from "./access-table.ts";
+import { type AccessTable, type Verb, verbFor } from "./access-table.ts";
 
 /** The session and identities behind a write. */
 type Issuer = Pick<Command, "session" | "owner" | "identities">;

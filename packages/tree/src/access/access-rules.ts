@@ -1,4 +1,4 @@
-import { isWithin } from "../nodes/path.ts";
+import { isWithin } from "@meridian/zones";
 import { type AccessRule, type AccessTable, isGroup, type Verb, verbs } from "./access-table.ts";
 
 /** The rule that permits an action. */

@@ -1,10 +1,4 @@
-import { isWithin, quote, validatePrefix } from "../nodes/path.ts";
-
-/**
- * Path of the access rules, stored as JSON. If the node does not exist, every caller has
- * unrestricted access.
- */
-export const accessPath = "/meridian/access";
+import { isWithin, quote, validatePrefix } from "@meridian/zones";
 
 /** Path of the platform's system tables. Every write at or below it requires the `admin` verb. */
 export const systemPath = "/meridian";

@@ -1,6 +1,6 @@
 import { utf8Text } from "@meridian/merge";
+import { isWithin, quote } from "@meridian/zones";
 import type { Failure } from "../failure.ts";
-import { isWithin, quote } from "../nodes/path.ts";
 import { isAdministrator } from "./access-rules.ts";
 
 /** Path of the list of revoked certificates, stored as JSON. */

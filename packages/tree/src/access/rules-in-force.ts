@@ -1,7 +1,8 @@
 import { utf8Text } from "@meridian/merge";
+import { accessPath } from "@meridian/zones";
 import type { NodeStore } from "../nodes/node-store.ts";
 import { AccessRules } from "./access-rules.ts";
-import { accessPath, parseAccess } from "./access-table.ts";
+import { parseAccess } from "./access-table.ts";
 
 /**
  * Returns the access rules stored in a tree, or undefined if there are none. Each cluster

@@ -1,5 +1,5 @@
+import { isWithin } from "@meridian/zones";
 import type { Operation } from "../command.ts";
-import { isWithin } from "../nodes/path.ts";
 
 /** The last time that the tree took a backend's latest state without the writes that led to it. */
 export interface Gap {

@@ -1,5 +1,5 @@
+import type { ZoneTable } from "@meridian/zones";
 import { removeBelow, type ResidentState } from "../zones/eviction.ts";
-import type { ZoneTable } from "../zones/zone-table.ts";
 import { Holding } from "./holding.ts";
 
 /** A cluster, or a copy of one, whose zone table has just changed. */

@@ -1,6 +1,11 @@
-import { isWithin, parentOf } from "../nodes/path.ts";
-import { isInGroup } from "../zones/zone.ts";
-import { globalCluster, groupRecords, ZoneTable, zonesPath } from "../zones/zone-table.ts";
+import {
+  globalCluster,
+  groupRecords,
+  isInGroup,
+  isWithin,
+  tablesPath,
+  ZoneTable,
+} from "@meridian/zones";
 
 /** A cluster, by the properties that decide what it stores. */
 export interface Holder {
@@ -14,8 +19,6 @@ export interface ZoneSelection {
   readonly kept: readonly string[];
   readonly skipped: readonly string[];
 }
-
-const tablesPath = parentOf(zonesPath);
 
 /**
  * What a cluster stores under one zone table. A residency may withhold more.

@@ -1,4 +1,4 @@
-import { isWithin, joinPath } from "../nodes/path.ts";
+import { isWithin, joinPath } from "@meridian/zones";
 import { isGuest, isPlainSession } from "../sessions/guests.ts";
 import type { State } from "../state.ts";
 import { storeMark } from "../values/versioned-roots.ts";

@@ -1,8 +1,6 @@
+import { isUncovered, isWithin, type Ownership, type ZoneTable } from "@meridian/zones";
 import type { Position } from "../change.ts";
-import { isWithin } from "../nodes/path.ts";
-import type { Ownership } from "../zones/zone.ts";
 import { changedPrefixes } from "../zones/zone-switch.ts";
-import { isUncovered, type ZoneTable } from "../zones/zone-table.ts";
 
 /** A path's change of owner. */
 export interface Handover {

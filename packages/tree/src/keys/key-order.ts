@@ -1,4 +1,4 @@
-import { joinPath, nameOf } from "../nodes/path.ts";
+import { joinPath, nameOf } from "@meridian/zones";
 import { Siblings } from "../nodes/siblings.ts";
 import type { Znode } from "../nodes/znode.ts";
 import { partOfName } from "./key-path.ts";

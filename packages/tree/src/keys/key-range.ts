@@ -1,4 +1,4 @@
-import { joinPath } from "../nodes/path.ts";
+import { joinPath } from "@meridian/zones";
 import { type Key, oddMark, pathOf, slashlessName } from "./key-path.ts";
 import type { Span } from "./name-span.ts";
 

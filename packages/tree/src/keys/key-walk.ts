@@ -1,5 +1,5 @@
+import { joinPath } from "@meridian/zones";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { joinPath } from "../nodes/path.ts";
 import type { Znode } from "../nodes/znode.ts";
 import { hasValue } from "../values/value.ts";
 import type { Depth } from "./key-order.ts";

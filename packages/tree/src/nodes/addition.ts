@@ -1,9 +1,9 @@
 import { parseCounter, utf8Bytes, utf8Text } from "@meridian/merge";
+import { nameOf, parentOf, quote } from "@meridian/zones";
 import { refuseByRules } from "../access/access-check.ts";
 import type { NodeOperation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import type { State } from "../state.ts";
-import { nameOf, parentOf, quote } from "./path.ts";
 import type { Znode } from "./znode.ts";
 
 /** The new value of a counter, and the new content of the node that was added to. */

@@ -1,4 +1,4 @@
-import { joinPath, nameOf } from "./path.ts";
+import { joinPath, nameOf } from "@meridian/zones";
 import type { Znode } from "./znode.ts";
 
 /** Selects a page of children. */

@@ -1,4 +1,4 @@
-import { comparePaths } from "./path.ts";
+import { comparePaths } from "@meridian/zones";
 
 /** A path at which a copy must follow its source. Without `node`, the source has deleted it. */
 export interface Difference<Node> {

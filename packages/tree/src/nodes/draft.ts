@@ -1,15 +1,13 @@
-import { accessPath } from "../access/access-table.ts";
+import { accessPath, quotasPath, zonesPath } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import { absencesPath } from "../zones/absences.ts";
 import { regionsPath } from "../zones/region-list.ts";
 import type { Loss } from "../zones/journal.ts";
 import type { AccessList } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
-import { quotasPath } from "../quotas/quota-table.ts";
 import type { Session } from "../sessions/session-table.ts";
 import { modeOf } from "../values/value.ts";
 import { nothing, Znode } from "./znode.ts";
-import { zonesPath } from "../zones/zone-table.ts";
 
 /** A value to write, with the session that owns it, or 0 for none. */
 interface PutValue {

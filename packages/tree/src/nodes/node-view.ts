@@ -1,5 +1,5 @@
+import { comparePaths } from "@meridian/zones";
 import type { Change } from "../change.ts";
-import { comparePaths } from "./path.ts";
 import type { HeldNode } from "./plain-node.ts";
 import { Znode } from "./znode.ts";
 

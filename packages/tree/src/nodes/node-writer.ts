@@ -1,7 +1,23 @@
 import { mergeLate, shownValue, unfitData, unfitWrite, utf8Text } from "@meridian/merge";
+import {
+  accessPath,
+  faultOfAcks,
+  isUncovered,
+  type Moving,
+  type Ownership,
+  parentOf,
+  parseZones,
+  quotasPath,
+  quote,
+  validatePathIn,
+  validatePrefix,
+  type Zone,
+  zonesPath,
+  type ZoneTable,
+} from "@meridian/zones";
 import { faultOfLockout, refuseByRules, refuseWrite } from "../access/access-check.ts";
 import { faultOfRevocations, refuseRevoker, revocationsPath } from "../access/revocations.ts";
-import { accessPath, parseAccess, verbFor } from "../access/access-table.ts";
+import { parseAccess, verbFor } from "../access/access-table.ts";
 import {
   type Bounds,
   boundsOf,
@@ -15,14 +31,9 @@ import { otherShares, sumOf } from "./addition.ts";
 import type { Draft } from "./draft.ts";
 import type { Failure } from "../failure.ts";
 import { invariant } from "../invariant.ts";
-import { parentOf, quote, validatePathIn, validatePrefix } from "./path.ts";
-import { parseQuotas, quotasPath } from "../quotas/quota-table.ts";
+import { parseQuotas } from "../quotas/quota-table.ts";
 import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
-import type { Moving } from "../zones/home-move.ts";
-import type { Ownership, Zone } from "../zones/zone.ts";
-import { faultOfAcks } from "../zones/acks.ts";
-import { isUncovered, parseZones, type ZoneTable, zonesPath } from "../zones/zone-table.ts";
 import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
 import { faultOfStranded } from "../zones/zone-fit.ts";

@@ -1,16 +1,15 @@
 import { unfitData } from "@meridian/merge";
+import { firstPathBounds, groupOf, parentOf, quote, validatePathIn } from "@meridian/zones";
 import { refuseWrite } from "../access/access-check.ts";
 import type { Command, NodeOperation, ProvisionalOperation } from "../command.ts";
 import { type Failure, failed } from "../failure.ts";
 import { finishHash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
 import { failedAt } from "../nodes/node-commands.ts";
 import { neededPermission, refuseIssuer } from "../nodes/node-writer.ts";
-import { firstPathBounds, parentOf, quote, validatePathIn } from "../nodes/path.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { Applied, PartResult } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { type Loss, lossId, type LossReason } from "../zones/journal.ts";
-import { groupOf } from "../zones/zone-table.ts";
 import {
   lastOf,
   partsOf,

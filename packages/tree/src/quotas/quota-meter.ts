@@ -1,8 +1,15 @@
+import {
+  comparePaths,
+  firstPathBounds,
+  isWithin,
+  parentOf,
+  quotasPath,
+  quote,
+} from "@meridian/zones";
 import type { Operation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import { addHash, finishHash, type Hash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
-import { comparePaths, firstPathBounds, isWithin, parentOf, quote } from "../nodes/path.ts";
-import { type Quota, quotasPath } from "./quota-table.ts";
+import type { Quota } from "./quota-table.ts";
 import { utf8Length } from "../utf8.ts";
 import type { Znode } from "../nodes/znode.ts";
 

@@ -1,5 +1,6 @@
 import { utf8Text } from "@meridian/merge";
-import { parseQuotas, quotasPath } from "./quota-table.ts";
+import { quotasPath } from "@meridian/zones";
+import { parseQuotas } from "./quota-table.ts";
 import type { Founding } from "../command.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import { nothing } from "../nodes/znode.ts";

@@ -1,9 +1,4 @@
-import { quote, validatePrefix } from "../nodes/path.ts";
-
-/**
- * Path of the subtree quota table, stored as JSON. If the node does not exist, there are no quotas.
- */
-export const quotasPath = "/meridian/quotas";
+import { quote, validatePrefix } from "@meridian/zones";
 
 const quotasMax = 1_000;
 

@@ -1,7 +1,6 @@
+import { isWithin, type ZoneTable } from "@meridian/zones";
 import type { Change, Position } from "../change.ts";
 import { addHash, finishHash, type Hash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
-import { isWithin } from "../nodes/path.ts";
-import type { ZoneTable } from "../zones/zone-table.ts";
 
 /** The two kinds of zones in a copy: those that its origin owns, and the eventual zones. */
 export type Share = "mirrored" | "merged";

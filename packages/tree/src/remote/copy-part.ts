@@ -1,7 +1,7 @@
+import { zonesPath } from "@meridian/zones";
 import type { Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import type { State } from "../state.ts";
-import { zonesPath } from "../zones/zone-table.ts";
 import { type Difference, type Share, shares } from "./copies.ts";
 import { differencesOf, shareOf, takeSeed } from "./mirror.ts";
 

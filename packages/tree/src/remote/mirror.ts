@@ -1,15 +1,12 @@
+import { comparePaths, globalCluster, isUncovered, mayHold, type Ownership } from "@meridian/zones";
 import type { Change, Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
-import { comparePaths } from "../nodes/path.ts";
 import type { Difference, Share } from "./copies.ts";
 import { continues, flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
-import { mayHold } from "../zones/residency.ts";
-import type { Ownership } from "../zones/zone.ts";
-import { globalCluster, isUncovered } from "../zones/zone-table.ts";
 import { type Traits, Znode } from "../nodes/znode.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;

@@ -1,12 +1,11 @@
+import { type PathBounds, validatePathIn, zonesPath } from "@meridian/zones";
 import { boundsOf } from "../bounds.ts";
 import type { Change, Transaction } from "../change.ts";
 import type { Command, Operation } from "../command.ts";
 import { faultOfPart, takePart } from "./copy-part.ts";
 import { takeSeed, takeTransaction } from "./mirror.ts";
-import { type PathBounds, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
-import { zonesPath } from "../zones/zone-table.ts";
 
 type ApplyRemote = Extract<Operation, { kind: "apply-remote" }>;
 type Forget = Extract<Operation, { kind: "forget" }>;

@@ -1,10 +1,7 @@
+import { type EdgeConsumer, isWithin, mayCopy, mayHold, zonesPath } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import type { NodeView } from "../nodes/node-view.ts";
-import { isWithin } from "../nodes/path.ts";
 import type { State } from "../state.ts";
-import { type EdgeConsumer, mayCopy } from "../zones/edge-policy.ts";
-import { mayHold } from "../zones/residency.ts";
-import { zonesPath } from "../zones/zone-table.ts";
 import { selectedBy, type ZoneSelection } from "../groups/holding.ts";
 
 /** The part of the tree that a consumer starts from. */

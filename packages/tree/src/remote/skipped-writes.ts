@@ -1,6 +1,6 @@
+import { parentOf } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import type { Draft } from "../nodes/draft.ts";
-import { parentOf } from "../nodes/path.ts";
 import type { Stat } from "../nodes/stat.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";

@@ -1,5 +1,4 @@
-import { isWithin } from "../nodes/path.ts";
-import type { ZoneTable } from "../zones/zone-table.ts";
+import { isWithin, type ZoneTable } from "@meridian/zones";
 import { requestKeptMs, type RequestTable } from "./request-table.ts";
 
 /** A cluster that a zone has recently left, and that may have applied writes with request ids. */

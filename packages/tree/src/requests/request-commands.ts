@@ -1,9 +1,9 @@
+import { zonesPath } from "@meridian/zones";
 import type { Command, RequestId } from "../command.ts";
 import { type Failure, failed } from "../failure.ts";
 import type { Applied, TreeErrorCode } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { writtenPaths } from "../zones/withheld-writes.ts";
-import { zonesPath } from "../zones/zone-table.ts";
 
 /**
  * Refusals that leave a request id unused. A write that has MOVED is repeated elsewhere or later,

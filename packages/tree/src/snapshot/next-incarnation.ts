@@ -1,13 +1,11 @@
 import { type HybridTime, utf8Text } from "@meridian/merge";
+import { comparePaths, isUncovered, mayHold, parseZones, ZoneTable } from "@meridian/zones";
 import type { Jumps } from "../authority/jumps.ts";
 import type { Founding } from "../command.ts";
 import type { NodeRecord } from "../nodes/node-view.ts";
-import { comparePaths } from "../nodes/path.ts";
 import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
-import { isUncovered, parseZones, ZoneTable } from "../zones/zone-table.ts";
-import { mayHold } from "../zones/residency.ts";
 import type { SnapshotRecord } from "./snapshot.ts";
 import { Holding } from "../groups/holding.ts";
 

@@ -1,7 +1,7 @@
+import { quote } from "@meridian/zones";
 import type { Failure } from "../failure.ts";
 import { directoryOf } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
-import { quote } from "../nodes/path.ts";
 import type { State } from "../state.ts";
 import type { Comparison, ValueOperation } from "./operation.ts";
 import { ValueReader } from "./reader.ts";

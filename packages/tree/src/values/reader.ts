@@ -1,8 +1,8 @@
+import { joinPath, nameOf } from "@meridian/zones";
 import type { Failure } from "../failure.ts";
 import type { Key } from "../keys/key-path.ts";
 import type { KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
-import { joinPath, nameOf } from "../nodes/path.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import type { HistoryPart } from "../history/history.ts";

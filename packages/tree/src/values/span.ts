@@ -1,5 +1,5 @@
+import { joinPath, nameOf } from "@meridian/zones";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { joinPath, nameOf } from "../nodes/path.ts";
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Census, Span } from "./operation.ts";

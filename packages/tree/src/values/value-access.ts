@@ -1,3 +1,4 @@
+import { isWithin, parentOf } from "@meridian/zones";
 import { refuseByRules } from "../access/access-check.ts";
 import { systemPath, type Verb, verbFor } from "../access/access-table.ts";
 import { refuseRevoker } from "../access/revocations.ts";
@@ -6,7 +7,6 @@ import { directoryOf } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
 import { permission } from "../nodes/access-list.ts";
 import { refuseIssuer } from "../nodes/node-writer.ts";
-import { isWithin, parentOf } from "../nodes/path.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import type { ValueOperation } from "./operation.ts";

@@ -1,5 +1,5 @@
+import { isWithin } from "@meridian/zones";
 import type { Change, Transaction } from "../change.ts";
-import { isWithin } from "../nodes/path.ts";
 import { leasedIn } from "./lease-records.ts";
 import { hasValueIn, type Value } from "./value.ts";
 

@@ -1,6 +1,6 @@
 import { utf8Text } from "@meridian/merge";
+import { isWithin, parentOf } from "@meridian/zones";
 import type { Change } from "../change.ts";
-import { isWithin, parentOf } from "../nodes/path.ts";
 
 /**
  * Name of the node that marks its parent as the root of a key-value store. The mark is replicated,

@@ -1,3 +1,4 @@
+import { quote, validatePathIn } from "@meridian/zones";
 import { isSuper } from "../access/access-rules.ts";
 import { type Bounds, boundsOf } from "../bounds.ts";
 import type { Command, Operation } from "../command.ts";
@@ -5,7 +6,6 @@ import type { Draft } from "../nodes/draft.ts";
 import { type Failure, failed } from "../failure.ts";
 import { visitKeys } from "../keys/key-walk.ts";
 import { createAncestors, refuseForeign, refuseSizeOfData } from "../nodes/node-writer.ts";
-import { quote, validatePathIn } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { Znode } from "../nodes/znode.ts";

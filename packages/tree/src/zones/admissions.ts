@@ -1,4 +1,4 @@
-import type { ZoneTable } from "./zone-table.ts";
+import { regionTemplate, type ZoneTable } from "@meridian/zones";
 
 /** A zone change that allows more regions to hold the zone. */
 interface Admission {
@@ -10,7 +10,6 @@ interface Admission {
 }
 
 const admissionsMax = 1_000;
-const template = "{region}";
 
 /**
  * Records when regions became allowed to hold more data. Such a region is missing the data that was
@@ -48,7 +47,7 @@ export class Admissions {
   lacks(region: string, index: number): boolean {
     return this.#all.some((one) => {
       if (one.index <= index || one.before.includes(region)) return false;
-      return one.now === undefined || one.now.includes(region) || one.now.includes(template);
+      return one.now === undefined || one.now.includes(region) || one.now.includes(regionTemplate);
     });
   }
 

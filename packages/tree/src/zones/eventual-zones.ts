@@ -17,6 +17,7 @@ import {
   tick,
   writeValue,
 } from "@meridian/merge";
+import { isWithin, parentOf, type Zone } from "@meridian/zones";
 import type { Change, Stamp } from "../change.ts";
 import {
   lossesBy,
@@ -38,11 +39,9 @@ import {
 } from "../nodes/hash.ts";
 import { hashValue } from "../nodes/node-digest.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { isWithin, parentOf } from "../nodes/path.ts";
 import type { Stat } from "../nodes/stat.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
 import { lossId } from "./journal.ts";
-import type { Zone } from "./zone.ts";
 
 type Vector = ReadonlyMap<string, number>;
 

@@ -1,3 +1,12 @@
+import {
+  expandPrefix,
+  isWithin,
+  mayHold,
+  nameOf,
+  type Ownership,
+  regionTemplate,
+  type ZoneTable,
+} from "@meridian/zones";
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import type { Founding } from "../command.ts";
 import type { Change } from "../change.ts";
@@ -5,7 +14,6 @@ import type { Holding } from "../groups/holding.ts";
 import type { HistoryEntry } from "../history/transaction-page.ts";
 import type { History } from "../history/history.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { isWithin, nameOf } from "../nodes/path.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { ProvisionalWrites } from "../provisional/provisional-writes.ts";
 import type { RequestTable } from "../requests/request-table.ts";
@@ -13,9 +21,6 @@ import type { Result } from "../result.ts";
 import type { SessionTable } from "../sessions/session-table.ts";
 import type { EventualZones } from "./eventual-zones.ts";
 import type { Journal } from "./journal.ts";
-import { mayHold } from "./residency.ts";
-import type { Ownership } from "./zone.ts";
-import { expandPrefix, regionTemplate, type ZoneTable } from "./zone-table.ts";
 
 /** The part of a cluster's state that may hold data of a restricted zone. */
 export interface ResidentState {

@@ -1,10 +1,9 @@
 import { utf8Text } from "@meridian/merge";
+import { globalCluster, parseZones, quote, validatePrefix, zonesPath } from "@meridian/zones";
 import type { Operation } from "../command.ts";
-import { quote, validatePrefix } from "../nodes/path.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
 import { ensureRoots } from "./zone-switch.ts";
-import { globalCluster, parseZones, zonesPath } from "./zone-table.ts";
 
 /**
  * Bootstraps a cluster with its name, the regions and the zone table, and creates the zone roots.

@@ -1,15 +1,12 @@
 import { utf8Text } from "@meridian/merge";
+import { globalCluster, parseZones, tablesPath, zonesPath, type ZoneTable } from "@meridian/zones";
 import type { Operation } from "../command.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
 import { faultOfRegion } from "./founding.ts";
 import { ensureRoots } from "./zone-switch.ts";
-import { globalCluster, parseZones, type ZoneTable, zonesPath } from "./zone-table.ts";
 
 type Growth = Extract<Operation, { kind: "grow" }>;
-
-/** The parent node of the platform's system tables. */
-export const tablesPath = "/meridian";
 
 /**
  * Returns the zone table that the global tier stores after taking it over from a standalone region.

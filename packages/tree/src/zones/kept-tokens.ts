@@ -1,8 +1,6 @@
+import { fenceOf, tokenAt, type Zone, type ZoneTable } from "@meridian/zones";
 import type { Draft } from "../nodes/draft.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { fenceOf, tokenAt } from "./home-move.ts";
-import type { Zone } from "./zone.ts";
-import type { ZoneTable } from "./zone-table.ts";
 
 /** A cluster whose zone table has just changed. */
 interface Owner {

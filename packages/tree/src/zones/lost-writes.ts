@@ -1,7 +1,6 @@
+import type { Moved, ZoneTable } from "@meridian/zones";
 import type { NodeStore } from "../nodes/node-store.ts";
-import type { Moved } from "./home-move.ts";
 import { type Journal, type Loss, lossId } from "./journal.ts";
-import type { ZoneTable } from "./zone-table.ts";
 
 /** A cluster's data, and the journal for the values that it loses. */
 export interface LosingState {

@@ -1,8 +1,8 @@
+import type { ZoneTable } from "@meridian/zones";
 import { isGuest } from "../sessions/guests.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import type { Session, SessionTable } from "../sessions/session-table.ts";
 import type { RegionEntry } from "./region-list.ts";
-import type { ZoneTable } from "./zone-table.ts";
 
 /** The state that determines which sessions move with a zone. */
 interface SessionHome {

@@ -1,7 +1,7 @@
+import type { ZoneTable } from "@meridian/zones";
 import type { NodeStore } from "../nodes/node-store.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { SessionTable } from "../sessions/session-table.ts";
-import type { ZoneTable } from "./zone-table.ts";
 
 /** The state that determines which nodes a move deletes, and the paths of those nodes. */
 export interface MovingState {

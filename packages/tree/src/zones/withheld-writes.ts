@@ -1,7 +1,6 @@
+import { mayHold, type ZoneTable } from "@meridian/zones";
 import type { Command, Operation } from "../command.ts";
 import { pathOf } from "../keys/key-path.ts";
-import { mayHold } from "./residency.ts";
-import type { ZoneTable } from "./zone-table.ts";
 import type { Holding } from "../groups/holding.ts";
 
 /** The paths that a client's write touches, one for each part of a multi. */

@@ -1,5 +1,4 @@
-import type { Zone } from "./zone.ts";
-import type { ZoneTable } from "./zone-table.ts";
+import type { Zone, ZoneTable } from "@meridian/zones";
 
 /** Number of changes kept. A change is looked up when its write is answered. */
 const changesMax = 64;

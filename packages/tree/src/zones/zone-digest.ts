@@ -1,3 +1,4 @@
+import { regionTemplate, type ZoneTable } from "@meridian/zones";
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import {
   addHash,
@@ -12,7 +13,6 @@ import {
 import type { Znode } from "../nodes/znode.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import type { SessionTable } from "../sessions/session-table.ts";
-import { regionTemplate, type ZoneTable } from "./zone-table.ts";
 
 /** The part of a cluster's state that the digest of a zone reads. */
 export interface DigestedState {

@@ -1,14 +1,19 @@
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import { unfitData } from "@meridian/merge";
+import {
+  expandPrefix,
+  globalCluster,
+  isWithin,
+  mayHold,
+  type Ownership,
+  regionTemplate,
+  tablesPath,
+  type ZoneTable,
+} from "@meridian/zones";
 import { pageOfNames } from "../nodes/child-names.ts";
-import { isWithin } from "../nodes/path.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import { changedPrefixes } from "./zone-switch.ts";
-import { tablesPath } from "./growth.ts";
-import { mayHold } from "./residency.ts";
-import type { Ownership } from "./zone.ts";
-import { expandPrefix, globalCluster, regionTemplate, type ZoneTable } from "./zone-table.ts";
 
 /** A node that conflicts with a proposed zone table. */
 export interface ZoneViolation {

@@ -1,4 +1,17 @@
 import { utf8Text } from "@meridian/merge";
+import {
+  expandPrefix,
+  globalCluster,
+  isInGroup,
+  mayHold,
+  type Ownership,
+  parseZones,
+  sameConflict,
+  sameOwners,
+  type Zone,
+  zonesPath,
+  type ZoneTable,
+} from "@meridian/zones";
 import type { Draft } from "../nodes/draft.ts";
 import type { Position } from "../change.ts";
 import { noteFormerHomes, type RememberingState } from "../requests/former-homes.ts";
@@ -7,20 +20,9 @@ import type { Admissions } from "./admissions.ts";
 import { evict } from "./eviction.ts";
 import { fetchTokens, keepTokens } from "./kept-tokens.ts";
 import { keepLostWrites, type LosingState } from "./lost-writes.ts";
-import { mayHold } from "./residency.ts";
 import { findStrays, type MovingState } from "./strays.ts";
-import { isInGroup, type Ownership, type Zone } from "./zone.ts";
 import type { ZoneChanges } from "./zone-changes.ts";
 import { type DigestedState, digestZone } from "./zone-digest.ts";
-import {
-  expandPrefix,
-  globalCluster,
-  parseZones,
-  sameConflict,
-  sameOwners,
-  type ZoneTable,
-  zonesPath,
-} from "./zone-table.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
 import { type HoldingState, switchHolding } from "../groups/holding-switch.ts";
 

@@ -1,4 +1,6 @@
-import { isWithin, quote } from "../nodes/path.ts";
+import { regionTemplate } from "./matcher.ts";
+import { isWithin, quote } from "./path.ts";
+import { tablesPath } from "./system-paths.ts";
 
 /**
  * Restricts the regions that may store a zone's data, and sets how callers elsewhere are treated.
@@ -25,10 +27,6 @@ interface Restricted {
 /** The zone table keys that this file parses. */
 export const residencyKeys: readonly string[] = ["residency", "outside"];
 
-const template = "{region}";
-/** Parent of the system tables, which every server reads. */
-const platformPath = "/meridian";
-
 /** Parses the residency of a zone, or describes what is wrong with it. */
 export function parseResidency(
   fields: ReadonlyMap<string, unknown>,
@@ -53,7 +51,7 @@ export function residencyIn(
   residency: readonly string[] | undefined,
   region: string,
 ): readonly string[] | undefined {
-  return residency?.map((name) => (name === template ? region : name));
+  return residency?.map((name) => (name === regionTemplate ? region : name));
 }
 
 /** Whether a region may hold the data of a path with this ownership. */
@@ -68,14 +66,15 @@ function faultOfResidency(
   residency: readonly string[],
   { prefix, consistency, home }: Restricted,
 ): string | undefined {
-  if (prefix === "/" || isWithin(prefix, platformPath)) {
+  if (prefix === "/" || isWithin(prefix, tablesPath)) {
     return `every region needs ${prefix}, so it cannot have a residency: restrict zones below /`;
   }
-  if (residency.includes(template)) {
-    if (!prefix.split("/").includes(template)) {
-      return `a residency of ${template} requires ${template} as a component of the prefix`;
+  if (residency.includes(regionTemplate)) {
+    if (!prefix.split("/").includes(regionTemplate)) {
+      return `a residency of ${regionTemplate} requires it as a component of the prefix`;
     }
-    if (consistency === "strict") return `a strict zone cannot have a residency of ${template}`;
+    if (consistency === "strict")
+      return `a strict zone cannot have a residency of ${regionTemplate}`;
   }
   if (consistency !== "regional" || residency.includes(home)) return undefined;
   return `the residency ${quote(residency.join(","))} excludes the home, ${home}`;

@@ -1,4 +1,5 @@
-import { isWithin } from "../nodes/path.ts";
+import { isWithin } from "./path.ts";
+import { tablesPath } from "./system-paths.ts";
 
 /** How edges copy a zone: all of it, the parts that are read there, or nothing. */
 export type EdgeCopies = "mirror" | "on-demand" | "none";
@@ -15,9 +16,6 @@ export interface EdgePolicy {
 /** The zone table keys that this file parses. */
 export const edgeKeys: readonly string[] = ["edge"];
 
-/** Parent of the system tables, which every edge reads. */
-const platformPath = "/meridian";
-
 /** Parses a zone's edge policy, or describes what is wrong with it. */
 export function parseEdge(
   fields: ReadonlyMap<string, unknown>,
@@ -26,7 +24,7 @@ export function parseEdge(
   const edge = fields.get("edge") ?? "mirror";
   if (edge === "mirror") return {};
   if (edge !== "on-demand" && edge !== "none") return "edge must be mirror, on-demand or none";
-  if (prefix !== "/" && !isWithin(prefix, platformPath)) return { edge };
+  if (prefix !== "/" && !isWithin(prefix, tablesPath)) return { edge };
   return (
     `every edge needs ${prefix}, so its edge policy must be mirror: ` +
     "restrict zones below / instead"

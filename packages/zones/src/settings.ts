@@ -1,7 +1,4 @@
 import type { ConflictPolicy } from "@meridian/merge";
-import type { AckSettings } from "./zone-acks.ts";
-import type { EdgeSettings } from "./zone-edge.ts";
-import type { ResidencySettings } from "./zone-residency.ts";
 
 /** The record of a zone's last move. */
 export interface MovedHome {
@@ -70,4 +67,42 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
   readonly stores?: Readonly<Record<string, string>>;
   /** Minimum fencing token offset, inherited from the zones that covered these paths before. */
   readonly fence?: number;
+}
+
+/** The settings to change. A zone that does not exist is created. */
+export type ZoneChange = Partial<Omit<ZoneSettings, "prefix">>;
+
+/** The residency settings of a zone, as given by callers. */
+export interface ResidencySettings {
+  /** Regions that may store the zone's data and node names. `all` lifts the restriction. */
+  readonly residency?: "all" | readonly string[];
+  /**
+   * How callers in other regions are handled. With `routed`, the default, a permitted region serves
+   * them.
+   */
+  readonly outside?: "routed" | "refused";
+}
+
+/** Settings that control when writes to a regional or eventual zone are acknowledged. */
+export interface AckSettings {
+  /**
+   * Number of other regions that must have a write on disk before it is acknowledged, or `all` for
+   * every other region. The default, `async`, waits for none.
+   */
+  readonly acks?: "async" | "all" | number;
+  /**
+   * What a write does when too few regions are reachable: `wait` until the deadline (default), or
+   * `fail` at once. Either way the error is UNKNOWN, and the write is not rolled back.
+   */
+  readonly acksShort?: "fail" | "wait";
+}
+
+/** The edge replication setting of a zone, as given by callers. */
+export interface EdgeSettings {
+  /**
+   * How much of the zone the edges store. With `mirror` (the default), they store everything. With
+   * `on-demand`, they store the parts that their clients read. With `none`, they store nothing, and
+   * regional clusters serve those clients instead.
+   */
+  readonly edge?: "mirror" | "on-demand" | "none";
 }

@@ -1,4 +1,4 @@
-import { quote } from "../nodes/path.ts";
+import { quote } from "./path.ts";
 
 /**
  * An in-progress move of a zone to another home. The old home accepts no writes to the zone until

@@ -1,8 +1,5 @@
 import type { ConflictPolicy } from "@meridian/merge";
-import { effectsOfAcks } from "./zone-acks.ts";
-import { effectOfEdge } from "./zone-edge.ts";
-import { effectOfResidency } from "./zone-residency.ts";
-import type { ZoneSettings } from "./zone-settings.ts";
+import type { AckSettings, EdgeSettings, ResidencySettings, ZoneSettings } from "./settings.ts";
 
 /** Describes the effects of a zone change on its clients, one sentence each. */
 export function effectsOf(
@@ -72,4 +69,51 @@ function effectOfCuts(before: ZoneSettings | undefined, after: ZoneSettings): re
   return [
     "A region that is cut off accepts provisional writes, which are settled when it reconnects.",
   ];
+}
+
+/** Describes the effect of a new restriction on data that is already stored elsewhere. */
+function effectOfResidency(
+  before: ResidencySettings | undefined,
+  after: ResidencySettings,
+): readonly string[] {
+  const [old, now] = [before?.residency, after.residency];
+  if (String(old) === String(now)) return [];
+  if (now === undefined || now === "all") return ["All regions may copy the data again."];
+  const where = now.join(", ");
+  return [
+    `The data is restricted to ${where}; other regions purge their copies, including from disk.` +
+      " Witnesses of a former home keep their logs.",
+  ];
+}
+
+/** Describes the effects of a change to the acknowledgement settings. */
+function effectsOfAcks(
+  { acks: old = "async" }: AckSettings,
+  { acks: now = "async" }: AckSettings,
+): readonly string[] {
+  if (old === now) return [];
+  if (now === "async") {
+    return [
+      "Writes no longer wait for other regions: losing a region loses its most recent writes.",
+    ];
+  }
+  const who = now === "all" ? "all other regions have" : `${now} other ${regionsHave(now)}`;
+  return [
+    `A write is acknowledged once ${who} persisted it, which adds a cross-region round trip.`,
+  ];
+}
+
+function regionsHave(count: number): string {
+  return count === 1 ? "region has" : "regions have";
+}
+
+/** Describes the effects of a change to the edge policy. */
+function effectOfEdge(
+  { edge: old = "mirror" }: EdgeSettings,
+  { edge: now = "mirror" }: EdgeSettings,
+): readonly string[] {
+  if (old === now) return [];
+  if (now === "mirror") return ["Edges copy all of the data."];
+  if (now === "on-demand") return ["Edges cache only the data that their clients read."];
+  return ["Edges store none of the data: their clients are served by regional nodes."];
 }

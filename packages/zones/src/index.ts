@@ -1,0 +1,50 @@
+export { faultOfAcks, otherHolders } from "./acks.ts";
+export { edgeAfter, residencyOf, settingsOf } from "./changed-settings.ts";
+export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./edge-policy.ts";
+export { conflictOf, effectsOf } from "./effects.ts";
+export {
+  keepingFence,
+  settingsAt,
+  zoneAt,
+  type ZoneEntry,
+  zonesRejoined,
+  zonesWith,
+} from "./entries.ts";
+export { fenceAfter, fenceOf, type Moved, moveKeys, type Moving, tokenAt } from "./home-move.ts";
+export {
+  beginsBelow,
+  covers,
+  expandPrefix,
+  regionTemplate,
+  ZoneMatcher,
+  zoneOf,
+} from "./matcher.ts";
+export {
+  comparePaths,
+  firstPathBounds,
+  isWithin,
+  joinPath,
+  nameOf,
+  parentOf,
+  type PathBounds,
+  pathBounds,
+  quote,
+  validatePath,
+  validatePathIn,
+  validatePrefix,
+} from "./path.ts";
+export { mayHold } from "./residency.ts";
+export { defaultReplicate, parseZones } from "./schema.ts";
+export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";
+export { accessPath, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
+export {
+  globalCluster,
+  groupOf,
+  groupRecords,
+  groupsPath,
+  isUncovered,
+  sameConflict,
+  sameOwners,
+  ZoneTable,
+} from "./zone-table.ts";
+export { isInGroup, type Ownership, type Zone } from "./zone.ts";
