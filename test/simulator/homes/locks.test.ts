@@ -158,3 +158,23 @@ test("a holder that hears of a move and cannot learn the new home gives up in ti
   await stage.scene.until("the lock is free", () => leader?.tree.countBelow(lockPath) !== 1);
   expect(first.isHeld).toBe(false);
 });
+
+test("a reader waits for a plain lock, and for a leader that has changed its data", async () => {
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start();
+  const { client } = stage.client("apac");
+  const shared = stage.client("eu-west").client.readWriteLock("/global/l");
+  for (const take of [
+    () => client.lock(shared.path).acquire(),
+    () => client.election(shared.path).elect(),
+  ]) {
+    const held = await stage.done<{ path: string }>(take());
+    await stage.done(client.set(held.path, "changed"));
+    expect(await stage.done(shared.tryRead())).toBeUndefined();
+    const reading = shared.read();
+    await stage.scene.run(500);
+    expect(await stage.done(shared.holders())).toMatchObject([{ path: held.path }]);
+    await stage.done(client.delete(held.path));
+    await stage.done((await stage.done(reading)).release());
+  }
+});

@@ -8,6 +8,7 @@ import { HeldLock } from "./lock.ts";
 
 const writePrefix = "write-";
 const readPrefix = "read-";
+const kazooReadMark = "__rlock__";
 
 const reading: Contention = {
   prefix: readPrefix,
@@ -106,11 +107,12 @@ export class HeldWriteLock extends HeldLock {
 }
 
 /**
- * Whether a queue entry belongs to a writer. A writer that has set data on its own node has
- * downgraded to a reader, and keeps its position.
+ * Whether a queue entry excludes readers, as that of any other kind of lock does. A writer that has
+ * set data on its own node has downgraded to a reader, and keeps its position.
  */
 function isWriter({ name, stat }: Place): boolean {
-  return name.startsWith(writePrefix) && (stat?.version ?? 0) === 0;
+  if (name.startsWith(writePrefix)) return (stat?.version ?? 0) === 0;
+  return !name.startsWith(readPrefix) && !name.includes(kazooReadMark);
 }
 
 /** Number of clients at the head of the queue that hold the lock. */
