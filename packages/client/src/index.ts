@@ -171,4 +171,5 @@ export { decodeToken, encodeToken } from "./causality/token.ts";
 export { Watch, WatchEvent, type WatchKindName, type WatchOptions } from "./watch/watch.ts";
 export { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 export type { RecipeClient } from "./recipes/recipe-context.ts";
+export type { ZoneRange } from "./zones/zone-ranges.ts";
 export type { MovedHome, ZoneChange, ZoneSettings } from "@meridian/zones";

@@ -8,14 +8,7 @@ import type {
   PeerTransport,
   Services,
 } from "@meridian/transport";
-import {
-  type Lacking,
-  type ZoneViolation,
-  type Operation,
-  platformOf,
-  type Position,
-  type Tree,
-} from "@meridian/tree";
+import { type Lacking, type Operation, platformOf, type Position, type Tree } from "@meridian/tree";
 import {
   Command,
   type Encodable,
@@ -211,7 +204,7 @@ export class GroupMember implements ServingNode {
   /** See `ServingNode`. */
   readonly barrier: ServingNode["barrier"];
   /** See `ServingNode`. */
-  readonly faultOfZones: (table: Uint8Array) => Promise<ZoneViolation | undefined>;
+  readonly fitOfZones: ZoneCheck["fitOf"];
 
   constructor(given: GroupMemberOptions) {
     const clock = new SteadyClock(given.clock, (notice) => {
@@ -256,7 +249,7 @@ export class GroupMember implements ServingNode {
     this.work = operate && new PlatformWork({ ...parts, pipeline: this.sessions.pipeline });
     const streams = () => this.sessions.streams();
     this.#balance = operate && new ReaderBalance({ ...parts, streams, operate });
-    this.faultOfZones = (table) => zones.faultOf(table);
+    this.fitOfZones = (table, isDryRun) => zones.fitOf(table, isDryRun);
     this.#abilities = new ClusterAbilities(this.replica, options.configuration);
     this.#membership = new Membership(this.replica, {
       ...options,

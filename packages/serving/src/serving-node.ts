@@ -1,4 +1,4 @@
-import type { Lacking, ZoneViolation, Position, Tree } from "@meridian/tree";
+import type { Lacking, ZoneFit, Position, Tree } from "@meridian/tree";
 import type { Encodable, IRequest, IResponse } from "@meridian/wire";
 import type { OtherClusters } from "./platform/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
@@ -120,10 +120,9 @@ export interface ServingNode {
   reach(cursor: Position): number;
   /**
    * Checks a new zone table, which the tree itself would accept, against the whole platform.
-   * Returns the conflicting zone or znode, or undefined if there is none. Never rejects. If absent,
-   * every table is accepted.
+   * Never rejects. If absent, every table is accepted.
    */
-  faultOfZones?(table: Uint8Array): Promise<ZoneViolation | undefined>;
+  fitOfZones?(table: Uint8Array, isDryRun: boolean): Promise<ZoneFit>;
   /** Reads per second that the node serves; undefined if it should not be sent more readers. */
   readonly readRate?: number | undefined;
   /** Moves zones and changes regions. Absent if the node cannot call other clusters. */

@@ -105,7 +105,7 @@ export {
 } from "./keys/key-range.ts";
 export { leasedIn, leaseIdOf } from "./values/lease-records.ts";
 export { revisionsOf } from "./values/revisions.ts";
-export { compactionIn, compactionMark, storeMark } from "./values/versioned-roots.ts";
+export { accountsName, compactionIn, compactionMark, storeMark } from "./values/versioned-roots.ts";
 export { Siblings } from "./nodes/siblings.ts";
 export {
   order,
@@ -126,7 +126,7 @@ export {
 } from "./zones/region-list.ts";
 export { faultOfRegion } from "./zones/founding.ts";
 export { writtenPaths } from "./zones/withheld-writes.ts";
-export type { ZoneViolation } from "./zones/zone-fit.ts";
+export type { ZoneFit, ZoneViolation } from "./zones/zone-fit.ts";
 export type { Footprint } from "./footprint.ts";
 export { identityPath, platformOf } from "./zones/identity.ts";
 export type { CopyProgress } from "./remote/copies.ts";
@@ -136,7 +136,6 @@ export {
   accessPath,
   defaultReplicate,
   type EdgeConsumer,
-  expandPrefix,
   faultOfAcks,
   fenceAfter,
   fenceOf,

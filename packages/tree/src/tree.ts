@@ -47,7 +47,7 @@ import {
   movingSessions,
 } from "./zones/moving-sessions.ts";
 import { digestZone, type ZoneDigest } from "./zones/zone-digest.ts";
-import { type ZoneViolation, zoneViolations } from "./zones/zone-fit.ts";
+import { type ZoneFit, zoneFit } from "./zones/zone-fit.ts";
 import type { RegionEntry } from "./zones/region-list.ts";
 import { standInFor } from "./zones/withheld-writes.ts";
 import { ValueReader } from "./values/reader.ts";
@@ -410,9 +410,9 @@ export class Tree {
     return this.#state.zones.zones;
   }
 
-  /** Returns up to ten of this cluster's nodes that conflict with a proposed zone table. */
-  zoneViolations(table: ZoneTable): readonly ZoneViolation[] {
-    return zoneViolations(this.#state, table);
+  /** Judges this cluster's data against a proposed zone table. */
+  zoneFit(table: ZoneTable): ZoneFit {
+    return zoneFit(this.#state, table);
   }
 
   /** The zone table and its version. */

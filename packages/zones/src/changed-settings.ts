@@ -20,8 +20,9 @@ export function settingsOf(
   const consistency = change.consistency ?? own?.consistency ?? impliedBy(change, above);
   const residency = residencyOf(own, above, change);
   const kept = { residency: undefined, outside: undefined, ...residency };
-  const settings: Record<string, unknown> = { ...own, ...change, ...kept, prefix, consistency };
   const inherited = own === undefined && above?.consistency === consistency ? above : undefined;
+  const known = own ?? policyFrom(inherited, change);
+  const settings: Record<string, unknown> = { ...known, ...change, ...kept, prefix, consistency };
   const same = own?.consistency === consistency ? own : inherited;
   Object.assign(settings, placeOf(same, change));
   if (settings["conflict"] !== "region-priority") settings["priority"] = change.priority;
@@ -34,6 +35,21 @@ export function settingsOf(
   Object.assign(settings, movesOf(own, settings["home"]));
   // Drop the undefined settings.
   return JSON.parse(JSON.stringify(settings)) as ZoneSettings;
+}
+
+/** The policies that a new zone takes from one with the same owner. Defaults are left out. */
+function policyFrom(
+  above: ZoneSettings | undefined,
+  { home = above?.home }: ZoneChange,
+): ZoneChange {
+  if (above === undefined || (home ?? "") !== (above.home ?? "")) return {};
+  const { conflict = "lww", priority, degraded, replicate = "all" } = above;
+  return {
+    ...(conflict !== "lww" && { conflict }),
+    ...(priority && { priority }),
+    ...(degraded === "provisional" && { degraded }),
+    ...(replicate !== "all" && { replicate }),
+  };
 }
 
 /** The home of a changed zone. A part of a group's zone is stored wherever that zone is. */

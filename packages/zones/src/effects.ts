@@ -89,9 +89,12 @@ function effectOfResidency(
 /** Describes the effects of a change to the acknowledgement settings. */
 function effectsOfAcks(
   { acks: old = "async" }: AckSettings,
-  { acks: now = "async" }: AckSettings,
+  { acks: now = "async", consistency }: ZoneSettings,
 ): readonly string[] {
   if (old === now) return [];
+  if (consistency === "strict") {
+    return ["The `acks` setting ends: set it again if the zone returns to a region."];
+  }
   if (now === "async") {
     return [
       "Writes no longer wait for other regions: losing a region loses its most recent writes.",

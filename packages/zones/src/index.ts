@@ -33,6 +33,7 @@ export {
   validatePathIn,
   validatePrefix,
 } from "./path.ts";
+export { type ChangedRange, concernsData, planChange } from "./planner.ts";
 export { mayHold } from "./residency.ts";
 export { defaultReplicate, parseZones } from "./schema.ts";
 export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";
@@ -47,4 +48,4 @@ export {
   sameOwners,
   ZoneTable,
 } from "./zone-table.ts";
-export { isInGroup, type Ownership, type Zone } from "./zone.ts";
+export { isInGroup, isSentTo, type Ownership, type Zone } from "./zone.ts";

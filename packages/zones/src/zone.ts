@@ -45,3 +45,10 @@ export interface Ownership {
 export function isInGroup({ consistency, home = "" }: Partial<Zone>): boolean {
   return consistency === "strict" && home !== "";
 }
+
+/** Whether a region stores a zone, unless its residency forbids that. */
+export function isSentTo(zone: Zone, region: string): boolean {
+  const { replicate } = zone;
+  if (replicate === "all" || !isInGroup(zone)) return true;
+  return replicate !== "none" && replicate.includes(region);
+}

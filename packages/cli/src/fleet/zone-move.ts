@@ -73,7 +73,10 @@ async function preview(prefix: string, to: string, options: DataOptions): Promis
   for (const text of storesInWords(plan)) note(text);
   const size = counted(plan.nodes, "node");
   if (options.output === "json") await printJson(plan);
-  else await print(line`${prefix} would move from ${plan.from} to ${to}: ${size}\n`);
+  else {
+    const lines = [`${prefix} would move from ${plan.from} to ${to}: ${size}`, ...plan.effects];
+    await print(lines.map((text) => line`${text}\n`).join(""));
+  }
   return exitCodes.ok;
 }
 

@@ -1,5 +1,5 @@
-import type { Meridian, ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
-import { hasCode, line, listOf } from "@meridian/input";
+import type { Meridian, ZoneChange, ZonePlan, ZoneRange, ZoneSettings } from "@meridian/client";
+import { counted, hasCode, line, listOf } from "@meridian/input";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
@@ -11,18 +11,11 @@ import { noteWildcard } from "../output/wildcard.ts";
 import { storesInWords } from "./zone-move.ts";
 
 /** Zone settings given on the command line. */
-export interface ZoneFlags {
-  readonly consistency?: ZoneSettings["consistency"];
-  readonly home?: string;
+export interface ZoneFlags extends Omit<ZoneChange, "replicate" | "priority" | "residency"> {
   readonly replicate?: string;
-  readonly conflict?: ZoneSettings["conflict"];
   readonly priority?: string;
-  readonly degraded?: ZoneSettings["degraded"];
   readonly residency?: string;
-  readonly outside?: ZoneSettings["outside"];
-  readonly acks?: ZoneSettings["acks"];
-  readonly acksShort?: ZoneSettings["acksShort"];
-  readonly edge?: ZoneSettings["edge"];
+  readonly dryRun?: boolean;
 }
 
 const columns: readonly Column<ZoneSettings>[] = [
@@ -96,12 +89,12 @@ export async function put(
   flags: ZoneFlags,
   options: DataOptions,
 ): Promise<ExitCode> {
+  if (flags.dryRun === true) return await plan(prefix, flags, options);
   const change = changeOf(prefix, flags);
-  const plan = await withMeridian(options, async (meridian) =>
+  const done = await withMeridian(options, async (meridian) =>
     meridian.zones.put(prefix, await settled(meridian, prefix, change)),
   );
-  await tell(plan, options);
-  return exitCodes.ok;
+  return await tell(done, options);
 }
 
 /** Implements `meridian zone plan`. Exits with code 5 if the change would be refused. */
@@ -114,15 +107,19 @@ export async function plan(
   const found = await withMeridian(options, async (meridian) =>
     meridian.zones.plan(prefix, await settled(meridian, prefix, change)),
   );
-  await tell(found, options);
-  return found.misfits.length === 0 ? exitCodes.ok : exitCodes.conflict;
+  return await tell(found, options);
 }
 
 /** Implements `meridian zone rm`. */
-export async function remove(prefix: string, options: DataOptions): Promise<ExitCode> {
-  const plan = await withMeridian(options, (meridian) => meridian.zones.remove(prefix));
-  await tell(plan, options);
-  return exitCodes.ok;
+export async function remove(
+  prefix: string,
+  { dryRun }: ZoneFlags,
+  options: DataOptions,
+): Promise<ExitCode> {
+  const found = await withMeridian(options, ({ zones }) =>
+    dryRun === true ? zones.plan(prefix, undefined) : zones.remove(prefix),
+  );
+  return await tell(found, options);
 }
 
 function changeOf(prefix: string, flags: ZoneFlags): ZoneChange {
@@ -166,15 +163,32 @@ function regionsOf(list: string): "all" | readonly string[] {
   return list === "all" ? "all" : listOf(list);
 }
 
-async function tell(plan: ZonePlan, { output }: DataOptions): Promise<void> {
-  if (output === "json") return await printJson({ ...plan, before: plan.before ?? null });
+async function tell(plan: ZonePlan, { output }: DataOptions): Promise<ExitCode> {
+  if (output === "json") await printJson({ ...plan, before: plan.before ?? null });
+  else await print(planInWords(plan));
+  return plan.misfits.length === 0 ? exitCodes.ok : exitCodes.conflict;
+}
+
+function rangeInWords({ path, from, to, gaining, losing, size }: ZoneRange): string {
+  const amount = size && `${counted(size.nodes, "node")}, ${counted(size.bytes, "byte")}`;
+  return [
+    line`${path}: ${amount ?? "size unknown"}\n`,
+    from === to
+      ? ""
+      : line`  writes go to ${to || "each region"}, not to ${from || "each region"}\n`,
+    gaining.length === 0 ? "" : line`  newly stored in ${gaining.join(", ")}\n`,
+    losing.length === 0 ? "" : line`  no longer stored in ${losing.join(", ")}\n`,
+  ].join("");
+}
+
+function planInWords(plan: ZonePlan): string {
+  const ranges = plan.ranges?.map(rangeInWords) ?? [];
   const effects = plan.effects.map((effect) => line`${effect}\n`);
   const looked = plan.nodes === 0 ? "" : `Nodes checked: ${plan.nodes}.\n`;
   const misfits = plan.misfits.map(({ path, reason }) => line`  ${path}: ${reason}\n`);
-  if (misfits.length > 0)
-    misfits.unshift("The change would be rejected because of incompatible data:\n");
+  if (misfits.length > 0) misfits.unshift("The change would be rejected:\n");
   const zone = plan.after === undefined ? "" : tableOf([plan.after]);
-  await print([zone, ...effects, looked, ...misfits].join(""));
+  return [zone, ...ranges, ...effects, looked, ...misfits].join("");
 }
 
 function tableOf(zones: readonly ZoneSettings[]): string {

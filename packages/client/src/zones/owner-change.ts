@@ -1,8 +1,8 @@
 import { MeridianError } from "@meridian/wire";
 import {
-  expandPrefix,
   fenceOf,
   keepingFence,
+  regionTemplate,
   settingsAt,
   type ZoneSettings,
   zonesPath,
@@ -15,7 +15,7 @@ import { GLOBAL } from "../routing/route.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import { awaitTable } from "./platform-request.ts";
 import { attemptsMax, readZones, type ZoneFile } from "./zone-file.ts";
-import { holdersOf } from "./zone-residency.ts";
+import { changedRanges } from "./zone-ranges.ts";
 
 /** Covers the tokens that the table's own cluster issues until the new table is in its log. */
 const tokenMargin = 2 ** 20;
@@ -28,6 +28,8 @@ export interface TableChange {
   readonly after: ZoneSettings | undefined;
   /** Throws if the zone's data forbids the change. */
   readonly check: () => Promise<unknown>;
+  /** Throws if the servers would refuse the change now. */
+  readonly approve: () => Promise<unknown>;
 }
 
 type Zones = readonly ZoneSettings[];
@@ -36,6 +38,7 @@ type Zones = readonly ZoneSettings[];
 interface Handover {
   readonly path: string;
   readonly old: ZoneSettings;
+  readonly writers: readonly string[];
   readonly owner: string | undefined;
   readonly heir: string | undefined;
 }
@@ -61,13 +64,15 @@ export async function writeChange(
   const handovers = handoversOf(change, regions);
   const keeper = ownerOf(settingsAt(file.zones, zonesPath));
   const others = handovers.filter(({ owner }) => owner !== keeper);
+  // Closing an eventual zone stops its writes everywhere, so a hopeless change must not begin.
+  if (others.some(({ owner }) => owner === undefined)) await change.approve();
   const ids = await close(context, file, others, options);
   if (ids.length === 0) {
     const fences = await fencesFor(context, change, handovers, options);
     return await write(context, file, tableAfter(file.zones, prefix, after, fences), options);
   }
   try {
-    const writers = others.flatMap(({ old, owner }) => owner ?? holdersOf(old, regions));
+    const writers = others.flatMap((handover) => handover.writers);
     await Promise.all([...new Set(writers)].map((it) => awaitTable(context, it, options)));
     await change.check();
     const fences = await fencesFor(context, change, handovers, options);
@@ -84,14 +89,12 @@ function handoversOf(
   regions: readonly string[],
 ): readonly Handover[] {
   const next = zonesWith(zones, prefix, after);
-  return expandPrefix(prefix, regions).flatMap((path) => {
-    const [old, now] = [settingsAt(zones, path), settingsAt(next, path)];
-    if (old === undefined) return [];
-    const [owner, heir] = [ownerOf(old), ownerOf(now)];
-    const remaining = holdersOf(now ?? {}, regions);
-    const isLeft =
-      owner === undefined && holdersOf(old, regions).some((it) => !remaining.includes(it));
-    return owner === heir && !isLeft ? [] : { path, old, owner, heir };
+  return changedRanges(zones, next, regions).flatMap((range) => {
+    const { path, writers, releasing, condition } = range;
+    const old = settingsAt(zones, path);
+    const isClosed = condition === "unmoved" || releasing.length > 0;
+    if (old === undefined || !isClosed || path.includes(regionTemplate)) return [];
+    return { path, old, writers, owner: range.before.cluster, heir: range.after.cluster };
   });
 }
 

@@ -1,5 +1,5 @@
 import { unfitData } from "@meridian/merge";
-import { MeridianError } from "@meridian/wire";
+import { type IZoneFit, MeridianError } from "@meridian/wire";
 import {
   conflictOf,
   covers,
@@ -30,7 +30,8 @@ import {
   moveLost,
   planMove,
 } from "./zone-move.ts";
-import { attemptsMax, readZones } from "./zone-file.ts";
+import { attemptsMax, readZones, type ZoneFile } from "./zone-file.ts";
+import { changedRanges, measuredRanges, type ZoneRange } from "./zone-ranges.ts";
 import { checkResidency, holdersOf } from "./zone-residency.ts";
 import { incompatibleMax, type Misfit, survey } from "./zone-survey.ts";
 import { GLOBAL } from "../routing/route.ts";
@@ -51,6 +52,8 @@ export interface ZonePlan {
   readonly misfits: readonly Misfit[];
   /** Further effects, one sentence each. */
   readonly effects: readonly string[];
+  /** The paths whose owner, copies or kind of values would change. Set only by `Zones.plan`. */
+  readonly ranges?: readonly ZoneRange[];
 }
 
 /**
@@ -87,12 +90,13 @@ export class Zones {
     change: ZoneChange | undefined,
     options: OperationOptions = {},
   ): Promise<ZonePlan> {
-    const { zones } = await readZones(this.#context.client, options);
-    const plan = await this.#plan(zones, prefix, change, options);
-    if (plan.misfits.length > 0) return plan;
-    const table = JSON.stringify(tableAfter(zones, prefix, plan.after));
-    const misfits = await this.#misfitsOf(prefix, table, options);
-    return { ...plan, misfits };
+    return await this.#onLatest(options, async (file) => {
+      return await this.#judged(
+        file,
+        await this.#plan(file.zones, prefix, change, options),
+        options,
+      );
+    });
   }
 
   /**
@@ -116,8 +120,16 @@ export class Zones {
    * Reports the effects of moving a zone to another home, without moving it.
    * @throws {MeridianError} BAD_ARGUMENTS, with the cause, when the move would be refused.
    */
-  planMove(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMovePlan> {
-    return planMove(this.#context, { prefix, to }, options);
+  async planMove(
+    prefix: string,
+    to: string,
+    options: HomeMoveOptions = {},
+  ): Promise<HomeMovePlan & Pick<ZonePlan, "effects">> {
+    const plan = await planMove(this.#context, { prefix, to }, options);
+    const before = settingsAt(await this.list(options), prefix);
+    const consistency = this.#context.router.sites.groups.includes(to) ? "strict" : "regional";
+    const after = settingsOf(prefix, before, undefined, { consistency, home: to });
+    return { ...plan, effects: effectsOf(before, after) };
   }
 
   /**
@@ -159,21 +171,14 @@ export class Zones {
     change: ZoneChange | undefined,
     options: OperationOptions,
   ): Promise<ZonePlan> {
-    for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-      const file = await readZones(this.#context.client, options);
+    return await this.#onLatest(options, async (file) => {
       const check = () => this.#plan(file.zones, prefix, change, options).then(refuseMisfits);
       const plan = await check();
-      // Closing an eventual zone stops its writes everywhere, so a hopeless change must not begin.
-      if (plan.before?.consistency === "eventual") {
-        const table = JSON.stringify(tableAfter(file.zones, prefix, plan.after));
-        refuseMisfits({ ...plan, misfits: await this.#misfitsOf(prefix, table, options) });
-      }
-      try {
-        await writeChange(this.#context, { file, prefix, after: plan.after, check }, options);
-      } catch (error) {
-        if (!hasCode(error, "BAD_VERSION")) throw aboutZone(prefix, error);
-        continue;
-      }
+      const approve = () => this.#judged(file, plan, options).then(refuseMisfits);
+      const step = { file, prefix, after: plan.after, check, approve };
+      await writeChange(this.#context, step, options).catch((error: unknown) => {
+        throw aboutZone(prefix, error);
+      });
       // Until a region learns of a residency rule, it forwards the zone's writes to all regions.
       const { residency = "all" } = plan.after ?? {};
       const holders =
@@ -183,6 +188,20 @@ export class Zones {
         awaitRegions(this.#context, holders, options),
       ]);
       return plan;
+    });
+  }
+
+  /** Runs `work` on the table, and again if it fails with BAD_VERSION. */
+  async #onLatest(
+    options: OperationOptions,
+    work: (file: ZoneFile) => Promise<ZonePlan>,
+  ): Promise<ZonePlan> {
+    for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
+      try {
+        return await work(await readZones(this.#context.client, options));
+      } catch (error) {
+        if (!hasCode(error, "BAD_VERSION")) throw error;
+      }
     }
     throw new MeridianError("OVERLOADED", `too many concurrent updates to ${zonesPath}; try again`);
   }
@@ -222,15 +241,40 @@ export class Zones {
     return { prefix, before, after, nodes, misfits, effects: effectsOf(before, ruling) };
   }
 
+  /** Adds the servers' verdict to a plan. Fails with BAD_VERSION if they may mean another step. */
+  async #judged(
+    { zones, version }: ZoneFile,
+    plan: ZonePlan,
+    options: OperationOptions,
+  ): Promise<ZonePlan> {
+    const { client, router } = this.#context;
+    const next = tableAfter(zones, plan.prefix, plan.after);
+    const isRefused = plan.misfits.length > 0;
+    const { misfits = [], sizes = [] } = await this.#fitOf(
+      plan.prefix,
+      JSON.stringify(next),
+      options,
+    ).catch((error: unknown): Partial<IZoneFit> => {
+      // The plan already says why the servers refuse. Only the sizes are missing.
+      if (isRefused && error instanceof MeridianError) return {};
+      throw error;
+    });
+    if (misfits.length > 0 && (await readZones(client, options)).version !== version) {
+      throw new MeridianError("BAD_VERSION", `${zonesPath} has changed`);
+    }
+    const ranges = measuredRanges(changedRanges(zones, next, router.regions), sizes);
+    return { ...plan, misfits: isRefused ? plan.misfits : misfits, ranges };
+  }
+
   /**
-   * Asks the table's owner to check a new table with all regions, and returns the objections.
+   * Asks the table's owner to check a new table with the clusters that it concerns.
    * @throws {MeridianError} BAD_ARGUMENTS if the settings are invalid.
    */
-  async #misfitsOf(
+  async #fitOf(
     prefix: string,
     table: string,
     options: OperationOptions,
-  ): Promise<readonly Misfit[]> {
+  ): Promise<Partial<IZoneFit>> {
     const { deadlineMs, signal } = options;
     try {
       const { response } = await this.#context.router.readOwner({
@@ -241,10 +285,10 @@ export class Zones {
         signal,
         draft: () => fitZonesDraft(table),
       });
-      return response.zoneFit?.misfits ?? [];
+      return response.zoneFit ?? {};
     } catch (error) {
       // Servers that run an older release do not recognize the request, and expect a path.
-      if (hasCode(error, "BAD_PATH")) return [];
+      if (hasCode(error, "BAD_PATH")) return {};
       throw aboutZone(prefix, error);
     }
   }

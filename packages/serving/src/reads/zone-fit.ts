@@ -23,12 +23,13 @@ export function listViolations(
     const reason = faultOfGroupSites(zone, groups);
     return reason === undefined ? [] : [{ path: zone.prefix, reason }];
   });
-  return { zoneFit: { misfits: [...excluding, ...tree.zoneViolations(table)] } };
+  const { misfits, sizes } = tree.zoneFit(table);
+  return { zoneFit: { misfits: [...excluding, ...misfits], sizes } };
 }
 
 /** Validates a zone table with the same checks that a write would run. */
 export async function checkZones(
-  { tree, faultOfZones }: Pick<ServingNode, "tree" | "faultOfZones">,
+  { tree, fitOfZones }: Pick<ServingNode, "tree" | "fitOfZones">,
   table: Uint8Array,
 ): Promise<Encodable<IResponse>> {
   const operation = { kind: "set", path: zonesPath, data: table, version: -1 } as const;
@@ -36,6 +37,5 @@ export async function checkZones(
   // The access rules have already permitted the request.
   const refused = tree.foresee({ ...issued, identities: ["super:node"], operation });
   if (refused !== undefined) return { error: encodeRefusal(refused) };
-  const violation = await faultOfZones?.(table);
-  return { zoneFit: { misfits: violation === undefined ? [] : [violation] } };
+  return { zoneFit: (await fitOfZones?.(table, true)) ?? {} };
 }

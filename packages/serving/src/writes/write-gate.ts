@@ -21,7 +21,7 @@ export interface GatedWrite {
 }
 
 /** The part of a node that a gate needs. */
-type GateKeeper = Pick<ServingNode, "tree" | "barrier" | "faultOfZones">;
+type GateKeeper = Pick<ServingNode, "tree" | "barrier" | "fitOfZones">;
 
 /**
  * Rejects writes before they enter the log, if they exceed a quota or contain a zone table that
@@ -74,13 +74,15 @@ export class WriteGate {
   #decideAll(asked: readonly GatedWrite[], passed: boolean): void {
     for (const [place, write] of asked.entries()) {
       const table = zonesIn(write.command.operation);
-      const { faultOfZones } = this.#member;
-      if (table === undefined || faultOfZones === undefined || this.#isLeftToLog(write, passed)) {
+      const { fitOfZones } = this.#member;
+      if (table === undefined || fitOfZones === undefined || this.#isLeftToLog(write, passed)) {
         this.#decide(write, passed);
         continue;
       }
-      void faultOfZones(table).then((fault) => {
-        if (fault === undefined) this.#decide(write, passed);
+      void fitOfZones(table, false).then(({ misfits: [fault] }) => {
+        // If another table came first, the caller needs BAD_VERSION, on which it plans again.
+        const isLate = () => this.#member.tree.foresee(write.command)?.code === "BAD_VERSION";
+        if (fault === undefined || (passed && isLate())) this.#decide(write, passed);
         else write.refuse(unfit(fault));
         this.#decideAll(asked.slice(place + 1), passed);
       });

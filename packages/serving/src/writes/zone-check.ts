@@ -1,21 +1,26 @@
 import { utf8Text } from "@meridian/merge";
 import {
-  groupOf,
   type Operation,
-  parseZones,
-  type Zone,
-  zonesPath,
-  type ZoneTable,
+  type Position,
+  stateIn,
+  type ZoneFit,
   type ZoneViolation,
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import {
+  type ChangedRange,
+  concernsData,
+  parseZones,
+  planChange,
+  zonesPath,
+  type ZoneTable,
+} from "@meridian/zones";
 import type { Clock } from "../clock.ts";
-import { RegionsAsked } from "../platform/regions-asked.ts";
+import { RegionsAsked, silentMs } from "../platform/regions-asked.ts";
 import { tablePosition } from "../platform/table-position.ts";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
-import { type Departure, departuresIn, faultOfDeparture } from "./leaving-regions.ts";
 import { faultOfSites, groupsOf, type Sites, sitesOf } from "./zone-sites.ts";
 
 /** The dependencies of `ZoneCheck`. */
@@ -26,126 +31,142 @@ export interface ZoneCheckOptions {
   readonly others: OtherClusters;
 }
 
-/** Timeout for a region's response, after which a partitioned region is skipped. */
-const answerMaxMs = 4_000;
+/** What one cluster has found in its data. */
+interface Verdict extends ZoneFit {
+  readonly cluster: string;
+  /** A position at or after the cluster's writes so far. Absent if it has not responded. */
+  readonly last?: Position;
+}
 
 /**
- * Runs the checks on a new zone table that no single cluster can run: that its regions exist, and
- * that every region's data is compatible with it. Unchanged zones were accepted before, and are not
- * rechecked.
+ * Judges the step to a new zone table, whichever client writes it. The planner names the ranges
+ * that change, and the clusters that write them check their data. One that may lose data must
+ * respond. Other clusters are not asked.
  */
 export class ZoneCheck {
   readonly #options: ZoneCheckOptions;
+  readonly #asked: RegionsAsked;
 
   constructor(options: ZoneCheckOptions) {
+    const { member, others, clock } = options;
     this.#options = options;
+    this.#asked = new RegionsAsked(others, () => tablePosition(member), clock);
   }
 
   /**
-   * The first zone or znode that conflicts with a table, or undefined. Errors that the tree itself
-   * reports are not checked here.
+   * What conflicts with a table, apart from the errors that the tree itself reports. A dry run also
+   * measures the ranges that only change where they are stored.
    */
-  async faultOf(bytes: Uint8Array): Promise<ZoneViolation | undefined> {
+  async fitOf(bytes: Uint8Array, isDryRun: boolean): Promise<ZoneFit> {
     const { member, topology } = this.#options;
     const table = parseZones(utf8Text(bytes));
-    if (typeof table === "string") return undefined;
-    const known = new Map(member.tree.zonesInForce.map((zone) => [zone.prefix, zone]));
-    const sites = sitesOf(topology(), member.tree.regions);
-    let isRuledAnew = false;
-    for (const zone of table.zones) {
-      const before = known.get(zone.prefix);
-      known.delete(zone.prefix);
-      if (JSON.stringify(before) === JSON.stringify(zone)) continue;
-      const reason = faultOfSites(zone, sites);
-      if (reason !== undefined) return { path: zone.prefix, reason };
-      isRuledAnew ||= !isRuledAlike(before ?? rulesAt(member.tree, zone), zone);
-    }
-    const ended = [...known.values()];
-    isRuledAnew ||= ended.some((zone) => !isRuledAlike(zone, rulesAt(table, zone)));
-    const asked = this.#groupsAffected(table, sites).map((group) => this.#ask(group, bytes));
-    const departures = departuresIn(member.tree, table);
-    asked.push(...departures.map((departure) => this.#confirm(departure, bytes)));
-    const found = await Promise.all([isRuledAnew ? this.#violation(table, bytes) : [], ...asked]);
-    return found.flat().find((violation) => violation !== undefined);
+    if (typeof table === "string") return { misfits: [], sizes: [] };
+    const { holding, regions, regionList, cluster: own } = member.tree;
+    const sites = sitesOf(topology(), regions);
+    const ranges = planChange(holding.zones, table, regions);
+    const refusals = ranges.flatMap((range) => refusalOf(range, holding.zones, sites) ?? []);
+    if (refusals.length > 0) return { misfits: refusals.slice(0, 1), sizes: [] };
+    const isOther = (name: string): boolean =>
+      name !== own && (regions.includes(name) || sites.groups.has(name));
+    // The removal of a region drains it by itself, or accepts its loss.
+    const isStaying = (name: string): boolean => stateIn(regionList, name) !== "leaving";
+    const drained = ranges.filter(
+      (it) => it.after.cluster === undefined && it.releasing.some(isStaying),
+    );
+    const judged = ranges.filter((it) => it.condition !== undefined || drained.includes(it));
+    const needed = new Set([
+      ...judged.flatMap(({ writers }) => writers),
+      ...ranges.flatMap((it) => groupsBound(it, sites)),
+    ]);
+    const measured = isDryRun ? ranges.filter(concernsData).flatMap(({ writers }) => writers) : [];
+    const asked = new Set([...needed, ...measured]);
+    const verdicts = await Promise.all(
+      [...asked].filter(isOther).map((it) => this.#ask(it, bytes)),
+    );
+    // This cluster comes last, since it has taken writes while the others were asked.
+    if (asked.has(own)) verdicts.unshift(this.#ownVerdict(table));
+    const misfits = verdicts
+      .filter(({ cluster }) => needed.has(cluster))
+      .sort((a, b) => Number(a.last === undefined) - Number(b.last === undefined))
+      .flatMap((verdict) => verdict.misfits);
+    const lags = misfits.length > 0 ? [] : drained.map((range) => this.#lagsIn(range, verdicts));
+    misfits.push(...(await Promise.all(lags)).flat());
+    return { misfits: misfits.slice(0, 1), sizes: verdicts.flatMap(({ sizes }) => sizes) };
   }
 
-  /** What a region would lose by purging an eventual zone. */
-  async #confirm(departure: Departure, table: Uint8Array): Promise<readonly ZoneViolation[]> {
-    const { member, others, clock } = this.#options;
-    const asked = new RegionsAsked(others, () => tablePosition(member), clock);
+  #ownVerdict(table: ZoneTable): Verdict {
+    const { tree, incarnation } = this.#options.member;
+    const { cluster, appliedIndex: index } = tree;
+    return { ...tree.zoneFit(table), cluster, last: { cluster, incarnation, index } };
+  }
+
+  /** Has another cluster check its data, once it has the table from which the step begins. */
+  async #ask(cluster: string, table: Uint8Array): Promise<Verdict> {
+    const { member, clock } = this.#options;
     try {
-      const fault = await faultOfDeparture(departure, asked);
-      return fault ? [fault] : await this.#ask(departure.region, table, true);
+      const { incarnation } = await this.#asked.copy(cluster, zonesPath, clock.nowMs() + silentMs);
+      const { response } = await this.#options.others.execute(cluster, { fitZones: { table } });
+      const { misfits = [], sizes = [] } = response?.zoneFit ?? {};
+      return {
+        cluster,
+        misfits,
+        sizes,
+        last: { cluster, incarnation, index: response?.index ?? 0 },
+      };
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
-      return [{ path: departure.path, reason: error.description }];
+      const name = member.tree.isGroup(cluster) ? `group ${cluster}` : cluster;
+      const reason =
+        `${name} does not respond, and must confirm the change: ` +
+        `try again (${error.description})`;
+      return { cluster, misfits: [{ path: zonesPath, reason }], sizes: [] };
     }
   }
 
-  /** The groups that would drop a zone without a move, or that a residency would newly bind. */
-  #groupsAffected(table: ZoneTable, { groups }: Sites): readonly string[] {
-    const { tree } = this.#options.member;
-    const affected = [...tree.zonesInForce, ...table.zones].flatMap(({ prefix }) => {
-      const [old, now] = [tree.ownership(prefix), table.ownership(prefix)];
-      const isLeft = old.cluster !== now.cluster && now.zone.moved?.from !== old.cluster;
-      const bound =
-        String(old.residency) === String(now.residency) ? groupsOf(old.zone, groups) : [];
-      const binds = now.residency === undefined ? [] : groupsOf(now.zone, groups);
-      return [isLeft ? (old.cluster ?? "") : "", ...binds.filter((it) => !bound.includes(it))];
-    });
-    return [...new Set(affected)].filter((name) => groups.has(name) && name !== tree.cluster);
-  }
-
-  async #violation(table: ZoneTable, bytes: Uint8Array): Promise<ZoneViolation | undefined> {
-    const { place, tree } = this.#options.member;
-    const own = tree.zoneViolations(table);
-    const others = tree.regions.filter((region) => region !== place.cluster);
-    const asked = own.length > 0 ? [] : others.map((region) => this.#ask(region, bytes));
-    // This cluster has taken writes while the others were asked.
-    return [own, ...(await Promise.all(asked))].flat()[0] ?? tree.zoneViolations(table)[0];
-  }
-
-  /** The conflicts in another cluster. One that may have the only copy must respond. */
-  async #ask(
-    region: string,
-    table: Uint8Array,
-    isNeeded = false,
+  /** The regions that remain in an eventual range, and lack writes of those that will purge it. */
+  async #lagsIn(
+    { path, writers, releasing }: ChangedRange,
+    verdicts: readonly Verdict[],
   ): Promise<readonly ZoneViolation[]> {
-    try {
-      const request = { fitZones: { table, everywhere: false } };
-      const { response } = await this.#options.others.execute(region, request, answerMaxMs);
-      return response?.zoneFit?.misfits ?? [];
-    } catch (error) {
-      if (!(error instanceof MeridianError)) throw error;
-      const isGroup = this.#options.member.tree.isGroup(region);
-      const name = isGroup ? `group ${region}` : region;
-      const reason = `${name} must confirm the change, but does not respond: try again`;
-      return isGroup || isNeeded ? [{ path: zonesPath, reason }] : [];
-    }
+    const of = (names: readonly string[]) => verdicts.filter((it) => names.includes(it.cluster));
+    const isEmpty = ({ sizes }: Verdict) => sizes.some((it) => it.path === path && it.nodes === 0);
+    if (of(writers).every(isEmpty)) return [];
+    const after = of(releasing).flatMap(({ last }) => last ?? []);
+    const lags = writers
+      .filter((region) => !releasing.includes(region))
+      .map(async (region) => {
+        try {
+          await this.#asked.copy(region, zonesPath, this.#options.clock.nowMs() + silentMs, after);
+          return [];
+        } catch (error) {
+          if (!(error instanceof MeridianError)) throw error;
+          const leaving = releasing.join(", ");
+          const lack = `${region} has not confirmed that it has all writes of ${leaving}`;
+          return { path, reason: `${lack}: try again (${error.description})` };
+        }
+      });
+    return (await Promise.all(lags)).flat();
   }
 }
 
-/** The settings that determine whether data is compatible with a zone. */
-type Rules = Pick<Zone, "consistency" | "home" | "conflict" | "moved">;
-
-/**
- * The policy that would apply at a zone's prefix in a table without that zone. Undefined for a
- * template, which expands to many paths.
- */
-function rulesAt(table: Pick<ZoneTable, "ownership">, { prefix }: Zone): Rules | undefined {
-  if (prefix.includes("{region}")) return undefined;
-  const { zone, cluster = "" } = table.ownership(prefix);
-  const { consistency, conflict } = zone;
-  return { consistency, conflict, home: cluster };
+/** Refuses a range without a look at its data. An unchanged zone's sites were accepted before. */
+function refusalOf(
+  { path, after: { zone }, refusal }: ChangedRange,
+  old: ZoneTable,
+  sites: Sites,
+): ZoneViolation | undefined {
+  if (refusal !== undefined) return { path, reason: refusal };
+  const isKnown = JSON.stringify(old.ownership(zone.prefix).zone) === JSON.stringify(zone);
+  const reason = isKnown ? undefined : faultOfSites(zone, sites);
+  return reason === undefined ? undefined : { path: zone.prefix, reason };
 }
 
-/** Whether data that is compatible with one zone is guaranteed to be compatible with the other. */
-function isRuledAlike(before: Rules | undefined, after: Rules | undefined): boolean {
-  if (before === undefined || after === undefined) return false;
-  const [old, now] = [before, after].map((it) =>
-    it.consistency === "strict" ? groupOf(it) : it.home,
-  );
-  return (old === now || after.moved?.from === old) && before.conflict === after.conflict;
+/** The groups that a residency newly binds. Only a group knows the members that it has gained. */
+function groupsBound({ before, after }: ChangedRange, { groups }: Sites): readonly string[] {
+  if (after.residency === undefined) return [];
+  const isSame = String(before.residency) === String(after.residency);
+  const bound = isSame ? groupsOf(before.zone, groups) : [];
+  return groupsOf(after.zone, groups).filter((group) => !bound.includes(group));
 }
 
 /** The zone table that a write installs, if any. */

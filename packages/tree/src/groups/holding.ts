@@ -1,7 +1,7 @@
 import {
   globalCluster,
   groupRecords,
-  isInGroup,
+  isSentTo,
   isWithin,
   tablesPath,
   ZoneTable,
@@ -46,9 +46,7 @@ export class Holding implements Holder {
     const { cluster, zone } = this.zones.ownership(path);
     if (cluster === this.cluster || zone.copiedBy?.includes(this.cluster) === true) return true;
     if (this.isGroup) return cluster === globalCluster && isWithin(path, tablesPath);
-    const { replicate } = zone;
-    if (!isInGroup(zone) || replicate === "all") return true;
-    return replicate !== "none" && replicate.includes(this.cluster);
+    return isSentTo(zone, this.cluster);
   }
 
   /**

@@ -36,7 +36,7 @@ import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
 import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
-import { faultOfStranded } from "../zones/zone-fit.ts";
+import { faultOfStranded } from "../zones/stranded-writes.ts";
 
 /**
  * Maximum total path size of the ancestors that one command may create. It grows with the square of

@@ -11,6 +11,9 @@ export const storeMark = "%!members";
 /** Name of the node below a store's root that holds the log index of its last compaction. */
 export const compactionMark = "%!compacted";
 
+/** Name of the node below a root that has the store's users and roles. No key maps to it. */
+export const accountsName = "%!accounts";
+
 /** The compaction of a store that a change records, if it records one. */
 export function compactionIn({
   path,

@@ -1,11 +1,11 @@
-import { visitBelow } from "../nodes/subtree-walk.ts";
 import { unfitData } from "@meridian/merge";
 import {
+  type ChangedRange,
+  concernsData,
   expandPrefix,
   globalCluster,
   isWithin,
-  mayHold,
-  type Ownership,
+  planChange,
   regionTemplate,
   tablesPath,
   type ZoneTable,
@@ -13,7 +13,6 @@ import {
 import { pageOfNames } from "../nodes/child-names.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
-import { changedPrefixes } from "./zone-switch.ts";
 
 /** A node that conflicts with a proposed zone table. */
 export interface ZoneViolation {
@@ -21,103 +20,102 @@ export interface ZoneViolation {
   readonly reason: string;
 }
 
-const violationsMax = 10;
-/** Maximum number of nodes scanned, which takes about a tenth of a second. */
-const nodesMax = 100_000;
+/** The data in one range of a plan. */
+export interface RangeSize {
+  readonly path: string;
+  readonly nodes: number;
+  readonly bytes: number;
+}
 
-const unmoved =
+/** How data fits a proposed zone table. */
+export interface ZoneFit {
+  /** Empty if all data fits. A cluster names at most ten nodes. */
+  readonly misfits: readonly ZoneViolation[];
+  readonly sizes: readonly RangeSize[];
+}
+
+const violationsMax = 10;
+
+/** The reason for a node whose owner would change without a move. */
+export const unmoved =
   "existing data would not move: move the zone instead, or create it before writing data";
 
 /**
- * Finds this cluster's nodes that conflict with a proposed zone table: their owner would change
- * without a move, no region would keep them, or their value is invalid under the new policy.
- * Returns at most ten, from the first 100,000 nodes.
+ * Judges the planner's conditions on the data that this cluster writes. It visits every node of the
+ * ranges that have a condition or are stored elsewhere afterwards, and no other.
  */
-export function zoneViolations(state: State, table: ZoneTable): readonly ZoneViolation[] {
-  // Nodes that either table requires have no owner of their own.
+export function zoneFit(state: State, table: ZoneTable): ZoneFit {
   const implied = new Set([...state.fixed, ...table.roots(state.regions)]);
-  const violations: ZoneViolation[] = [];
-  let left = nodesMax;
-  const visit = (node: Znode): boolean => {
-    const reason = reasonOf(state, table, node, implied);
-    if (reason !== undefined) violations.push({ path: node.path, reason });
-    left -= 1;
-    return violations.length < violationsMax && left > 0;
-  };
-  const changed = new Set(changedRoots(state, table));
-  // A zone nested in another changed zone is visited with the outer zone.
-  const isNested = ({ parent }: Znode): boolean => {
-    return parent !== undefined && (changed.has(parent) || isNested(parent));
-  };
-  for (const node of changed) {
-    if (!isNested(node) && !(visit(node) && visitBelow(node, visit))) break;
-  }
-  return violations;
-}
-
-/**
- * Refuses a table, as it is applied, that would strand a write which came after `zoneViolations`.
- * Logs of earlier releases must apply as they did, so this is only for tables with groups.
- */
-export function faultOfStranded(state: State, table: ZoneTable): string | undefined {
-  if (!table.usesGroups) return undefined;
-  const implied = new Set([...state.fixed, ...table.roots(state.regions)]);
-  const fits = (node: Znode): boolean => {
-    if (reasonOf(state, table, node, implied) === unmoved) return false;
-    const { cluster, zone } = table.ownership(node.path);
-    const isLeft = state.owns(node.path) && ![cluster, zone.moved?.from].includes(state.cluster);
-    return !isLeft || (node.children?.visit(undefined, fits) ?? true);
-  };
-  const stranded = changedRoots(state, table).find((node) => !fits(node));
-  return stranded && `${stranded.path}: ${unmoved}`;
-}
-
-/**
- * The root nodes of the zones that a table changes. A template matches any name: it stands for the
- * regions, and for the first 100,000 names that exist in its place.
- */
-function changedRoots({ nodes, zones, regions }: State, table: ZoneTable): readonly Znode[] {
-  const paths = changedPrefixes(zones, table).flatMap((prefix) => {
-    const place = `${prefix}/`.indexOf(`/${regionTemplate}/`);
-    const parent = place === -1 ? undefined : nodes.get(prefix.slice(0, place) || "/");
-    const names = parent ? pageOfNames(parent, { limit: nodesMax }).names : [];
-    return expandPrefix(prefix, [...new Set([...regions, ...names])]);
+  const ranges = planChange(state.zones, table, state.regions);
+  const roots = new Set(ranges.map(({ path }) => path));
+  const misfits: ZoneViolation[] = [];
+  const sizes = ranges.flatMap((range) => {
+    if (!concernsData(range) || !range.writers.includes(state.cluster)) return [];
+    const { path, before, after } = range;
+    const size = { path, nodes: 0, bytes: 0 };
+    const open = nodesAt(state, path).filter((it) => it.path === path || !roots.has(it.path));
+    for (const node of open) {
+      const isInside =
+        state.zones.ownership(node.path).zone === before.zone &&
+        table.ownership(node.path).zone === after.zone;
+      if (!isInside) continue;
+      node.children?.visit(undefined, (child) => open.push(child) > 0);
+      if (isImplied(node, implied)) continue;
+      size.nodes += 1;
+      size.bytes += node.dataLength;
+      const reason = misfits.length < violationsMax ? reasonOf(range, node) : undefined;
+      if (reason !== undefined) misfits.push({ path: node.path, reason });
+    }
+    return size;
   });
-  return paths.sort().flatMap((path) => nodes.get(path) ?? []);
+  return { misfits, sizes };
+}
+
+/** The nodes at a prefix. A template stands for the regions, and for `limit` other names. */
+export function nodesAt(
+  { nodes, regions }: State,
+  prefix: string,
+  limit: number = Infinity,
+): Znode[] {
+  const place = `${prefix}/`.indexOf(`/${regionTemplate}/`);
+  const parent = place === -1 ? undefined : nodes.get(prefix.slice(0, place) || "/");
+  const names = parent ? pageOfNames(parent, { limit }).names : [];
+  const paths = expandPrefix(prefix, [...new Set([...regions, ...names])]);
+  return paths.flatMap((path) => nodes.get(path) ?? []);
+}
+
+/** Whether a node is no data: a table requires it, and it has neither a value nor a session. */
+export function isImplied(
+  { path, dataLength, owner }: Znode,
+  implied: ReadonlySet<string>,
+): boolean {
+  return dataLength === 0 && owner === undefined && implied.has(path);
+}
+
+/** Whether a node is among the tables that a region copies to a new global tier. */
+export function isHandedOver({ path }: Znode, to: string | undefined): boolean {
+  return to === globalCluster && isWithin(path, tablesPath);
 }
 
 function reasonOf(
-  { zones, cluster, regions }: State,
-  table: ZoneTable,
-  { path, data, dataLength, owner }: Znode,
-  implied: ReadonlySet<string>,
+  { condition, before, after, writers }: ChangedRange,
+  node: Znode,
 ): string | undefined {
-  const [before, after] = [zones.ownership(path), table.ownership(path)];
-  // A node that is only mirrored here belongs to another cluster.
-  if (before.cluster !== undefined && before.cluster !== cluster) return undefined;
-  // A region that hands its tables to the global tier has copied them there.
-  if (after.cluster === globalCluster && isWithin(path, tablesPath)) return undefined;
-  const isEmptyRoot = dataLength === 0 && owner === undefined && implied.has(path);
-  if (before.cluster !== after.cluster) {
-    const hasMoved = after.zone.moved !== undefined && after.zone.moved.from === before.cluster;
-    return hasMoved || isEmptyRoot ? undefined : unmoved;
+  switch (condition) {
+    case undefined:
+      return undefined;
+    case "unmoved":
+      return isHandedOver(node, after.cluster) ? undefined : unmoved;
+    case "purged":
+      return (
+        `the data is only in ${writers.join(", ")}, and would be purged: ` +
+        "first add the new regions to the residency, then remove the old ones"
+      );
+    case "reread": {
+      const unfit = unfitData(after.zone.conflict, node.data);
+      if (unfit !== undefined || before.zone.conflict !== "counter" || node.dataLength === 0)
+        return unfit;
+      return "the counter would read 0 under another conflict policy: delete it, or keep this one";
+    }
   }
-  if (after.cluster !== undefined) return undefined;
-  const { conflict } = after.zone;
-  const purged = isEmptyRoot ? undefined : faultOfHolders(before, after, regions);
-  return purged ?? (conflict === before.zone.conflict ? undefined : unfitData(conflict, data));
-}
-
-/** Refuses a residency under which every region that has an eventual node would purge it. */
-function faultOfHolders(
-  before: Ownership,
-  after: Ownership,
-  regions: readonly string[],
-): string | undefined {
-  const holders = regions.filter((region) => mayHold(before, region));
-  if (holders.some((region) => mayHold(after, region))) return undefined;
-  return (
-    `the data is only in ${holders.join(", ")}, and would be purged: ` +
-    "first add the new regions to the residency, then remove the old ones"
-  );
 }

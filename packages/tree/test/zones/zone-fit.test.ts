@@ -5,7 +5,7 @@ const tableOf = (...zones: readonly object[]): string => {
   return JSON.stringify([{ prefix: "/", consistency: "strict" }, ...zones]);
 };
 
-test("a template is checked in every region, however many other names there are", () => {
+test("a template is checked under every name, however many other names there are", () => {
   const tree = new Tree();
   const apply = (operation: Operation): void => {
     const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1, operation };
@@ -18,7 +18,11 @@ test("a template is checked in every region, however many other names there are"
   apply({ kind: "bootstrap", cluster: "global", regions: ["west"], zones: Buffer.from(tableOf()) });
   for (let at = 0; at < 100_000; at += 1) create(`/users/a${at}`);
   create("/users/west/orders");
+  create("/users/zoe/orders");
   const zone = { prefix: "/users/{region}/orders", consistency: "regional", home: "{region}" };
-  const violations = tree.zoneViolations(parseZones(tableOf(zone)) as ZoneTable);
-  expect(violations.map(({ path }) => path)).toEqual(["/users/west/orders"]);
+  const { misfits: violations } = tree.zoneFit(parseZones(tableOf(zone)) as ZoneTable);
+  expect(violations.map(({ path }) => path)).toEqual(["/users/west/orders", "/users/zoe/orders"]);
+  const whole = { prefix: "/users", consistency: "regional", home: "west" };
+  const { sizes } = tree.zoneFit(parseZones(tableOf(whole)) as ZoneTable);
+  expect(sizes).toEqual([{ path: "/users", nodes: 100_004, bytes: 100_002 }]);
 });

@@ -2029,6 +2029,8 @@ export interface IZonePlan {
   readonly misfits: readonly IZoneMisfit[];
   /** Other consequences of the change, one sentence each. */
   readonly effects: readonly string[];
+  /** The paths whose owner, copies or kind of values would change. Set only by PlanZone. */
+  readonly ranges: readonly IZoneRange[];
 }
 /** Codec of ZonePlan. */
 export const ZonePlan: Codec<IZonePlan> = codec("ZonePlan", writeZonePlan, readZonePlan);
@@ -2057,6 +2059,12 @@ export function writeZonePlan(m: Encodable<IZonePlan>, w: Writer): void {
     for (const item of m.effects) {
       w.string(42, item);
     }
+  if (m.ranges !== undefined)
+    for (const item of m.ranges) {
+      const start = w.begin(50);
+      writeZoneRange(item, w);
+      w.end(start);
+    }
 }
 
 export function readZonePlan(r: Reader): IZonePlan {
@@ -2065,6 +2073,7 @@ export function readZonePlan(r: Reader): IZonePlan {
   let nodesValue = 0;
   const misfitsValue: IZoneMisfit[] = [];
   const effectsValue: string[] = [];
+  const rangesValue: IZoneRange[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2083,6 +2092,9 @@ export function readZonePlan(r: Reader): IZonePlan {
       case 42:
         effectsValue.push(readString(r));
         break;
+      case 50:
+        rangesValue.push(readNested(r, readZoneRange));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2093,7 +2105,131 @@ export function readZonePlan(r: Reader): IZonePlan {
     nodes: nodesValue,
     misfits: misfitsValue,
     effects: effectsValue,
+    ranges: rangesValue,
   };
+}
+
+/** A subtree that a zone change concerns, without the zones below its root. */
+export interface IZoneRange {
+  /** Root of the subtree. */
+  readonly path: string;
+  /** Owner before the change; empty in an eventual zone. */
+  readonly from: string;
+  /** Owner after the change; empty in an eventual zone. */
+  readonly to: string;
+  /** Clusters that start to store the range. */
+  readonly gaining: readonly string[];
+  /** Clusters that stop storing the range. */
+  readonly losing: readonly string[];
+  /** The data in the range. Absent if no cluster has measured it. */
+  readonly size: IZoneSize | undefined;
+}
+/** Codec of ZoneRange. */
+export const ZoneRange: Codec<IZoneRange> = codec("ZoneRange", writeZoneRange, readZoneRange);
+
+export function writeZoneRange(m: Encodable<IZoneRange>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.from !== undefined && m.from !== "") {
+    w.string(18, m.from);
+  }
+  if (m.to !== undefined && m.to !== "") {
+    w.string(26, m.to);
+  }
+  if (m.gaining !== undefined)
+    for (const item of m.gaining) {
+      w.string(34, item);
+    }
+  if (m.losing !== undefined)
+    for (const item of m.losing) {
+      w.string(42, item);
+    }
+  if (m.size !== undefined) {
+    const start = w.begin(50);
+    writeZoneSize(m.size, w);
+    w.end(start);
+  }
+}
+
+export function readZoneRange(r: Reader): IZoneRange {
+  let pathValue = "";
+  let fromValue = "";
+  let toValue = "";
+  const gainingValue: string[] = [];
+  const losingValue: string[] = [];
+  let sizeValue: IZoneSize | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 18:
+        fromValue = readString(r);
+        break;
+      case 26:
+        toValue = readString(r);
+        break;
+      case 34:
+        gainingValue.push(readString(r));
+        break;
+      case 42:
+        losingValue.push(readString(r));
+        break;
+      case 50:
+        sizeValue = readNested(r, readZoneSize);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    path: pathValue,
+    from: fromValue,
+    to: toValue,
+    gaining: gainingValue,
+    losing: losingValue,
+    size: sizeValue,
+  };
+}
+
+/** The amount of data in a range. */
+export interface IZoneSize {
+  /** Number of znodes. */
+  readonly nodes: number;
+  /** Sum of the sizes of their values. */
+  readonly bytes: number;
+}
+/** Codec of ZoneSize. */
+export const ZoneSize: Codec<IZoneSize> = codec("ZoneSize", writeZoneSize, readZoneSize);
+
+export function writeZoneSize(m: Encodable<IZoneSize>, w: Writer): void {
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    w.uint64(8, m.nodes);
+  }
+  if (m.bytes !== undefined && m.bytes !== 0) {
+    w.uint64(16, m.bytes);
+  }
+}
+
+export function readZoneSize(r: Reader): IZoneSize {
+  let nodesValue = 0;
+  let bytesValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        nodesValue = readUint64(r);
+        break;
+      case 16:
+        bytesValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { nodes: nodesValue, bytes: bytesValue };
 }
 
 /** Requests the quotas. */

@@ -3641,6 +3641,8 @@ export function readZoneDigest(r: Reader): IZoneDigest {
 export interface IZoneFit {
   /** Up to ten incompatible nodes. Empty if all data is compatible. */
   readonly misfits: readonly IZoneMisfit[];
+  /** The data in each range that the table concerns, once for each cluster that has measured it. */
+  readonly sizes: readonly IRangeSize[];
 }
 /** Codec of ZoneFit. */
 export const ZoneFit: Codec<IZoneFit> = codec("ZoneFit", writeZoneFit, readZoneFit);
@@ -3652,21 +3654,78 @@ export function writeZoneFit(m: Encodable<IZoneFit>, w: Writer): void {
       writeZoneMisfit(item, w);
       w.end(start);
     }
+  if (m.sizes !== undefined)
+    for (const item of m.sizes) {
+      const start = w.begin(18);
+      writeRangeSize(item, w);
+      w.end(start);
+    }
 }
 
 export function readZoneFit(r: Reader): IZoneFit {
   const misfitsValue: IZoneMisfit[] = [];
+  const sizesValue: IRangeSize[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         misfitsValue.push(readNested(r, readZoneMisfit));
         break;
+      case 18:
+        sizesValue.push(readNested(r, readRangeSize));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { misfits: misfitsValue };
+  return { misfits: misfitsValue, sizes: sizesValue };
+}
+
+/** The data in a subtree, without the zones below its root. */
+export interface IRangeSize {
+  /** Root of the subtree. */
+  readonly path: string;
+  /** Number of znodes. */
+  readonly nodes: number;
+  /** Sum of the sizes of their values. */
+  readonly bytes: number;
+}
+/** Codec of RangeSize. */
+export const RangeSize: Codec<IRangeSize> = codec("RangeSize", writeRangeSize, readRangeSize);
+
+export function writeRangeSize(m: Encodable<IRangeSize>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    w.uint64(16, m.nodes);
+  }
+  if (m.bytes !== undefined && m.bytes !== 0) {
+    w.uint64(24, m.bytes);
+  }
+}
+
+export function readRangeSize(r: Reader): IRangeSize {
+  let pathValue = "";
+  let nodesValue = 0;
+  let bytesValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 16:
+        nodesValue = readUint64(r);
+        break;
+      case 24:
+        bytesValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, nodes: nodesValue, bytes: bytesValue };
 }
 
 /** A list of node paths. */

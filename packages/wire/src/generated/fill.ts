@@ -66,6 +66,7 @@ import type {
   IWriteReceipt,
   IAccessList,
   IZoneMisfit,
+  IRangeSize,
   IReadResult,
   IZoneMove,
   IRegionChange,
@@ -343,7 +344,10 @@ function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
 }
 
 function fillZoneFit(m: Encodable<IZoneFit>): IZoneFit {
-  return { misfits: m.misfits?.map(fillZoneMisfit) ?? [] };
+  return {
+    misfits: m.misfits?.map(fillZoneMisfit) ?? [],
+    sizes: m.sizes?.map(fillRangeSize) ?? [],
+  };
 }
 
 function fillReadResults(m: Encodable<IReadResults>): IReadResults {
@@ -622,6 +626,14 @@ function fillAccessList(m: Encodable<IAccessList>): IAccessList {
 
 function fillZoneMisfit(m: Encodable<IZoneMisfit>): IZoneMisfit {
   return { path: m.path ?? "", reason: m.reason ?? "" };
+}
+
+function fillRangeSize(m: Encodable<IRangeSize>): IRangeSize {
+  return {
+    path: m.path ?? "",
+    nodes: m.nodes === undefined ? 0 : integerWithin(m.nodes, 0, Infinity),
+    bytes: m.bytes === undefined ? 0 : integerWithin(m.bytes, 0, Infinity),
+  };
 }
 
 function fillReadResult(m: Encodable<IReadResult>): IReadResult {

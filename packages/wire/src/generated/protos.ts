@@ -281,7 +281,21 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 nodes: { type: "uint64", id: 3 },
                 misfits: { rule: "repeated", type: "ZoneMisfit", id: 4 },
                 effects: { rule: "repeated", type: "string", id: 5 },
+                ranges: { rule: "repeated", type: "ZoneRange", id: 6 },
               },
+            },
+            ZoneRange: {
+              fields: {
+                path: { type: "string", id: 1 },
+                from: { type: "string", id: 2 },
+                to: { type: "string", id: 3 },
+                gaining: { rule: "repeated", type: "string", id: 4 },
+                losing: { rule: "repeated", type: "string", id: 5 },
+                size: { type: "ZoneSize", id: 6 },
+              },
+            },
+            ZoneSize: {
+              fields: { nodes: { type: "uint64", id: 1 }, bytes: { type: "uint64", id: 2 } },
             },
             QuotasRequest: { fields: {} },
             QuotasResponse: {
@@ -1895,7 +1909,19 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 arrivingNodes: { type: "uint64", id: 12, protoName: "arriving_nodes" },
               },
             },
-            ZoneFit: { fields: { misfits: { rule: "repeated", type: "ZoneMisfit", id: 1 } } },
+            ZoneFit: {
+              fields: {
+                misfits: { rule: "repeated", type: "ZoneMisfit", id: 1 },
+                sizes: { rule: "repeated", type: "RangeSize", id: 2 },
+              },
+            },
+            RangeSize: {
+              fields: {
+                path: { type: "string", id: 1 },
+                nodes: { type: "uint64", id: 2 },
+                bytes: { type: "uint64", id: 3 },
+              },
+            },
             PathsResult: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
             CountResult: { fields: { count: { type: "uint64", id: 1 } } },
             ExistsResult: { fields: { stat: { type: "Stat", id: 1 } } },

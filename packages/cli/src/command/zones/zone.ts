@@ -36,6 +36,10 @@ Examples:
   ]).action(async (path: string, options: DataOptions) => {
     process.exitCode = await (await load()).show(path, options);
   });
+  addChanges(zone);
+}
+
+function addChanges(zone: Command): void {
   settings(
     dataCommand(zone, "put <prefix>", "create a zone, or update the given settings", [
       "zone put /carts --consistency eventual --conflict map",
@@ -46,9 +50,11 @@ Examples:
       "zone put /users/eu --home europe --replicate eu-west",
       "zone put /global/keys --edge none",
     ]),
-  ).action(async (prefix: string, options: DataOptions & ZoneFlags) => {
-    process.exitCode = await (await load()).put(prefix, options, options);
-  });
+  )
+    .addOption(dryRun())
+    .action(async (prefix: string, options: DataOptions & ZoneFlags) => {
+      process.exitCode = await (await load()).put(prefix, options, options);
+    });
   settings(
     dataCommand(zone, "plan <prefix>", "preview a zone change without applying it", [
       "zone plan /shared --conflict siblings",
@@ -62,9 +68,7 @@ Examples:
     "zone move /carts --lost --yes",
   ])
     .option("--to <cluster>", "a region, a group or `global`; the current home cancels a move")
-    .addOption(
-      new Option("--dry-run", "show what would move, and change nothing").conflicts("lost"),
-    )
+    .addOption(dryRun().conflicts("lost"))
     .option("--lost", "the home region is lost: promote the best copy, and report the data loss")
     .option("--yes", "with --lost: accept the data loss")
     .action(async (prefix: string, options: DataOptions & MoveFlags) => {
@@ -73,9 +77,15 @@ Examples:
     });
   dataCommand(zone, "rm <prefix>", "delete a zone; its paths inherit the parent zone's policy", [
     "zone rm /carts",
-  ]).action(async (prefix: string, options: DataOptions) => {
-    process.exitCode = await (await load()).remove(prefix, options);
-  });
+  ])
+    .addOption(dryRun())
+    .action(async (prefix: string, options: DataOptions & ZoneFlags) => {
+      process.exitCode = await (await load()).remove(prefix, options, options);
+    });
+}
+
+function dryRun(): Option {
+  return new Option("--dry-run", "show what would move and which promises change; change nothing");
 }
 
 function settings(command: Command): Command {

@@ -1,0 +1,149 @@
+import { expandPrefix, regionTemplate } from "./matcher.ts";
+import { mayHold } from "./residency.ts";
+import { isSentTo, type Ownership, type Zone } from "./zone.ts";
+import type { ZoneTable } from "./zone-table.ts";
+
+/** Paths that a new table treats alike, and not as the old one did: a subtree less its zones. */
+export interface ChangedRange {
+  /** The root of the range. `{region}` stands for the names that are in no other range. */
+  readonly path: string;
+  readonly before: Ownership;
+  readonly after: Ownership;
+  /** The clusters that accept the range's writes under the old table, and so have its data. */
+  readonly writers: readonly string[];
+  /** The writers that stop, without a move that has carried their data. */
+  readonly releasing: readonly string[];
+  /** The clusters that start to store the range. */
+  readonly gaining: readonly string[];
+  /** The clusters that stop storing the range. */
+  readonly losing: readonly string[];
+  /**
+   * What the data must be for the step to keep it.
+   *
+   * - `unmoved`: absent, since it would not follow to its new owner.
+   * - `purged`: absent, since none of the regions that have it would keep it.
+   * - `reread`: such that the new conflict policy reads it as the old one did.
+   */
+  readonly condition: "unmoved" | "purged" | "reread" | undefined;
+  /** Why the step is refused whatever the data is, with the remedy. */
+  readonly refusal: string | undefined;
+}
+
+/** Plans the step from one zone table to another, on a platform with the given regions. */
+export function planChange(
+  old: ZoneTable,
+  now: ZoneTable,
+  regions: readonly string[],
+): readonly ChangedRange[] {
+  return rootsOfChanges(old, now, regions).flatMap((path) => {
+    const [before, after] = [old.ownership(path), now.ownership(path)];
+    if (isSame(before.zone, after.zone)) return [];
+    const [writers, next] = [writersOf(before, regions), writersOf(after, regions)];
+    const [held, holds] = [storersOf(before, regions), storersOf(after, regions)];
+    const isMoved = completesMove(old, before, after);
+    const releasing = isMoved ? [] : without(writers, next);
+    return {
+      path,
+      before,
+      after,
+      writers,
+      releasing,
+      gaining: without(holds, held),
+      losing: without(held, holds),
+      condition: isMoved ? undefined : conditionOf(before, after, without(writers, releasing)),
+      refusal: refusalOf(old, now, [before.zone, after.zone]),
+    };
+  });
+}
+
+/** Whether a step sets a condition on the data of a range, or changes where it is stored. */
+export function concernsData({ condition, gaining, losing }: ChangedRange): boolean {
+  return condition !== undefined || gaining.length + losing.length > 0;
+}
+
+/**
+ * The paths at which ranges may begin. A template splits by the regions, and by the names that
+ * other prefixes have in its place: `/a/{region}/x` meets the zone `/a/b` at `/a/b/x`.
+ */
+function rootsOfChanges(
+  old: ZoneTable,
+  now: ZoneTable,
+  regions: readonly string[],
+): readonly string[] {
+  const zones = [...old.zones, ...now.zones];
+  const changed = new Map<string, Zone>();
+  for (const zone of zones) {
+    if (isSame(changed.get(zone.prefix), zone)) changed.delete(zone.prefix);
+    else changed.set(zone.prefix, zone);
+  }
+  const roots = [...changed.keys()].flatMap((prefix) => {
+    const parts = prefix.split("/");
+    const place = parts.indexOf(regionTemplate);
+    if (place === -1) return prefix;
+    const names = zones.flatMap((zone) => {
+      const others = zone.prefix.split("/");
+      const meets = others.every(
+        (it, at) => [parts[at], regionTemplate].includes(it) || at === place,
+      );
+      return (meets && others[place]) || [];
+    });
+    return expandPrefix(prefix, [...regions, ...names]);
+  });
+  return [...new Set(roots)].sort();
+}
+
+/**
+ * Whether a step records the end of a move that included the range. The record of an earlier move
+ * proves nothing: an inner zone that stayed behind has the same former home.
+ */
+function completesMove(old: ZoneTable, before: Ownership, { zone }: Ownership): boolean {
+  if (zone.moved === undefined || zone.moved.from !== before.cluster) return false;
+  return old.ownership(zone.prefix).zone === before.zone && !isSame(zone.moved, before.zone.moved);
+}
+
+/** `staying` are the writers under both tables. */
+function conditionOf(
+  before: Ownership,
+  after: Ownership,
+  staying: readonly string[],
+): ChangedRange["condition"] {
+  if (before.cluster !== after.cluster) return "unmoved";
+  if (after.cluster !== undefined) return undefined;
+  if (staying.length === 0) return "purged";
+  const [old, now] = [before.zone.conflict, after.zone.conflict];
+  const isTyped = old === "counter" || ["counter", "set", "map"].includes(now);
+  return old !== now && isTyped ? "reread" : undefined;
+}
+
+/** No path may join or leave a moving zone, whose two homes may have been compared already. */
+function refusalOf(
+  old: ZoneTable,
+  now: ZoneTable,
+  zones: readonly [Zone, Zone],
+): string | undefined {
+  if (zones[0].prefix === zones[1].prefix) return undefined;
+  const zone = zones.find(({ prefix, home, moving }) => {
+    if (moving === undefined || moving.to === home) return false;
+    return [old, now].every((table) => table.ownership(prefix).zone.moving?.id === moving.id);
+  });
+  return zone && `${zone.prefix} is moving to ${zone.moving?.to}: wait for the move to finish`;
+}
+
+function writersOf(ownership: Ownership, regions: readonly string[]): readonly string[] {
+  const { cluster } = ownership;
+  return cluster === undefined ? regions.filter((it) => mayHold(ownership, it)) : [cluster];
+}
+
+function storersOf(ownership: Ownership, regions: readonly string[]): readonly string[] {
+  const { cluster = [], zone } = ownership;
+  const mirrors = regions.filter((it) => mayHold(ownership, it) && isSentTo(zone, it));
+  return [...new Set([cluster, zone.copiedBy ?? [], mirrors].flat())];
+}
+
+function without(names: readonly string[], others: readonly string[]): readonly string[] {
+  return names.filter((name) => !others.includes(name));
+}
+
+function isSame(a: object | undefined, b: object | undefined): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}
