@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 
 import type { RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
-import { fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/tree";
+import { fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/zones";
 
 type Zones = readonly ZoneSettings[];
 
@@ -49,7 +49,7 @@ export async function restoreTable(
 /** Whether a saved zone is absent, or has another owner without having moved. */
 function isMissing(saved: ZoneSettings, present: Zones, table: Zones): boolean {
   const own = present.find(({ prefix }) => prefix === saved.prefix);
-  if (own !== undefined) return !hasMoves(own) && !spreads(own, saved) && !isOwnedAlike(own, saved);
+  if (own !== undefined) return !hasMoves(own) && !weakens(own, saved) && !isOwnedAlike(own, saved);
   // A zone that moves back to its template's home loses its entry.
   const above = zoneAt(present, saved.prefix);
   // An exception from an outer zone's restriction comes back only if that restriction is as old.
@@ -57,7 +57,7 @@ function isMissing(saved: ZoneSettings, present: Zones, table: Zones): boolean {
     table.filter((zone) => zone !== saved),
     saved.prefix,
   );
-  if (spreads(above, saved) && spreads(above, outer)) return false;
+  if (weakens(above, saved) && weakens(above, outer)) return false;
   const isTemplate = above.prefix.includes("{region}") && depthOf(above) === depthOf(saved);
   return !(isTemplate && hasHistory(above) && hasHistory(saved));
 }
@@ -69,10 +69,10 @@ function withPolicies(present: Zones, saved: Zones): Zones {
     if (old === undefined) {
       const others = present.filter((other) => other !== zone);
       const above = zoneAt(others, zone.prefix);
-      const isPlain = !hasMoves(zone) && fenceOf(zone) <= fenceOf(above) && !spreads(zone, above);
+      const isPlain = !hasMoves(zone) && fenceOf(zone) <= fenceOf(above) && !weakens(zone, above);
       return isPlain && isOwnedAlike(zone, above) ? [] : zone;
     }
-    if (zone.moving !== undefined || !isOwnedAlike(zone, old) || spreads(zone, old)) return zone;
+    if (zone.moving !== undefined || !isOwnedAlike(zone, old) || weakens(zone, old)) return zone;
     const moves = Object.fromEntries(Object.entries(zone).filter(([key]) => isMoveKey(key)));
     const isLower = zone.moved === undefined && fenceOf(zone) < fenceOf(old);
     return { ...policyOf(old), ...moves, ...(isLower && { fence: fenceOf(old) }) };
@@ -97,13 +97,18 @@ function hasMoves(zone: ZoneSettings): boolean {
   return Object.keys(zone).some((key) => key !== "fence" && isMoveKey(key));
 }
 
-/** Whether other settings would let a zone's data reach a place that it is kept from now. */
-function spreads(now: ZoneSettings, other: ZoneSettings): boolean {
+/** Whether other settings would let a zone's data reach more places, or wait for fewer regions. */
+function weakens(now: ZoneSettings, other: ZoneSettings): boolean {
+  if (acksOf(other) < acksOf(now)) return true;
   if (now.edge === "none" && other.edge !== "none") return true;
   if (now.outside === "refused" && other.outside !== "refused") return true;
   const [{ residency: permitted = "all" }, { residency: wanted = "all" }] = [now, other];
   if (permitted === "all") return false;
   return wanted === "all" || wanted.some((region) => !permitted.includes(region));
+}
+
+function acksOf({ acks = "async" }: ZoneSettings): number {
+  return acks === "all" ? Infinity : acks === "async" ? 0 : acks;
 }
 
 function isOwnedAlike(a: ZoneSettings, b: ZoneSettings): boolean {

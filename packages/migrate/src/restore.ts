@@ -2,6 +2,7 @@ import type { NodeRecord, RestoreResult, RestoringClient } from "@meridian/backu
 import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 
+import { keptRules } from "./restore-rules.ts";
 import { restoreZones } from "./restore-zones.ts";
 
 /** Maximum number of ACL writes in flight. */
@@ -36,26 +37,36 @@ export async function restoreGuarded(
   return { ...result, refused: [...result.refused, ...refused] };
 }
 
+/** The part of a backup to restore. */
+interface ChosenNodes {
+  readonly nodes: readonly NodeRecord[];
+  /** The backup's zone table, if it has one. */
+  readonly table: NodeRecord | undefined;
+  /** The path that the operator has asked for. */
+  readonly path?: string;
+}
+
 /**
- * Writes a backup's `nodes` to a running platform, each under its original zone. `table` is the
- * backup's zone table, if it has one.
+ * Writes a backup's nodes to a running platform, each under its original zone. `kept` lists the
+ * access rules that have changed since the backup, and stay.
  */
 export async function restoreBackup(
   meridian: Meridian,
-  {
-    nodes,
-    table,
-  }: { readonly nodes: readonly NodeRecord[]; readonly table: NodeRecord | undefined },
+  { nodes, table, path }: ChosenNodes,
   onProgress: (done: number) => void,
   gaps: number,
-): Promise<RestoreResult> {
+): Promise<RestoreResult & { readonly kept: readonly string[] }> {
   const zones = await restoreZones(meridian, nodes, table);
-  const rest = await restoreGuarded(meridian, zones.nodes, onProgress, { gaps });
+  const { kept, refused } = await keptRules(meridian, zones.nodes, path);
+  const left = new Set([...kept, ...refused.map((it) => it.path)]);
+  const others = zones.nodes.filter((node) => !left.has(node.path));
+  const rest = await restoreGuarded(meridian, others, onProgress, { gaps });
   return {
     ...rest,
     changed: zones.changed + rest.changed,
     unchanged: zones.unchanged + rest.unchanged,
-    refused: [...zones.refused, ...rest.refused],
+    refused: [...zones.refused, ...refused, ...rest.refused],
+    kept,
   };
 }
 

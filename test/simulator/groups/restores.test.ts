@@ -1,5 +1,5 @@
 import { restoreBackup } from "@meridian/migrate/restore";
-import { compactionMark, shownAt, storeMark, zonesPath } from "@meridian/tree";
+import { compactionMark, shownAt, storeMark, verbs, zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { Stage } from "../writers/stage.ts";
 import { groupIn } from "./plans.ts";
@@ -76,10 +76,38 @@ test("a restore lifts no restriction that is newer than its backup", async () =>
   for (const path of ["/r", "/shared/own"])
     await done(client.zones.put(path, { residency: ["apac"] }));
   await done(client.zones.put("/global/keys", { edge: "none" }));
+  for (const path of ["/regions/{region}", "/shared/safe"])
+    await done(client.zones.put(path, { acks: 1 }));
   const zones = await done(client.zones.list());
   await restore();
   expect(await done(client.zones.list())).toEqual(zones);
 });
+
+test.each(["/meridian/access", "/z/%!accounts"])(
+  "a restore replaces %s only if asked",
+  async (path) => {
+    const { client, done } = await staged();
+    const roles = { all: [{ prefix: "/", verbs }] };
+    const rulesFor = (...names: string[]) => {
+      return JSON.stringify({
+        version: 1,
+        roles,
+        bindings: [{ role: "all", to: names }],
+      });
+    };
+    const [old, present] = [rulesFor("anyone", "user:former"), rulesFor("anyone")];
+    const restore = async (asked: string) => {
+      const backup = { nodes: [{ path, data: btoa(old) }], table: undefined, path: asked };
+      const { kept, refused } = await done(restoreBackup(client, backup, () => {}, 1));
+      expect(refused).toEqual([]);
+      return [kept, (await done(client.get(path))).text];
+    };
+    expect(await restore("/")).toEqual([[], old]);
+    await done(client.set(path, present));
+    expect(await restore("/")).toEqual([[path], present]);
+    expect(await restore(path)).toEqual([[], old]);
+  },
+);
 
 test.each(["running", "lost"])("revisions leap when a store's %s group goes", async (state) => {
   const { stage, client, done } = await staged();

@@ -123,9 +123,12 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
       import("@meridian/migrate/restore"),
       import("@meridian/tree"),
     ]);
-    const backup = { nodes: chosen, table: nodes.get(zonesPath) };
+    const backup = { nodes: chosen, table: nodes.get(zonesPath), path };
     return await restoreBackup(meridian, backup, onProgress, await countRestore(store, manifest));
   });
+  for (const kept of result.kept) {
+    note(`kept the present access rules in ${kept}: to replace them, restore with that --path`);
+  }
   const at = new Date(atMs).toISOString();
   if (choice.output === "json") await printJson({ id: manifest.id, at, ...result, lacks });
   else {

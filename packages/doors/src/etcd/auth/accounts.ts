@@ -1,4 +1,4 @@
-import { joinPath } from "@meridian/tree";
+import { accountsName, joinPath } from "@meridian/tree";
 import { refusal } from "../protocol/status.ts";
 import { refuse, type Store } from "../store/store.ts";
 
@@ -31,8 +31,6 @@ export interface Accounts {
   readonly roles: Readonly<Record<string, readonly Grant[]>>;
 }
 
-/** Name of the znode that stores the accounts. No etcd key maps to it. */
-const accountsName = "%!accounts";
 const none = withoutPrototypes({ enabled: false, revision: 1, secret: "", users: {}, roles: {} });
 const triesMax = 100;
 
