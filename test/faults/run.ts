@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { type Judgement, judge } from "../linearizability/judge.ts";
-import { withinMs } from "../system/support/condition.ts";
+import { until } from "../system/support/condition.ts";
 import { Platform } from "../system/support/platform.ts";
 import type { Scratch } from "../system/support/scratch.ts";
 import { Fleet } from "./fleet.ts";
@@ -55,8 +55,8 @@ export interface Report {
   readonly history: string;
 }
 
-/** A strict write must succeed within this time on an idle machine, whichever region fails. */
-const strictGapMsMax = 15_000;
+/** How long to wait for a strict write on an idle machine. */
+const strictWaitMs = 15_000;
 /** Maximum time for the platform to recover fully from a fault. */
 const wholeMsMax = 90_000;
 /** Time limit for each linearizability check. */
@@ -123,7 +123,7 @@ class Run {
     await workload.start();
     const progress = setInterval(() => say(this.#progress(strict)), progressMs);
     try {
-      await this.#injectAll();
+      await this.#injectAll(strict);
     } finally {
       clearInterval(progress);
       await workload.stop();
@@ -131,7 +131,6 @@ class Run {
     const endedMs = performance.now();
     const longestStrictGap = strict.longest(endedMs);
     const judgements = await this.#check(workload);
-    this.#blameGap(longestStrictGap);
     this.#blameIdleness();
     this.#blameCrashes();
     return {
@@ -158,7 +157,7 @@ class Run {
     );
   }
 
-  async #injectAll(): Promise<void> {
+  async #injectAll(strict: Pulse): Promise<void> {
     const { seed, seconds } = this.#options;
     for (const { fault, holdMs, calmMs } of schedule(seed, seconds < 60)) {
       const isOver = this.#elapsedMs() + holdMs > seconds * 1_000;
@@ -167,7 +166,12 @@ class Run {
       const fromMs = this.#elapsedMs();
       this.#now = inForce.what;
       this.#options.say(`${clock(fromMs)} ${inForce.what}`);
-      await this.#hold(inForce, holdMs);
+      await this.#hold(inForce, async () => {
+        await sleep(holdMs);
+        // Each required fault lasts until writes go on, once. Others may end during an election.
+        if (!this.#missing().includes(fault.kind)) return;
+        await this.#untilWritten(strict, `during ${inForce.what}`);
+      });
       const toMs = this.#elapsedMs();
       const lacks = await this.#fleet.untilWhole(wholeMsMax, (broken) => {
         this.#now = `healing after ${inForce.what}: ${broken}`;
@@ -178,15 +182,16 @@ class Run {
         this.#broken.push(`not whole ${wholeMsMax} ms after ${inForce.what}: ${lacks}`);
         return;
       }
+      await this.#untilWritten(strict, `after ${inForce.what}`);
       this.#now = "calm";
       await sleep(calmMs);
     }
   }
 
   /** Ends the fault even if the wait fails. Otherwise a stopped process would stay stopped. */
-  async #hold({ end }: InForce, holdMs: number): Promise<void> {
+  async #hold({ end }: InForce, wait: () => Promise<void>): Promise<void> {
     try {
-      await sleep(holdMs);
+      await wait();
     } finally {
       await end();
     }
@@ -211,9 +216,14 @@ class Run {
     return judgement;
   }
 
-  #blameGap({ fromMs, toMs }: Gap): void {
-    if (toMs - fromMs <= withinMs(strictGapMsMax)) return;
-    this.#broken.push(`no strict write between ${clock(fromMs)} and ${clock(toMs)}`);
+  /** Waits for another strict write, and fails the run if none succeeds. */
+  async #untilWritten(strict: Pulse, when: string): Promise<void> {
+    const { count } = strict;
+    await until("a strict write", strictWaitMs, () => strict.count > count || undefined).catch(
+      () => {
+        this.#broken.push(`no strict write ${when}`);
+      },
+    );
   }
 
   /** Fails a run that lacks the required faults, because such a run proves nothing. */

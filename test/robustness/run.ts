@@ -7,7 +7,7 @@ import type { Meridian, Position } from "@meridian/client";
 import { Recorder } from "../faults/recorder.ts";
 import { judge } from "../linearizability/judge.ts";
 import type { SourceChange } from "../simulator/plant.ts";
-import { until, withinMs } from "../system/support/condition.ts";
+import { patienceMs, until } from "../system/support/condition.ts";
 import { HistoryReader } from "../system/support/history-reader.ts";
 import { RecordedWatch } from "../system/support/recorded-watch.ts";
 import type { Scratch } from "../system/support/scratch.ts";
@@ -63,7 +63,7 @@ export async function run(options: RunOptions): Promise<Report> {
   const { scratch, plant } = options;
   const programs = await buildPrograms();
   await using stage = await Stage.start(scratch, twoRegions, plant);
-  const operator = await stage.connect({ deadlineMs: withinMs(30_000) });
+  const operator = await stage.connect({ deadlineMs: patienceMs(30_000) });
   const log = new Log(root);
   const addresses = stage.nodes.map(({ address }) => address);
   const start = await mark(operator);
@@ -98,7 +98,7 @@ export function judgeHistory(
   { events }: Recorder,
 ): void {
   const model = check === "lock" ? "mutex" : "register";
-  const { verdict, explanation, operations } = judge(events, model, { ms: withinMs(60_000) });
+  const { verdict, explanation, operations } = judge(events, model, { ms: patienceMs(60_000) });
   const wrong = verdict === "linearizable" ? undefined : `${verdict}: ${explanation}`;
   findings.note(check, wrong, operations);
 }

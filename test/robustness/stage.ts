@@ -5,7 +5,7 @@ import { connect, type ConnectOptions, type Meridian } from "@meridian/client";
 import { environmentOf, type SourceChange } from "../simulator/plant.ts";
 import { nodeArguments } from "../simulator/run.ts";
 import { Server } from "../system/support/cluster.ts";
-import { settlesWithin, until, withinMs } from "../system/support/condition.ts";
+import { patienceMs, settlesWithin, until } from "../system/support/condition.ts";
 import { leaderOf } from "../system/support/leader-killer.ts";
 import { Proxies } from "../system/support/proxy.ts";
 import { claimPorts, type Scratch } from "../system/support/scratch.ts";
@@ -99,7 +99,7 @@ export class Stage implements AsyncDisposable {
   /** Connects an SDK client, which is closed with the stage. */
   async connect(options: Partial<ConnectOptions> = {}): Promise<Meridian> {
     const endpoints = this.nodes.map((node) => node.address);
-    const connectDeadlineMs = withinMs(30_000);
+    const connectDeadlineMs = patienceMs(30_000);
     const client = await connect({ endpoints, region: home, connectDeadlineMs, ...options });
     this.#clients.push(client);
     return client;

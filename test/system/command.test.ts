@@ -166,6 +166,7 @@ test("a lock is shared by readers and kept from writers, whose tokens grow", asy
 
 test("a session that is ended by hand takes its lock along, and the command under it", async () => {
   const path = `${own}/held`;
+  const startedMs = performance.now();
   await using holder = start("lock", path, "--", "sh", "-c", "echo held; sleep 60");
   await holder.untilLines(1);
   const { children } = await (await cluster.client()).children(path, { withStats: true });
@@ -174,7 +175,8 @@ test("a session that is ended by hand takes its lock along, and the command unde
   const found = sessions.find(({ session }) => session === owner);
   expect(found).toMatchObject({ ephemerals: 1, connection: { region: "local" } });
   expect(found?.connection?.node).toMatch(/^local-\d$/);
-  expect(found?.silentMs).toBeLessThan(10_000);
+  // The last sign of life came after the holder started.
+  expect(found?.silentMs).toBeLessThan(performance.now() - startedMs);
   const ended = await run("sessions", "end", `${owner}`, "-o", "json");
   expect(JSON.parse(ended.stdout)).toMatchObject({ cluster: "local", ended: true });
   expect(await holder.ended).toBe(128 + 15);

@@ -10,14 +10,14 @@ async function stageWith(prefix: string, change: ZoneChange): Promise<Stage> {
   return stage;
 }
 
-/** Lets apac and eu-west write while partitioned from each other, and waits for the result. */
+/** Lets apac and eu-west write while partitioned from each other, and gives them 10 s to agree. */
 async function writtenApart(stage: Stage, write: (region: string) => Promise<unknown>) {
   stage.cut("apac", true);
   await stage.scene.run(3_000);
   await stage.done(write("apac"));
   await stage.done(write("eu-west"));
   stage.cut("apac", false);
-  await stage.scene.until("all regions show the same", () => stage.isLevel("/many"), 20_000);
+  await stage.scene.until("all regions show the same", () => stage.isLevel("/many"), 10_000);
   await stage.scene.run(1_000);
 }
 

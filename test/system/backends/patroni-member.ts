@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 
 import { LoggedProcess } from "../../programs/logged-process.ts";
 import { accountIn, settingsOf } from "../../programs/region-loss/patroni.ts";
-import { until, withinMs } from "../support/condition.ts";
+import { patienceMs, until } from "../support/condition.ts";
 import type { Scratch } from "../support/scratch.ts";
 
 const run = promisify(execFile);
@@ -65,7 +65,7 @@ export class PatroniMember implements AsyncDisposable {
    */
   async sql(statement: string): Promise<string> {
     const database = `postgresql://postgres@127.0.0.1:${this.#port}`;
-    const timeout = Math.round(withinMs(30_000));
+    const timeout = Math.round(patienceMs(30_000));
     const { stdout, stderr } = await run("psql", ["-XAtc", statement, database], { timeout });
     if (stderr !== "") throw new Error(stderr);
     return stdout.trim();

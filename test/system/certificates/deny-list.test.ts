@@ -10,7 +10,7 @@ import { verbs } from "@meridian/tree";
 import { expect, test } from "vitest";
 
 import { Server } from "../support/cluster.ts";
-import { until, withinMs } from "../support/condition.ts";
+import { until } from "../support/condition.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { tlsIn } from "./certificate-files.ts";
 import { hold } from "./held-connection.ts";
@@ -44,7 +44,7 @@ test("every port drops a revoked admin within 5 s, and cut-off nodes keep it out
   expect(held.filter(({ isOpen }) => !isOpen)).toEqual([]);
 
   await revokeCertificate(client, { target, atMs: Date.now() }, patiently);
-  await until("all connections have ended", withinMs(5_000), () => {
+  await until("all connections have ended", 5_000, () => {
     return held.every(({ isOpen }) => !isOpen) || undefined;
   });
   expect(kept.isOpen).toBe(true);

@@ -9,7 +9,7 @@ import type { Tls } from "@meridian/transport";
 import { expect, test } from "vitest";
 
 import { Cluster } from "../support/cluster.ts";
-import { until, withinMs } from "../support/condition.ts";
+import { until } from "../support/condition.ts";
 import { meridian, meridianOk } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { filesIn, tlsIn } from "./certificate-files.ts";
@@ -70,7 +70,7 @@ test("a mapping gives roles, a serial is revoked, and a lockout takes force", as
 
   using scraper = await hold(listen, tlsOf("web"));
   expect(await run("ann", ...revoke, "--serial", serialOf("web"))).toMatch(/^0 .*serial:a02/s);
-  await until("the scraper is out", withinMs(5_000), () => !scraper.isOpen || undefined);
+  await until("the scraper is out", 5_000, () => !scraper.isOpen || undefined);
   expect(await metricsFor("web")).toMatch(/client\/web with serial 0a02 is revoked/);
 
   const ann = "meridian://shop/any/admin/ann";

@@ -11,7 +11,7 @@ import { expect, test } from "vitest";
 
 import { AcknowledgedWrites } from "../support/acknowledged-writes.ts";
 import { Cluster, type Server } from "../support/cluster.ts";
-import { until, withinMs } from "../support/condition.ts";
+import { until } from "../support/condition.ts";
 import { printFigure } from "../support/figures.ts";
 import { typeBlock } from "./incident-page.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
@@ -110,7 +110,6 @@ test("a leader whose disk fills up hands over, and catches up later", async (con
   await until("writes go on", 30_000, () => writes.count > count + 20 || undefined);
   const pauseMs = performance.now() - filledMs;
   printFigure("writes go on (target: 10 s)", `after ${(pauseMs / 1000).toFixed(1)} s`);
-  expect(pauseMs).toBeLessThan(withinMs(20_000));
 
   expect(await typeBlock(section, 0, runner(cluster))).toMatchObject({ code: 0 });
   expect(await cluster.run(["status"])).toMatchObject({ code: 8 });

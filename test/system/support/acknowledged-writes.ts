@@ -96,6 +96,13 @@ export class AcknowledgedWrites implements AsyncDisposable {
     return Math.max(0, ...ended.map(({ tookMs }) => tookMs));
   }
 
+  /** Waits until a write that starts after this call is acknowledged. */
+  async untilNext(): Promise<void> {
+    // Each client may have one earlier write in flight.
+    const earlier = this.count + this.#options.clients.length;
+    await until("a new write is acknowledged", readyMsMax, () => this.count > earlier || undefined);
+  }
+
   /** Stops writing, and waits for the pending writes. */
   async stop(): Promise<void> {
     this.#isStopped = true;

@@ -18,9 +18,9 @@ function slowness(): number {
   return Math.max(1, Math.max(runningNow() ?? 0, lastMinute) / availableParallelism());
 }
 
-/** Scales a guaranteed time limit by the machine's current load. */
-export function withinMs(promisedMs: number): number {
-  return promisedMs * slowness();
+/** Scales the timeout of a call by the machine's load. It ends a hang, and is never asserted. */
+export function patienceMs(idleMs: number): number {
+  return idleMs * slowness();
 }
 
 /**

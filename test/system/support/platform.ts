@@ -8,7 +8,7 @@ import { connect, type ConnectOptions, type Meridian } from "@meridian/client";
 import { type Channel, openChannel, type Tls } from "@meridian/transport";
 import type { IStatusResponse, ITopologyResponse } from "@meridian/wire";
 
-import { settlesWithin, until, withinMs } from "./condition.ts";
+import { patienceMs, settlesWithin, until } from "./condition.ts";
 import { EventLog } from "./event-log.ts";
 import { processesNaming, type RunningProcess } from "./process-table.ts";
 import { cleanEnvironment, meridian, meridianOk, program, root, type Ended } from "./program.ts";
@@ -204,7 +204,7 @@ export class Platform implements AsyncDisposable {
   async connect(region: string, options: Partial<ConnectOptions> = {}): Promise<Meridian> {
     const { global, regional } = this.endpoints;
     const endpoints = regional?.[region] ?? global?.[region] ?? [];
-    const connectDeadlineMs = withinMs(connectMsMax);
+    const connectDeadlineMs = patienceMs(connectMsMax);
     const known = { endpoints, region, tls: this.#tls, connectDeadlineMs };
     const client = await connect({ ...known, ...options });
     this.#clients.push(client);

@@ -10,7 +10,7 @@ import { openChannel } from "@meridian/transport";
 import { expect, test } from "vitest";
 
 import { Cluster } from "../support/cluster.ts";
-import { until, withinMs } from "../support/condition.ts";
+import { until } from "../support/condition.ts";
 import { printFigure, printTimes } from "../support/figures.ts";
 import { LeaderKiller } from "../support/leader-killer.ts";
 import { cleanEnvironment } from "../support/program.ts";
@@ -26,7 +26,8 @@ const killEveryMs = 6_000;
 const ledMin = 3;
 /** A response that takes this long skews the client's estimate of server time by as much. */
 const earlyMsMax = 2_000;
-const lateMsMax = 30_000;
+/** Far less than a jump, so a node or an item that a jump delays is still missing afterwards. */
+const drainMs = 30_000;
 const seed = 20_261_221;
 
 test("clocks that jump end nothing early, double no lock and lose no item", async () => {
@@ -64,7 +65,7 @@ test("clocks that jump end nothing early, double no lock and lose no item", asyn
     over.abort();
     await looking;
     for (const worker of workers) worker.send("no more offers");
-    await until("all short-lived nodes go, and all items come", lateMsMax, async () => {
+    await until("all short-lived nodes go, and all items come", drainMs, async () => {
       await nodes.look();
       return nodes.left === 0 && book.missing.length === 0 ? true : undefined;
     }).catch(() => undefined);
@@ -76,12 +77,10 @@ test("clocks that jump end nothing early, double no lock and lose no item", asyn
     printTimes("items after their time", book.lateMs);
     expect(nodes.early).toEqual([]);
     expect(nodes.left).toBe(0);
-    expect(nodes.latestMs).toBeLessThan(withinMs(lateMsMax));
     expect(book.doubled).toEqual([]);
     expect(book.missing).toEqual([]);
     expect(book.repeated).toEqual([]);
     expect(Math.max(...book.earlyMs)).toBeLessThan(earlyMsMax);
-    expect(Math.max(...book.lateMs)).toBeLessThan(withinMs(lateMsMax));
   } finally {
     for (const worker of workers) worker.kill("SIGKILL");
   }

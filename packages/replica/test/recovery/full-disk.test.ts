@@ -56,6 +56,7 @@ test.each([
   const { scene, group, client, leader } = await started(2);
   await scene.answered(...write(client, 20));
   group.trouble(leader, trouble);
+  const troubledAtMs = scene.clock.nowMs();
   write(client, 1);
   await scene.run(5_000);
   const successor = group.leader?.place.node ?? leader;
@@ -68,6 +69,7 @@ test.each([
   const writes = write(other, 100);
   await scene.answered(...writes);
   expect(new Set(writes.map(codeOf))).toEqual(new Set([""]));
+  expect(scene.clock.nowMs() - troubledAtMs).toBeLessThan(10_000);
 
   group.crash(successor);
   for (let second = 0; second < 10; second += 1) {

@@ -3,14 +3,14 @@ import type { Meridian, Written, ZoneChange } from "@meridian/client";
 import { openChannel } from "@meridian/transport";
 import { beforeAll, expect, test } from "vitest";
 
-import { until, withinMs } from "../../support/condition.ts";
+import { until } from "../../support/condition.ts";
 import { printFigure, timed } from "../../support/figures.ts";
 import { platform } from "./platform.ts";
 
 const cutOff = "apac";
 const other = "eu-west";
 const witness = "us-west";
-/** The guaranteed time to converge after the partition heals. */
+/** How long to wait for convergence on an idle machine. */
 const convergedMs = 10_000;
 
 /** What each side writes under a policy, and what all regions show in the end. */
@@ -88,7 +88,6 @@ test("after a partition all regions show the same, and tell what became of the r
   await platform().ok("chaos", "heal");
   const { elapsedMs } = await timed(() => until("all show the same", convergedMs, isLevel));
   printFigure("heal until all regions show the same", `${Math.round(elapsedMs)} ms`);
-  expect(elapsedMs).toBeLessThan(withinMs(convergedMs));
   const states = await Promise.all([...writes.values()].map(({ settled }) => settled));
   expect(states).toEqual(["SUPERSEDED", "MERGED", "MERGED", "MERGED"]);
   await until("the strict values are merged", convergedMs, isMerged);

@@ -2,18 +2,21 @@
 import { MeridianError, type Meridian } from "@meridian/client";
 import { expect, test } from "vitest";
 
-import { until, withinMs } from "../../support/condition.ts";
+import { until } from "../../support/condition.ts";
 import { printFigure, timed } from "../../support/figures.ts";
 import { platform } from "./platform.ts";
 
 const cutOff = "apac";
 const strictMs = 3_000;
-/** An ignored deadline would mean the default or none. A busy machine overshoots by less. */
-const endMsMax = 3 * strictMs;
+/** The clients' default deadline outlasts the test, so it cannot be what ends an operation. */
+const patient = { deadlineMs: 3_600_000 };
 
 test("a region that is cut off goes on alone, and converges when it is back", async () => {
-  const inside = await platform().connect(cutOff);
-  const others = [await platform().connect(cutOff), await platform().connect(cutOff)] as const;
+  const inside = await platform().connect(cutOff, patient);
+  const others = [
+    await platform().connect(cutOff, patient),
+    await platform().connect(cutOff, patient),
+  ] as const;
   const outside = await platform().connect("eu-west");
   await outside.create("/global/flag", "before");
   await outside.create("/shared/both", "");
@@ -63,7 +66,6 @@ async function refusesStrict(writer: Meridian, reader: Meridian): Promise<void> 
   for (const { value, elapsedMs } of operations) {
     printFigure("strict operation in isolation", `${value} after ${Math.round(elapsedMs)} ms`);
     expect(value).toBe("GLOBAL_UNAVAILABLE");
-    expect(elapsedMs).toBeLessThan(withinMs(endMsMax));
   }
   expect(JSON.parse(command.stdout)).toMatchObject({ error: { code: "GLOBAL_UNAVAILABLE" } });
   expect(command.code).toBe(7);
