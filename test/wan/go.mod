@@ -1,0 +1,5 @@
+module meridian.test/wan
+
+go 1.26.0
+
+tool meridian.test/wan
