@@ -109,6 +109,15 @@ test.each([
   expect(await next.then(Boolean, () => false)).toBe(isSaved);
 });
 
+test("a key that was withdrawn while the node was stopped is refused from the start", async () => {
+  const { url, rotate } = await keyServer();
+  const [data, token] = [directory(), await sign()];
+  const settings = { issuers: [{ issuer, jwks: url, audience }] };
+  await (await book(settings, data)).verify(token);
+  await rotate();
+  await expect((await book(settings, data)).verify(token)).rejects.toThrow("no such key");
+});
+
 test.each<[string, () => Promise<string>, RegExp]>([
   ["expired", () => sign({ exp: 1_700_000_000 }), /it expired at 2023-11-14T22:13:20\.000Z/],
   ["for another service", () => sign({ aud: "shop" }), /it is for "shop", not for "meridian"/],

@@ -51,8 +51,6 @@ async function remoteKeys({ jwks, cache, onFault }: KeySource): Promise<IssuerKe
       onFault(new Error(`cannot save the keys from ${jwks}: ${(error as Error).message}`));
     }
   };
-  // jose also fetches the keys by itself, for a token with an unknown key ID.
-  const find: JWTVerifyGetKey = (header, token) => remote(header, token).finally(save);
   const refresh = async (): Promise<void> => {
     try {
       await remote.reload();
@@ -61,7 +59,13 @@ async function remoteKeys({ jwks, cache, onFault }: KeySource): Promise<IssuerKe
       onFault(new Error(`cannot refresh the keys from ${jwks}: ${(error as Error).message}`));
     }
   };
-  void refresh();
+  const first = refresh();
+  const find: JWTVerifyGetKey = async (header, token) => {
+    // A saved key may have been withdrawn while this node was stopped.
+    if (saved !== undefined) await first;
+    // jose also fetches the keys by itself, for a token with an unknown key ID.
+    return await remote(header, token).finally(save);
+  };
   const timer = setInterval(() => void refresh(), refreshMs).unref();
   return { find, close: () => clearInterval(timer) };
 }
