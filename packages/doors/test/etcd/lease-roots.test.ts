@@ -1,4 +1,5 @@
 import { Scene } from "@meridian/replica/harness";
+import { storeMark } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { servicesAt } from "./support/services.ts";
 
@@ -59,4 +60,16 @@ test("a lease with keys of two roots lives on, and neither store reaches the oth
     expect(await done(leases.timeToLive({ ID, keys: true }, call))).toMatchObject({ keys });
     await expect(done(leases.revoke({ ID }, call))).rejects.toThrow("keys of another store");
   }
+});
+
+test("beside another store, a lease belongs to its own from the grant on", async () => {
+  const { a, b, done } = await stores();
+  await done(a.leases.revoke({ ID }, a.call));
+  const path = `${b.store.root}/${storeMark}/door`;
+  await done(b.store.write([{ kind: "put", path, data: put.value, owner: 0 }]));
+  await done(a.leases.grant({ ID, TTL: 20 }, a.call));
+  await expect(done(b.leases.revoke({ ID }, b.call))).rejects.toThrow(notFound);
+  await expect(done(b.kv.put(put, b.call))).rejects.toThrow(notFound);
+  expect(await done(a.leases.timeToLive({ ID, keys: true }, a.call))).toMatchObject({ keys: [] });
+  await done(a.leases.revoke({ ID }, a.call));
 });

@@ -80,6 +80,12 @@ export class ValueReader {
     this.#state.nodes.versioned.add(root);
   }
 
+  /** Whether this cluster serves a key-value store other than the one at `root`. */
+  hasStoreBeside(root: string): boolean {
+    const { nodes, holding, cluster } = this.#state;
+    return nodes.versioned.roots.some((it) => it !== root && holding.storeOf(it) === cluster);
+  }
+
   /** Lowest index after which `since` has all transactions. */
   get floor(): number {
     return this.#state.history.versionFloor;

@@ -10,6 +10,8 @@ import { refuse, type Store } from "../store/store.ts";
 
 /** Name of the znode under which lease owners are stored. No key maps to it. */
 const ownersName = "%!leases";
+/** Name of the znode under which leases without an owner are bound to their store. */
+const grantsName = "%!granted";
 
 /**
  * Decides which callers may keep a lease alive or attach keys to it. The platform's access rules
@@ -26,14 +28,20 @@ export class LeaseAccess {
   }
 
   /**
-   * Records the owner of a new lease in an ephemeral znode attached to the lease.
+   * Records the owner of a new lease in an ephemeral znode attached to the lease. Beside
+   * another store, a lease always gets a znode, which hides it from that store before it has keys.
    * @throws {EtcdError}
    */
   async claim(id: bigint, { request }: EtcdCall): Promise<void> {
-    if (this.#guard.rules === undefined) return;
-    const data = Buffer.from(this.#guard.nameOf(request.caller));
+    const { tree, root, moved } = this.#store;
+    const isOwned = this.#guard.rules !== undefined;
+    if (!isOwned && !tree.values.hasStoreBeside(root)) return;
     const owner = sessionOf(id);
-    refuse(await this.#store.write([{ kind: "put", path: this.#pathOf(owner), data, owner }]));
+    const path = this.#pathOf(owner, isOwned ? ownersName : grantsName);
+    // A grant must not depend on the region to which the store's keys have moved.
+    if (!isOwned && moved.zones.clusterOf(path) !== undefined) return;
+    const data = Buffer.from(isOwned ? this.#guard.nameOf(request.caller) : "");
+    refuse(await this.#store.write([{ kind: "put", path, data, owner }]));
   }
 
   /**
@@ -84,7 +92,7 @@ export class LeaseAccess {
     return value && Buffer.from(value.data).toString();
   }
 
-  #pathOf(session: number): string {
-    return `${joinPath(this.#store.root, ownersName)}/${session}`;
+  #pathOf(session: number, name: string = ownersName): string {
+    return `${joinPath(this.#store.root, name)}/${session}`;
   }
 }
