@@ -70,4 +70,19 @@ test("a write that is cut off between the check and the purge is kept", async ()
   await stage.scene.run(1_000);
   link({ cut: false });
   await stage.scene.until("the write arrives", () => has("eu-west", "/z/late"), 20_000);
+  expect(has("apac", "/z/late")).toBe(false);
+});
+
+test("no region joins while the only holder is silent, until that one is given up", async () => {
+  const { stage, client, has, done } = await staged("apac");
+  await done(client.create("/z/k", "v"));
+  stage.cut("apac", true);
+  const { client: other } = stage.client("eu-west");
+  const widen = other.zones.put("/z", { residency: ["apac", "eu-west"] });
+  await expect(done(widen)).rejects.toThrow("cannot be copied from apac");
+  await expect(done(other.regions.remove("apac"))).rejects.toThrow("would be lost");
+  await done(other.regions.remove("apac", { force: true }));
+  await done(other.zones.put("/z", { residency: ["eu-west"] }));
+  await done(other.create("/z/new", "v"));
+  expect(has("eu-west", "/z/new")).toBe(true);
 });

@@ -18,8 +18,15 @@ export interface Platform {
   readonly topology: readonly TopologyNode[];
 }
 
-/** The reasons why a region cannot be removed, apart from its data. Each includes a remedy. */
-export function obstaclesOf(region: string, { zones, regions, topology }: Platform): string[] {
+/**
+ * The reasons why a region cannot be removed, apart from its data. Each includes a remedy. The
+ * eventual zones that only a lost region may hold are lost with it.
+ */
+export function obstaclesOf(
+  region: string,
+  { zones, regions, topology }: Platform,
+  isLost: boolean,
+): string[] {
   const others = regions.filter((name) => name !== region);
   if (others.length === 0) return [`${region} is the last region: add another one first`];
   const voters = topology.filter((node) => {
@@ -38,7 +45,9 @@ export function obstaclesOf(region: string, { zones, regions, topology }: Platfo
   return [
     ...(keeper === region ? [`${region} stores the zone table: start a global tier first`] : []),
     ...members,
-    ...zones.flatMap((zone) => obstaclesIn(zone, region, others)),
+    ...zones
+      .filter(({ consistency }) => !isLost || consistency !== "eventual")
+      .flatMap((zone) => obstaclesIn(zone, region, others)),
     ...(acks === undefined ? [] : [`without ${region}, ${acks}: lower its --acks first`]),
   ];
 }
@@ -81,11 +90,20 @@ export function adviceFor(zone: ZoneEntry, region: string, others: readonly stri
   return `${lives}: run \`meridian zone move ${zone.prefix} --to ${to}\` first`;
 }
 
-/** Returns the zone table with every reference to a region removed. */
-export function zonesWithout(zones: readonly ZoneEntry[], region: string): readonly ZoneEntry[] {
+/**
+ * Returns the zone table without its references to one of `regions`. An eventual zone that no other
+ * region may hold keeps its residency, until the operator chooses a new one.
+ */
+export function zonesWithout(
+  zones: readonly ZoneEntry[],
+  region: string,
+  regions: readonly string[],
+): readonly ZoneEntry[] {
   const without = (names: readonly string[]) => names.filter((name) => name !== region);
   return zones.map((zone) => {
     const { residency, priority, replicate } = zone;
+    const isHeld = [template, ...without(regions)].some((other) => mayHold(zone, other));
+    if (zone.consistency === "eventual" && !isHeld) return zone;
     return {
       ...uncopied(zone, region),
       ...(residency && { residency: without(residency) }),

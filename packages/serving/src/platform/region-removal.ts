@@ -44,7 +44,7 @@ export class RegionRemoval {
     const found = await Promise.all(regions.map((region) => this.#livingIn(region)));
     const silent = regions.filter((_, at) => found[at] === undefined);
     const living = new Set(found.flatMap((each) => each ?? []));
-    return { obstacles: [...this.#obstacles, ...living], silent };
+    return { obstacles: [...this.#obstacles(silent.includes(this.#region)), ...living], silent };
   }
 
   /** Runs step 1 of the removal. With `isLost`, does not wait for unresponsive regions. */
@@ -66,11 +66,11 @@ export class RegionRemoval {
       if (!isOver()) await handOverStores(this.#context, region);
       await tables.edit(caller, () => {
         if (isOver()) return undefined;
-        refuseObstacles(this.#obstacles);
+        refuseObstacles(this.#obstacles(isLost));
         const away = member.tree.absences.filter((absence) => absence.region !== region);
         return {
           ...this.#listWith("removed", isLost),
-          [zonesPath]: zonesWithout(tables.zones, region),
+          [zonesPath]: zonesWithout(tables.zones, region, member.tree.regions),
           ...(away.length < member.tree.absences.length && { [absencesPath]: away }),
         };
       });
@@ -130,10 +130,10 @@ export class RegionRemoval {
     ];
   }
 
-  get #obstacles(): readonly string[] {
+  #obstacles(isLost: boolean): readonly string[] {
     const { member, topology } = this.#context;
     const { zonesInForce: zones, regions } = member.tree;
-    return obstaclesOf(this.#region, { zones, regions, topology: topology() });
+    return obstaclesOf(this.#region, { zones, regions, topology: topology() }, isLost);
   }
 
   get #entry(): RegionEntry | undefined {

@@ -78,7 +78,8 @@ export class ZoneCheck {
       ...judged.flatMap(({ writers }) => writers),
       ...ranges.flatMap((it) => groupsBound(it, sites)),
     ]);
-    const measured = isDryRun ? ranges.filter(concernsData).flatMap(({ writers }) => writers) : [];
+    const widened = ranges.filter((it) => it.before.cluster === undefined && it.gaining.length > 0);
+    const measured = (isDryRun ? ranges.filter(concernsData) : widened).flatMap((it) => it.writers);
     const asked = new Set([...needed, ...measured]);
     const verdicts = await Promise.all(
       [...asked].filter(isOther).map((it) => this.#ask(it, bytes)),
@@ -89,6 +90,7 @@ export class ZoneCheck {
       .filter(({ cluster }) => needed.has(cluster))
       .sort((a, b) => Number(a.last === undefined) - Number(b.last === undefined))
       .flatMap((verdict) => verdict.misfits);
+    misfits.push(...widened.flatMap((range) => this.#lackOfSource(range, verdicts) ?? []));
     const lags = misfits.length > 0 ? [] : drained.map((range) => this.#lagsIn(range, verdicts));
     misfits.push(...(await Promise.all(lags)).flat());
     return { misfits: misfits.slice(0, 1), sizes: verdicts.flatMap(({ sizes }) => sizes) };
@@ -121,6 +123,23 @@ export class ZoneCheck {
         `try again (${error.description})`;
       return { cluster, misfits: [{ path: zonesPath, reason }], sizes: [] };
     }
+  }
+
+  /**
+   * Refuses new regions in an eventual range that they cannot copy. A holder that returns after a
+   * long absence would take their empty copy for the zone, and drop its own.
+   */
+  #lackOfSource(
+    { path, writers }: ChangedRange,
+    verdicts: readonly Verdict[],
+  ): ZoneViolation | undefined {
+    const { tree } = this.#options.member;
+    const isSource = ({ cluster, last }: Verdict): boolean => {
+      return writers.includes(cluster) && last !== undefined && !tree.excludes(cluster, last.index);
+    };
+    if (writers.length === 0 || verdicts.some(isSource)) return undefined;
+    const remedy = "try again when it is back, or give it up with `meridian region remove`";
+    return { path, reason: `the data cannot be copied from ${writers.join(" or ")}: ${remedy}` };
   }
 
   /** The regions that remain in an eventual range, and lack writes of those that will purge it. */

@@ -21,7 +21,7 @@ export interface ZoneViolation {
 }
 
 /** The data in one range of a plan. */
-export interface RangeSize {
+interface RangeSize {
   readonly path: string;
   readonly nodes: number;
   readonly bytes: number;
