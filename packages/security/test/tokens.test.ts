@@ -1,4 +1,5 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -116,6 +117,28 @@ test("a key that was withdrawn while the node was stopped is refused from the st
   await (await book(settings, data)).verify(token);
   await rotate();
   await expect((await book(settings, data)).verify(token)).rejects.toThrow("no such key");
+});
+
+test("a key set has one saved copy, whatever else its issuer lists", async () => {
+  const { url, rotate, close } = await keyServer();
+  const [data, token, entry] = [directory(), await sign(), { issuer, jwks: url, audience }];
+  const verify = async (...issuers: (typeof entry)[]) =>
+    (await book({ issuers }, data)).verify(token);
+  await verify(entry);
+  await rotate();
+  await expect(verify(entry, { ...entry, jwks: `${url}/2` })).rejects.toThrow("no such key");
+  close();
+  await expect(verify(entry)).rejects.toThrow("no such key");
+});
+
+test("keys that an earlier release saved stay in use", async () => {
+  const { url, close } = await keyServer();
+  const [data, settings] = [directory(), { issuers: [{ issuer, jwks: url, audience }] }];
+  await (await book(settings, data)).verify(await sign());
+  close();
+  const name = createHash("sha256").update(issuer).digest("hex").slice(0, 16);
+  renameSync(join(data, readdirSync(data)[0]!), join(data, `issuer-${name}.json`));
+  expect(await (await book(settings, data)).verify(await sign())).toContain("user:ann");
 });
 
 test.each<[string, () => Promise<string>, RegExp]>([

@@ -1,3 +1,4 @@
+import { existsSync, renameSync, rmSync } from "node:fs";
 import type { CryptoKey, JWTPayload, JWTVerifyOptions } from "jose";
 import { type IssuerKeys, openIssuerKeys } from "./issuer-keys.ts";
 
@@ -49,10 +50,15 @@ export class SignedTokens {
     const keySets = new Map<string, Promise<IssuerKeys>>();
     const opening = issuers.map(async (each) => {
       const { issuer, jwks } = each;
-      // Two key sets of one issuer must not share a cache file.
-      const hasOthers = issuers.some((other) => other.issuer === issuer && other.jwks !== jwks);
-      const name = hasOthers ? `${issuer} ${jwks}` : issuer;
-      const keys = keySets.get(name) ?? openIssuerKeys({ jwks, cache: cacheOf(name), onFault });
+      const name = `${issuer} ${jwks}`;
+      const [cache, former] = [cacheOf(name), cacheOf(issuer)];
+      // Earlier releases name the file of an issuer's only key set by the issuer.
+      if (cache !== undefined && former !== undefined && existsSync(former)) {
+        const hasOthers = issuers.some((other) => other.issuer === issuer && other.jwks !== jwks);
+        if (hasOthers) rmSync(former);
+        else renameSync(former, cache);
+      }
+      const keys = keySets.get(name) ?? openIssuerKeys({ jwks, cache, onFault });
       keySets.set(name, keys);
       return { ...each, keys: await keys };
     });
