@@ -35,6 +35,7 @@ export function textReport({ request, tally, elapsedMs, interrupted }: RunResult
     `${request.scenario}: ${seeds} seeds in ${seconds} s, ${rate.toFixed(1)} a second${ended}`,
     `hash ${hash}`,
     ...missing.map(missingLine),
+    ...findingLines(failures),
     failures.length === 0 ? "no seed failed" : `${failures.length} seeds FAILED`,
   );
   return `${lines.join("\n")}\n`;
@@ -79,6 +80,13 @@ function failureLines(request: Request, failure: FailedSeed): readonly string[] 
     `again: ${reproduction(request, seed)}`,
     "",
   ];
+}
+
+function findingLines(failures: readonly FailedSeed[]): readonly string[] {
+  return [...new Set(failures.flatMap(({ kinds = [] }) => kinds))].sort().map((kind) => {
+    const seeds = failures.filter(({ kinds }) => kinds?.includes(kind)).map(({ seed }) => seed);
+    return `FOUND ${kind} in ${seeds.length} of the seeds: ${seeds.join(", ")}`;
+  });
 }
 
 function exercisedLine({ kind, total, share, required }: Exercised): string {

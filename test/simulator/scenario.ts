@@ -44,8 +44,22 @@ export interface Outcome {
 export interface Failure {
   /** The error, with its stack trace if it has one. */
   readonly error: string;
+  /** The kinds of finding, if the scenario threw `Findings`. */
+  readonly kinds?: readonly string[];
   readonly setup: readonly string[];
   readonly lastEvents: readonly string[];
+}
+
+/** Several failed checks of one seed. The report lists the seeds with each kind. */
+export class Findings extends Error {
+  override readonly name = "Findings";
+  readonly kinds: readonly string[];
+
+  constructor(findings: readonly { readonly kind: string; readonly text: string }[]) {
+    const kinds = [...new Set(findings.map(({ kind }) => kind))];
+    super([kinds.join(", "), ...findings.map(({ kind, text }) => `  ${kind}: ${text}`)].join("\n"));
+    this.kinds = kinds;
+  }
 }
 
 /** Runs one seed, and captures any error in the outcome. `stray` rejects with uncaught errors. */
@@ -62,7 +76,9 @@ export async function outcomeOf(
   } catch (thrown) {
     const error = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
     const { setupLines: setup, lastEvents } = trace;
-    return { seed, hash: trace.hash(), counts: {}, failure: { error, setup, lastEvents } };
+    const kinds = thrown instanceof Findings && { kinds: thrown.kinds };
+    const failure = { error, ...kinds, setup, lastEvents };
+    return { seed, hash: trace.hash(), counts: {}, failure };
   }
 }
 
