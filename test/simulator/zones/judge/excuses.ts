@@ -1,0 +1,97 @@
+import type { Call, Change, History, Round } from "../history.ts";
+import { covers, permits, policyOf, zoneAt } from "../policy.ts";
+import type { Circumstances } from "./circumstances.ts";
+import type { Finding } from "./finding.ts";
+import { tablesDuring } from "./settings.ts";
+
+/** The errors that an injected fault explains. */
+const outages = new Set([
+  "COMPACTED",
+  "DEADLINE",
+  "GLOBAL_UNAVAILABLE",
+  "NOT_LEADER",
+  "REGION_UNAVAILABLE",
+  "SESSION_EXPIRED",
+  "STALE",
+  "UNKNOWN",
+]);
+
+/** The errors with which the platform may decline a change. */
+const refusals = new Set(["BAD_ARGUMENTS", "NO_NODE", "RESIDENCY_DENIED", "UNSUPPORTED"]);
+/** The errors that another change of the same paths explains. */
+const collisions = new Set(["BAD_VERSION", "CHANGE_EARLY", "OVERLOADED"]);
+
+/** A client's error needs a fault or a stated limit of its own zone. A change is no excuse. */
+export function* judgeErrors(plot: Circumstances, history: History): Iterable<Finding> {
+  for (const call of plot.calls) {
+    if (call.outcome === "ok" || isExcused(plot, call, history)) continue;
+    const { verb, path, region, outcome, message = outcome, toMs: atMs } = call;
+    const kind = plot.plot.isBystander ? "bystander" : "error";
+    yield { kind, atMs, text: `${verb} ${path} in ${region}: ${message}` };
+  }
+}
+
+/** A change ends, even if its caller dies. It succeeds, is declined, or has an excuse. */
+export function* judgeChanges({ rounds }: History): Iterable<Finding> {
+  for (const round of rounds) {
+    const atMs = round.toMs;
+    for (const change of round.changes) {
+      const { way, prefix, outcome, message = outcome, hasDied } = change;
+      if (outcome === "ok" || hasDied === true || mayFail(change, round)) continue;
+      yield { kind: "stuck", atMs, text: `${way} ${prefix}: ${message}` };
+    }
+    for (const { prefix, moving } of round.after) {
+      if (moving !== undefined) yield { kind: "stuck", atMs, text: `${prefix} keeps moving` };
+    }
+  }
+}
+
+function isExcused(plot: Circumstances, call: Call, history: History): boolean {
+  const { verb, outcome, mode, region } = call;
+  if (outages.has(outcome)) return plot.hasFault(call);
+  switch (outcome) {
+    case "NO_NODE":
+      // This answer counts as a read, and is judged with the values.
+      return ["set", "delete", "read", "list", "trespass"].includes(verb);
+    case "PERMISSION_DENIED":
+      return verb === "trespass";
+    case "CAUSALITY_LOST":
+    case "FORKED":
+      return plot.isAtLostHome(call);
+    case "RESIDENCY_DENIED":
+      return plot.mayBe(call, (it) => it.outside === "refused" && !permits(it, region));
+    case "BAD_ARGUMENTS": {
+      const typed = verb === "add" ? ["set", "map"] : ["counter", "set", "map"];
+      const isWrite = verb === "add" || call.value !== undefined;
+      return isWrite && plot.mayBe(call, ({ conflict = "" }) => typed.includes(conflict));
+    }
+    case "UNSUPPORTED": {
+      if (verb === "watch" && isScattered(call, history)) return true;
+      return (mode !== undefined || verb === "lock") && plot.mayBeEventual(call);
+    }
+    default:
+      return false;
+  }
+}
+
+/** Whether a watch covers several zones, of which some are not stored everywhere. */
+function isScattered({ path, fromMs, toMs }: Call, { rounds }: History): boolean {
+  const during = rounds.filter((round) => round.fromMs <= toMs && fromMs <= round.toMs);
+  return during.flatMap(tablesDuring).some((table) => {
+    const below = table.filter(({ prefix }) => prefix !== path && covers(path, prefix));
+    const zones = [zoneAt(table, path), ...below].map(policyOf);
+    return below.length > 0 && zones.some((it) => it.replicate !== "all" || it.residency !== "all");
+  });
+}
+
+function mayFail(change: Change, { changes, fault, before }: Round): boolean {
+  const { way, prefix, outcome } = change;
+  const hasRival = changes.some(
+    (it) => it !== change && (covers(it.prefix, prefix) || covers(prefix, it.prefix)),
+  );
+  // The lost home is the round's only fault, so another region has a copy and must take over.
+  const isCopied = policyOf(zoneAt(before, prefix)).residency === "all";
+  if (way === "takeover" && isCopied && !hasRival) return false;
+  if (collisions.has(outcome)) return hasRival || way === "write";
+  return refusals.has(outcome) || (outages.has(outcome) && fault !== undefined);
+}
