@@ -11,6 +11,8 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["homes", async () => (await import("./homes/homes.ts")).homes],
   ["groups", async () => (await import("./groups/groups.ts")).groups],
   ["copies", async () => (await import("./copies/copies.ts")).copies],
+  ["zones", async () => (await import("./zones/zones.ts")).zones],
+  ["zones-control", async () => (await import("./zones/zones.ts")).zonesControl],
   ["backends", async () => (await import("./backends/backends.ts")).backends],
   ["scripts", async () => (await import("./scripts.ts")).scripts],
 ]);
