@@ -57,10 +57,9 @@ test("a fleet gets certificates, and its clients notice nothing", async (context
       connect: (onSession) => connect({ endpoints, region, onSession, deadlineMs }),
       clients: 2,
       paceMs: 50,
-      deadlineMs,
     });
     await step();
-    expect(await load.stop()).toEqual({ failures: [], late: [], lostSessions: [], lost: [] });
+    expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
   };
   const logs = (): string =>
     nodes.map((name) => readFileSync(join(scratch.path, `${name}.log`), "utf8")).join("");

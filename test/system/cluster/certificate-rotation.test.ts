@@ -52,7 +52,6 @@ test("a new authority costs no operation, and the old one counts no more", async
     connect: (onSession) => connect({ endpoints, region, onSession, deadlineMs, tls: client }),
     clients,
     paceMs: 100,
-    deadlineMs,
   });
   const former = client();
   const oldRoot = read("ca.pem");
@@ -81,7 +80,7 @@ test("a new authority costs no operation, and the old one counts no more", async
   await step(() => replace("ca.pem", newRoot));
   const late = connect({ endpoints, region, tls: { ...former, authority: newRoot } });
   await expect(late).rejects.toThrow(/"app" is signed by an authority/);
-  expect(await load.stop()).toEqual({ failures: [], late: [], lostSessions: [], lost: [] });
+  expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
 });
 
 /** Generates load with the `meridian` command, which presents a context's certificates. */

@@ -40,7 +40,6 @@ test("an upgrade of all tiers loses no write and no session", async (context) =>
       connect({ endpoints, region, onSession, deadlineMs, strictDeadlineMs: deadlineMs }),
     clients: 2,
     paceMs: 120,
-    deadlineMs,
   });
   const goOn = async (): Promise<void> => {
     const enough = load.count + 400;
@@ -70,5 +69,5 @@ test("an upgrade of all tiers loses no write and no session", async (context) =>
   await goOn();
   const trouble = await load.stop();
   printFigure("slowest operation", `${Math.round(load.slowestMs)} ms`);
-  expect(trouble).toMatchObject({ failures: [], lostSessions: [], lost: [] });
+  expect(trouble).toEqual({ failures: [], lostSessions: [], lost: [] });
 });

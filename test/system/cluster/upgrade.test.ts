@@ -35,7 +35,6 @@ test("an upgrade that is taken back and repeated loses nothing", async (context)
       connect({ endpoints, region, onSession, deadlineMs, strictDeadlineMs: deadlineMs }),
     clients: 5,
     paceMs: 120, // 500 operations per second, across 12 kinds.
-    deadlineMs,
   });
   const [startedMs, countBefore] = [performance.now(), load.count];
   const goOn = async (): Promise<void> => {
@@ -69,5 +68,5 @@ test("an upgrade that is taken back and repeated loses nothing", async (context)
     `${seconds.toFixed(0)} s at ${rate} operations a second`,
   );
   printFigure("slowest operation", `${Math.round(load.slowestMs)} ms`);
-  expect(trouble).toMatchObject({ failures: [], lostSessions: [], lost: [] });
+  expect(trouble).toEqual({ failures: [], lostSessions: [], lost: [] });
 });

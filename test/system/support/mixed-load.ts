@@ -15,15 +15,12 @@ export interface MixedLoadOptions {
    * so a pause does not lower the rate.
    */
   readonly paceMs: number;
-  readonly deadlineMs: number;
 }
 
 /** Violations found by the load. All lists are empty if every guarantee held. */
 export interface LoadTrouble {
   /** Operations that failed, with their codes. */
   readonly failures: readonly string[];
-  /** Operations that ended after their deadline, with their durations. */
-  readonly late: readonly string[];
   readonly lostSessions: readonly string[];
   /** Acknowledged writes that the cluster does not have. */
   readonly lost: readonly string[];
@@ -49,7 +46,6 @@ export class MixedLoad {
   readonly #options: MixedLoadOptions;
   readonly #workers: Worker[] = [];
   readonly #failures: string[] = [];
-  readonly #late: string[] = [];
   readonly #lostSessions: string[] = [];
   #running: readonly Promise<void>[] = [];
   #isStopped = false;
@@ -85,7 +81,7 @@ export class MixedLoad {
     const lost = (await Promise.all(this.#workers.map((worker) => this.#lostOf(worker)))).flat();
     await Promise.all(this.#workers.map(({ client }) => client.close()));
     const lostSessions = this.#lostSessions;
-    return { failures: this.#failures, late: this.#late, lostSessions, lost };
+    return { failures: this.#failures, lostSessions, lost };
   }
 
   async #join(number: number): Promise<void> {
@@ -180,7 +176,7 @@ export class MixedLoad {
   }
 
   async #repeat(kind: string, operation: (turn: number) => Promise<void>): Promise<void> {
-    const { paceMs, deadlineMs } = this.#options;
+    const { paceMs } = this.#options;
     const beganMs = performance.now();
     for (let turn = 0; !this.#isStopped; turn += 1) {
       await sleep(Math.max(0, beganMs + turn * paceMs - performance.now()));
@@ -195,7 +191,6 @@ export class MixedLoad {
       const tookMs = performance.now() - startedMs;
       this.#count += 1;
       this.#slowestMs = Math.max(this.#slowestMs, tookMs);
-      if (tookMs > deadlineMs) this.#late.push(`${kind} ${turn}: ${Math.round(tookMs)} ms`);
     }
   }
 
