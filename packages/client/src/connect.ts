@@ -50,7 +50,7 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
   options.signal?.throwIfAborted();
   const runtime = options.runtime ?? systemRuntime;
   const platformId = (): string => topology.platform;
-  const pool = new ChannelPool(options.openChannel ?? channelOpener(options, runtime, platformId));
+  const pool = new ChannelPool(options.openChannel ?? channelOpener(options, platformId));
   const region = options.region ?? given?.regions?.[0];
   const topology: TopologySource = new TopologySource({ runtime, pool, endpoints, region });
   const positions = decodeToken(options.token ?? "");
@@ -90,14 +90,13 @@ function endpointsOf({ endpoints = [], openChannel: own, tls }: ConnectOptions):
 /** Returns a function that opens gRPC channels, using the certificates and token if given. */
 function channelOpener(
   { tls: certificates, bearerToken }: ConnectOptions,
-  runtime: Runtime,
   platformId: () => string,
 ): OpenChannel {
   const bearer = typeof bearerToken === "string" ? () => bearerToken : bearerToken;
   if (certificates === undefined) return (address) => openChannel(address, { bearer, platformId });
   const tls =
     typeof certificates === "function"
-      ? renewedCertificates(() => checked(certificates(), bearer !== undefined), runtime)
+      ? renewedCertificates(() => checked(certificates(), bearer !== undefined))
       : checked(certificates, bearer !== undefined);
   return (address) => openChannel(address, { tls, bearer, platformId });
 }

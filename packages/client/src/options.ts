@@ -84,7 +84,7 @@ export interface ConnectOptions {
   readonly onSession?: ((event: SessionEvent) => void) | undefined;
   /**
    * The caller's certificates, as PEM. The servers must present certificates too. If a function is
-   * given, it is called every few seconds, so it can return renewed certificates. Defaults to
+   * given, it is called for each connection, so it can return renewed certificates. Defaults to
    * plaintext.
    */
   readonly tls?: ClientCertificates | (() => ClientCertificates) | undefined;

@@ -1,6 +1,6 @@
 import { connect, constants, type ClientHttp2Session } from "node:http2";
 
-import type { ClientTls } from "@meridian/transport";
+import { type ClientTls, secureContextOf } from "@meridian/transport";
 
 const { HTTP2_HEADER_METHOD, HTTP2_HEADER_PATH, HTTP2_HEADER_CONTENT_TYPE } = constants;
 
@@ -62,7 +62,7 @@ export class HealthProbe {
 
 function connectTo(address: string, tls: ClientTls | undefined): ClientHttp2Session {
   if (tls === undefined) return connect(`http://${address}`);
-  const { authority: ca, certificate: cert, key } = tls;
+  const secureContext = secureContextOf(tls);
   // Local certificates are issued for localhost. SNI requires a name, not an IP address.
-  return connect(`https://${address}`, { ca, cert, key, servername: "localhost" });
+  return connect(`https://${address}`, { secureContext, servername: "localhost" });
 }

@@ -94,3 +94,5 @@ export { BegunMessage } from "./grpc/input/begun-message.ts";
 export { methodRefusal } from "./identity/method-guard.ts";
 export { answerCall } from "./calls/coordination-calls.ts";
 export type { RecipeHandlers } from "./service.ts";
+export { secureContextOf } from "./grpc/credentials/secure-context.ts";
+export { PATIENT_CONNECT_MS } from "./grpc/connecting.ts";

@@ -103,10 +103,10 @@ export function commandCertificates(): ClientTls | undefined {
 export async function channelOpener(
   credentials?: Credentials,
 ): Promise<(address: string, options?: ChannelOptions) => Channel> {
-  const { machineClock, openChannel, renewedCertificates } = await import("@meridian/transport");
+  const { openChannel, renewedCertificates } = await import("@meridian/transport");
   return (address, options = {}) => {
     const { tls, bearerToken } = credentials ?? commandCredentials();
-    const renewed = tls && renewedCertificates(tls, machineClock);
+    const renewed = tls && renewedCertificates(tls);
     return openChannel(address, { tls: renewed, bearer: bearerToken, ...options });
   };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { addressFor } from "@meridian/serving";
-import { openChannel } from "@meridian/transport";
+import { openChannel, PATIENT_CONNECT_MS } from "@meridian/transport";
 import type { IStatusResponse } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -22,7 +22,13 @@ export async function incarnationOfOthers(
   config: NodeConfig,
   log: Log,
 ): Promise<number | undefined> {
-  const others = await statusOfOthers(config, log);
+  return incarnationAmong(await statusOfOthers(config, log), config);
+}
+
+function incarnationAmong(
+  others: readonly IStatusResponse[],
+  config: NodeConfig,
+): number | undefined {
   const led = others.filter(
     ({ leader, cluster }) => leader !== "" && cluster === clusterOf(config),
   );
@@ -54,34 +60,44 @@ export async function laterIncarnation(
   log: Log,
 ): Promise<number | undefined> {
   await sleep(askMs, undefined, { ref: false });
-  while (isBlank()) {
-    // oxlint-disable-next-line no-await-in-loop -- polls run sequentially
-    const [theirs = own] = await Promise.all([
-      incarnationOfOthers(config, log),
-      sleep(askMs, undefined, { ref: false }),
-    ]);
-    if (theirs > own && isBlank()) return theirs;
-  }
-  return undefined;
+  if (!isBlank()) return undefined;
+  return withOthers(config, log, async (ask) => {
+    while (isBlank()) {
+      // oxlint-disable-next-line no-await-in-loop -- polls run sequentially
+      const [others] = await Promise.all([ask(), sleep(askMs, undefined, { ref: false })]);
+      const theirs = incarnationAmong(others, config) ?? own;
+      if (theirs > own && isBlank()) return theirs;
+    }
+    return undefined;
+  });
 }
 
 /** Returns the status of every other member of a node's cluster that responds. */
-export async function statusOfOthers(
+export function statusOfOthers(config: NodeConfig, log: Log): Promise<readonly IStatusResponse[]> {
+  return withOthers(config, log, (ask) => ask());
+}
+
+/**
+ * Lets `work` ask the other members for their status, over connections that last until it ends. New
+ * handshakes for each poll could keep the members of a starting cluster too busy to meet.
+ */
+async function withOthers<T>(
   config: NodeConfig,
   log: Log,
-): Promise<readonly IStatusResponse[]> {
+  work: (ask: () => Promise<readonly IStatusResponse[]>) => Promise<T>,
+): Promise<T> {
   const tls = await certificatesOf(config, log);
-  const answers = addressesOfOthers(config).map(async (address) => {
-    const channel = openChannel(address, { tls, connectMs: askMs });
-    try {
-      return [await channel.status({ deadlineMs: askMs })];
-    } catch {
-      return [];
-    } finally {
-      channel.close();
-    }
+  const channels = addressesOfOthers(config).map((address) => {
+    return openChannel(address, { tls, connectMs: PATIENT_CONNECT_MS });
   });
-  const found = await Promise.all(answers);
-  tls?.close();
-  return found.flat();
+  try {
+    return await work(async () => {
+      const answers = channels.map((channel) => channel.status({ deadlineMs: askMs }));
+      const outcomes = await Promise.allSettled(answers);
+      return outcomes.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+    });
+  } finally {
+    for (const channel of channels) channel.close();
+    tls?.close();
+  }
 }

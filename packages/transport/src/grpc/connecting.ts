@@ -1,5 +1,8 @@
 import grpc, { type Client } from "@grpc/grpc-js";
 
+/** The connection timeout of callers that need one certain peer. It is the default of gRPC. */
+export const PATIENT_CONNECT_MS = 20_000;
+
 /** The result of a connection attempt. `closed` means that this process abandoned it. */
 export type ConnectOutcome = "connected" | "unreachable" | "timeout" | "closed";
 

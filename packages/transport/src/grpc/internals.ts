@@ -186,6 +186,22 @@ export function wrapConnect(
   };
 }
 
+/** Makes `credentials` ask `latest` for those of each new connection. */
+export function connectWithLatest(
+  credentials: ChannelCredentials,
+  latest: () => ChannelCredentials,
+): void {
+  const newConnector = credentials._createSecureConnector.bind(credentials);
+  credentials._createSecureConnector = (...connecting) => {
+    const connect: Connect = async (socket) => {
+      return await latest()
+        ._createSecureConnector(...connecting)
+        .connect(socket);
+    };
+    return Object.assign(newConnector(...connecting), { connect });
+  };
+}
+
 /**
  * Removes the listeners that grpc-js or Node.js has for an event. The returned function passes an
  * event on to them, so that the caller decides whether and when they see it.

@@ -25,7 +25,7 @@ import { ByteWriter } from "./byte-writer.ts";
 import { GrpcConnector } from "./channel.ts";
 import { ClientLife } from "./client-life.ts";
 import { ClientWriter } from "./client-writer.ts";
-import { whenConnected } from "./connecting.ts";
+import { PATIENT_CONNECT_MS, whenConnected } from "./connecting.ts";
 import { asIs } from "./definition.ts";
 import { framed } from "./message-stream.ts";
 import { errorOfStatus } from "./status.ts";
@@ -52,6 +52,11 @@ export class GrpcPeerConnector implements PeerConnector {
   readonly #tls: Tls | RenewedTls | undefined;
   readonly #onSent: (peer: string, bytes: number) => void;
   readonly #neighbours: Neighbours | undefined;
+  /**
+   * The connections of calls that timed out, by address, for the next call. A busy peer would find
+   * a new handshake at the end of its queue each time, and never answer in time.
+   */
+  readonly #late = new Map<string, GrpcConnector>();
 
   /**
    * `onSent` is called with the size of each frame and each snapshot part. Frames to `neighbours`
@@ -87,16 +92,37 @@ export class GrpcPeerConnector implements PeerConnector {
   }
 
   async call(to: string, path: string, request: Buffer, deadlineMs: number): Promise<Buffer> {
-    const client = this.#client(to);
-    if (client === undefined) throw new MeridianError("REGION_UNAVAILABLE", UNKNOWN_ADDRESS);
-    const { connectMs, messageBytesMax } = this.#limits;
-    const life = new ClientLife(this.#limits, WINDOW_BYTES);
-    const connector = new GrpcConnector(() => client, { connectMs, messageBytesMax }, life);
+    const address = this.#resolve(to);
+    if (address === undefined) throw new MeridianError("REGION_UNAVAILABLE", UNKNOWN_ADDRESS);
+    const connector = this.#late.get(address) ?? this.#newConnector(address);
+    this.#late.delete(address);
     try {
       return await connector.call(path, request, { deadlineMs, signal: undefined, once: false });
+    } catch (error) {
+      const isLate = error instanceof MeridianError && error.code === "DEADLINE";
+      if (isLate && !this.#late.has(address)) this.#keep(address, connector);
+      throw error;
     } finally {
-      connector.close();
+      if (this.#late.get(address) !== connector) connector.close();
     }
+  }
+
+  #newConnector(address: string): GrpcConnector {
+    const { messageBytesMax } = this.#limits;
+    return new GrpcConnector(
+      () => newClient(address, this.#tls, clientOptions(messageBytesMax)),
+      { connectMs: PATIENT_CONNECT_MS, messageBytesMax },
+      new ClientLife(this.#limits, WINDOW_BYTES),
+    );
+  }
+
+  #keep(address: string, connector: GrpcConnector): void {
+    this.#late.set(address, connector);
+    setTimeout(() => {
+      if (this.#late.get(address) !== connector) return;
+      this.#late.delete(address);
+      connector.close();
+    }, PATIENT_CONNECT_MS).unref();
   }
 
   openSnapshot(hello: IPeerHello): SnapshotConnection {

@@ -4,9 +4,10 @@ import grpc, { type ChannelOptions, type ServerCredentials } from "@grpc/grpc-js
 import { parseAddress } from "../../address.ts";
 import type { CertificatePolicy } from "../../identity/certificate-holder.ts";
 import { keepAlive } from "../../ports/tcp-keepalive.ts";
-import { wrapConnect } from "../internals.ts";
+import { connectWithLatest, wrapConnect } from "../internals.ts";
 import { preferTls } from "./preferred-tls.ts";
 import { shunRevoked } from "./revoked-servers.ts";
+import { secureContextOf } from "./secure-context.ts";
 
 /** The certificates of a server or client, in PEM format. */
 export interface Tls {
@@ -40,6 +41,9 @@ export function currentTls(tls: Tls | RenewedTls): Tls {
 /** Server name sent instead of an IP address, which TLS does not allow as a name (RFC 6066). */
 const unnamedHost = "meridian";
 
+/** Stands in for certificates that are read when a connection needs them. */
+const trustingNobody: ClientTls = { authority: Buffer.alloc(0) };
+
 /**
  * Creates a client for the node at `address`, using plaintext if `tls` is omitted. The node's
  * certificate must be valid for the host in the address.
@@ -56,20 +60,11 @@ export function newClient(
     ? {}
     : { checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate) };
   const settings = isNamed ? options : { ...options, "grpc.ssl_target_name_override": unnamedHost };
-  if (!("current" in tls)) {
-    const { authority, key, certificate } = tls;
-    const credentials = grpc.credentials.createSsl(
-      authority,
-      key ?? null,
-      certificate ?? null,
-      verify,
-    );
-    return probingClient(address, credentials, settings);
-  }
-  const provider = new RenewingProvider(tls);
-  const { createCertificateProviderChannelCredentials: create } = grpc.experimental;
-  const own = tls.current.certificate === undefined ? null : provider;
-  const credentials = create(provider, own, verify);
+  const of = (pems: ClientTls): grpc.ChannelCredentials =>
+    grpc.credentials.createFromSecureContext(secureContextOf(pems), verify);
+  if (!("current" in tls)) return probingClient(address, of(tls), settings);
+  const credentials = of(trustingNobody);
+  connectWithLatest(credentials, () => of(tls.current));
   shunRevoked(credentials, tls);
   if (tls.onPlain !== undefined) preferTls(credentials);
   return probingClient(address, credentials, settings);
