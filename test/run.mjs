@@ -17,7 +17,6 @@ const args = argv
 const projects = { daily: "!system*", system: "system*", programs: "programs" }[suite];
 const chosen = args.some((word) => word.startsWith("--project")) ? [] : [`--project=${projects}`];
 process.env.MERIDIAN_TEST_SUITE = suite;
-if (argv.includes("--claims")) process.env.MERIDIAN_TEST_CLAIMS = "1";
 if (args.length === 0) process.env.MERIDIAN_TEST_TOGETHER = "1";
 
 const root = resolve(import.meta.dirname, "..");

@@ -11,10 +11,9 @@ import { backendSection, quickNpx, stepsOf, typed } from "./tour-steps.ts";
 
 /**
  * Uses TLS, because a secure platform does everything that a plaintext one does. The reference
- * pages are tested on a plaintext platform. So is this in the short gate, as `npm start` runs it.
+ * pages are tested on a plaintext platform.
  */
-const isSecure = process.env["MERIDIAN_TEST_CLAIMS"] === undefined;
-const platform = platformOfFile({ profile: "compact", isSecure });
+const platform = platformOfFile({ profile: "compact", isSecure: true });
 let shell: Shell | undefined;
 
 afterAll(() => shell?.[Symbol.dispose]());
