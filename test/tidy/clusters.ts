@@ -26,13 +26,13 @@ const exempt: ReadonlySet<string> = new Set([
   "serving/src/platform/other-clusters",
   "serving/src/platform/region-obstacles",
   "serving/src/writes/zone-sites",
+  "tree/src/earlier/whole-copies",
   "tree/src/groups/holding",
   "tree/src/remote/mirror",
   "tree/src/state",
   "tree/src/zones/founding",
   "tree/src/zones/growth",
   "tree/src/zones/zone-fit",
-  "tree/src/zones/zone-switch",
   "zones/src/schema",
 ]);
 

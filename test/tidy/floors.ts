@@ -23,7 +23,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   bench: ["client", "transport", "tree", "wire"],
   metrics: ["serving", "wire"],
   global: ["consensus", "replica", "serving", "storage", "transport", "wire"],
-  region: ["merge", "replica", "serving", "transport", "tree", "wire"],
+  region: ["merge", "replica", "serving", "transport", "tree", "zones", "wire"],
   edge: ["serving", "transport", "tree", "wire"],
   dashboard: ["admin"],
   doors: ["serving", "transport", "tree", "wire"],

@@ -13,7 +13,7 @@ export {
 } from "./archive/reader.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
 export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
-export { isHomeOf, lackInWords, lacksOf, subtreeOf, uncovered } from "./lacks.ts";
+export { isHomeOf, lackInWords, lacksAt, lacksOf, subtreeOf, uncovered } from "./lacks.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";
 export { restoreNodes, type RestoreResult, type RestoringClient } from "./restore.ts";

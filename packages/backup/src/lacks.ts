@@ -31,22 +31,33 @@ export async function lacksOf(store: BackupStore, manifest: Manifest): Promise<r
   });
 }
 
+/** Leaves out the zones that a backup still had at a time. */
+export function lacksAt(lacks: readonly Lack[], atMs: number): readonly Lack[] {
+  return lacks.filter(({ sinceMs = -Infinity }) => sinceMs < atMs);
+}
+
 /**
  * Selects what a backup has and lacks of a subtree. Omits the empty nodes that stand in for zones
- * that the cluster does not store, because restoring one would erase the real node's value.
+ * that the cluster does not store, because restoring one would erase the real node's value. Also
+ * omits the zones that the cluster had ceased to store by `atMs`, whose values may be outdated.
  */
 export function subtreeOf(
   nodes: ReadonlyMap<string, NodeRecord>,
   all: readonly Lack[],
   root: string,
+  atMs: number = Infinity,
 ): { readonly chosen: readonly NodeRecord[]; readonly lacks: readonly Lack[] } {
   const table = tableIn(nodes);
   const zoneOf = (path: string) => typeof table === "string" || table.ownership(path).zone.prefix;
   const covers = (lack: Lack, path: string): boolean =>
     isWithin(path, lack.path) && zoneOf(path) === zoneOf(lack.path);
-  const lacks = all.filter((lack) => isWithin(lack.path, root) || covers(lack, root));
+  const lacks = lacksAt(all, atMs).filter(
+    (lack) => isWithin(lack.path, root) || covers(lack, root),
+  );
   const unstored = lacks.filter(({ cause }) => cause === "group" || cause === "tier");
+  const outdated = lacks.filter(({ sinceMs }) => sinceMs !== undefined);
   const chosen = [...nodes.values()].filter(({ path, data = "" }) => {
+    if (outdated.some((lack) => covers(lack, path))) return false;
     // Without a table, a node below a lacking zone's root may belong to a zone that was stored.
     const standsFor = (lack: Lack) =>
       typeof table === "string" ? lack.path === path : covers(lack, path);

@@ -58,6 +58,8 @@ export class Recording {
   #withheld: Inventory["withheld"] = [];
   /** Time of the last transaction or snapshot part. */
   #lastMs: number;
+  /** The latest of those times. Transactions of different clusters arrive in any order. */
+  #latestMs = 0;
 
   constructor(meridian: Pick<Meridian, "changes">, store: BackupStore, options: RecordingOptions) {
     const { path, cluster, signal } = options;
@@ -109,6 +111,7 @@ export class Recording {
         if (done === true) return false;
         await this.#takeInventories();
         await this.#take(value);
+        this.#latestMs = Math.max(this.#latestMs, this.#lastMs);
         if (isEnough()) return true;
         if (nowMs() - this.#flushedMs >= flushPeriodMs) await this.#flush();
       }
@@ -151,7 +154,9 @@ export class Recording {
       for (const position of reached) this.#writer.reach(position);
       // If a mirror is reseeded after the snapshot, its data arrives as ordinary changes.
       const { isWhole } = this.manifest;
-      await this.#writer.lack(withheld.filter(({ cause }) => !isWhole || cause !== "uncopied"));
+      const later = withheld.filter(({ cause }) => cause !== "uncopied");
+      const sinceMs = this.#latestMs;
+      await this.#writer.lack(isWhole ? later.map((lack) => ({ ...lack, sinceMs })) : withheld);
       if (losses.length === 0) continue;
       const encoded = losses.map((loss) => Buffer.from(Loss.encode(loss)).toString("base64"));
       await this.#writer.add({ timeMs: this.#lastMs, position: "", nodes: [], losses: encoded });

@@ -102,7 +102,7 @@ export type { JsonValue } from "./recipes/shared-values/parts.ts";
 export { ReplicatedMap } from "./recipes/shared-values/replicated-map.ts";
 export { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 export { Siblings } from "./recipes/shared-values/siblings.ts";
-export { type ZonePlan, Zones } from "./zones/zones.ts";
+export { Zones } from "./zones/zones.ts";
 export type {
   HomeMove,
   HomeMoveOptions,
@@ -117,7 +117,7 @@ export {
   Regions,
 } from "./zones/regions.ts";
 export { type GroupRemovalOptions, Groups, type GroupVoter } from "./zones/groups.ts";
-export type { Misfit } from "./zones/zone-survey.ts";
+export type { Misfit, ZonePlan } from "./zones/zone-plan.ts";
 export { Election, Leadership, type ElectOptions, type Leader } from "./recipes/locks/election.ts";
 export type {
   ConnectionLimits,

@@ -302,6 +302,7 @@ export class EdgeObserver implements ServingNode {
         this.#onTransactions(transactions, costBytes);
         for (const arrival of arrivals) arrival?.end();
       },
+      onLacks: (lacks) => this.#target?.tree.ranges.mirrorLacks(lacks, false),
       onBookmark: (bookmark, askedAtMs) => this.#onBookmark(bookmark, askedAtMs),
     });
   }
@@ -398,7 +399,7 @@ export class EdgeObserver implements ServingNode {
   }
 
   /** Handles a bookmark, sent with every frame of changes and several times a second when idle. */
-  #onBookmark({ position, ages }: IBookmark, askedAtMs: number): void {
+  #onBookmark({ position, ages, lacks }: IBookmark, askedAtMs: number): void {
     const target = this.#target;
     if (position === undefined || target === undefined) return;
     target.index = position.index;
@@ -409,6 +410,7 @@ export class EdgeObserver implements ServingNode {
       position.index,
       others.map(({ origin, incarnation, index }) => ({ cluster: origin, incarnation, index })),
     );
+    target.tree.ranges.mirrorLacks(lacks, ages.length > 0);
     for (const { origin, index, ageMs } of ages) {
       target.freshness.note(origin, index, askedAtMs - ageMs);
     }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 
 import type { RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
-import { fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/zones";
+import { entriesOf, fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/zones";
 
 type Zones = readonly ZoneSettings[];
 
@@ -12,9 +12,12 @@ type Zones = readonly ZoneSettings[];
  */
 export async function restoreTable(
   meridian: Meridian,
-  saved: Zones,
+  backup: Zones,
 ): Promise<Pick<RestoreResult, "changed" | "unchanged" | "refused">> {
-  const before = await meridian.zones.list();
+  const found = await meridian.get(zonesPath, { consistency: "strict" });
+  const before: Zones = entriesOf(found.text);
+  // The first table of a new platform is no operator's choice.
+  const saved = found.stat.version === 0 ? backup : backup.map((it) => keepingOrder(it, before));
   const refused = new Map<string, string>();
   const refuse = (path: string) => (error: unknown) => {
     if (!(error instanceof MeridianError) || error.code === "GLOBAL_UNAVAILABLE") throw error;
@@ -32,7 +35,7 @@ export async function restoreTable(
   for (const zone of missing.filter(({ prefix }) => refused.has(prefix))) await put(zone);
 
   const { text, stat } = await meridian.get(zonesPath, { consistency: "strict" });
-  const present = JSON.parse(text) as Zones;
+  const present: Zones = entriesOf(text);
   const table = withPolicies(present, saved);
   if (!isDeepStrictEqual(table, present)) {
     const { version } = stat;
@@ -44,6 +47,14 @@ export async function restoreTable(
     unchanged: Number(isSame && refused.size === 0),
     refused: [...refused].map(([path, reason]) => ({ path, reason })),
   };
+}
+
+/** Returns the present zone in place of a saved one, if only the saved one merges writes. */
+function keepingOrder(saved: ZoneSettings, present: Zones): ZoneSettings {
+  const merges = (it: ZoneSettings) =>
+    it.consistency === "eventual" || it.degraded === "provisional";
+  const own = present.find(({ prefix }) => prefix === saved.prefix);
+  return own !== undefined && merges(saved) && !merges(own) ? own : saved;
 }
 
 /** Whether a saved zone is absent, or has another owner without having moved. */

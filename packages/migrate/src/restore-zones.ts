@@ -8,6 +8,7 @@ import {
   zonesPath,
 } from "@meridian/tree";
 
+import { entriesOf } from "@meridian/zones";
 import { restoreTable } from "./restore-table.ts";
 
 type Refused = RestoreResult["refused"][number];
@@ -16,6 +17,8 @@ type Refused = RestoreResult["refused"][number];
 interface RestoredZones extends RestoreResult {
   /** The remaining nodes that can be written now. */
   readonly nodes: readonly NodeRecord[];
+  /** Those with an access control list that the zone table has created without one. */
+  readonly roots: readonly string[];
 }
 
 const nothing: RestoreResult = { created: 0, changed: 0, unchanged: 0, skipped: 0, refused: [] };
@@ -31,10 +34,11 @@ export async function restoreZones(
   table: NodeRecord | undefined,
 ): Promise<RestoredZones> {
   const others = chosen.filter((node) => node !== table);
-  if (table === undefined) return { ...nothing, nodes: others };
+  if (table === undefined)
+    return { ...nothing, nodes: others, roots: await blankRoots(meridian, others) };
   const text = Buffer.from(table.data ?? "", "base64").toString();
   const then = tableOf(text);
-  const saved = JSON.parse(text) as readonly ZoneSettings[];
+  const saved = entriesOf<ZoneSettings>(text);
   const isChosen = others.length < chosen.length;
   const result = { ...nothing, ...(isChosen && (await restoreTable(meridian, saved))) };
   if (then.isRestricted && result.changed > 0) await awaitHomes(meridian);
@@ -50,7 +54,26 @@ export async function restoreZones(
     if (!withheld.has(key)) withheld.set(key, { path, reason: `skipped with its zone: ${reason}` });
     return false;
   });
-  return { ...result, nodes, refused: [...result.refused, ...withheld.values()] };
+  return {
+    ...result,
+    nodes,
+    roots: await blankRoots(meridian, nodes),
+    refused: [...result.refused, ...withheld.values()],
+  };
+}
+
+async function blankRoots(
+  meridian: Meridian,
+  nodes: readonly NodeRecord[],
+): Promise<readonly string[]> {
+  const guarded = new Set(nodes.flatMap(({ path, access }) => (access ? path : [])));
+  if (guarded.size === 0) return [];
+  const { text } = await meridian.get(zonesPath, { consistency: "eventual" });
+  const blank: string[] = [];
+  for (const path of tableOf(text).roots(meridian.regions.names)) {
+    if (guarded.has(path) && !(await meridian.exists(path)).stat?.czxid) blank.push(path);
+  }
+  return blank;
 }
 
 /** Explains why a node cannot be written under its current zone, with the remedy. */

@@ -17,6 +17,8 @@ export interface GuardedOptions {
   readonly more?: () => Promise<void>;
   /** See `restoreNodes`. */
   readonly gaps?: number;
+  /** The nodes that the zone table has created, without their lists. */
+  readonly roots?: readonly string[];
 }
 
 /**
@@ -27,10 +29,10 @@ export async function restoreGuarded(
   meridian: RestoringClient & GuardingClient,
   nodes: readonly NodeRecord[],
   onProgress: (done: number) => void,
-  { more, gaps }: GuardedOptions = {},
+  { more, gaps, roots = [] }: GuardedOptions = {},
 ): Promise<RestoreResult> {
   const { restoreNodes } = await import("@meridian/backup");
-  const open = withoutParentLists(nodes);
+  const open = withoutParentLists(nodes, roots);
   const result = await restoreNodes(seeingNodes(meridian), open.nodes, onProgress, gaps);
   await more?.();
   const refused = await setParentLists(meridian, open.lists);
@@ -60,7 +62,7 @@ export async function restoreBackup(
   const { kept, refused } = await keptRules(meridian, zones.nodes, path);
   const left = new Set([...kept, ...refused.map((it) => it.path)]);
   const others = zones.nodes.filter((node) => !left.has(node.path));
-  const rest = await restoreGuarded(meridian, others, onProgress, { gaps });
+  const rest = await restoreGuarded(meridian, others, onProgress, { gaps, roots: zones.roots });
   return {
     ...rest,
     changed: zones.changed + rest.changed,
@@ -74,11 +76,15 @@ export async function restoreBackup(
  * Splits off the access control lists of parent nodes, which might prevent the importer from
  * creating children. Leaf nodes keep theirs, so their data is never unprotected.
  */
-function withoutParentLists(nodes: readonly NodeRecord[]): {
+function withoutParentLists(
+  nodes: readonly NodeRecord[],
+  roots: readonly string[],
+): {
   readonly nodes: readonly NodeRecord[];
   readonly lists: ReadonlyMap<string, readonly AccessEntry[]>;
 } {
   const parents = new Set(nodes.map(({ path }) => path.slice(0, path.lastIndexOf("/")) || "/"));
+  for (const root of roots) parents.add(root);
   const lists = new Map<string, readonly AccessEntry[]>();
   const open = nodes.map((node) => {
     const { access, ...others } = node;

@@ -1,5 +1,6 @@
 import type { TakenPosition } from "@meridian/transport";
 import { otherHolders, type Ownership, type Tree, type Zone } from "@meridian/tree";
+import { overlap } from "@meridian/zones";
 
 /**
  * The acknowledgements that one zone requires for one write, and the regions that keep the write.
@@ -57,7 +58,8 @@ export class AckDemand {
     for (const [region, position] of taken) {
       if (position.incarnation !== tree.incarnation || position.index < this.#index) continue;
       // A leader that runs an earlier release does not name the table.
-      const holders = this.#holdersUnder.get(position.zonesSeen || zonesSeen);
+      const holders =
+        this.#holdersUnder.get(position.zonesSeen || zonesSeen) ?? this.#holdersAlike(position);
       if (holders?.includes(region) !== true || this.#keepers.has(region)) continue;
       // A lagging member may have yet to apply the return that discards an eventual write.
       this.#keepers.set(region, this.#isEventual ? position.index : 0);
@@ -84,6 +86,15 @@ export class AckDemand {
     });
     const isPossible = this.#keepers.size + pending.length >= this.count;
     return isPossible ? undefined : `the zone has moved to ${this.#movedTo}`;
+  }
+
+  /** The holders, if the table of a report differs from a known one only in other zones. */
+  #holdersAlike({
+    zonesCompared = 0,
+    differences = [],
+  }: TakenPosition): readonly string[] | undefined {
+    const isAlike = !differences.some((prefix) => overlap(prefix, this.prefix));
+    return isAlike ? this.#holdersUnder.get(zonesCompared) : undefined;
   }
 
   #review(tree: Tree, zonesSeen: number): void {

@@ -286,8 +286,12 @@ export class RegionalMember {
     const nowMs = this.#options.clock.nowMs();
     const regions = tree.asksAcks ? this.#taken.look(this.member, others, nowMs) : [];
     const taken = [...regions, ...backends];
-    const isSame = taken.every(({ index, zonesSeen }, at) => {
-      return index === before[at]?.index && zonesSeen === before[at].zonesSeen;
+    const isSame = taken.every(({ index, zonesSeen, zonesCompared }, at) => {
+      return (
+        index === before[at]?.index &&
+        zonesSeen === before[at].zonesSeen &&
+        zonesCompared === before[at].zonesCompared
+      );
     });
     if (isSame && taken.length === before.length) return;
     replica.spreadTaken(taken);

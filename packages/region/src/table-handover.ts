@@ -79,9 +79,9 @@ export class TableHandover {
   /** Runs both steps. Returns the reason if the handover is refused. */
   async #handOver(): Promise<string | undefined> {
     const { tree, region, owner, propose, clock, log } = this.#options;
-    const { zones, version } = tree().zones();
-    if (zones.some(({ moving }) => moving !== undefined)) return undefined;
-    const text = zonesHandedOver({ zones });
+    const [{ version }, { zones }] = [tree().zones(), tree().holding];
+    if (zones.isMoving) return undefined;
+    const text = zonesHandedOver(zones);
     const wanted = parseZones(text);
     if (typeof wanted === "string") return wanted;
     const node = await owner.read(zonesPath);

@@ -1,6 +1,7 @@
 import type { TakenPosition } from "@meridian/transport";
 import { type Position, type Tree, zonesPath } from "@meridian/tree";
 import type { IBookmark } from "@meridian/wire";
+import { changesBetween, recentChanges } from "@meridian/zones";
 
 /**
  * Time without a connection after which a region counts as unreachable. It is longer than a restart
@@ -42,10 +43,21 @@ export class TakenPositions {
         if (each !== undefined && !this.#hear(member, cluster, each)) break;
       }
       const isAway = nowMs - (this.#reachedAtMs.get(cluster) ?? nowMs) > awayMs;
-      const { incarnation = 0, index = 0, zonesSeen = 0 } = this.#known.get(cluster) ?? {};
+      const {
+        incarnation = 0,
+        index = 0,
+        zonesSeen = 0,
+        ...tables
+      } = this.#known.get(cluster) ?? {};
       // Index 0 means unreachable, so report 1 for a reachable region whose mirror is still empty.
       // Entry 1 bootstraps the cluster, so no write waits for it.
-      positions.push({ cluster, incarnation, index: isAway ? 0 : Math.max(1, index), zonesSeen });
+      positions.push({
+        cluster,
+        incarnation,
+        index: isAway ? 0 : Math.max(1, index),
+        zonesSeen,
+        ...tables,
+      });
     }
     return positions;
   }
@@ -60,9 +72,26 @@ export class TakenPositions {
     this.#undated.delete(region);
     const taken = report.seen.find(({ cluster }) => cluster === member.tree.cluster);
     if (taken === undefined || zonesSeen === "behind") return true;
-    this.#known.set(region, { incarnation: taken.incarnation, index: taken.index, zonesSeen });
+    this.#known.set(region, {
+      incarnation: taken.incarnation,
+      index: taken.index,
+      zonesSeen,
+      ...compared(member.tree, report),
+    });
     return true;
   }
+}
+
+/** Where the table of a report differs from this region's, if it does and that is known. */
+function compared(
+  tree: Tree,
+  report: IBookmark,
+): Pick<TakenPosition, "zonesCompared" | "differences"> {
+  const zonesCompared = 1 + tree.zones().version;
+  if (report.recentChanges === undefined || report.zonesSeen === zonesCompared) return {};
+  const own = recentChanges(tree.holding.zones.placements);
+  const differences = changesBetween(own, report.recentChanges, zonesCompared - report.zonesSeen);
+  return differences === undefined ? {} : { zonesCompared, differences };
 }
 
 /**

@@ -8,7 +8,14 @@ test.each([[[]], [["a"]], [["b"]], [["a", "b"]]])(
   (without) => {
     const cursor = { cluster: "a", incarnation: 1, index: 40 };
     const cursors = () => new Map([["a", cursor]]);
-    const tree = { regions: ["a", "b"], cluster: "b", incarnation: 1, appliedIndex: 9, cursors };
+    const tree = {
+      regions: ["a", "b"],
+      cluster: "b",
+      incarnation: 1,
+      appliedIndex: 9,
+      cursors,
+      ranges: { isMerging: () => false },
+    };
     const pullers = new Map([["a", { seenOf: () => 9 } as unknown as Puller]]);
     expect(seenByAll(tree as unknown as Tree, pullers, without)).toEqual([
       cursor,

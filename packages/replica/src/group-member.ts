@@ -45,7 +45,7 @@ import {
   topologyWith,
   type TracedChange,
   type Traces,
-  ZoneCheck,
+  TableWriter,
 } from "@meridian/serving";
 import type { MemoryBudget } from "./health/capacity.ts";
 import { MemberHealth } from "./health/member-health.ts";
@@ -204,7 +204,7 @@ export class GroupMember implements ServingNode {
   /** See `ServingNode`. */
   readonly barrier: ServingNode["barrier"];
   /** See `ServingNode`. */
-  readonly fitOfZones: ZoneCheck["fitOf"];
+  readonly tableWriter: TableWriter;
 
   constructor(given: GroupMemberOptions) {
     const clock = new SteadyClock(given.clock, (notice) => {
@@ -245,11 +245,10 @@ export class GroupMember implements ServingNode {
     const topology = (): readonly TopologyNode[] => this.topology;
     this.others = new OtherClusters({ ...place, clock, topology, channelTo: operate });
     const parts = { ...options, member: this, topology, others: this.others };
-    const zones = new ZoneCheck(parts);
+    this.tableWriter = new TableWriter({ ...parts, writes: this.sessions.pipeline.writes });
     this.work = operate && new PlatformWork({ ...parts, pipeline: this.sessions.pipeline });
     const streams = () => this.sessions.streams();
     this.#balance = operate && new ReaderBalance({ ...parts, streams, operate });
-    this.fitOfZones = (table, isDryRun) => zones.fitOf(table, isDryRun);
     this.#abilities = new ClusterAbilities(this.replica, options.configuration);
     this.#membership = new Membership(this.replica, {
       ...options,

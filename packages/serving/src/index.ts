@@ -45,7 +45,7 @@ export { type Call, type Principal, type Protocol, type WayIn, waysIn } from "./
 export type { ClusterView } from "./pipeline/cluster-view.ts";
 export type { Pipeline } from "./pipeline/pipeline.ts";
 export type { OfferedWrite, WriteOutcome } from "./writes/offered-write.ts";
-export { ZoneCheck } from "./writes/zone-check.ts";
+export { TableWriter } from "./handover/table-writer.ts";
 export { isFinal, RemoteTree } from "./platform/remote-tree.ts";
 export {
   type Attempt,

@@ -1,7 +1,8 @@
-import type { Lacking, ZoneFit, Position, Tree } from "@meridian/tree";
+import type { Lacking, Position, Tree } from "@meridian/tree";
 import type { Encodable, IRequest, IResponse } from "@meridian/wire";
 import type { OtherClusters } from "./platform/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
+import type { TableWriting } from "./handover/table-write.ts";
 import type { OfferedWrite } from "./writes/offered-write.ts";
 import type { TopologyNode } from "./topology.ts";
 
@@ -118,11 +119,8 @@ export interface ServingNode {
    * mirror's cursor.
    */
   reach(cursor: Position): number;
-  /**
-   * Checks a new zone table, which the tree itself would accept, against the whole platform.
-   * Never rejects. If absent, every table is accepted.
-   */
-  fitOfZones?(table: Uint8Array, isDryRun: boolean): Promise<ZoneFit>;
+  /** Takes writes of the zone table to the log. If absent, they go there unchecked. */
+  readonly tableWriter?: TableWriting;
   /** Reads per second that the node serves; undefined if it should not be sent more readers. */
   readonly readRate?: number | undefined;
   /** Moves zones and changes regions. Absent if the node cannot call other clusters. */

@@ -68,8 +68,13 @@ export function mirrorsOf(
     const ageMs = ageOf(member, cluster);
     const mirror = { origin: cluster, incarnation, index, stalenessMs: ageMs };
     const copy = copies.get(cluster);
-    const unreadable = first.includes(cluster) || (copy?.torn.length ?? 0) > 0;
-    const copying = copy && { copying: true, copiedNodes: copy.nodes, unreadable };
+    const lacks = tree.ranges.lacks.all.filter(({ origin }) => origin === cluster);
+    const isTorn =
+      (copy?.torn.length ?? 0) > 0 ||
+      lacks.some(({ prefix }) => tree.ranges.lacks.at(prefix, false));
+    const unreadable = first.includes(cluster) || isTorn;
+    const copiedNodes = lacks.reduce((sum, { nodes }) => sum + nodes, copy?.nodes ?? 0);
+    const copying = (copy ?? lacks[0]) && { copying: true, copiedNodes, unreadable };
     return { ...mirror, connected: ageMs < 5_000, ...copying };
   });
 }

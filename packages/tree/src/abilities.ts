@@ -2,7 +2,7 @@ import { revocationsPath } from "./access/revocations.ts";
 import { exceedsFirstBounds } from "./bounds.ts";
 import type { Command, NodeOperation, Operation } from "./command.ts";
 import { utf8Text } from "@meridian/merge";
-import { accessPath, parseZones, zonesPath, type ZoneTable } from "@meridian/zones";
+import { accessPath, parseZones, placementsKey, zonesPath, type ZoneTable } from "@meridian/zones";
 import { absencesPath } from "./zones/absences.ts";
 import { regionsPath } from "./zones/region-list.ts";
 import { withoutNull } from "./nodes/without-null.ts";
@@ -27,6 +27,7 @@ export const abilities = [
   "groups",
   "growth",
   "growth-refusals",
+  "handovers",
   "lease-checkpoints",
   "null-data",
   "plain-calls",
@@ -161,6 +162,7 @@ function neededByValues({
 function neededByKind(operation: Operation): readonly Ability[] {
   if (operation.kind === "refuse" && operation.code !== undefined) return ["authorities"];
   if (operation.kind === "seed-remote" && (operation.part ?? 0) > 0) return ["whole-copies"];
+  if (operation.kind === "apply-remote" && operation.range !== undefined) return ["handovers"];
   const needed = needs[operation.kind];
   return needed === undefined ? [] : [needed];
 }
@@ -180,11 +182,15 @@ const firstZoneKeys: readonly string[] = ["prefix", "consistency", "home", "conf
 function neededByZones(data: Uint8Array): readonly Ability[] {
   const table = parseZones(utf8Text(data));
   if (typeof table === "string") return [];
+  const entries = JSON.parse(utf8Text(data)) as readonly object[];
   const isApart = table.ownership("/").cluster !== table.ownership(zonesPath).cluster;
   const isClosed = table.zones.some(({ home, moving }) => moving?.to === home);
   return [
     ...(hasPolicies(table) ? (["policies"] as const) : []),
     ...(table.usesGroups || isClosed ? (["groups"] as const) : []),
+    ...(entries.some((it) => placementsKey in it || "nextResidency" in it)
+      ? (["handovers"] as const)
+      : []),
     ...(isApart ? (["growth"] as const) : []),
   ];
 }

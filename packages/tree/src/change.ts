@@ -79,3 +79,17 @@ export interface Position {
   readonly incarnation: number;
   readonly index: number;
 }
+
+/** Consecutive nodes of a range: the paths of one zone at and below a prefix. */
+export interface RangePart {
+  readonly prefix: string;
+  /** The range's epoch at the producer. */
+  readonly epoch: number;
+  /** Exclusive start, in tree order; empty in the first part. */
+  readonly afterPath: string;
+  /** Inclusive end; empty in the last part. */
+  readonly toPath: string;
+  readonly nodes: readonly Change[];
+  /** The lengths of the paths of the first nodes, which are above the start. See `readPart`. */
+  readonly aboveLengths: readonly number[];
+}

@@ -1,5 +1,5 @@
 import type { Decided } from "./authority/decided.ts";
-import type { Change, Position, Transaction } from "./change.ts";
+import type { Change, Position, RangePart, Transaction } from "./change.ts";
 import type { Settlement } from "./provisional/provisional-writes.ts";
 import type { AccessList } from "./nodes/access-list.ts";
 import type { CreateMode } from "./nodes/stat.ts";
@@ -264,6 +264,8 @@ export type Operation =
       readonly from: number;
       readonly to: number;
       readonly transactions: readonly Transaction[];
+      /** A part of a lacking range, as it was at `to`. */
+      readonly range?: RangePart | undefined;
     }
   /**
    * Applies one path range of another cluster's snapshot. In mirrored zones, the origin's nodes in
@@ -289,6 +291,8 @@ export type Operation =
        * unspecified, as in logs written by earlier releases.
        */
       readonly zonesSeen?: number;
+      /** Eventual ranges of which the origin has no copy yet. They replace nothing. */
+      readonly uncopied?: readonly string[];
       readonly replaces?: boolean;
       /**
        * Number of the range in its snapshot, from 1. Numbered ranges count only in order, and take

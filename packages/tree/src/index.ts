@@ -129,6 +129,7 @@ export { writtenPaths } from "./zones/withheld-writes.ts";
 export type { ZoneFit, ZoneViolation } from "./zones/zone-fit.ts";
 export type { Footprint } from "./footprint.ts";
 export { identityPath, platformOf } from "./zones/identity.ts";
+export type { Lack } from "./ranges/lacks.ts";
 export type { CopyProgress } from "./remote/copies.ts";
 export { faultOfVoters, type GroupVoter } from "./groups/group-voters.ts";
 export { Holding, selectedBy, type ZoneSelection } from "./groups/holding.ts";

@@ -6,6 +6,7 @@ import { Absences } from "./zones/absences.ts";
 import type { Position, Transaction } from "./change.ts";
 import type { Founding } from "./command.ts";
 import { Copies } from "./remote/copies.ts";
+import { Lacks } from "./ranges/lacks.ts";
 import { Draft } from "./nodes/draft.ts";
 import { EventualZones } from "./zones/eventual-zones.ts";
 import { failed } from "./failure.ts";
@@ -88,6 +89,7 @@ export class State {
   readonly cursors: Map<string, Position> = new Map();
   /** The snapshots of other clusters that have arrived in part. */
   readonly copies: Copies = new Copies(this);
+  readonly lacks: Lacks = new Lacks(this, () => (this.copies.hasTorn = true));
   /**
    * For each other cluster, the index after which none of its changes was ignored here. Absent if
    * that is not known.
@@ -207,8 +209,7 @@ export class State {
 
   /** Whether this cluster is responsible for deleting expired nodes at a path. */
   tends(path: string): boolean {
-    const { cluster, zone } = this.zones.ownership(path);
-    return cluster === this.cluster && zone.moving === undefined;
+    return this.owns(path) && !this.zones.isClosed(path);
   }
 
   draft(index: number, timeMs: number, undoable = false): Draft {

@@ -2,7 +2,6 @@ import { applyCommand } from "./apply-command.ts";
 import { concurrentValues, type ReplicatedValue, type Version } from "@meridian/merge";
 import {
   type EdgeCopies,
-  fenceOf,
   type Ownership,
   type Zone,
   zonesPath,
@@ -31,6 +30,7 @@ import { isTight, type QuotaUsage } from "./quotas/quota-meter.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
 import { digestOf } from "./snapshot/digest.ts";
 import { finishRestore, restorePlain, restoreRecord, sealHistory } from "./snapshot/restore.ts";
+import { rangesOf, type TreeRanges } from "./ranges/tree-ranges.ts";
 import type { Applied } from "./result.ts";
 import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
 import type { Copies } from "./remote/copies.ts";
@@ -84,12 +84,13 @@ export interface TreeOptions {
  */
 export class Tree {
   /** The snapshots of other clusters that have arrived in part. */
-  readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt">>;
+  readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
+  readonly ranges: TreeRanges;
   readonly requests: Pick<State["requests"], "get" | "isDue">;
   readonly formerHomes: Pick<State["formerHomes"], "at">;
   readonly handovers: Pick<
     State["handovers"],
-    "of" | "arrivalOf" | "wasDropped" | "awaitsCopy" | "unseen"
+    "of" | "arrivalOf" | "sharingOf" | "splitOf" | "wasDropped" | "awaitsCopy" | "unseen"
   >;
   readonly #state: State;
   /** The most recently computed zone digest. */
@@ -98,6 +99,7 @@ export class Tree {
   constructor({ incarnation = 1, limits = {}, archive }: TreeOptions = {}) {
     this.#state = new State(limits, incarnation, archive);
     this.copies = this.#state.copies;
+    this.ranges = rangesOf(this.#state);
     this.requests = this.#state.requests;
     this.formerHomes = this.#state.formerHomes;
     this.handovers = this.#state.handovers;
@@ -180,8 +182,8 @@ export class Tree {
   }
 
   /**
-   * Last index at which the history restarted, for example when a residency rule evicted data from
-   * this region, or 0. Followers and watchers at earlier positions must start over.
+   * Last index at which the history was cut, for example when a residency rule evicted data from
+   * this region, or 0. Followers and watchers must reconnect.
    */
   get evictedIndex(): number {
     return this.#state.evictedIndex;
@@ -189,10 +191,10 @@ export class Tree {
 
   /**
    * Whether a region that has followed this cluster up to `index` is missing data that it is now
-   * allowed to hold.
+   * allowed to hold. With `fetches`, it gets ranges by itself where the tables have epochs.
    */
-  lacks(region: string, index: number): boolean {
-    return this.#state.admissions.lacks(region, index);
+  lacks(region: string, index: number, fetches: boolean = false): boolean {
+    return this.#state.admissions.lacks(region, index, fetches);
   }
 
   /** Whether some zone is not fully copied to edges. */
@@ -349,6 +351,12 @@ export class Tree {
 
   session(id: number): Session | undefined {
     return this.#state.sessions.get(id);
+  }
+
+  /** Whether a session's numbered write has been applied, so that a retry changes nothing. */
+  hasAnswered({ session, sequence }: Command): boolean {
+    const { sessions } = this.#state;
+    return sessions.get(session) !== undefined && sessions.recall(session, sequence) !== undefined;
   }
 
   sessions(): IterableIterator<Session> {
@@ -578,8 +586,7 @@ export class Tree {
   fenceAt(path: string): number {
     const { zones, cluster } = this.#state;
     if (!zones.isFenced) return 0;
-    const ownership = zones.ownership(path);
-    return ownership.cluster === cluster ? fenceOf(ownership.zone) : 0;
+    return zones.ownership(path).cluster === cluster ? zones.fenceAt(path) : 0;
   }
 
   /**

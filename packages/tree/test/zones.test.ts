@@ -256,8 +256,8 @@ test("a region hands the tables to the global tier, and keeps its data and sessi
   eu.open(7);
   eu.create("/lock", "", { session: 7, mode: "ephemeral" });
   eu.create("/meridian/quotas", "[]");
-  const { zones: before, version } = eu.tree.zones();
-  const given = bytes(zonesHandedOver({ zones: before }));
+  const { version } = eu.tree.zones();
+  const given = bytes(zonesHandedOver(eu.tree.holding.zones));
   const grow = { kind: "grow", regions: ["us"], zones: given, version } as const;
   expect(codeOf(eu.apply({ ...grow, version: version + 1 }))).toBe("BAD_ARGUMENTS");
   expect(codeOf(eu.apply(grow))).toBe("");
@@ -275,7 +275,7 @@ test("a region hands the tables to the global tier, and keeps its data and sessi
 
 test("a client cannot give the zone table away", () => {
   const eu = new Cluster("eu", { zones: alone });
-  const given = zonesHandedOver(eu.tree.zones());
+  const given = zonesHandedOver(eu.tree.holding.zones);
   expect(eu.set(zonesPath, given).result).toMatchObject({ code: "BAD_ARGUMENTS" });
 });
 

@@ -33,8 +33,21 @@ export function settingsOf(
   Object.assign(settings, acksAfter(consistency ?? "strict", own ?? above, change));
   Object.assign(settings, edgeAfter(own, above, change));
   Object.assign(settings, movesOf(own, settings["home"]));
+  Object.assign(settings, swapAfter(consistency, own ?? above, change));
   // Drop the undefined settings.
   return JSON.parse(JSON.stringify(settings)) as ZoneSettings;
+}
+
+/** A zone on its way to other regions stays on it, unless the change names a residency. */
+function swapAfter(
+  consistency: string | undefined,
+  known: ZoneSettings | undefined,
+  change: ZoneChange,
+): object {
+  const nextResidency =
+    change.residency === undefined ? known?.nextResidency : change.nextResidency;
+  if (consistency === "eventual" || nextResidency === undefined) return { nextResidency };
+  return { residency: nextResidency, nextResidency: undefined };
 }
 
 /** The policies that a new zone takes from one with the same owner. Defaults are left out. */

@@ -60,7 +60,7 @@ function effectOnConflicts(
   if (now === undefined || old === now) return [];
   const effect = `When several regions write to a node concurrently, ${outcomes[now]}.`;
   if (after.consistency !== "eventual" || (old ?? "lww") === now) return [effect];
-  const exchange = "Regions resync their eventual data; reads and writes are not interrupted.";
+  const exchange = "Regions exchange the zone's data again; reads are not interrupted.";
   return [effect, exchange];
 }
 
@@ -93,7 +93,7 @@ function effectsOfAcks(
 ): readonly string[] {
   if (old === now) return [];
   if (consistency === "strict") {
-    return ["The `acks` setting ends: set it again if the zone returns to a region."];
+    return ["The `acks` setting ends: a move back to a region restores it."];
   }
   if (now === "async") {
     return [

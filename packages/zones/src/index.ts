@@ -15,6 +15,7 @@ export {
   beginsBelow,
   covers,
   expandPrefix,
+  overlap,
   regionTemplate,
   ZoneMatcher,
   zoneOf,
@@ -33,6 +34,24 @@ export {
   validatePathIn,
   validatePrefix,
 } from "./path.ts";
+export {
+  adopting,
+  closing,
+  isConcerned,
+  nextPlacements,
+  type Release,
+} from "./placement/next-placements.ts";
+export {
+  entriesOf,
+  numbersOf,
+  type Placement,
+  type Placements,
+  placementsKey,
+  rootNumbers,
+  type RootState,
+  tableText,
+} from "./placement/placement.ts";
+export { changesBetween, type RecentChanges, recentChanges } from "./placement/recent-changes.ts";
 export { type ChangedRange, concernsData, planChange } from "./planner.ts";
 export { mayHold } from "./residency.ts";
 export { defaultReplicate, parseZones } from "./schema.ts";
@@ -43,6 +62,7 @@ export {
   groupOf,
   groupRecords,
   groupsPath,
+  isRuledAlike,
   isUncovered,
   sameConflict,
   sameOwners,

@@ -126,6 +126,15 @@ export function covers(prefix: string, path: string): boolean {
   });
 }
 
+/** Whether some path is at or below both prefixes. */
+export function overlap(one: string, other: string): boolean {
+  if (one === "/" || other === "/") return true;
+  const others = other.split("/");
+  return one.split("/").every((part, place) => {
+    return part === regionTemplate || [part, regionTemplate, undefined].includes(others[place]);
+  });
+}
+
 /** Whether a zone's prefix is below a path. Both are given as their components. */
 export function beginsBelow(parts: readonly string[], above: readonly string[]): boolean {
   if (parts.length <= above.length) return false;

@@ -1,3 +1,4 @@
+import { conflictOf } from "./effects.ts";
 import { expandPrefix, regionTemplate } from "./matcher.ts";
 import { mayHold } from "./residency.ts";
 import { isSentTo, type Ownership, type Zone } from "./zone.ts";
@@ -11,6 +12,8 @@ export interface ChangedRange {
   readonly after: Ownership;
   /** The clusters that accept the range's writes under the old table, and so have its data. */
   readonly writers: readonly string[];
+  /** Whether the step ends a move, which has carried the data to the new owner. */
+  readonly isMove: boolean;
   /** The writers that stop, without a move that has carried their data. */
   readonly releasing: readonly string[];
   /** The clusters that start to store the range. */
@@ -29,6 +32,9 @@ export interface ChangedRange {
   readonly refusal: string | undefined;
 }
 
+/** The conflict policies that read values. */
+const typed: readonly string[] = ["counter", "set", "map"];
+
 /** Plans the step from one zone table to another, on a platform with the given regions. */
 export function planChange(
   old: ZoneTable,
@@ -40,18 +46,22 @@ export function planChange(
     if (isSame(before.zone, after.zone)) return [];
     const [writers, next] = [writersOf(before, regions), writersOf(after, regions)];
     const [held, holds] = [storersOf(before, regions), storersOf(after, regions)];
-    const isMoved = completesMove(old, before, after);
-    const releasing = isMoved ? [] : without(writers, next);
+    const isMove = completesMove(old, before, after);
+    const releasing = isMove ? [] : without(writers, next);
     return {
       path,
       before,
       after,
       writers,
+      isMove,
       releasing,
       gaining: without(holds, held),
       losing: without(held, holds),
-      condition: isMoved ? undefined : conditionOf(before, after, without(writers, releasing)),
-      refusal: refusalOf(old, now, [before.zone, after.zone]),
+      condition: isMove ? undefined : conditionOf(before, after, without(writers, releasing)),
+      refusal:
+        refusalOf(old, now, [before.zone, after.zone]) ??
+        orphanedStore(now, before.zone) ??
+        liftedByTemplate(old, path, after),
     };
   });
 }
@@ -108,10 +118,13 @@ function conditionOf(
   staying: readonly string[],
 ): ChangedRange["condition"] {
   if (before.cluster !== after.cluster) return "unmoved";
-  if (after.cluster !== undefined) return undefined;
+  if (after.cluster !== undefined) {
+    const [old, now = "lww"] = [conflictOf(before.zone), conflictOf(after.zone)];
+    return old !== now && typed.includes(now) ? "reread" : undefined;
+  }
   if (staying.length === 0) return "purged";
   const [old, now] = [before.zone.conflict, after.zone.conflict];
-  const isTyped = old === "counter" || ["counter", "set", "map"].includes(now);
+  const isTyped = typed.includes(old) || typed.includes(now);
   return old !== now && isTyped ? "reread" : undefined;
 }
 
@@ -127,6 +140,28 @@ function refusalOf(
     return [old, now].every((table) => table.ownership(prefix).zone.moving?.id === moving.id);
   });
   return zone && `${zone.prefix} is moving to ${zone.moving?.to}: wait for the move to finish`;
+}
+
+/** A new template inherits from one zone, but may also take paths from zones with names. */
+function liftedByTemplate(old: ZoneTable, path: string, after: Ownership): string | undefined {
+  const [before, { prefix, edge, acks }] = [old.ownership(path), after.zone];
+  const { zone: above } = old.ownership(prefix);
+  if (!prefix.includes(regionTemplate) || above.prefix === prefix || above === before.zone)
+    return undefined;
+  const isLifted =
+    (before.residency !== undefined &&
+      after.residency?.every((it) => mayHold(before, it)) !== true) ||
+    (before.zone.edge === "none" && edge !== "none") ||
+    (before.zone.acks !== undefined && acks === undefined);
+  const remedy = `run \`meridian zone put ${path}\` first`;
+  return isLifted ? `it would lose the protection of ${before.zone.prefix}: ${remedy}` : undefined;
+}
+
+/** Only a zone's entry says which cluster counts the revisions of its etcd stores. */
+function orphanedStore(now: ZoneTable, { prefix, stores = {} }: Zone): string | undefined {
+  const [[root, cluster] = []] = Object.entries(stores);
+  if (root === undefined || now.ownership(prefix).zone.prefix === prefix) return undefined;
+  return `${cluster} still serves the etcd store ${root}: keep the zone, or move it back first`;
 }
 
 function writersOf(ownership: Ownership, regions: readonly string[]): readonly string[] {

@@ -15,6 +15,8 @@ export interface ResidencyPolicy {
    * Whether callers in other regions are `routed` to a permitted region (the default) or `refused`.
    */
   readonly outside?: "routed" | "refused";
+  /** The part of `residency` to which an eventual zone narrows, once its data is there. */
+  readonly nextResidency?: readonly string[];
 }
 
 /** The fields of a zone that determine which residencies are valid. */
@@ -25,7 +27,7 @@ interface Restricted {
 }
 
 /** The zone table keys that this file parses. */
-export const residencyKeys: readonly string[] = ["residency", "outside"];
+export const residencyKeys: readonly string[] = ["residency", "outside", "nextResidency"];
 
 /** Parses the residency of a zone, or describes what is wrong with it. */
 export function parseResidency(
@@ -43,7 +45,10 @@ export function parseResidency(
   if (!isListOfNames(residency)) return "residency must be a non-empty array of regions";
   const fault = faultOfResidency(residency, zone);
   if (fault !== undefined) return fault;
-  return { residency, ...(outside && { outside }) };
+  const next = fields.get("nextResidency");
+  // A released client keeps the key when it names another residency, which then counts.
+  const isNext = isListOfNames(next) && next.every((it) => residency.includes(it));
+  return { residency, ...(outside && { outside }), ...(isNext && { nextResidency: next }) };
 }
 
 /** Returns the regions in a residency rule, with `{region}` replaced by the region in the path. */

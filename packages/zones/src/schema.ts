@@ -4,6 +4,7 @@ import { edgeKeys, parseEdge } from "./edge-policy.ts";
 import { moveKeys, parseMoves } from "./home-move.ts";
 import { regionTemplate } from "./matcher.ts";
 import { isWithin, quote, validatePrefix } from "./path.ts";
+import { isPlacements, placementsKey } from "./placement/placement.ts";
 import { parseResidency, residencyKeys } from "./residency.ts";
 import { accessPath, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
 import { isInGroup, type Zone } from "./zone.ts";
@@ -30,7 +31,10 @@ export function parseZones(text: string): ZoneTable | string {
     }
     zones.set(zone.prefix, zone);
   }
-  const table = new ZoneTable([...zones.values()]);
+  const [{ placements } = {}] = value as readonly { readonly placements?: unknown }[];
+  if (placements !== undefined && !isPlacements(placements))
+    return `only the servers write ${placementsKey}: leave the key out`;
+  const table = new ZoneTable([...zones.values()], placements);
   return faultOfRoot(table) ?? table;
 }
 
@@ -71,7 +75,7 @@ const keys: readonly string[] = [
 function parseZone(value: unknown): Zone | string {
   if (typeof value !== "object" || value === null) return "expected an object";
   const fields = new Map<string, unknown>(Object.entries(value));
-  const unknown = [...fields.keys()].find((key) => !keys.includes(key));
+  const unknown = [...fields.keys()].find((key) => !keys.includes(key) && key !== placementsKey);
   if (unknown !== undefined) return `unknown key ${quote(unknown)}; valid keys: ${keys.join(", ")}`;
   const prefix = fields.get("prefix");
   if (typeof prefix !== "string") return "prefix must be a path";

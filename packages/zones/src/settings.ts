@@ -59,6 +59,8 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
     /** Set while a takeover from a lost home compares the copies. */
     readonly isLost?: boolean;
   };
+  /** The residency that an eventual zone gets, once its data has been copied there. */
+  readonly nextResidency?: readonly string[];
   /** The record of the last move. */
   readonly moved?: MovedHome;
   /** Clusters that keep a copy because the zone is moving to them, or has left them. */

@@ -194,7 +194,9 @@ test("the servers reopen a zone whose client died while it was closed", async ()
 });
 
 test("the global tier refuses a table that would strand a write as it applies it", async () => {
-  const { stage, client, done } = await staged();
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start();
+  const [{ client }, done] = [stage.client("apac"), stage.done.bind(stage)];
   const zone = { prefix: "/global/p", consistency: "strict", home: "blue" };
   const data = Buffer.from(JSON.stringify([...(await done(client.zones.list())), zone]));
   const operation = { kind: "set", path: zonesPath, data, version: -1 } as const;
@@ -204,4 +206,6 @@ test("the global tier refuses a table that would strand a write as it applies it
   expect(tree.foresee(command)).toBeUndefined();
   await done(client.create("/global/p/k"));
   expect(tree.foresee(command)?.message).toMatch(/existing data would not move/);
+  await done(client.zones.put("/global/q", {}));
+  expect(tree.foresee(command)?.message).toMatch(/has not been through a handover/);
 });

@@ -10,6 +10,9 @@ import { Stage } from "../writers/stage.ts";
 /** The watcher is in `late`. /shop/carts goes from `old` to `next`. */
 const [late, old, next] = ["apac", "us-west", "eu-west"];
 
+/** Longer than a table waits for a release. */
+const outOfReachMs = 5_000;
+
 async function shop() {
   const stage = new Stage(7, { globalVoters: 1, regionalVoters: 1 });
   await stage.start([
@@ -20,8 +23,8 @@ async function shop() {
   await stage.done(stage.client(old).client.create("/shop/open"));
   await stage.scene.run(3_000);
   const told: string[] = [];
-  const watch = (region: string, from?: string) => {
-    const events = stage.client(region).client.watch("/shop", { recursive: true, from });
+  const watch = (region: string, from?: string, path = "/shop") => {
+    const events = stage.client(region).client.watch(path, { recursive: true, from });
     void (async () => {
       for await (const { text } of events) if (text) told.push(text);
     })().catch((error: { code: string }) => told.push(error.code));
@@ -87,6 +90,7 @@ test("a watch skips no write of the old home that the table has overtaken", asyn
   await stage.done(writer.create("/shop/carts/n", "last"));
   await stage.done(writer.zones.move("/shop/carts", next));
   await stage.done(writer.create("/shop/n", "other"));
+  await stage.scene.run(outOfReachMs);
   cut([old], false);
   await stage.scene.run(15_000);
   expect(told).toEqual(["other"]);
@@ -132,6 +136,7 @@ test("neither does a watch without a session that leaves an edge of that region"
   await stage.done(writer.create("/shop/carts/last"));
   await stage.done(writer.zones.move("/shop/carts", next));
   const { receipt } = await stage.done(writer.create("/shop/other"));
+  await scene.run(outOfReachMs);
   cut([old], false);
   await scene.run(15_000);
   expect(paths).toEqual(["/shop/other"]);
@@ -176,15 +181,19 @@ test("the void writes of a lost home hold up nothing, even without the global ti
   expect(told).toEqual(["valid"]);
 });
 
-test("a watch ends if a copy brings a new node that has been written since", async () => {
+test.each([
+  ["ends if a copy brings a new node that has been written since", outOfReachMs, ["COMPACTED"]],
+  ["gets the writes that the table has overtaken by a moment", 0, ["one", "two"]],
+])("a watch %s", async (_, lagMs, expected) => {
   const { stage, told, cut, writer } = await shop();
   cut([old, next]);
   await stage.done(writer.create("/shop/carts/n", "one"));
   await stage.done(writer.set("/shop/carts/n", "two"));
   await stage.done(writer.zones.move("/shop/carts", next));
+  await stage.scene.run(lagMs);
   cut([old, next], false);
   await stage.scene.run(15_000);
-  expect(told).toEqual(["COMPACTED"]);
+  expect(told).toEqual(expected);
 });
 
 /** Moves a zone away and back with writes at each home, while `late` is cut from a cluster. */
@@ -234,4 +243,20 @@ test("a watch ends if its region has seen nothing of the home in between", async
   cut(["global"], false);
   await stage.scene.run(15_000);
   expect(told.at(-1)).toBe("COMPACTED");
+});
+
+test("a watch that begins before a move skips no write that its client has seen", async () => {
+  const { stage, told, watch, cut, first, writer } = await shop();
+  first.close();
+  cut(["global", old]);
+  await stage.done(writer.create("/shop/carts/n", "one"));
+  await stage.done(writer.zones.move("/shop/carts", next));
+  await stage.done(writer.set("/shop/carts/n", "two"));
+  const { client } = stage.client(late);
+  await stage.done(client.get("/shop/carts/n", { consistency: "strict" }));
+  await stage.done(watch(late, undefined, "/shop/carts").ready);
+  await stage.done(writer.set("/shop/carts/n", "three"));
+  cut(["global", old], false);
+  await stage.scene.run(15_000);
+  expect(told).toEqual(["one", "two", "three"]);
 });

@@ -5,9 +5,9 @@ export const groupPlants: readonly Plant[] = [
   {
     name: "new-mirror-takes-no-copy",
     what: "a cluster that begins to store a zone goes on from its old cursor",
-    file: "packages/tree/src/groups/holding-switch.ts",
-    find: "!before.has(root) && state.edgeRegion === undefined",
-    replace: "!before.has(root) && state.edgeRegion !== undefined",
+    file: "packages/tree/src/ranges/acquire.ts",
+    find: "const wasStored = stores(held, prefix);",
+    replace: "const wasStored = stores(holding, prefix);",
     scenario: "groups",
     seedsMax: 20,
   },

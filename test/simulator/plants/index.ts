@@ -3,6 +3,7 @@ import { backendPlants } from "./backends.ts";
 import { consensusPlants } from "./consensus.ts";
 import { copyPlants } from "./copies.ts";
 import { groupPlants } from "./groups.ts";
+import { handoverPlants } from "./handover.ts";
 import { homePlants } from "./homes.ts";
 import { platformPlants } from "./platform.ts";
 import { recipePlants } from "./recipes.ts";
@@ -26,6 +27,7 @@ export const plants: readonly Plant[] = [
   ...writerPlants,
   ...residencyPlants,
   ...homePlants,
+  ...handoverPlants,
   ...groupPlants,
   ...backendPlants,
 ];

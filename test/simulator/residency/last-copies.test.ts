@@ -13,16 +13,13 @@ async function staged(...residency: string[]) {
   return { stage, client, has, link, done: stage.done.bind(stage) };
 }
 
-test("a change that leaves no region with a copy is refused, however it is made", async () => {
+test("a change that leaves no region with a copy is refused", async () => {
   const { stage, client, has, done } = await staged("apac");
   await done(client.zones.put("/z/inner", { residency: ["eu-west"] }));
   await done(client.create("/z/inner/k", "v"));
   await done(client.create("/z/us-west/k", "v", { parents: true }));
   const { text } = await done(client.get(zonesPath));
   for (const change of [
-    () => client.zones.put("/z", { residency: ["eu-west"] }),
-    () => client.zones.put("/z/us-west", { residency: ["eu-west"] }),
-    () => client.zones.put("/z/{region}", { residency: ["{region}"] }),
     () => client.zones.remove("/z/inner"),
     () => client.set(zonesPath, text.replace('["apac"]', '["us-west"]')),
   ]) {
@@ -31,6 +28,18 @@ test("a change that leaves no region with a copy is refused, however it is made"
   await stage.scene.run(2_000);
   expect([has("apac", "/z/us-west/k"), has("eu-west", "/z/inner/k")]).toEqual([true, true]);
   expect((await done(client.get(zonesPath))).text).toBe(text);
+});
+
+test.each([
+  ["/z", "eu-west", "eu-west"],
+  ["/z/us-west", "eu-west", "eu-west"],
+  ["/z/{region}", "{region}", "us-west"],
+])("a put of %s with the residency %s carries the data there", async (prefix, name, region) => {
+  const { stage, client, has, done } = await staged("apac");
+  await done(client.create("/z/us-west/k", "v", { parents: true }));
+  await done(client.zones.put(prefix, { residency: [name] }));
+  await stage.scene.run(2_000);
+  expect([has("apac", "/z/us-west/k"), has(region, "/z/us-west/k")]).toEqual([false, true]);
 });
 
 test("a region leaves only once the remaining ones have its nodes", async () => {

@@ -217,7 +217,7 @@ export class Run {
     const stage = this.#stage;
     for (let waitedMs = 0; waitedMs < changeMsMax; waitedMs += restMs) {
       this.#table = await stage.done(stage.client("us-west").client.zones.list());
-      if (this.#table.every(({ moving }) => moving === undefined)) return;
+      if (this.#table.every((it) => (it.moving ?? it.nextResidency) === undefined)) return;
       await stage.scene.run(restMs);
     }
   }

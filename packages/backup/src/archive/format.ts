@@ -34,7 +34,10 @@ export interface Transaction {
 }
 
 /** A zone that is missing from a backup, as reported by the serving node. */
-export type Lack = Inventory["withheld"][number];
+export type Lack = Inventory["withheld"][number] & {
+  /** For a zone that the backup had at first: the time up to which it has its changes. */
+  readonly sinceMs?: number;
+};
 
 /** One data file of a backup. */
 export interface Segment {

@@ -113,7 +113,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     throw new CommandError(exitCodes.partial, "CORRUPT", message);
   }
   const { path = "/" } = choice;
-  const { chosen, lacks } = subtreeOf(nodes, await lacksOf(store, manifest), path);
+  const { chosen, lacks } = subtreeOf(nodes, await lacksOf(store, manifest), path, atMs);
   for (const lack of lacks) note(`${manifest.id} lacks ${lackInWords(lack, manifest.region)}`);
   noteLeaderless(manifest);
   if (chosen.length === 0) throw usageError(`${manifest.id} contains no nodes at or below ${path}`);

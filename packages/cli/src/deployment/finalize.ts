@@ -29,11 +29,12 @@ export async function finalize(choice: PlatformChoice, output: Output): Promise<
     throw new CommandError(exitCodes.conflict, "CHANGE_REFUSED", message);
   }
   const finalized: string[] = [];
-  for (const cluster of Object.keys(clusters)) {
+  // The global tier comes last: all clusters must read the zone tables that it then writes.
+  for (const cluster of Object.keys(clusters).reverse()) {
     const group = await findGroup({ ...choice, cluster, timeout }, ({ hint }) => {
       return hint === "mixed-versions" || hint === "in-flight";
     });
-    if ((await group.operator.finalize()).changed) finalized.push(cluster);
+    if ((await group.operator.finalize()).changed) finalized.unshift(cluster);
   }
   const [version] = versions;
   if (output === "json") await printJson({ version, finalized });

@@ -36,7 +36,12 @@ const columns: readonly Column<ZoneSettings>[] = [
     expendable: 1,
   },
   { head: "REPLICATE", cell: replicateOf, expendable: 3 },
-  { head: "RESIDENCY", cell: ({ residency = "all" }) => String(residency), expendable: 2 },
+  {
+    head: "RESIDENCY",
+    cell: ({ residency = "all", nextResidency: next }) =>
+      String(residency) + (next ? `, narrowing to ${String(next)}` : ""),
+    expendable: 2,
+  },
 ];
 /** The edge column, shown only if some zone is not fully mirrored to edges. */
 const edgeColumn: Column<ZoneSettings> = { head: "EDGE", cell: ({ edge = "mirror" }) => edge };

@@ -104,7 +104,13 @@ export function readSteps(
     }
     steps.push(...otherCopies(policy, vantage).map((region) => inCluster(region, consistency)));
   }
-  if (policy.consistency === "eventual") return steps;
+  if (policy.consistency === "eventual") {
+    if (steps.length > 0) return steps;
+    // Whatever `replicate` says, the regions that write an eventual zone have it.
+    const regions = [...new Set([vantage.region, ...vantage.regions])];
+    const writers = regions.filter((it) => vantage.regions.includes(it) && mayBeIn(policy, it));
+    return writers.map((region) => inCluster(region, consistency));
+  }
   if (!steps.some((step) => isCluster(step, owner))) steps.push(inCluster(owner, "strict"));
   return steps;
 }

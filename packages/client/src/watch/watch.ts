@@ -187,6 +187,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #unread = 0;
   #settleReady: (error?: Error) => void = () => undefined;
   #isRunning = false;
+  /** Whether an event has come from a cluster that no longer owns its path. */
+  #isBeforeMove = false;
+  /** Whether events of a copy have arrived that `#reached` does not include yet. */
+  #isInCopy = false;
   #steps: readonly Step[];
   /** The directory under which the steps were last checked. */
   #directory: Directory;
@@ -225,7 +229,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     this.#subscription = {
       draft: (stream) => this.#draft(stream),
       onStarted: (stream, response) => this.#onStarted(stream, response),
-      onEvents: (_, events) => this.#onEvents(events),
+      onEvents: (_, events) => {
+        this.#noteCopy(events);
+        this.#onEvents(events);
+      },
       onRefused: (error) => this.#onRefused(error),
       onUnreachable: (error) => this.#onUnreachable(error),
     };
@@ -358,7 +365,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #onEvents({ events: all, positions, error }: IWatchEvents): void {
     const isProgress = all.length === 0 && error === undefined;
     if (this.#isOver || (isProgress && this.#reroute(positions))) return;
-    const events = all.filter(({ position }) => !this.#wasSeen(position));
+    const events = all.filter((event) => !this.#wasSeen(event));
     const before = this.#reached.list();
     const isFull = !this.#queue.hasRoomFor(events.length);
     if (isFull) {
@@ -371,6 +378,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     // may report a losing value, and must then report the winning value again.
     if (all.length > 0) this.#reached.moveTo(positions);
     else this.#reached.addAll(positions);
+
     const after = this.#reached.list();
     for (const [place, event] of events.entries()) {
       const isLast = place === events.length - 1;
@@ -419,17 +427,30 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     return true;
   }
 
-  #wasSeen(position: Position | undefined): boolean {
-    if (position === undefined || this.#seen.size === 0) return false;
+  /**
+   * Whether the caller had seen an event before the watch began. A node with an old zone table may
+   * begin with the writes of a former home. Leaving out later ones would then make a gap.
+   */
+  #wasSeen({ path, position }: IWatchEvents["events"][number]): boolean {
+    if (position === undefined || this.#seen.size === 0 || this.#isBeforeMove) return false;
     // Parts of a snapshot have no position, and are always new.
-    return position.index > 0 && this.#seen.covers(position);
+    if (position.index === 0) return false;
+    if (this.#seen.get(position.cluster) !== undefined) return this.#seen.covers(position);
+    const { directory } = this.#context;
+    const policy = directory.zones.policyOf(path);
+    this.#isBeforeMove =
+      policy.consistency !== "eventual" && ownerOf(policy, directory) !== position.cluster;
+    return false;
   }
 
   #onRefused(error: MeridianError): void {
     if (this.#isOver) return;
     this.#pipeline = undefined;
     this.#cancelReturn();
-    if (!transient.has(errorAt(this.#steps[this.#step], error).code)) {
+    if (
+      !transient.has(errorAt(this.#steps[this.#step], error).code) &&
+      !this.#outlastsEdge(error)
+    ) {
       this.#end(error);
       return;
     }
@@ -438,6 +459,18 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const { runtime } = this.#context;
     const delayMs = Math.max(error.retryAfterMs, ceilingMs * (0.5 + runtime.random() / 2));
     this.#cancelRetry = runtime.after(delayMs, () => this.#subscribe());
+  }
+
+  #noteCopy({ events, positions }: IWatchEvents): void {
+    if (events.length > 0) this.#isInCopy ||= positions.length === 0;
+    else if (positions.length > 0) this.#isInCopy = false;
+  }
+
+  /** Whether an edge lacks history that its region may have, as after the edge's new copy. */
+  #outlastsEdge({ code }: MeridianError): boolean {
+    const [here, next] = this.#steps.slice(Math.max(0, this.#step));
+    const isAtEdge = here?.destination.kind === "edges" && next !== undefined;
+    return code === "COMPACTED" && isAtEdge && !this.#isInCopy;
   }
 
   /** Tries the next destination. After the last one, it starts over after a pause. */

@@ -1,4 +1,4 @@
-import { type ZoneSettings, zonesPath } from "@meridian/zones";
+import { entriesOf, placementsKey, type ZoneSettings, zonesPath } from "@meridian/zones";
 import type { RecipeClient } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
 
@@ -9,6 +9,8 @@ export const attemptsMax = 16;
 export interface ZoneFile {
   readonly zones: readonly ZoneSettings[];
   readonly version: number;
+  /** Whether the table has placements, which shows that the servers carry out its changes. */
+  readonly isPlaced: boolean;
 }
 
 /** Reads the zone table from its owner. */
@@ -18,5 +20,6 @@ export async function readZones(
 ): Promise<ZoneFile> {
   const { text, stat } = await client.get(zonesPath, { ...options, consistency: "strict" });
   // The tree validates the table on write, so no check is needed.
-  return { zones: JSON.parse(text) as readonly ZoneSettings[], version: stat.version };
+  const [first = {}] = JSON.parse(text) as readonly object[];
+  return { zones: entriesOf(text), version: stat.version, isPlaced: placementsKey in first };
 }

@@ -1,10 +1,7 @@
-import { unfitData } from "@meridian/merge";
 import { type IZoneFit, MeridianError } from "@meridian/wire";
 import {
-  conflictOf,
   covers,
   effectsOf,
-  expandPrefix,
   settingsAt,
   settingsOf,
   type ZoneChange,
@@ -17,9 +14,11 @@ import { fitZonesDraft } from "../operations/draft.ts";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
+import { Backoff } from "../recipes/waiting/backoff.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
+import { awaitSwap, swapping } from "./residency-swap.ts";
 import { checkAcks } from "./zone-acks.ts";
-import { tableAfter, writeChange } from "./owner-change.ts";
+import { writeChange } from "./earlier/owner-change.ts";
 import { awaitRegions, followZones } from "./platform-request.ts";
 import {
   type HomeMove,
@@ -31,30 +30,10 @@ import {
   planMove,
 } from "./zone-move.ts";
 import { attemptsMax, readZones, type ZoneFile } from "./zone-file.ts";
-import { changedRanges, measuredRanges, type ZoneRange } from "./zone-ranges.ts";
+import { changedRanges, measuredRanges } from "./zone-ranges.ts";
 import { checkResidency, holdersOf } from "./zone-residency.ts";
-import { incompatibleMax, type Misfit, survey } from "./zone-survey.ts";
-import { GLOBAL } from "../routing/route.ts";
-
-/** The expected effects of a zone change. */
-export interface ZonePlan {
-  readonly prefix: string;
-  /** The zone that currently covers the prefix. Its own prefix may be shorter. */
-  readonly before: ZoneSettings | undefined;
-  /**
-   * The zone after the change, or undefined if it would be deleted, in which case its parent zone
-   * applies.
-   */
-  readonly after: ZoneSettings | undefined;
-  /** Number of nodes that were checked. */
-  readonly nodes: number;
-  /** Up to ten reasons why the change would be rejected. Empty if it can be applied. */
-  readonly misfits: readonly Misfit[];
-  /** Further effects, one sentence each. */
-  readonly effects: readonly string[];
-  /** The paths whose owner, copies or kind of values would change. Set only by `Zones.plan`. */
-  readonly ranges?: readonly ZoneRange[];
-}
+import { surveyed } from "./earlier/zone-survey.ts";
+import type { ZonePlan } from "./zone-plan.ts";
 
 /**
  * Manages zones, which set the guarantees for each path. The zone table is stored in a strict zone,
@@ -91,11 +70,11 @@ export class Zones {
     options: OperationOptions = {},
   ): Promise<ZonePlan> {
     return await this.#onLatest(options, async (file) => {
-      return await this.#judged(
-        file,
-        await this.#plan(file.zones, prefix, change, options),
-        options,
-      );
+      const plan = this.#plan(file.zones, prefix, change);
+      if (await this.#isHandedOver(file, options))
+        return (await this.#firstStep(file, plan, options)).plan;
+      const found = await surveyed(this.#context, file.zones, plan, options);
+      return { ...(await this.#judged(file, found, options)), nodes: found.nodes };
     });
   }
 
@@ -172,11 +151,8 @@ export class Zones {
     options: OperationOptions,
   ): Promise<ZonePlan> {
     return await this.#onLatest(options, async (file) => {
-      const check = () => this.#plan(file.zones, prefix, change, options).then(refuseMisfits);
-      const plan = await check();
-      const approve = () => this.#judged(file, plan, options).then(refuseMisfits);
-      const step = { file, prefix, after: plan.after, check, approve };
-      await writeChange(this.#context, step, options).catch((error: unknown) => {
+      const wish = this.#plan(file.zones, prefix, change);
+      const plan = await this.#write(file, wish, options).catch((error: unknown) => {
         throw aboutZone(prefix, error);
       });
       // Until a region learns of a residency rule, it forwards the zone's writes to all regions.
@@ -191,27 +167,64 @@ export class Zones {
     });
   }
 
+  async #write(file: ZoneFile, plan: ZonePlan, options: OperationOptions): Promise<ZonePlan> {
+    const { client, router } = this.#context;
+    const [{ zones, version }, { prefix, after }] = [file, plan];
+    const approve = () => this.#judged(file, plan, options).then(refuseMisfits);
+    if (!(await this.#isHandedOver(file, options))) {
+      const check = () => surveyed(this.#context, zones, plan, options).then(refuseMisfits);
+      const checked = await check();
+      await writeChange(this.#context, { file, prefix, after, check, approve }, options);
+      return checked;
+    }
+    const next = zonesWith(zones, prefix, after);
+    // Only a dry run tells how many nodes were checked.
+    const isChecked = changedRanges(zones, next, router.regions).some(({ condition }) => condition);
+    const step = isChecked ? await this.#firstStep(file, plan, options) : { plan, entry: after };
+    const { nodes } = refuseMisfits(step.plan);
+    await client.set(zonesPath, JSON.stringify(zonesWith(zones, prefix, step.entry)), {
+      ...options,
+      version,
+    });
+    if (step.entry !== after) await awaitSwap(this.#context, prefix, options);
+    return { ...plan, nodes };
+  }
+
+  /** Judges a plan, and returns it with the entry that sets it off. */
+  async #firstStep(
+    file: ZoneFile,
+    wish: ZonePlan,
+    options: OperationOptions,
+  ): Promise<{ readonly plan: ZonePlan; readonly entry: ZoneSettings | undefined }> {
+    const [plan, entry] = [await this.#judged(file, wish, options), swapping(wish)];
+    if (plan.misfits.length === 0 || entry === undefined) return { plan, entry: wish.after };
+    const { misfits } = await this.#judged(file, { ...wish, after: entry }, options);
+    return { plan: { ...plan, misfits }, entry };
+  }
+
+  /** Whether the servers carry out changes themselves, as they do once an upgrade is finalized. */
+  async #isHandedOver({ zones, isPlaced }: ZoneFile, options: OperationOptions): Promise<boolean> {
+    return isPlaced || (await this.#fitOf("/", JSON.stringify(zones), options)).handsOver === true;
+  }
+
   /** Runs `work` on the table, and again if it fails with BAD_VERSION. */
   async #onLatest(
     options: OperationOptions,
     work: (file: ZoneFile) => Promise<ZonePlan>,
   ): Promise<ZonePlan> {
+    const backoff = new Backoff(this.#context.runtime);
     for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
       try {
         return await work(await readZones(this.#context.client, options));
       } catch (error) {
         if (!hasCode(error, "BAD_VERSION")) throw error;
+        await backoff.wait(error, options.signal);
       }
     }
     throw new MeridianError("OVERLOADED", `too many concurrent updates to ${zonesPath}; try again`);
   }
 
-  async #plan(
-    zones: readonly ZoneSettings[],
-    prefix: string,
-    change: ZoneChange | undefined,
-    options: OperationOptions,
-  ): Promise<ZonePlan> {
+  #plan(zones: readonly ZoneSettings[], prefix: string, change: ZoneChange | undefined): ZonePlan {
     if (typeof prefix !== "string") throw invalidArgument("a zone prefix must be a path", prefix);
     const own = zones.find((zone) => zone.prefix === prefix);
     const before = settingsAt(zones, prefix);
@@ -229,16 +242,14 @@ export class Zones {
     const others = zones.filter((zone) => zone !== own);
     const ruling = after ?? settingsAt(others, prefix);
     if (after !== undefined) checkResidency(after, this.#context.router.sites);
-    const next = zonesWith(zones, prefix, after);
-    const checked = await Promise.all(
-      expandPrefix(prefix, this.#context.router.regions).map((root) => {
-        const inner = others.filter((zone) => covers(root, zone.prefix));
-        return this.#check(root, inner, settingsAt(zones, root), settingsAt(next, root), options);
-      }),
-    );
-    const nodes = checked.reduce((sum, root) => sum + root.nodes, 0);
-    const misfits = checked.flatMap((root) => root.misfits).slice(0, incompatibleMax);
-    return { prefix, before, after, nodes, misfits, effects: effectsOf(before, ruling) };
+    return {
+      prefix,
+      before,
+      after,
+      nodes: 0,
+      misfits: [],
+      effects: [...effectsOf(before, ruling), ...exceptionsTo(prefix, others)],
+    };
   }
 
   /** Adds the servers' verdict to a plan. Fails with BAD_VERSION if they may mean another step. */
@@ -248,7 +259,7 @@ export class Zones {
     options: OperationOptions,
   ): Promise<ZonePlan> {
     const { client, router } = this.#context;
-    const next = tableAfter(zones, plan.prefix, plan.after);
+    const next = zonesWith(zones, plan.prefix, plan.after);
     const isRefused = plan.misfits.length > 0;
     const { misfits = [], sizes = [] } = await this.#fitOf(
       plan.prefix,
@@ -262,8 +273,14 @@ export class Zones {
     if (misfits.length > 0 && (await readZones(client, options)).version !== version) {
       throw new MeridianError("BAD_VERSION", `${zonesPath} has changed`);
     }
-    const ranges = measuredRanges(changedRanges(zones, next, router.regions), sizes);
-    return { ...plan, misfits: isRefused ? plan.misfits : misfits, ranges };
+    const changed = changedRanges(zones, next, router.regions);
+    const checked = measuredRanges(
+      changed.filter(({ condition }) => condition),
+      sizes,
+    );
+    const nodes = checked.reduce((sum, { size }) => sum + (size?.nodes ?? 0), 0);
+    const ranges = measuredRanges(changed, sizes);
+    return { ...plan, nodes, misfits: isRefused ? plan.misfits : misfits, ranges };
   }
 
   /**
@@ -292,28 +309,6 @@ export class Zones {
       throw aboutZone(prefix, error);
     }
   }
-
-  /** Checks whether the data of a zone is compatible with another policy. */
-  async #check(
-    prefix: string,
-    inner: readonly ZoneSettings[],
-    before: ZoneSettings | undefined,
-    after: ZoneSettings | undefined,
-    options: OperationOptions,
-  ): Promise<Pick<ZonePlan, "nodes" | "misfits">> {
-    const conflict = conflictOf(after);
-    const isMoved =
-      before?.consistency !== after?.consistency ||
-      (before?.home || GLOBAL) !== (after?.home || GLOBAL);
-    const isTyped = conflict === "counter" || conflict === "set" || conflict === "map";
-    if (!isMoved && !isTyped) return { nodes: 0, misfits: [] };
-    const refuse = (data: Uint8Array): string | undefined => {
-      return isMoved || conflict === undefined ? unmoved : unfitData(conflict, data);
-    };
-    const consistency = before?.consistency === "eventual" ? "regional" : "strict";
-    const newest = { ...options, consistency } as const;
-    return await survey(this.#context.client, { prefix, inner, refuse, options: newest });
-  }
 }
 
 /**
@@ -333,6 +328,16 @@ function checkHome(
   throw new MeridianError("BAD_ARGUMENTS", message + strict);
 }
 
+/** Names the regions of a template that have zones of their own, as after a move. */
+function exceptionsTo(template: string, others: readonly ZoneSettings[]): readonly string[] {
+  const depth = template.split("/").length;
+  const own = others
+    .map(({ prefix }) => prefix)
+    .filter((it) => it.split("/").length === depth && covers(template, it));
+  const isTold = own.length > 0 && template.includes("{region}");
+  return isTold ? [`These zones keep their own settings: ${own.join(", ")}.`] : [];
+}
+
 function refuseMisfits(plan: ZonePlan): ZonePlan {
   const [misfit] = plan.misfits;
   if (misfit === undefined) return plan;
@@ -346,6 +351,3 @@ function aboutZone(prefix: string, error: unknown): unknown {
   const message = error.description.replace(/^zone \d+: /, `${prefix}: `);
   return new MeridianError(error.code, message, { cause: error });
 }
-
-const unmoved =
-  "existing data would not move: move the zone instead, or create it before writing data";

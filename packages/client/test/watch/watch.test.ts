@@ -365,3 +365,17 @@ test("events that lead back in another region's history are gone on from there",
   await take(fleet, watch, 1);
   expect(reached()).toBe(7);
 });
+
+test("a watch whose edge lacks its position goes on in the region", async () => {
+  const { fleet, client } = await scene();
+  const watch = client.watch("/global", { recursive: true, consistency: "eventual" });
+  await fleet.runtime.until(watch.ready);
+  const edges = fleet.select(({ place }) => place.role === "edge");
+  expect(edges.flatMap(({ seen }) => seen.filter((each) => each.watch))).toHaveLength(1);
+  for (const edge of edges) {
+    edge.script = (request) => request.watch && { error: { code: ErrorCode.COMPACTED } };
+    for (const stream of edge.streams) stream.sink.break();
+  }
+  fleet.cluster("global").seed("/global/n0");
+  expect(await take(fleet, watch, 1)).toEqual(["/global/n0"]);
+});

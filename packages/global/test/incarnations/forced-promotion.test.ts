@@ -181,7 +181,7 @@ function opened(life: Life, from: IPosition): Encodable<IChangeFrame>["opened"] 
     { address: "consumer" } as never,
   );
   const open = { consumer: "consumer", from, prefixes: [], region: "" };
-  handler?.onFrame({ open, creditBytes: 1_000, sentAtMs: 1 } as never);
+  handler?.onFrame({ open, creditBytes: 1_000, sentAtMs: 1, ranges: [] } as never);
   return frames[0]?.opened;
 }
 

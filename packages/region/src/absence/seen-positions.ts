@@ -12,6 +12,8 @@ export function seenByAll(
   without: readonly string[],
 ): readonly Position[] | undefined {
   const { regions, cluster: own } = tree;
+  const isMerging = (region: string) => !without.includes(region) && pullers.get(region)?.isMerging;
+  if (tree.ranges.isMerging() || regions.some(isMerging)) return undefined;
   const seen: Position[] = [];
   for (const cluster of regions) {
     const others = regions

@@ -1,5 +1,5 @@
 import type { Clock } from "@meridian/serving";
-import { globalCluster, isUncovered, zonesPath } from "@meridian/tree";
+import { globalCluster, isUncovered, zonesPath, type ZoneTable } from "@meridian/tree";
 import type { IBookmark, ITransaction } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
 
@@ -23,6 +23,8 @@ export class EarlyWrites {
   #clearedIndex = 0;
   /** When the present wait began, and an index that the origin had reached by then. */
   #wait: { readonly sinceMs: number; readonly index: number } | undefined;
+  /** The table under which none of the queued transactions is in doubt. */
+  #plainUnder: ZoneTable | undefined;
 
   constructor(origin: string, replica: Replica, clock: Clock) {
     this.#origin = origin;
@@ -45,9 +47,23 @@ export class EarlyWrites {
     }
   }
 
+  get isWaiting(): boolean {
+    return this.#wait !== undefined;
+  }
+
+  /** Returns the first of a frame's transactions that may have to wait. */
+  onFrame(transactions: readonly ITransaction[], isQueueEmpty: boolean): ITransaction | undefined {
+    const { zones } = this.#replica.tree.holding;
+    const early = transactions.find((it) => this.#isInDoubt(it));
+    const isPlain = early === undefined && (isQueueEmpty || this.#plainUnder === zones);
+    this.#plainUnder = isPlain ? zones : undefined;
+    return early;
+  }
+
   /** Whether the stream's next transactions must wait. */
   mustWait(transactions: readonly ITransaction[] = []): boolean {
-    const early = transactions.findLast((transaction) => this.#isInDoubt(transaction));
+    const isPlain = this.#plainUnder === this.#replica.tree.holding.zones;
+    const early = isPlain ? undefined : transactions.findLast((it) => this.#isInDoubt(it));
     if (early !== undefined) {
       const index = Math.max(early.index, this.#heardIndex);
       this.#wait ??= { sinceMs: this.#clock.nowMs(), index };
@@ -62,9 +78,16 @@ export class EarlyWrites {
   #isInDoubt({ incarnation, index, changes }: ITransaction): boolean {
     const origin = this.#origin;
     if (index <= this.#clearedIndex || origin === globalCluster) return false;
-    return changes.some(({ path }) => {
-      const ownership = this.#replica.tree.ownership(path);
-      if ((ownership.cluster ?? origin) === origin || isUncovered(ownership)) return false;
+    return changes.some(({ path, stamp, stat }) => {
+      const { zones } = this.#replica.tree.holding;
+      const ownership = zones.ownership(path);
+      // Only the writes of eventual zones have stamps.
+      const isExpected =
+        ownership.cluster === undefined
+          ? stamp !== undefined || stat?.mzxid === 0
+          : ownership.cluster === origin && stamp === undefined;
+      if (isExpected || isUncovered(ownership)) return false;
+      if (zones.isReleased(path, origin, { incarnation, index })) return false;
       const { moved } = ownership.zone;
       // The writes from before a move reach this region with the copy of the new home.
       return moved?.from !== origin || moved.incarnation !== incarnation || index > moved.index;

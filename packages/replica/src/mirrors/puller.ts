@@ -21,10 +21,13 @@ import {
   Command,
   type IBookmark,
   type IChange,
+  type IRangePart,
   type ISeedRemote,
   type ITransaction,
 } from "@meridian/wire";
+import { EarlyTables, tableIn } from "./early-tables.ts";
 import { EarlyWrites } from "./early-writes.ts";
+import { RangeRequests } from "./range-requests.ts";
 import type { Replica } from "../replica.ts";
 
 /** The dependencies of `Puller`. */
@@ -111,6 +114,8 @@ export class Puller {
   readonly #options: PullerOptions;
   readonly #follower: ChangeFollower;
   readonly #early: EarlyWrites;
+  readonly #tables: EarlyTables;
+  readonly #ranges: RangeRequests;
   readonly #term: number;
   /** The zones that the present stream was asked for. */
   #selection: ZoneSelection | undefined;
@@ -136,6 +141,7 @@ export class Puller {
    * log, or have been proposed.
    */
   #seen: ReadonlyMap<string, Position> = new Map();
+  #isMerging = false;
   /** The origin's latest report of what it has persisted. */
   #report: IBookmark | undefined;
   /** Log index at which the full resync (see `replaces`) ends, once it is proposed. */
@@ -154,6 +160,8 @@ export class Puller {
     this.#term = options.replica.soft.term;
     this.#proposed = this.#cursor();
     this.#early = new EarlyWrites(origin, options.replica, clock);
+    this.#tables = new EarlyTables(origin, options.replica, clock);
+    this.#ranges = new RangeRequests(origin);
     this.#follower = new ChangeFollower({
       consumer: `${options.replica.tree.cluster} from ${origin}`,
       region,
@@ -166,13 +174,18 @@ export class Puller {
         this.#arrive({ bytes: costBytes, take: () => this.#onSeed(seed, costBytes) });
       },
       onTransactions: (transactions, costBytes, to, traces) => {
-        this.#arriveInPortions(to, transactions, costBytes, traces);
+        this.#arriveInRuns(to, transactions, costBytes, traces);
+      },
+      onRange: (part, at, costBytes) => {
+        this.#follower.request(this.#ranges.onPart(part, clock.nowMs()));
+        this.#arrive({ bytes: costBytes, take: () => this.#take(at, [], costBytes, [], part) });
       },
       onBookmark: (bookmark, askedAtMs) => {
         const index = bookmark.position?.index ?? 0;
         const asOfMs = askedAtMs - this.#producerAgeMs(bookmark.ages);
         const take = (): void => {
           if (bookmark.seen.length > 0 && !this.#seeding && !this.#broken) {
+            this.#isMerging = bookmark.isMerging;
             this.#seen = new Map(bookmark.seen.map((position) => [position.cluster, position]));
           }
           this.#onBookmark(index, asOfMs);
@@ -182,8 +195,12 @@ export class Puller {
       // This region's clients are waiting for the position that the origin reports.
       onHeard: (bookmark) => {
         this.#early.onHeard(bookmark);
+        if (this.#early.isWaiting) clock.defer(() => this.#takeArrivals());
         if (bookmark.seen.length === 0) return;
-        this.#report = bookmark;
+        const { zonesSeen, recentChanges } = this.#report ?? {};
+        const isKnown = recentChanges !== undefined && zonesSeen === bookmark.zonesSeen;
+        this.#report =
+          isKnown && !bookmark.recentChanges ? { ...bookmark, recentChanges } : bookmark;
         options.onSeen?.();
       },
       mayTake: () => this.#arrivals.length === 0,
@@ -221,6 +238,11 @@ export class Puller {
     return this.#seen.get(cluster)?.index ?? 0;
   }
 
+  /** Whether the origin awaits a copy of eventual data, which may have values deleted here. */
+  get isMerging(): boolean {
+    return this.#isMerging;
+  }
+
   /** Returns credit for applied entries, and checks whether the proposals took effect. */
   onTurnEnd(): void {
     const { appliedIndex } = this.#options.replica.tree;
@@ -239,6 +261,22 @@ export class Puller {
     if (counted) this.#takeArrivals();
     else this.#broken = true;
     if (this.#broken) this.#follower.restart("the replication cursor does not match the stream");
+    else if (this.#options.replica.tree.ranges.lacks.all.length > 0) this.#askRanges();
+  }
+
+  /** Asks for the ranges that the tree lacks. A snapshot brings them too. */
+  #askRanges(): void {
+    const { replica, clock } = this.#options;
+    if (this.#seeding || !this.connected) return;
+    if (this.#needsWhole) this.#follower.restart("a zone needs a new copy");
+    else this.#follower.request(this.#ranges.due(replica.tree, clock.nowMs()));
+  }
+
+  /** Whether a range is lacking, while this cluster's log cannot take its parts yet. */
+  get #needsWhole(): boolean {
+    const { replica, lacking, origin } = this.#options;
+    const isLacking = replica.tree.ranges.lacks.all.some((lack) => lack.origin === origin);
+    return isLacking && lacking().has("handovers") && this.#unapplied.length === 0;
   }
 
   /** Asks for the zones that a new table has this cluster store. Call this before `onTurnEnd`. */
@@ -259,6 +297,7 @@ export class Puller {
   }
 
   stop(): void {
+    this.#arrivals = [];
     this.#cancelPause?.();
     this.#follower.stop();
   }
@@ -286,6 +325,27 @@ export class Puller {
   #arrive(arrival: Arrival): void {
     this.#arrivals.push(arrival);
     this.#takeArrivals();
+  }
+
+  /** Splits a frame before each transaction that may have to wait, so that no earlier one does. */
+  #arriveInRuns(
+    to: number,
+    transactions: readonly ITransaction[],
+    costBytes: number,
+    traces: readonly TracedChange[],
+  ): void {
+    const early = this.#early.onFrame(transactions, this.#arrivals.length === 0);
+    if (early === undefined && !this.#tables.areSent)
+      return this.#arriveInPortions(to, transactions, costBytes, traces);
+    let start = 0;
+    for (const [place, next] of transactions.entries()) {
+      if (next !== early && (place === 0 || tableIn(next) === undefined)) continue;
+      const [run, end] = [transactions.slice(start, place), next.index - 1];
+      // The cursor may have to pass a release before the table for `next` is applied.
+      this.#arrivals.push({ bytes: 0, transactions: run, take: () => this.#take(end, run, 0) });
+      start = place;
+    }
+    this.#arriveInPortions(to, transactions.slice(start), costBytes, traces);
   }
 
   /** Splits the content of one frame, so that no proposal takes long to apply. */
@@ -345,7 +405,7 @@ export class Puller {
       const isWaited = this.#underWayBytes > 0 && (next?.bytes ?? 0) > 0;
       const bytes = this.#underWayBytes + (next?.bytes ?? 0);
       if (next === undefined || (isWaited && bytes > bytesMax)) break;
-      if (this.#early.mustWait(next.transactions)) break;
+      if (this.#mustWait(next)) break;
       this.#arrivals.shift();
       next.take();
     }
@@ -353,16 +413,23 @@ export class Puller {
     if (this.#arrivals.length === 0) this.#follower.resume();
   }
 
+  #mustWait({ transactions = [] }: Arrival): boolean {
+    const table = transactions[0] && tableIn(transactions[0]);
+    if (table === undefined) return this.#early.mustWait(transactions);
+    return this.#unapplied.length > 0 || this.#tables.mustWait(table);
+  }
+
   #begin(): Position {
     this.#arrivals = [];
     this.#early.reset();
+    this.#ranges.reset();
     this.#gentleUntilMs = this.#options.clock.nowMs() + gentleMs;
     for (const proposed of this.#unapplied) proposed.costBytes = 0;
     const isCertain = this.#unapplied.length > 0 && !this.#seeding && !this.#broken;
     if (!isCertain) this.#proposed = this.#cursor();
     const replaces = this.#options.replaces && !this.isCopied;
     const copy = isCertain ? undefined : this.#copy;
-    const isCopying = replaces || copy !== undefined;
+    const isCopying = replaces || copy !== undefined || this.#needsWhole;
     this.#seeding = isCopying;
     this.#copiedAt = replaces ? Infinity : this.#copiedAt;
     // Parts that are still on their way through the log arrive again, and the tree ignores them.
@@ -419,6 +486,7 @@ export class Puller {
   #onBookmark(index: number, asOfMs: number): void {
     const { origin, replica } = this.#options;
     if (this.#seeding || this.#broken) return;
+    if (replica.tree.ranges.lacks.all.length > 0 && !this.#needsWhole) this.#askRanges();
     if (index - this.#proposed.index > bareCursorIndexes || this.#passesMove(index))
       this.#take(index, [], 0);
     // All changes before this bookmark have been proposed. Once they are applied, the mirror is as
@@ -446,14 +514,16 @@ export class Puller {
     transactions: readonly ITransaction[],
     costBytes: number,
     traces: readonly TracedChange[] = [],
+    range?: IRangePart,
   ): void {
     const { origin, replica } = this.#options;
     const { incarnation, index: from } = this.#proposed;
     const readable = this.#options.lacking().has("null-data")
       ? transactions.map((each) => ({ ...each, changes: withoutNull(each.changes) }))
       : transactions;
-    const applyRemote = { origin, incarnation, from, to, transactions: readable };
-    const large = transactions.some(({ changes }) => hasLongPath(changes));
+    const applyRemote = { origin, incarnation, from, to, transactions: readable, range };
+    const large =
+      hasLongPath(range?.nodes ?? []) || transactions.some(({ changes }) => hasLongPath(changes));
     if (!this.#propose({ applyRemote, large }, to, costBytes)) return;
     this.#proposed = { index: to, incarnation };
     replica.traced?.arrived(this.#unapplied.at(-1)?.logIndex ?? 0, traces);

@@ -92,6 +92,7 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
           authorities: record.authorities,
           jumps: record.jumps,
           formerHomes: record.formerHomes,
+          lacks: record.lacks,
         },
       };
     }
@@ -143,6 +144,7 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
     ...(header.authorities.length > 0 && { authorities: header.authorities }),
     ...(header.jumps.length > 0 && { jumps: header.jumps }),
     ...(header.formerHomes.length > 0 && { formerHomes: header.formerHomes }),
+    ...(header.lacks.length > 0 && { lacks: header.lacks }),
     kind: "header",
     index,
     incarnation,

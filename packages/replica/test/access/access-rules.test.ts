@@ -150,7 +150,12 @@ test("a revocation ends open watches and streams of the caller, and only these",
       },
     };
     const open = { consumer: "", region: "", from: undefined, ownOnly: false, unpacks: false };
-    const frame = { open: { ...open, prefixes: [path] }, creditBytes: 1_000_000, sentAtMs: 1 };
+    const frame = {
+      open: { ...open, prefixes: [path] },
+      creditBytes: 1_000_000,
+      sentAtMs: 1,
+      ranges: [],
+    };
     changes.follow(stream, { ...callerOf(identity), isEncrypted: true }).onFrame(frame);
     return opened;
   };

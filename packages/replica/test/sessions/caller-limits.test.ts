@@ -91,7 +91,12 @@ test("change streams count as watches, and their data as data that was read", as
       close: (error?: Error) => void (seen.error = error?.message ?? ""),
     };
     const open = { consumer: "", region: "", from: undefined, ownOnly: false, unpacks: false };
-    const frame = { open: { ...open, prefixes: [root] }, creditBytes: 60_000_000, sentAtMs: 1 };
+    const frame = {
+      open: { ...open, prefixes: [root] },
+      creditBytes: 60_000_000,
+      sentAtMs: 1,
+      ranges: [],
+    };
     changes?.follow(stream, caller).onFrame(frame);
     return seen;
   };

@@ -5,6 +5,7 @@ import {
   isHomeOf,
   type Lack,
   lackInWords,
+  lacksAt,
   lacksOf,
   listBackups,
   type Manifest,
@@ -93,7 +94,7 @@ export async function readRestoration(
     ...read,
     term: read.term + (tables.reduce((sum, { index }) => sum + index, 0) % 2 ** 30),
   };
-  await checkZones(config, { tree: copy.tree, before }, source, log);
+  await checkZones(config, { ...copy, before }, source, log);
   const restores = new Restores(await store.list());
   const histories = (await listBackups(store)).map(({ incarnations, indexes }) => {
     return { incarnation: incarnations?.[cluster] || 1, index: indexes?.[cluster] ?? 0 };
@@ -172,12 +173,12 @@ function withMoved(lacks: readonly Lack[], before: ZoneTable, now: ZoneTable): r
 /** Rejects a backup that lacks a zone owned by this cluster, because the zone would start empty. */
 async function checkZones(
   config: NodeConfig,
-  { tree, before }: { readonly tree: Tree; readonly before: ZoneTable },
+  { tree, atMs, before }: Copy & { readonly before: ZoneTable },
   { store, manifest, without }: RestoreSource,
   log: Log,
 ): Promise<void> {
   const cluster = clusterOf(config);
-  const all = withMoved(await lacksOf(store, manifest), before, tree.holding.zones);
+  const all = withMoved(lacksAt(await lacksOf(store, manifest), atMs), before, tree.holding.zones);
   const own = all.filter(({ path }) => {
     // The zone may have moved since the backup began.
     const { cluster: home = "", residency = [] } = tree.ownership(path);
@@ -250,8 +251,11 @@ async function copyOf(cluster: string, { store, manifest, moment }: RestoreSourc
         const loss = decodeLoss(LossMessage.decode(Buffer.from(encoded, "base64")));
         losses.set(loss.id, loss);
       }
-      const changes = nodes.map((node) => changeOf(node));
-      for (const { stat } of changes) indexMax = Math.max(indexMax, stat.mzxid, stat.pzxid);
+      const changes = nodes.map((node) => changeOf(node, manifest.region === cluster));
+      indexMax = changes.reduce(
+        (most, { stat }) => Math.max(most, stat.mzxid, stat.pzxid, stat.revisions?.modified ?? 0),
+        indexMax,
+      );
       atMs = Math.max(atMs, timeMs);
       const [origin = "", index = ""] = position.split("@");
       indexMax = Math.max(indexMax, Number(index));
@@ -266,13 +270,17 @@ async function copyOf(cluster: string, { store, manifest, moment }: RestoreSourc
   return { tree, losses, incarnation: own, indexMax, atMs, term };
 }
 
-function changeOf({ path, data = "", exact }: NodeRecord): Change {
+/** `isOwn` means that the backup was read from the cluster that is restored. */
+function changeOf({ path, data = "", exact }: NodeRecord, isOwn: boolean): Change {
   if (exact === undefined) {
     const advice = "start with an empty data directory and use `meridian backup restore`";
     throw new InputError(`the backup was made by an earlier release, without versions: ${advice}`);
   }
   const message = ChangeMessage.decode(Buffer.from(exact, "base64"));
-  return decodeChange({ ...message, path, data: Buffer.from(data, "base64") });
+  const change = decodeChange({ ...message, path, data: Buffer.from(data, "base64") });
+  const { createdRevision: created, modifiedRevision: modified } = message;
+  if (!isOwn || modified === 0) return change;
+  return { ...change, stat: { ...change.stat, revisions: { created, modified } } };
 }
 
 function* recordsOf({ tree, losses }: Copy): Generator<SnapshotRecord, undefined> {

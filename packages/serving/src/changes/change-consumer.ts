@@ -2,6 +2,7 @@ import type { Caller, FrameHandler, FrameStream } from "@meridian/transport";
 import {
   type EdgeConsumer,
   isWithin,
+  type Lack,
   mayHold,
   type Position,
   selectedBy,
@@ -16,6 +17,7 @@ import {
   MeridianError,
   OpenOutcome,
 } from "@meridian/wire";
+import { type RecentChanges, recentChanges } from "@meridian/zones";
 import type { CallAudit } from "../access/call-audit.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
 import { mayHide, refuseHidden } from "../access/visibility.ts";
@@ -32,14 +34,17 @@ import type { Popularity } from "./popularity.ts";
 import type { OutgoingCopies, OutgoingCopy } from "./outgoing-copies.ts";
 import { refuseUncopied } from "../reads/missing-copy.ts";
 import { refuseTorn } from "../reads/torn-paths.ts";
+import { RangeSender } from "./range-sender.ts";
 import { StreamAccess } from "./stream-access.ts";
 import {
+  isCluster,
   lacks,
   outside,
   popularFor,
   readPrefixes,
   refuseGaps,
   sharedIndex,
+  tearsFor,
   whereElse,
   wholeRoots,
 } from "./stream-opening.ts";
@@ -132,12 +137,18 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #echoedAtMs = 0;
   /** When the consumer was last sent a full bookmark. */
   #toldAtMs = -Infinity;
+  /** The `zonesSeen` with which recent changes were last sent. */
+  #zonesTold = 0;
   #seenToldAtMs = -Infinity;
   /** Whether clients in the consumer's region are waiting for confirmation of replicated writes. */
   #isAwaited = false;
   /** The snapshot that the consumer reads, or catches up from. */
   #copy: OutgoingCopy | undefined;
   #isSeeding = false;
+  /** Created when another cluster first asks for a range. */
+  #ranges: RangeSender | undefined;
+  /** The index after which an edge has yet to hear of lacking ranges. */
+  #lacksToldAt = 0;
   /** Whether more data is scheduled for a later turn. Until then, only bookmarks are sent. */
   #isScheduled = false;
   #ended = false;
@@ -182,8 +193,15 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       if (frame.open.takesInventory) this.#inventory = new Inventory(this.#member, this.#access);
       this.#begin(this.#open, this.#access);
     }
+    if (frame.ranges.length > 0) this.#askRanges(this.#open, frame);
     // The next periodic bookmark carries the echo for this probe.
     this.pump(frame.open !== undefined);
+  }
+
+  #askRanges(open: IOpenChanges, { ranges }: IFollowFrame): void {
+    if (isCluster(open) && this.#access?.isExempt === true) {
+      (this.#ranges ??= new RangeSender(open.region)).ask(ranges);
+    } else this.#refuse({ code: "PERMISSION_DENIED", message: "only clusters may ask for ranges" });
   }
 
   onDrain(): void {
@@ -243,8 +261,24 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const sent =
       this.#sendInventory(isPeriodic) ||
       (this.#isSeeding ? this.#sendSeed() : this.#sendTransactions(access));
-    if (!this.#ended && this.#mayGoOn && this.#hasMore) this.#goOnLater(startedMs);
+    const isCopying = this.#ranges !== undefined && this.#sendRange(this.#ranges);
+    if (!this.#ended && this.#mayGoOn && (this.#hasMore || isCopying)) this.#goOnLater(startedMs);
     return sent;
+  }
+
+  /** Sends a part of a range, once the consumer has all changes before it. */
+  #sendRange(ranges: RangeSender): boolean {
+    const { tree, place, incarnation } = this.#member;
+    const isInStep = !this.#ended && !this.#isSeeding && this.#cursor === tree.appliedIndex;
+    const range = isInStep && this.#mayGoOn ? ranges.next(tree) : undefined;
+    if (range === undefined) return false;
+    const position = { cluster: place.cluster, incarnation, index: this.#cursor };
+    const content = this.#feed.packer.seed({ range }, this.#isFar);
+    const valueBytes = range.nodes?.reduce((sum, { data }) => sum + (data?.byteLength ?? 0), 0);
+    const costBytes = Math.max(frameBytesMax, valueBytes ?? 0);
+    this.#credit -= costBytes;
+    this.#stream.send({ ...content, costBytes, bookmark: { position } });
+    return true;
   }
 
   /** Sends inventory updates. Returns true if more must be sent before the next change. */
@@ -322,7 +356,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const position = { cluster: place.cluster, incarnation, index: tree.appliedIndex };
     if (this.#turnsAway(open, position) || !this.#mayEnter(access)) return;
     const refusal =
-      refuseTorn(this.#member, wholeRoots(open), true) ??
+      refuseTorn(this.#member, wholeRoots(open), true, tearsFor(open)) ??
       refuseGaps(this.#member, open) ??
       refuseUncopied(this.#member, readPrefixes(open), true);
     if (refusal === undefined) this.#start(open, access, position);
@@ -346,6 +380,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       this.#leaveCopy(true);
       this.#copy = this.#feed.copies.begin(this, open, access);
     }
+    this.#lacksToldAt = this.#cursor;
     const popular = popularFor(this.#member, this.#feed.popularity, open);
     this.#stream.send({ opened: { outcome, position, popular } });
   }
@@ -519,9 +554,11 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const following = this.#open && { open: this.#open, identities };
     const end = { costBytes, index: indexes.at(-1) ?? from };
     if (following && oversized.detect(following, transactions, end)) return undefined;
-    const content = isShared
-      ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)
-      : packer.unshared(transactions);
+    const isBackup = this.#inventory !== undefined;
+    const content =
+      isShared && !isBackup
+        ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)
+        : packer.unshared(transactions, isBackup);
     return { content, costBytes, traces: this.#tracesOf(from, indexes) };
   }
 
@@ -602,10 +639,37 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     });
     const heldMs = Math.ceil(this.#clock.nowMs() - this.#echoedAtMs);
     const seen = isAll && ownOnly ? this.#seen() : [];
-    const provenMs = ownOnly && place.tier === "global" ? this.#member.quorumAgeMs : undefined;
-    const quorumAgeMs = provenMs === undefined ? 0 : Math.max(1, Math.ceil(provenMs));
+    const quorumAgeMs = ownOnly ? this.#quorumAgeMs() : 0;
     const zonesSeen = seen.length === 0 ? 0 : 1 + tree.zones().version;
-    return { position, echoMs: this.#echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
+    const told = { position, echoMs: this.#echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
+    if (zonesSeen > 0) this.#addChanges(told);
+    // No range has ever been lacking in a tree that was never torn.
+    return tree.copies.hasTorn
+      ? { ...told, lacks: this.#lacks(), isMerging: tree.ranges.isMerging() }
+      : told;
+  }
+
+  /** Tells once for each table which ranges have changed, so that acks of other zones count. */
+  #addChanges(bookmark: { readonly zonesSeen: number; recentChanges?: RecentChanges }): void {
+    const { tree } = this.#member;
+    if (bookmark.zonesSeen === this.#zonesTold || !tree.asksAcks) return;
+    this.#zonesTold = bookmark.zonesSeen;
+    bookmark.recentChanges = recentChanges(tree.holding.zones.placements);
+  }
+
+  /** How long ago a group's quorum was last confirmed; 0 if that is not known. */
+  #quorumAgeMs(): number {
+    const provenMs = this.#member.place.tier === "global" ? this.#member.quorumAgeMs : undefined;
+    return provenMs === undefined ? 0 : Math.max(1, Math.ceil(provenMs));
+  }
+
+  /** For an edge, the ranges that were lacking since the last bookmark. */
+  #lacks(): readonly Lack[] {
+    if (this.#open?.unpacks !== true || this.#open.ownOnly) return [];
+    const all = this.#member.tree.ranges.lacks.since(this.#lacksToldAt);
+    this.#lacksToldAt = this.#cursor;
+    // A residency may withhold the name at which the copy stands.
+    return all.map((lack) => ({ ...lack, afterPath: "" }));
   }
 
   /** Periodically reports how far other clusters are replicated. See `EventualZones.forget`. */
@@ -615,8 +679,14 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     if (nowMs - this.#seenToldAtMs < seenPeriodMs && !tree.asksAcks) return [];
     this.#seenToldAtMs = nowMs;
     this.#isAwaited = false;
+    // A region must not acknowledge the writes that it passes over.
+    const unkept = tree.ranges.lacks.all.filter(({ prefix }) => {
+      const { cluster, zone } = tree.ownership(prefix);
+      return cluster !== undefined && zone.acks !== undefined;
+    });
     return [...tree.cursors().values()].map((cursor) => {
-      return { ...cursor, index: this.#member.reach(cursor) };
+      const isKept = !unkept.some(({ origin }) => origin === cursor.cluster);
+      return { ...cursor, index: isKept ? this.#member.reach(cursor) : 0 };
     });
   }
 }

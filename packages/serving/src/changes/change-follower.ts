@@ -6,6 +6,9 @@ import {
   type IBookmark,
   type IChangeFrame,
   type IFollowFrame,
+  type ILack,
+  type IRangePart,
+  type IRangeRequest,
   type ISeedRemote,
   type ITransaction,
   MeridianError,
@@ -87,6 +90,10 @@ export interface FollowOptions {
    * is the local time at which the producer was probed.
    */
   readonly onBookmark: (bookmark: IBookmark, askedAtMs: number) => void;
+  /** Receives a requested part of a range as of index `at`. Pass its cost to `credit`. */
+  readonly onRange?: (part: IRangePart, at: number, costBytes: number) => void;
+  /** Receives the ranges that the producer lacks, ahead of the changes that come with them. */
+  readonly onLacks?: (lacks: readonly ILack[]) => void;
   /** Receives each bookmark on arrival, ahead of the changes queued before it. */
   readonly onHeard?: (bookmark: IBookmark) => void;
   /** Returns false while the owner is busy with earlier changes. Call `resume` once it is ready. */
@@ -191,6 +198,11 @@ export class ChangeFollower {
     if (this.#creditBytes >= creditBytesMin) {
       this.#stream?.send({ creditBytes: this.#takeCredit() });
     }
+  }
+
+  /** Asks for parts of ranges on the present stream. */
+  request(ranges: readonly IRangeRequest[]): void {
+    if (ranges.length > 0) this.#stream?.send({ ranges });
   }
 
   /** Resumes delivery once the owner is ready for more. */
@@ -329,7 +341,8 @@ export class ChangeFollower {
     const { bookmark, costBytes } = frame;
     const content = this.#contentOf(frame);
     if (content === undefined) return;
-    const { seed, transactions } = content;
+    const { seed, range, transactions } = content;
+    if (bookmark !== undefined) this.#takeRanges(bookmark, range, costBytes);
     this.#noteCopy(seed, frame);
     if (seed !== undefined) onSeed(seed, costBytes);
     if (transactions.length > 0) {
@@ -343,6 +356,15 @@ export class ChangeFollower {
     if (bookmark.echoMs > 0)
       onBookmark(bookmark, bookmark.echoMs + Math.max(0, bookmark.heldMs - 1));
     this.#leaveOutdated(bookmark);
+  }
+
+  #takeRanges(
+    { lacks, position }: IBookmark,
+    part: IRangePart | undefined,
+    costBytes: number,
+  ): void {
+    if (lacks.length > 0) this.#options.onLacks?.(lacks);
+    if (part && position) this.#options.onRange?.(part, position.index, costBytes);
   }
 
   /** Tracks the producer's kept snapshot. Ages arrive only once the stream has caught up. */
@@ -371,7 +393,9 @@ export class ChangeFollower {
    * The content of a frame; undefined if it cannot be unpacked, in which case it is requested
    * again.
    */
-  #contentOf(frame: IChangeFrame): Pick<IChangeFrame, "seed" | "transactions"> | undefined {
+  #contentOf(
+    frame: IChangeFrame,
+  ): Pick<IChangeFrame, "seed" | "range" | "transactions"> | undefined {
     if (frame.packed.byteLength === 0) return frame;
     try {
       return ChangeFrame.decode(unpack(frame.packed, unpackedBytesMax));

@@ -1,7 +1,7 @@
 import { Packer } from "@meridian/transport";
 import type { Transaction } from "@meridian/tree";
 import { ChangeFrame, type Encodable, type IChangeFrame, type ITransaction } from "@meridian/wire";
-import { encodeTransaction } from "../codec/change-codec.ts";
+import { encodeLocalChange, encodeTransaction } from "../codec/change-codec.ts";
 import type { Clock } from "../clock.ts";
 
 /** Number of batches cached for reuse. Consumers that keep up receive the same batches. */
@@ -17,7 +17,10 @@ const packedMs = 5_000;
 const nodeBytes = 64;
 
 /** The content of a frame without its bookmark. */
-export type FrameContent = Pick<Encodable<IChangeFrame>, "seed" | "transactions" | "packed">;
+export type FrameContent = Pick<
+  Encodable<IChangeFrame>,
+  "seed" | "range" | "transactions" | "packed"
+>;
 
 type Transactions = readonly Encodable<ITransaction>[];
 
@@ -57,15 +60,18 @@ export class ChangePacker {
   }
 
   /** Packs transactions that were filtered for one consumer, and so cannot be shared. */
-  unshared(items: readonly Transaction[]): FrameContent {
-    return { transactions: items.map(encodeTransaction) };
+  unshared(items: readonly Transaction[], isBackup: boolean): FrameContent {
+    if (!isBackup) return { transactions: items.map(encodeTransaction) };
+    return {
+      transactions: items.map((it) => ({ ...it, changes: it.changes.map(encodeLocalChange) })),
+    };
   }
 
   /** Packs one part of a snapshot. Snapshots are read separately for each consumer. */
   seed(content: FrameContent, isFar: boolean): FrameContent {
     if (!isFar) return content;
     let bytes = 0;
-    for (const { path = "", data } of content.seed?.nodes ?? []) {
+    for (const { path = "", data } of (content.seed ?? content.range)?.nodes ?? []) {
       bytes += nodeBytes + path.length + (data?.byteLength ?? 0);
     }
     return this.#pack(content, bytes);

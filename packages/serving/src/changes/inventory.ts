@@ -108,7 +108,10 @@ export class Inventory {
   }
 }
 
-/** The number of shares that copies have currently torn. */
-function tornIn({ copies }: ServingNode["tree"]): number {
-  return [...copies.all.values()].reduce((sum, { torn }) => sum + torn.length, 0);
+/** The number of shares and ranges that copies have currently torn. */
+function tornIn({ copies, ranges }: ServingNode["tree"]): number {
+  return [...copies.all.values()].reduce(
+    (sum, { torn }) => sum + torn.length,
+    ranges.lacks.all.length,
+  );
 }

@@ -1,6 +1,6 @@
 import type { Encodable, IOpenChanges, ISeedRemote } from "@meridian/wire";
 import { hiddenBy } from "../access/visibility.ts";
-import { encodeChange } from "../codec/change-codec.ts";
+import { encodeChange, encodeLocalChange } from "../codec/change-codec.ts";
 import { refuseTorn } from "../reads/torn-paths.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
@@ -28,6 +28,8 @@ export function* seedFrames(
   const filter = { ownOnly, prefixes, region, selection, edge: edgeOf(open) };
   const index = tree.appliedIndex;
   const zonesSeen = 1 + tree.zones().version;
+  const firsts = tree.ranges.lacks.all.filter(({ isFirst }) => isFirst && open.unpacks);
+  const uncopied = [...new Set(firsts.map(({ prefix }) => prefix))];
   let bound = { actual: "", sent: "" };
   for (const range of tree.seed(filter, bytesMax)) {
     // The tree has already omitted znodes that residency excludes from the region.
@@ -45,9 +47,10 @@ export function* seedFrames(
       index,
       afterPath,
       toPath: bound.sent,
-      nodes: nodes.map(encodeChange),
+      nodes: nodes.map(open.takesInventory ? encodeLocalChange : encodeChange),
       last: range.last,
       zonesSeen,
+      uncopied,
     };
   }
   return undefined;

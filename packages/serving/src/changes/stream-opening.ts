@@ -69,9 +69,14 @@ export function sharedIndex({ forkPoint }: ServingNode, { from }: IOpenChanges):
 
 /** Whether a consumer that has followed up to an index needs a new snapshot. */
 export function lacks({ tree }: ServingNode, open: IOpenChanges, index: number): boolean {
-  if (tree.lacks(open.region, index)) return true;
+  // A cluster asks for the ranges that it gains, and a backup learns of them from its inventory.
+  const fetches = isCluster(open) || open.takesInventory;
+  if (tree.lacks(open.region, index, fetches)) return true;
+  // Other consumers drop evicted data only with a snapshot.
+  if (!fetches && tree.evictedIndex > index) return true;
   const { copies } = tree;
-  if (copies.hasTorn && wholeRoots(open).some((at) => copies.tornAt(at, true, index))) return true;
+  if (copies.hasTorn && wholeRoots(open).some((at) => copies[tearsFor(open)](at, true, index)))
+    return true;
   return edgeOf(open) !== undefined && tree.lacksAtEdge(index, open.edge !== undefined);
 }
 
@@ -95,4 +100,14 @@ export function popularFor(
     .top(popularMax)
     .filter(({ path }) => tree.ownership(path).zone.edge !== "none");
   return popular.map(({ path, reads }) => ({ path, reads: Math.ceil(reads) }));
+}
+
+/** Whether a consumer is another cluster of the platform. */
+export function isCluster({ ownOnly, unpacks }: IOpenChanges): boolean {
+  return ownOnly && unpacks;
+}
+
+/** What tears a consumer's paths. Bookmarks tell an edge which ranges are lacking. */
+export function tearsFor({ unpacks }: IOpenChanges): "tornAt" | "mixedAt" {
+  return unpacks ? "mixedAt" : "tornAt";
 }

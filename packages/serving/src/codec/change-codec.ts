@@ -93,6 +93,12 @@ export function encodeChange(change: Change): Encodable<IChange> {
   };
 }
 
+/** Encodes a change with the revisions that it has in this cluster, which a backup must keep. */
+export function encodeLocalChange(change: Change): Encodable<IChange> {
+  const { created: createdRevision, modified: modifiedRevision } = change.stat.revisions ?? {};
+  return { ...encodeChange(change), createdRevision, modifiedRevision };
+}
+
 /**
  * Decodes a change.
  * @throws {Error} if the change is from a newer version and is not recognized.

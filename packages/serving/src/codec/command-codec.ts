@@ -170,7 +170,14 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
       return { bootstrap: operation };
     case "apply-remote":
       return {
-        applyRemote: { ...operation, transactions: operation.transactions.map(encodeTransaction) },
+        applyRemote: {
+          ...operation,
+          transactions: operation.transactions.map(encodeTransaction),
+          range: operation.range && {
+            ...operation.range,
+            nodes: operation.range.nodes.map(encodeChange),
+          },
+        },
       };
     case "seed-remote":
       return { seedRemote: { ...operation, nodes: operation.nodes.map(encodeChange) } };
@@ -252,7 +259,11 @@ function decodeClusterOperation(message: ICommand): Operation | undefined {
   }
   if (applyRemote !== undefined) {
     const transactions = applyRemote.transactions.map(decodeTransaction);
-    return { kind: "apply-remote", ...applyRemote, transactions };
+    const range = applyRemote.range && {
+      ...applyRemote.range,
+      nodes: applyRemote.range.nodes.map(decodeChange),
+    };
+    return { kind: "apply-remote", ...applyRemote, transactions, range };
   }
   if (seedRemote !== undefined) {
     return { kind: "seed-remote", ...seedRemote, nodes: seedRemote.nodes.map(decodeChange) };

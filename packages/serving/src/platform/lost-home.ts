@@ -9,6 +9,7 @@ import {
 import { type Encodable, type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
 import { zoneAt, type ZoneEntry, zonesWith } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
+import { keepingAcks } from "./move-copies.ts";
 import { type HomedZone, movableZone, refused } from "./move-refusal.ts";
 import { takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
@@ -82,9 +83,16 @@ export async function moveLost(
         throw new MeridianError("REGION_UNAVAILABLE", message);
       }
       const { incarnation, index } = kept;
-      const fence = fenceAfter(known, { incarnation: incarnation + 1, index: 1 }, copy);
+      const highest = { fence: member.tree.holding.zones.fenceIn(prefix) };
+      const fence = fenceAfter(highest, { incarnation: incarnation + 1, index: 1 }, copy);
       const moved = { from, incarnation, index, since: copy.index, fence, isLost: true, id };
-      return { [zonesPath]: zonesWith(tables.zones, prefix, { ...known, home, moved }) };
+      return {
+        [zonesPath]: zonesWith(tables.zones, prefix, {
+          ...keepingAcks(known, from, home),
+          home,
+          moved,
+        }),
+      };
     });
   } catch (error) {
     if (seal === id) await takeBack(tables, caller, prefix, id);

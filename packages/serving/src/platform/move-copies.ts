@@ -35,6 +35,13 @@ export function arrived(
   );
 }
 
+/** Returns a zone whose old region acknowledges writes in place of the new one. */
+export function keepingAcks<Entry extends ZoneEntry>(zone: Entry, from: string, to: string): Entry {
+  const { acks, replicate } = zone;
+  if (acks === undefined || typeof replicate !== "object" || !replicate.includes(to)) return zone;
+  return { ...zone, replicate: [...new Set([...replicate, from])] };
+}
+
 /** Returns a zone that a cluster does not copy, nor serve etcd stores of. */
 export function uncopied(
   { copiedBy = [], stores = {}, ...zone }: ZoneEntry,

@@ -1,4 +1,4 @@
-import { fenceAfter, fenceOf, zonesPath } from "@meridian/tree";
+import { fenceAfter, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { zoneAt, zonesRejoined, zonesWith } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
@@ -6,7 +6,7 @@ import { drain, type Drained, drainMaxMs, type Homes, refuseSplit } from "./move
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
 import { type Tables, theNode } from "./tables.ts";
-import { arrived, uncopied } from "./move-copies.ts";
+import { arrived, keepingAcks, uncopied } from "./move-copies.ts";
 
 /** The last completed step of a move. */
 export type MoveStep = "sealed" | "drained" | "switched" | "started" | "taken back";
@@ -132,7 +132,9 @@ export class MoveRun {
       const known = zones.find((zone) => zone.prefix === prefix);
       if (known?.moving?.id !== id) return undefined;
       const { moving: _, ...zone } = known;
-      const fences = { fence: fenceAfter(known, old, copy), fenceBefore: fenceOf(known) };
+      const { zones: table } = member.tree.holding;
+      const fence = fenceAfter({ fence: table.fenceIn(prefix) }, old, copy);
+      const fences = { fence, fenceBefore: table.fenceAt(prefix) };
       const { incarnation, index, digest } = old;
       const later = copy.incarnation > 1 && { sinceIncarnation: copy.incarnation };
       const moved = {
@@ -146,8 +148,13 @@ export class MoveRun {
         digest,
       };
       const there = hasGroup
-        ? arrived(zone, this.move, old, member.tree.isGroup(to))
-        : uncopied(zone, to);
+        ? arrived(
+            { ...table.placementAt(prefix)?.dormant, ...zone },
+            this.move,
+            old,
+            member.tree.isGroup(to),
+          )
+        : uncopied(keepingAcks(zone, from, to), to);
       return { [zonesPath]: zonesWith(zones, prefix, { ...there, home: to, moved }) };
     });
   }
@@ -166,7 +173,11 @@ export class MoveRun {
     if ((await Promise.all(copies)).includes(undefined)) return;
     await tables.edit(theNode, () => {
       const zones = zonesRejoined(tables.zones, prefix);
-      return zones && { [zonesPath]: zones };
+      // A placement keeps the offset of these paths, so the template need not take it for all.
+      const isPlaced = member.tree.holding.zones.placements.epoch > 0;
+      return (
+        zones && { [zonesPath]: isPlaced ? zonesWith(tables.zones, prefix, undefined) : zones }
+      );
     });
   }
 

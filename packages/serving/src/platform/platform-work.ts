@@ -12,6 +12,7 @@ import type { OtherClusters } from "./other-clusters.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { RegionChanges } from "./region-changes.ts";
 import { RegionsAsked } from "./regions-asked.ts";
+import { ResidencySwaps } from "./residency-swaps.ts";
 import { Tables } from "./tables.ts";
 import { ZoneMoves } from "./zone-moves.ts";
 import { GroupChanges } from "./group-changes.ts";
@@ -50,9 +51,12 @@ export class PlatformWork {
     this.#regions = new RegionChanges(this.#context);
     this.#groups = new GroupChanges(this.#context);
     const copies = new MoveCopies(this.#context);
+    const swaps = new ResidencySwaps(this.#context);
     this.stop = inStep(clock, lookPeriodMs, () => {
       if (member.leader !== member.place.node || this.#refuseElsewhere() !== undefined) return;
+      member.tableWriter?.look();
       this.#moves.look();
+      swaps.look();
       this.#regions.look();
       if (!member.tree.holding.isGroup) return;
       this.#groups.look();

@@ -1,9 +1,10 @@
-import { utf8Bytes, utf8Text } from "@meridian/merge";
+import { utf8Bytes } from "@meridian/merge";
 import { type NodeOperation, type Position, zonesPath } from "@meridian/tree";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import type { ZoneEntry } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import type { Clock } from "../clock.ts";
+import { storedEntries } from "../handover/table-write.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
 import { noLeader } from "../redirect.ts";
 import type { Refusal } from "../refusal.ts";
@@ -37,8 +38,7 @@ export class Tables {
 
   /** This node's copy of the zone table. The tree accepts only valid tables. */
   get zones(): readonly ZoneEntry[] {
-    const data = this.#member.tree.get(zonesPath)?.data;
-    return data === undefined ? [] : (JSON.parse(utf8Text(data)) as readonly ZoneEntry[]);
+    return storedEntries(this.#member.tree);
   }
 
   /** The position that a cluster must reach to have the same zone table as this node. */
@@ -86,7 +86,7 @@ export class Tables {
         : { kind: "set", path, data, version };
     });
     const operation = { kind: "multi", operations, isWhole: true } as const;
-    const write = { operation, identities: caller.identities, region: place.region };
+    const write = { operation, identities: caller.identities, region: place.region, isOwn: true };
     const outcome = await new Promise<UnnumberedOutcome>((done) => {
       this.#pipeline.writes.propose(write, this.#clock.nowMs() + clusterMaxMs, done);
     });

@@ -23,12 +23,19 @@ export function refuseUncopied(
   paths: readonly string[],
   isRecursive: boolean,
 ): Refusal | undefined {
+  const lacking = paths.find((path) => tree.ranges.lacks.at(path, isRecursive));
+  const awaited = lacking ?? awaitedWhole(tree, paths, isRecursive);
+  if (awaited === undefined) return undefined;
+  return { code: "STALE", message: `${place.node} does not have the data of ${awaited} yet` };
+}
+
+function awaitedWhole(
+  tree: Tree,
+  paths: readonly string[],
+  isRecursive: boolean,
+): string | undefined {
   if (!tree.holding.isSelective) return undefined;
   const zones = isRecursive ? tree.zonesInForce.map(({ prefix }) => prefix) : [];
   const below = zones.filter((prefix) => paths.some((path) => isWithin(prefix, path)));
-  const awaited = [...paths, ...below].find(
-    (it) => tree.holding.has(it) && awaitsFirstCopy(tree, it),
-  );
-  if (awaited === undefined) return undefined;
-  return { code: "STALE", message: `${place.node} does not have the data of ${awaited} yet` };
+  return [...paths, ...below].find((it) => tree.holding.has(it) && awaitsFirstCopy(tree, it));
 }

@@ -54,7 +54,9 @@ export function refuseLostHistory(
   if (seen.incarnation === incarnation && seen.index <= index) return undefined;
   const cursor = tree.cursors().get(from);
   const hasFollowed = cursor !== undefined && member.reach(cursor) >= seen.index;
-  if (hasFollowed || member.ageMs(from) <= silentMs) return undefined;
+  // Once the home has been back, its positions are those of its other zones.
+  const wasBack = (cursor?.index ?? 0) > Math.max(index, tree.ranges.completeAfter(from));
+  if (hasFollowed || wasBack || member.ageMs(from) <= silentMs) return undefined;
   const message =
     `the token refers to position ${seen.index} of ${from}, which was lost: only its data up ` +
     `to ${index} remains. To continue with that data, call forget("${from}")`;

@@ -17,7 +17,7 @@ import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
 import { mayHaveLeft } from "./sealed-zone.ts";
 import { refuseTornRead } from "./torn-paths.ts";
-import { readZoneDigest } from "./zone-digest.ts";
+import { readZoneDigest, refuseUnmerged } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 
@@ -217,7 +217,10 @@ export class Reads {
         () => true,
         deadlineAtMs,
         (late) => {
-          const refusal = late ?? refuseDigest(this.#member.tree, reader, pathOf(request));
+          const refusal =
+            late ??
+            refuseDigest(this.#member.tree, reader, pathOf(request)) ??
+            refuseUnmerged(this.#member, request.after);
           if (refusal !== undefined) return refuse(request, respond, refusal);
           respond({ id: request.id, ...readZoneDigest(this.#member, pathOf(request)) });
         },

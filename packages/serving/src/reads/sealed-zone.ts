@@ -13,8 +13,8 @@ export function mayHaveLeft(
   agoMs: number,
 ): boolean {
   const { tree } = member;
-  const { cluster, zone } = tree.ownership(path);
-  if (cluster !== tree.cluster || !zone.moving) return false;
+  const { cluster } = tree.ownership(path);
+  if (cluster !== tree.cluster || !tree.holding.zones.isClosed(path)) return false;
   const { cluster: keeper = cluster } = tree.ownership(zonesPath);
   return keeper !== cluster && member.ageMs(keeper) >= agoMs;
 }

@@ -11,9 +11,10 @@ export function refuseTorn(
   { tree, place }: Pick<ServingNode, "tree" | "place">,
   paths: readonly string[],
   isDeep: boolean,
+  test: "tornAt" | "mixedAt" = "tornAt",
 ): Refusal | undefined {
   for (const path of paths) {
-    const origin = tree.copies.tornAt(path, isDeep);
+    const origin = tree.copies[test](path, isDeep);
     if (origin === undefined) continue;
     const message =
       `${place.node} has only part of a new copy of ${origin}: ` +

@@ -1,4 +1,5 @@
-import { Consistency, type Encodable, type IResponse } from "@meridian/wire";
+import { Consistency, type Encodable, type IPosition, type IResponse } from "@meridian/wire";
+import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 
 /**
@@ -12,18 +13,46 @@ export function readZoneDigest(
   const { tree, place } = member;
   const { cluster: owner = place.cluster } = tree.ownership(path);
   const ageMs = owner === place.cluster ? 0 : Math.ceil(member.ageMs(owner));
+  const { zones } = tree.holding;
+  const { lacks } = tree.ranges;
+  const lack =
+    lacks.at(path, false) ??
+    lacks.all.find((it) => it.origin === owner && zones.isInRange(path, it.prefix));
   return {
     index: tree.appliedIndex,
-    positions: [...tree.cursors().values()],
+    // A cursor says nothing about a range that is lacking.
+    positions: [...tree.cursors().values()].map((at) =>
+      at.cluster === lack?.origin ? { ...at, index: 0 } : at,
+    ),
     consistency: Consistency.REGIONAL,
     stalenessMs: Math.min(ageMs, 2 ** 32 - 1),
     zoneDigest: {
       ...tree.zoneDigest(path),
       ...tree.usersOf(path),
-      arrivingNodes: tree.copies.all.get(owner)?.nodes,
+      arrivingNodes: tree.copies.all.get(owner)?.nodes ?? lack?.nodes,
       zonesVersion: tree.zones().version,
       backend: member.backendIn?.(path),
-      isTorn: tree.copies.tornAt(path, false) !== undefined,
+      isTorn: (lack ?? tree.copies.tornAt(path, false)) !== undefined,
     },
   };
+}
+
+/**
+ * Refuses to confirm positions of regions whose eventual data this cluster has yet to copy. The
+ * first position is that of the zone table.
+ */
+export function refuseUnmerged(
+  { tree, place }: Pick<ServingNode, "tree" | "place">,
+  [, ...after]: readonly IPosition[],
+): Refusal | undefined {
+  const { lacks } = tree.ranges;
+  const lack = lacks.all.find(
+    (it) => lacks.isMerged(it) && after.some((at) => at.cluster === it.origin),
+  );
+  return (
+    lack && {
+      code: "STALE",
+      message: `${place.cluster} is copying ${lack.prefix} from ${lack.origin}`,
+    }
+  );
 }

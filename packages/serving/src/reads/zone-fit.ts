@@ -1,6 +1,7 @@
 import { utf8Text } from "@meridian/merge";
 import { parseZones, zonesPath } from "@meridian/tree";
 import type { Encodable, IFitZones, IResponse } from "@meridian/wire";
+import { stamped } from "../handover/table-write.ts";
 import { encodeRefusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { faultOfGroupSites, sitesOf } from "../writes/zone-sites.ts";
@@ -29,13 +30,16 @@ export function listViolations(
 
 /** Validates a zone table with the same checks that a write would run. */
 export async function checkZones(
-  { tree, fitOfZones }: Pick<ServingNode, "tree" | "fitOfZones">,
+  { tree, tableWriter, lacking }: Pick<ServingNode, "tree" | "tableWriter" | "lacking">,
   table: Uint8Array,
 ): Promise<Encodable<IResponse>> {
-  const operation = { kind: "set", path: zonesPath, data: table, version: -1 } as const;
+  const data = stamped(table, tree.holding.zones);
+  const operation = { kind: "set", path: zonesPath, data, version: -1 } as const;
   const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0 };
   // The access rules have already permitted the request.
   const refused = tree.foresee({ ...issued, identities: ["super:node"], operation });
   if (refused !== undefined) return { error: encodeRefusal(refused) };
-  return { zoneFit: (await fitOfZones?.(table, true)) ?? {} };
+  if (tableWriter === undefined) return { zoneFit: {} };
+  const { misfits, sizes } = await tableWriter.check.judge(table, true);
+  return { zoneFit: { misfits, sizes, handsOver: lacking?.has("handovers") !== true } };
 }

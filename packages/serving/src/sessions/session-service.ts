@@ -79,6 +79,7 @@ export class SessionService implements StreamHost {
   readonly #cancelSweeps: () => void;
   /** The access rules and zones under which the open watches were last checked. */
   #rules: AccessRules | undefined;
+  #isClosing = true;
   #residency: readonly Zone[] = [];
   /** The zone table announced to clients, and the clients that have yet to be notified. */
   #zones: readonly Zone[] = [];
@@ -142,8 +143,10 @@ export class SessionService implements StreamHost {
   onApplied(applied: Applied): void {
     const { tree } = this.member;
     const hasZones = tree.zonesInForce !== this.#residency;
-    if (hasZones || tree.rules !== this.#rules) this.#revoke();
-    this.watches.onApplied(applied.transactions, tree);
+    const hasRules = tree.rules !== this.#rules;
+    if (hasRules) this.#revoke();
+    const redirect = hasZones && !hasRules ? () => this.#revoke() : undefined;
+    this.watches.onApplied(applied.transactions, tree, redirect);
     if (hasZones) this.member.onZones?.();
     if (hasZones) this.#tellSealed();
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
@@ -282,7 +285,12 @@ export class SessionService implements StreamHost {
     const { rules, zonesInForce, isRestricted, holding } = this.member.tree;
     this.#rules = rules;
     this.#residency = zonesInForce;
-    if (rules === undefined && !isRestricted && !holding.isGroup && !holding.isSelective) return;
+    const isPlain =
+      rules === undefined && !isRestricted && !holding.isGroup && !holding.isSelective;
+    // A range is closed before it becomes eventual.
+    const wasClosed = this.#isClosing;
+    this.#isClosing = holding.zones.isMoving;
+    if (isPlain && !wasClosed) return;
     for (const stream of this.#streams) stream.revoke();
     for (const watcher of this.#watchers) watcher.revoke();
   }

@@ -9,6 +9,7 @@ import {
 } from "@meridian/transport";
 import type { Zone } from "@meridian/tree";
 import {
+  Consistency,
   type Encodable,
   type IClientFrame,
   type IHello,
@@ -631,8 +632,9 @@ export class SessionStream
 
   #openWatch(call: MeridianCall, watch: IWatch): void {
     const { member, scheduler, reads } = this.#host;
-    const { id } = call.request;
-    const refusal = this.#watches.open(id, watch);
+    const { id, consistency } = call.request;
+    const isStrict = consistency === Consistency.STRICT && !watch.isUnresumable;
+    const refusal = this.#watches.open(id, watch, isStrict);
     if (refusal !== undefined) return this.#refuse(call, refusal);
     this.#settle(call, { index: member.tree.appliedIndex });
     this.#watches.catchUp(scheduler.windowBytes);

@@ -134,8 +134,13 @@ export class SessionWrites {
    */
   #logged(operation: Operation, moved: Refusal | undefined, full: Refusal | undefined): Operation {
     if (full !== undefined) return { kind: "refuse", message: full.message };
-    if (moved?.retryAfterMs === undefined) return operation;
-    const refusal = { kind: "refuse", message: moved.message, code: "MOVED" } as const;
+    // Nor does the tree know whether its region is cut off, and may take provisional writes.
+    const isForTree = moved?.retryAfterMs === undefined && operation.kind !== "provisional";
+    if (moved === undefined || isForTree) return operation;
+    // A residency may keep even the name of the node out of this log.
+    const message =
+      operation.kind === "provisional" ? "this cluster does not take the write now" : moved.message;
+    const refusal = { kind: "refuse", message, code: "MOVED" } as const;
     const { lacking } = this.#node.member;
     return lacking && lackingFor(refusal, lacking) ? operation : refusal;
   }
@@ -156,7 +161,13 @@ export class SessionWrites {
     this.#gate.offer({
       command,
       mayRefuse: () => isNew && this.#submitted === 0,
-      pass: () => this.#submit(call, command, ticket),
+      pass: (passed, onEnd) => {
+        if (!this.#submit(call, passed, ticket, onEnd)) onEnd?.();
+      },
+      postpone: () => {
+        this.noteRefused(call.request);
+        this.#end(call, ticket, this.#node.writes.responseOf({ kind: "unavailable" }, 0));
+      },
       refuse: (refused) => {
         this.letOthersPass(call.request);
         this.#end(call, ticket, encodeResult(refused));
@@ -205,15 +216,17 @@ export class SessionWrites {
     return { code: "OVERLOADED", message, retryAfterMs: 50 };
   }
 
-  #submit(call: MeridianCall, command: Command, ticket: number): void {
-    if (this.#closed) return;
+  /** Returns whether the write was taken. If so, `onEnd` is called after its outcome. */
+  #submit(call: MeridianCall, command: Command, ticket: number, onEnd?: () => void): boolean {
+    if (this.#closed) return false;
     const { request, traceparent } = call;
     const { member, reads } = this.#node;
     const { sequence, session, attachment = 0 } = command;
     const bytes = encodeCommand(member.tree.standInFor(command) ?? command, member.lacking);
     const refused = this.#refuseOvertaking(request) ?? refuseSize(bytes);
     if (refused !== undefined) {
-      return this.#end(call, ticket, { error: encodeRefusal(refused) });
+      this.#end(call, ticket, { error: encodeRefusal(refused) });
+      return false;
     }
     const isTaken = member.submit({
       session,
@@ -223,15 +236,19 @@ export class SessionWrites {
       bytes,
       traceparent,
       deadlineAtMs: reads.deadlineAtMs(request, defaultDeadlineMs),
-      done: (outcome) => this.#onOutcome(call, command, ticket, outcome),
+      done: (outcome) => {
+        this.#onOutcome(call, command, ticket, outcome);
+        onEnd?.();
+      },
     });
     if (isTaken) {
       this.#submitted += 1;
       this.letOthersPass(request);
-      return;
+      return true;
     }
     this.noteRefused(request);
     this.#end(call, ticket, { error: encodeRefusal(queueFull(member)) });
+    return false;
   }
 
   /** Handles a write's outcome. The write is audited even if its stream has already ended. */

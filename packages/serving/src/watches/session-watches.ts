@@ -9,7 +9,7 @@ import { type ServingNode, positionOf } from "../serving-node.ts";
 import type { Refusal } from "../refusal.ts";
 import { refuseElsewhere } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
-import { refuseOpening, refuseUnheard } from "./unheard-watch.ts";
+import { elsewhereFirst, refuseOpening, refuseUnheard, refuseUnordered } from "./unheard-watch.ts";
 import { WatchAccess } from "./watch-access.ts";
 import { isKnownKind, isOnce } from "./watch-events.ts";
 import type { Progress } from "./watch-origins.ts";
@@ -41,6 +41,8 @@ export class SessionWatches implements WatchSink {
   #untold: Iterator<RegisteredWatch, undefined> | undefined;
   /** Watches that have yet to be checked against new access rules or zones. */
   #unchecked: Iterator<RegisteredWatch, undefined> | undefined;
+  /** The watches that were promised one history. */
+  #strict: WeakSet<RegisteredWatch> | undefined;
   #isCleared = false;
 
   /** `onReport` runs whenever a report is queued in the packer. */
@@ -84,13 +86,15 @@ export class SessionWatches implements WatchSink {
   }
 
   /** Opens a watch that `refuse` accepts. It receives no events until `catchUp` is called. */
-  open(id: number, watch: IWatch): Refusal | undefined {
+  open(id: number, watch: IWatch, isStrict: boolean = false): Refusal | undefined {
     const { watches, member } = this.#source;
-    const refusal = this.access.refuse(watch) ?? this.#refuseOneMore(id);
+    const unordered = isStrict ? refuseUnordered(member, watch) : undefined;
+    const refusal = this.access.refuse(watch) ?? unordered ?? this.#refuseOneMore(id);
     if (refusal !== undefined) return refusal;
     const outcome = watches.open(id, watch, member.tree, positionOf(this.#source.member), this);
-    if (!outcome.ok) return outcome.refusal;
+    if (!outcome.ok) return elsewhereFirst(outcome.refusal, this.#source, watch);
     this.#watches.set(id, outcome.watch);
+    if (isStrict) (this.#strict ??= new WeakSet()).add(outcome.watch);
     this.#catchUp = outcome.catchUp;
     return undefined;
   }
@@ -202,7 +206,9 @@ export class SessionWatches implements WatchSink {
   }
 
   #refuseNow(watch: RegisteredWatch): Refusal | undefined {
-    return this.access.revoke(watch) ?? refuseUnheard(this.#source.member, watch);
+    const { member } = this.#source;
+    const unordered = this.#strict?.has(watch) ? refuseUnordered(member, watch) : undefined;
+    return this.access.revoke(watch) ?? unordered ?? refuseUnheard(member, watch);
   }
 
   fail({ id }: RegisteredWatch, refusal: Refusal): void {

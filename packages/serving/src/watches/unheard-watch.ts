@@ -1,10 +1,14 @@
 import { Holding, isInGroup, type Zone } from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
 import { beginsBelow } from "@meridian/zones";
+import type { Clock } from "../clock.ts";
 import { refuseUncopied } from "../reads/missing-copy.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { isRecursive, type WatchSubject } from "./watch-events.ts";
+
+/** How long after the copy of a range a watcher may still be served from before it, elsewhere. */
+const freshCopyMs = 10_000;
 
 /** Redirects a watcher if this node would miss events, because it does not store their zone. */
 export function refuseUnheard(
@@ -48,6 +52,34 @@ export function refuseOpening(member: ServingNode, watch: IWatch): Refusal | und
   const refusal = refuseUnheard(member, watch);
   if (refusal !== undefined || watch.isUnresumable) return refusal;
   return refuseUncopied(member, [watch.path], isRecursive(watch.kind));
+}
+
+/** Lets a watcher that resumes from before a fresh copy try the clusters that have the history. */
+export function elsewhereFirst(
+  refusal: Refusal,
+  { member: { tree, place }, clock }: { readonly member: ServingNode; readonly clock: Clock },
+  { path, kind, isUnresumable }: IWatch,
+): Refusal {
+  const isFresh = tree.ranges.lacks.hasGapAfter(
+    path,
+    isRecursive(kind),
+    clock.wallMs() - freshCopyMs,
+  );
+  if (refusal.code !== "COMPACTED" || isUnresumable || !isFresh) return refusal;
+  if (tree.ownership(path).cluster === place.cluster) return refusal;
+  return { code: "STALE", message: `${place.node} has only just copied ${path}` };
+}
+
+/** Sends a strict watcher back to its routing once the zone is eventual, and has no one history. */
+export function refuseUnordered(
+  { tree }: Pick<ServingNode, "tree">,
+  { path }: Pick<WatchSubject, "path">,
+): Refusal | undefined {
+  if (tree.ownership(path).cluster !== undefined) return undefined;
+  return {
+    code: "MOVED",
+    message: `${path} is in an eventual zone: watch it at the regional level`,
+  };
 }
 
 /** The zones below a path that a cluster does not store. */

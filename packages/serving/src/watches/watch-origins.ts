@@ -2,7 +2,7 @@ import type { Position, Tree, Zone } from "@meridian/tree";
 import { isAtOrPast } from "./early-watches.ts";
 import type { WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
-import { isHeldBack, spansZones } from "./watch-span.ts";
+import { hasZoneBelow, isHeldBack, isLacking, spansZones } from "./watch-span.ts";
 
 /** The clusters from which a watch can receive events. */
 export interface Origins {
@@ -22,9 +22,10 @@ export function originsOf(
   seen: ReadonlyMap<string, Position>,
   tree: Tree,
 ): Origins {
-  if (spansZones(subject, tree)) return { includes: () => true, starts: seen };
+  if (spansZones(subject, tree))
+    return { includes: () => true, starts: startsOfAll(subject, seen, tree) };
   const { cluster: owner, zone } = tree.ownership(subject.path);
-  if (owner === undefined) return { includes: (it) => !tree.isGroup(it), starts: seen };
+  if (owner === undefined) return writersOf(subject, seen, tree);
   const origins = new Set([owner]);
   let starts = seen;
   let isAhead = false;
@@ -41,6 +42,31 @@ export function originsOf(
   }
   if (zone.moved !== undefined && isBefore(zone.moved, seen)) origins.add(zone.moved.from);
   return { includes: (cluster) => origins.has(cluster), starts, isAhead };
+}
+
+/** A watcher from before the first zone below its path has only the position of one owner. */
+function startsOfAll(
+  { path }: WatchSubject,
+  seen: ReadonlyMap<string, Position>,
+  tree: Tree,
+): Origins["starts"] {
+  const split = tree.handovers.splitOf(path, seen, ({ zones }) => hasZoneBelow(path, zones));
+  const later = split.filter((at) => !isAtOrPast(seen.get(at.cluster), at));
+  return new Map([...seen, ...later.map((at) => [at.cluster, at] as const)]);
+}
+
+/** The origins in an eventual zone. A watcher that has followed its last owner knows no others. */
+function writersOf(
+  { path }: WatchSubject,
+  seen: ReadonlyMap<string, Position>,
+  tree: Tree,
+): Origins {
+  const isKnown = tree.regions.every((region) => seen.has(region));
+  const sharing = isKnown ? undefined : tree.handovers.sharingOf(path);
+  if (!sharing || !seen.has(sharing.from))
+    return { includes: (it) => !tree.isGroup(it), starts: seen };
+  const starts = new Map([...sharing.at.map((at) => [at.cluster, at] as const), ...seen]);
+  return { includes: (it) => it === sharing.from || !tree.isGroup(it), starts };
 }
 
 /**
@@ -68,6 +94,7 @@ export function progressOf(tree: Tree, own: Position): Progress {
   const reports = new Map<Zone["moved"] | string, WatchReport>();
   const awaitsCopy = all.some((at) => at !== own && tree.handovers.awaitsCopy(at));
   return (subject) => {
+    if (isLacking(subject, tree)) return WatchReport.ofProgress([]);
     if (awaitsCopy && spansZones(subject, tree)) {
       return WatchReport.ofProgress(all.filter((at) => !isHeldBack(subject, at.cluster, tree)));
     }

@@ -13,7 +13,7 @@ import { EarlyWatches } from "./early-watches.ts";
 import { missedBy } from "./missed-writes.ts";
 import { newsOf, type RegisteredWatch, reportOf, type WatchSink } from "./registered-watch.ts";
 import { isOnce, isRecursive, type WatchSubject } from "./watch-events.ts";
-import { lost, WatchResume } from "./watch-resume.ts";
+import { isInLack, lost, WatchResume } from "./watch-resume.ts";
 
 /** Maximum number of watches per stream. */
 export const watchesPerStreamMax = 1_000_000;
@@ -85,10 +85,18 @@ export class WatchRegistry {
     if (groups.length === 0) index.delete(watch.path);
   }
 
-  /** Notifies watches of an applied entry. */
-  onApplied(transactions: readonly Transaction[], tree: Tree): void {
+  /**
+   * Notifies watches of an applied entry. `redirect` ends those that a new zone table sends away.
+   * They first hear of the roots that the table creates, which no other cluster would report.
+   */
+  onApplied(transactions: readonly Transaction[], tree: Tree, redirect?: () => void): void {
+    const rooting = redirect && transactions.find(createsRoots);
+    if (rooting === undefined) redirect?.();
     const reached = this.#early.isEmpty ? undefined : this.#endAtCopies(tree);
-    for (const transaction of transactions) this.notify(transaction, tree);
+    for (const transaction of transactions) {
+      this.notify(transaction, tree);
+      if (transaction === rooting) redirect?.();
+    }
     reached?.forEach(([watch, { cluster }]) => watch.seen?.awaited.delete(cluster));
     this.endAtGaps(tree);
   }
@@ -100,7 +108,8 @@ export class WatchRegistry {
   #endAtCopies(tree: Tree): ReturnType<EarlyWatches["takeReached"]> {
     const reached = this.#early.takeReached(tree);
     for (const [watch, position] of reached) {
-      const outcome = tree.outcomeAt(new Map([[position.cluster, position]]));
+      const from = new Map([[position.cluster, position]]);
+      const outcome = isInLack(watch, tree, from) ? "compacted" : tree.outcomeAt(from);
       if (outcome === "continue" || watch.seen === undefined) continue;
       watch.sink.fail(watch, lost(watch.path, outcome));
       // It may have awaited several clusters.
@@ -210,6 +219,10 @@ export class WatchRegistry {
 export function watchOf(id: number, request: IWatch, sink: WatchSink): RegisteredWatch {
   const { path, kind, withData, hidden, isUnresumable } = request;
   return { id, path, kind, withData, hidden, isUnresumable, sink, seen: undefined, place: 0 };
+}
+
+function createsRoots({ changes }: Transaction): boolean {
+  return changes.some(({ kind, stat }) => kind === "created" && stat.czxid === 0);
 }
 
 function isSame(one: WatchSubject, other: WatchSubject): boolean {

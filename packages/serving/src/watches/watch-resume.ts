@@ -49,6 +49,7 @@ export class WatchResume {
     const outcome = tree.outcomeAt(reached);
     if (outcome !== "continue") return outcome;
     if (skipsAbsence(watch, tree, seen, reached)) return "compacted";
+    if (isInLack(watch, tree, new Map([...seen, ...reached]))) return "compacted";
     const here = [own, ...tree.cursors().values()];
     watch.seen = new ResumeFilter(originsOf(watch, seen, tree).starts.values(), here);
     comeBackTo(here, reached);
@@ -76,6 +77,7 @@ export class WatchResume {
     if (this.#reached !== undefined) {
       // Since the last step, zones may have changed and new clusters may have appeared.
       this.#reached = resumePositions(watch, this.#seen, this.#reached, tree, own);
+      if (isInLack(watch, tree, this.#reached)) return lost(watch.path, "compacted");
       const outcome = this.#read(tree, this.#reached, roomBytes);
       if (outcome !== "done" || this.#hasFired) return outcome;
       watch.seen?.reach([own, ...tree.cursors().values()]);
@@ -202,8 +204,21 @@ function skipsAbsence(
 ): boolean {
   const start = reached.get(tree.cluster)?.index ?? Infinity;
   if (start === Infinity || isOnce(kind)) return false;
-  // Only a move brings the last writes of the other home along.
-  const isMoved = tree.ownership(path).zone.moved !== undefined;
+  // A move brings the last writes of the other home along, and a handover records them as a gap.
+  const { zones } = tree.holding;
+  const { from: former = "" } =
+    tree.handovers.of(path).next().value ?? tree.handovers.sharingOf(path) ?? {};
+  const isHandedOver = zones.placementAt(path)?.roots !== undefined && seen.has(former);
+  const isMoved = isHandedOver || zones.ownership(path).zone.moved !== undefined;
   const from = isMoved ? start : (seen.get(tree.cluster)?.index ?? 0);
   return tree.handovers.wasDropped(path, from, isRecursive(kind));
+}
+
+/** Whether a watch would pass over changes that came with a copy of their range. */
+export function isInLack(
+  { path, kind }: WatchSubject,
+  tree: Tree,
+  reached: ReadonlyMap<string, Position>,
+): boolean {
+  return tree.ranges.lacks.hides(path, isRecursive(kind), reached);
 }

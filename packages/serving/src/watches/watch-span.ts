@@ -1,7 +1,7 @@
 import { isWithin, type Tree, type Zone } from "@meridian/tree";
 import { WatchKind } from "@meridian/wire";
 import { beginsBelow } from "@meridian/zones";
-import type { WatchSubject } from "./watch-events.ts";
+import { isRecursive, type WatchSubject } from "./watch-events.ts";
 
 /** Whether a watch can receive events from a zone that begins below its path. */
 export function spansZones({ path, kind }: WatchSubject, tree: Tree): boolean {
@@ -19,6 +19,7 @@ export function spansZones({ path, kind }: WatchSubject, tree: Tree): boolean {
 export function isHeldBack(subject: WatchSubject, cluster: string, tree: Tree): boolean {
   if (cluster === tree.cluster) return false;
   const { path } = subject;
+  if (isLacking(subject, tree)) return true;
   for (const cursor of tree.cursors().values()) {
     if (!tree.handovers.awaitsCopy(cursor) || !spansZones(subject, tree)) continue;
     for (const { prefix, home, moved } of tree.zonesInForce) {
@@ -29,6 +30,11 @@ export function isHeldBack(subject: WatchSubject, cluster: string, tree: Tree): 
   return false;
 }
 
+/** Whether a watch covers a range whose changes this node passes over until it has a copy. */
+export function isLacking({ path, kind }: WatchSubject, { ranges: { lacks } }: Tree): boolean {
+  return lacks.all.length > 0 && lacks.at(path, isRecursive(kind)) !== undefined;
+}
+
 /**
  * Each zone table's prefixes, split into components. Cached because thousands of watches may need
  * them at once.
@@ -36,7 +42,7 @@ export function isHeldBack(subject: WatchSubject, cluster: string, tree: Tree): 
 const prefixParts = new WeakMap<readonly Zone[], readonly (readonly string[])[]>();
 
 /** Whether a zone begins below a path. The zone's prefix may contain the region template. */
-function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
+export function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
   let prefixes = prefixParts.get(zones);
   if (prefixes === undefined) {
     prefixes = zones.map(({ prefix }) => prefix.slice(1).split("/"));

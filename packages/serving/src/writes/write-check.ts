@@ -164,16 +164,23 @@ export function refuseLacking(
 
 /** Temporarily refuses a write that this cluster or another one will soon accept. */
 function refuseForNow(
-  member: Pick<ServingNode, "place" | "isReturning">,
+  member: Pick<ServingNode, "place" | "isReturning" | "tree">,
   path: string,
   { cluster, zone }: Ownership,
 ): Refusal | undefined {
   const { place } = member;
-  if (zone.moving !== undefined && (cluster ?? place.cluster) === place.cluster) {
-    const message = `${path} is in a zone that is moving to ${zone.moving.to || "a home"}`;
+  const { zones } = member.tree.holding;
+  if (zones.isMoving && zones.isClosed(path) && (cluster ?? place.cluster) === place.cluster) {
+    const message = `${path} is in a zone that is moving to ${zone.moving?.to || "a home"}`;
     return { code: "MOVED", message, retryAfterMs: movingMs };
   }
-  if (cluster !== undefined || member.isReturning?.() !== true) return undefined;
+  if (cluster !== undefined) return undefined;
+  const lack = member.tree.copies.hasTorn ? member.tree.ranges.lacks.at(path, false) : undefined;
+  if (lack !== undefined) {
+    const message = `${place.cluster} is still copying ${lack.prefix} from ${lack.origin}`;
+    return { code: "MOVED", message, retryAfterMs: movingMs };
+  }
+  if (member.isReturning?.() !== true) return undefined;
   const { region } = place;
   const message =
     `${region} was disconnected for too long and ` +

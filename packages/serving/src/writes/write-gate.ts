@@ -1,13 +1,15 @@
-import { type Command, type ZoneViolation, type Refused, zonesPath } from "@meridian/tree";
+import { type Command, type Refused, zonesPath } from "@meridian/tree";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
-import { zonesIn } from "./zone-check.ts";
+import { zonesIn } from "../handover/table-write.ts";
 
 /**
  * How long a write waits for a quorum to confirm that its quota is full. After that, it passes the
  * gate.
  */
 const proofMaxMs = 1_000;
+/** How long a zone table waits for a read index, without which it cannot be judged. */
+const tableProofMaxMs = 5_000;
 
 /** A write that may be refused before it is proposed. */
 export interface GatedWrite {
@@ -16,12 +18,17 @@ export interface GatedWrite {
    * Returns true if no earlier write is pending and this write has definitely never been proposed.
    */
   readonly mayRefuse: () => boolean;
-  readonly pass: () => void;
+  /** Whether the servers have made a zone table that it writes. Defaults to false. */
+  readonly isOwn?: boolean | undefined;
+  /** Proposes the write as `command`. `onEnd` is called once it has an outcome, or is dropped. */
+  readonly pass: (command: Command, onEnd?: () => void) => void;
+  /** Ends this attempt for lack of a leader. */
+  readonly postpone: () => void;
   readonly refuse: (refused: Refused) => void;
 }
 
 /** The part of a node that a gate needs. */
-type GateKeeper = Pick<ServingNode, "tree" | "barrier" | "fitOfZones">;
+type GateKeeper = Pick<ServingNode, "tree" | "barrier" | "tableWriter">;
 
 /**
  * Rejects writes before they enter the log, if they exceed a quota or contain a zone table that
@@ -51,7 +58,7 @@ export class WriteGate {
   /** Admits or rejects a write, immediately or later, in the order in which writes were offered. */
   offer(write: GatedWrite): void {
     const isPlain = zonesIn(write.command.operation) === undefined;
-    if (!this.#isAsking && isPlain && !this.#isInDoubt(write)) return write.pass();
+    if (!this.#isAsking && isPlain && !this.#isInDoubt(write)) return write.pass(write.command);
     this.#waiting.push(write);
     if (!this.#isAsking) this.#ask();
   }
@@ -65,40 +72,36 @@ export class WriteGate {
     this.#isAsking = true;
     const asked = this.#waiting;
     this.#waiting = [];
-    this.#member.barrier(this.#clock.nowMs() + proofMaxMs, (passed) => {
-      this.#decideAll(asked, passed);
-    });
+    const hasTable = asked.some(({ command }) => zonesIn(command.operation) !== undefined);
+    this.#member.barrier(
+      this.#clock.nowMs() + (hasTable ? tableProofMaxMs : proofMaxMs),
+      (passed) => {
+        this.#decideAll(asked, passed);
+      },
+    );
   }
 
   /** Admits or rejects the writes in order. A zone table write blocks the writes behind it. */
   #decideAll(asked: readonly GatedWrite[], passed: boolean): void {
     for (const [place, write] of asked.entries()) {
       const table = zonesIn(write.command.operation);
-      const { fitOfZones } = this.#member;
-      if (table === undefined || fitOfZones === undefined || this.#isLeftToLog(write, passed)) {
+      const { tableWriter } = this.#member;
+      if (table === undefined || tableWriter === undefined) {
         this.#decide(write, passed);
         continue;
       }
-      void fitOfZones(table, false).then(({ misfits: [fault] }) => {
-        // If another table came first, the caller needs BAD_VERSION, on which it plans again.
-        const isLate = () => this.#member.tree.foresee(write.command)?.code === "BAD_VERSION";
-        if (fault === undefined || (passed && isLate())) this.#decide(write, passed);
-        else write.refuse(unfit(fault));
+      const { command, isOwn = false } = write;
+      const propose = (next: Command) => new Promise<void>((done) => write.pass(next, done));
+      const writing = passed ? tableWriter.write({ command, table, isOwn, propose }) : undefined;
+      void Promise.resolve(writing ?? ("unavailable" as const)).then((refused) => {
+        if (refused === "unavailable") write.postpone();
+        else if (refused !== undefined) write.refuse(refused);
         this.#decideAll(asked.slice(place + 1), passed);
       });
       return;
     }
     this.#isAsking = false;
     if (this.#waiting.length > 0) this.#ask();
-  }
-
-  /**
-   * Whether the tree will refuse a zone table anyway. A caller that may not write the table must
-   * not learn about the zones' contents from the error.
-   */
-  #isLeftToLog({ command }: GatedWrite, passed: boolean): boolean {
-    const refused = this.#member.tree.foresee(command);
-    return refused !== undefined && (passed || refused.code === "PERMISSION_DENIED");
   }
 
   #isInDoubt({ command, mayRefuse }: GatedWrite): boolean {
@@ -115,11 +118,6 @@ export class WriteGate {
     const isInDoubt = passed && this.#isInDoubt(write);
     const refused = isInDoubt ? this.#member.tree.foresee(write.command) : undefined;
     if (refused?.code === "QUOTA_EXCEEDED") write.refuse(refused);
-    else write.pass();
+    else write.pass(write.command);
   }
-}
-
-function unfit({ path, reason }: ZoneViolation): Refused {
-  const message = `the zone table was not changed: ${path}: ${reason}`;
-  return { kind: "failed", code: "BAD_ARGUMENTS", message, hint: "", parts: [] };
 }

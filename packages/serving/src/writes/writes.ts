@@ -27,6 +27,8 @@ export interface UnnumberedWrite extends Pick<
   "operation" | "identities" | "owner" | "request"
 > {
   readonly region: string;
+  /** See `GatedWrite.isOwn`. */
+  readonly isOwn?: boolean;
   /** The trace context of the write. Defaults to "", which means that it is not traced. */
   readonly traceparent?: string | undefined;
 }
@@ -140,11 +142,22 @@ export class Writes {
     const { operation, region } = write;
     const unfit = this.check(operation, region) ?? this.refuseGrowth(operation);
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
-    const pass = (): void => this.enter(write, deadlineAtMs, done);
     // Writes without a session are unordered, so each gets its own gate.
     const gate = this.gate();
-    if (!gate.concerns(write)) return pass();
-    gate.offer({ command: this.#commandOf(write, 0), mayRefuse: () => true, pass, refuse: done });
+    if (!gate.concerns(write)) return this.enter(write, deadlineAtMs, done);
+    gate.offer({
+      command: this.#commandOf(write, 0),
+      isOwn: write.isOwn,
+      mayRefuse: () => true,
+      pass: (command, onEnd) => {
+        this.enter({ ...write, ...command }, deadlineAtMs, (outcome) => {
+          done(outcome);
+          onEnd?.();
+        });
+      },
+      postpone: () => done({ kind: "unavailable" }),
+      refuse: done,
+    });
   }
 
   /** Attempts a write without a session once, and leaves every check to the tree. */

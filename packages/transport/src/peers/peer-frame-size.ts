@@ -86,9 +86,10 @@ function restBytes({ forwardAnswers, liveness, livenessAnswer, traces = [] }: Pe
   const sessions = (liveness?.sessions.length ?? 0) + (liveness?.asked?.length ?? 0);
   const silences = livenessAnswer?.silences?.length ?? 0;
   const ages = livenessAnswer?.ages.length ?? 0;
-  const taken = livenessAnswer?.taken?.length ?? 0;
+  const taken = livenessAnswer?.taken ?? [];
   return (
-    ENVELOPE_BYTES * (ages + taken + traces.length + 1) +
+    ENVELOPE_BYTES * (ages + taken.length + traces.length + 1) +
+    taken.reduce((sum, { differences = [] }) => sum + differences.join().length, 0) +
     ITEM_BYTES * (forwardAnswers.length + sessions + silences)
   );
 }

@@ -107,6 +107,10 @@ export interface TakenPosition {
   readonly index: number;
   /** 1 + the version of the zone table under which the region reported it; 0 if unknown. */
   readonly zonesSeen?: number;
+  /** The leader's own `zonesSeen`, if it is another one and `differences` are known. */
+  readonly zonesCompared?: number;
+  /** The prefixes outside of which the two tables agree. */
+  readonly differences?: readonly string[];
 }
 
 /** An upper bound on a mirror's age. */

@@ -10,10 +10,10 @@ export interface HoldingState extends ResidentState {
 }
 
 /**
- * Drops the zones that a cluster has ceased to store, and requests those that it lacks. No
- * transaction reports the dropped nodes, which still exist at their home.
+ * Drops the zones that a cluster has ceased to store. No transaction reports the dropped nodes,
+ * which still exist at their home. With `copiesWhole`, it requests snapshots for those it gains.
  */
-export function switchHolding(state: HoldingState, zones: ZoneTable): void {
+export function switchHolding(state: HoldingState, zones: ZoneTable, copiesWhole: boolean): void {
   const { holding: now, regions, nodes } = state;
   // The mirror into which a backup is read belongs to no cluster, and keeps every zone.
   if (now.cluster === "") return;
@@ -27,7 +27,7 @@ export function switchHolding(state: HoldingState, zones: ZoneTable): void {
       // A later member of the group may be outside the residency, and would be sent the log.
       if (before.has(root) && now.bars(root)) state.residueIndex = state.appliedIndex;
       if (before.has(root) || !fixed.has(root)) removeBelow({ nodes, fixed }, root, isAway);
-    } else if (!before.has(root) && state.edgeRegion === undefined) {
+    } else if (copiesWhole && !before.has(root)) {
       const { cluster } = now.zones.ownership(root);
       for (const origin of cluster === undefined ? regions : [cluster]) state.copyAnew(origin);
     }

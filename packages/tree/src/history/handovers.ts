@@ -1,6 +1,6 @@
 import { isUncovered, isWithin, type Ownership, type ZoneTable } from "@meridian/zones";
 import type { Position } from "../change.ts";
-import { changedPrefixes } from "../zones/zone-switch.ts";
+import { changedPrefixes } from "../zones/changed-prefixes.ts";
 
 /** A path's change of owner. */
 export interface Handover {
@@ -121,6 +121,39 @@ export class Handovers {
       at: notBeforeMove(positionIn(this.#start, now.cluster), now),
       followed: 0,
     };
+  }
+
+  /** The last owner of an eventual path, and the tree's positions when it ceased to be that. */
+  sharingOf(path: string): { readonly from: string; readonly at: readonly Position[] } | undefined {
+    for (const { zones, positions } of this.#replaced) {
+      const old = zones.ownership(path);
+      if (isUncovered(old)) break;
+      if (old.cluster !== undefined) return { from: old.cluster, at: positions };
+    }
+    return undefined;
+  }
+
+  /**
+   * The positions before which other clusters have nothing for a reader of a path, because it had
+   * no zone below it and one owner, whom the reader has followed. Empty if that is not known.
+   */
+  splitOf(
+    path: string,
+    seen: ReadonlyMap<string, Position>,
+    isSplit: (zones: ZoneTable) => boolean,
+  ): readonly Position[] {
+    const place = this.#replaced.findIndex(({ zones }) => !isSplit(zones));
+    const whole = this.#replaced[place];
+    const { cluster: owner = "" } = whole?.zones.ownership(path) ?? {};
+    const earlier = this.#replaced
+      .slice(place)
+      .find(({ zones }) => isSplit(zones) || zones.ownership(path).cluster !== owner);
+    const [since, known] = [positionIn(earlier?.positions ?? this.#start, owner), seen.get(owner)];
+    if (known?.incarnation !== since.incarnation || known.index <= since.index) return [];
+    // The entry that has replaced the table also creates roots.
+    return (whole?.positions ?? [])
+      .filter(({ cluster }) => cluster !== owner)
+      .map((at) => (at.cluster === this.#tree.cluster ? { ...at, index: at.index - 1 } : at));
   }
 
   /** An index of its owner's log by which a path had last changed hands; 0 if it never has. */

@@ -201,6 +201,29 @@ export class History {
     for (const position of positions) this.raise(position);
   }
 
+  /** Removes the changes of some paths. The archive cannot be edited, so all of it is dropped. */
+  purge(isAway: (path: string) => boolean): void {
+    const kept = this.#kept;
+    for (let page = kept.dropArchived(true); page; page = kept.dropArchived(true)) {
+      this.#begunAfter(page);
+    }
+    const entries: HistoryEntry[] = [];
+    for (let part = kept.read(0); part?.entries[0]; part = kept.read(part.next)) {
+      entries.push(...part.entries);
+    }
+    const floors = [...this.#floors].map(([cluster, floor]) => ({ cluster, ...floor }));
+    const interrupted = [...this.#interrupted];
+    this.reset(this.#localFloor, floors);
+    for (const cluster of interrupted) this.interrupt(cluster);
+    const stays = ({ path }: Change): boolean => !isAway(path);
+    for (const { index, transaction } of entries) {
+      const changes = transaction.changes.filter(stays);
+      const replaced = transaction.replaced?.filter(stays);
+      if (changes.length === 0 && transaction.changes.length > 0) continue;
+      this.add(index, { ...transaction, changes, ...(replaced && { replaced }) });
+    }
+  }
+
   /**
    * Returns the retained transaction that last changed a path in an eventual zone, or an implicitly
    * created node in any zone. Returns undefined if none is retained.

@@ -8,6 +8,7 @@ import {
   hashText,
   newHash,
 } from "./hash.ts";
+import type { NodeTally } from "./node-tally.ts";
 import type { Znode } from "./znode.ts";
 
 /**
@@ -20,6 +21,8 @@ const unhashedMax = 16_384;
  * millisecond.
  */
 const broughtUp = 1_024;
+/** Maximum number of tallies, each of which sees every change. */
+const talliesMax = 8;
 
 /**
  * Maintains the sum of all node hashes. The same nodes give the same sum, regardless of insertion
@@ -29,11 +32,17 @@ const broughtUp = 1_024;
 export class NodeDigest {
   readonly #unhashed = new Set<Znode>();
   readonly #sum: Hash = { low: 0, high: 0 };
+  readonly #tallies = new Map<string, NodeTally>();
 
-  /**
-   * Marks a node's hash as outdated. Must be called before a node changes and after it is added.
-   */
+  /** Marks a node's hash as outdated. Must be called before a node changes. */
   change(node: Znode): void {
+    if (node.unhashed) return;
+    if (this.#tallies.size > 0) for (const tally of this.#tallies.values()) tally.subtract(node);
+    this.add(node);
+  }
+
+  /** Must be called after a node is added. */
+  add(node: Znode): void {
     if (node.unhashed) return;
     this.#sum.low = (this.#sum.low - node.hashLow) | 0;
     this.#sum.high = (this.#sum.high - node.hashHigh) | 0;
@@ -81,6 +90,18 @@ export class NodeDigest {
     return { ...this.#sum };
   }
 
+  /**
+   * Returns a tally, which `count` makes unless it is kept. It is kept until that has cost more
+   * than counting again. All hashes must be current.
+   */
+  tally(name: string, count: () => NodeTally): NodeTally {
+    const tally = this.#tallies.get(name) ?? count();
+    tally.unread = 0;
+    const bySize = [...this.#tallies.set(name, tally)].sort(([, a], [, b]) => b.nodes - a.nodes);
+    for (const [smallest] of bySize.slice(talliesMax)) this.#tallies.delete(smallest);
+    return tally;
+  }
+
   /** Updates the `count` oldest outdated hashes. */
   #bringUp(count: number): void {
     let left = count;
@@ -98,11 +119,16 @@ export class NodeDigest {
     node.hashHigh = hash.high;
     node.unhashed = false;
     addHash(this.#sum, hash);
+    if (this.#tallies.size === 0) return;
+    for (const [name, tally] of this.#tallies) {
+      tally.add(node);
+      if ((tally.unread += 1) > tally.nodes) this.#tallies.delete(name);
+    }
   }
 }
 
 /** Hashes a node's own state. Its children are hashed separately. */
-function hashOf(node: Znode): Hash {
+export function hashOf(node: Znode, nextSequence: number = node.nextSequence): Hash {
   const hash = newHash();
   const { mode, owner, ttlMs, stamp, vector, merged, acl, fencingToken } = node.traits;
   hashText(hash, node.path);
@@ -116,7 +142,7 @@ function hashOf(node: Znode): Hash {
   hashNumber(hash, node.version);
   hashNumber(hash, node.cversion);
   hashNumber(hash, node.aversion);
-  hashNumber(hash, node.nextSequence);
+  hashNumber(hash, nextSequence);
   hashNumber(hash, owner ?? 0);
   hashNumber(hash, ttlMs);
   if (fencingToken !== undefined) hashNumber(hash, fencingToken);

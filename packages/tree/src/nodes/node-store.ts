@@ -8,6 +8,7 @@ import { invariant } from "../invariant.ts";
 import { KeyOrder } from "../keys/key-order.ts";
 import { NodeDigest } from "./node-digest.ts";
 import { NodeMap } from "./node-map.ts";
+import type { NodeTally } from "./node-tally.ts";
 import { NodeView } from "./node-view.ts";
 import type { PlainNode } from "./plain-node.ts";
 import { QuotaMeter } from "../quotas/quota-meter.ts";
@@ -136,7 +137,7 @@ export class NodeStore {
     else this.#fresh.add(node, node.data);
     this.#join(node);
     this.#nodes.add(node);
-    this.#digest.change(node);
+    this.#digest.add(node);
     if (node.owner !== undefined) this.#own(node, node.owner);
     const { acl } = node;
     if (acl === undefined) return;
@@ -154,7 +155,7 @@ export class NodeStore {
     this.#join(node);
     if (node.parent === undefined) {
       this.#nodes.add(node);
-      this.#digest.change(node);
+      this.#digest.add(node);
       return;
     }
     this.#nodes.defer(node);
@@ -286,6 +287,12 @@ export class NodeStore {
   hash(): Hash {
     this.catchUp(Infinity);
     return this.#digest.sum();
+  }
+
+  /** See `NodeDigest.tally`. */
+  tally(name: string, count: () => NodeTally): NodeTally {
+    this.hash();
+    return this.#digest.tally(name, count);
   }
 
   #join(node: Znode): void {

@@ -3,7 +3,6 @@ import {
   accessPath,
   faultOfAcks,
   isUncovered,
-  type Moving,
   type Ownership,
   parentOf,
   parseZones,
@@ -36,7 +35,7 @@ import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
 import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
-import { faultOfStranded } from "../zones/stranded-writes.ts";
+import { faultOfStranded } from "../earlier/stranded-writes.ts";
 
 /**
  * Maximum total path size of the ancestors that one command may create. It grows with the square of
@@ -128,7 +127,7 @@ export function addToNode(
  * that most writes pass.
  */
 function refuseOwnership(state: State, path: string, ownership: Ownership): Failure | undefined {
-  const isOwn = ownership.cluster === state.cluster && ownership.zone.moving === undefined;
+  const isOwn = ownership.cluster === state.cluster && !state.zones.isMoving;
   return isOwn && !isUncovered(ownership) ? undefined : refuseForeign(state, path, ownership);
 }
 
@@ -208,10 +207,10 @@ export function refuseForeign(
   }
   const { cluster, zone } = ownership;
   if (cluster === state.cluster) {
-    return zone.moving === undefined ? undefined : refuseMoving(path, zone.moving);
+    return refuseClosed(state, path, zone);
   }
   if (cluster === undefined && !state.holding.isGroup) {
-    if (state.mayKeep(path)) return zone.moving && refuseMoving(path, zone.moving);
+    if (state.mayKeep(path)) return refuseClosed(state, path, zone);
     return {
       code: "MOVED",
       message: `${zone.prefix} is not allowed in ${state.cluster}`,
@@ -223,11 +222,12 @@ export function refuseForeign(
   return { code: "MOVED", message: `${message}, not ${state.cluster}`, hint: cluster ?? "" };
 }
 
-/** Returns the refusal for a write in a moving zone. The write can be retried after the move. */
-function refuseMoving(path: string, { to }: Moving): Failure {
+/** Returns the refusal for a write in a closed range. It can be retried after the handover. */
+function refuseClosed({ zones }: State, path: string, { moving }: Zone): Failure | undefined {
+  if (!zones.isClosed(path)) return undefined;
   return {
     code: "MOVED",
-    message: `${quote(path)} is in a zone that is moving to ${to || "a home"}`,
+    message: `${quote(path)} is in a zone that is moving to ${moving?.to || "a home"}`,
     hint: "",
   };
 }
@@ -528,7 +528,12 @@ function refuseValue(
 function faultOfZones(state: State, data: Uint8Array): string | undefined {
   const table = parseZones(utf8Text(data));
   if (typeof table === "string") return table;
-  return faultOfTable(state, table) ?? faultOfStranded(state, table);
+  const fault = faultOfTable(state, table);
+  if (fault !== undefined) return fault;
+  const { epoch } = state.zones.placements;
+  if (epoch === 0) return faultOfStranded(state, table);
+  if (table.placements.epoch > epoch) return undefined;
+  return "this write of the zone table has not been through a handover: use `meridian zone put`";
 }
 
 /** Checks a new quota table. Bytes that are not text must not be mistaken for an empty table. */

@@ -1,6 +1,7 @@
 import { isWithin, type ZoneTable } from "@meridian/zones";
 import type { Change, Position } from "../change.ts";
 import { addHash, finishHash, type Hash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
+import type { Lacks } from "../ranges/lacks.ts";
 
 /** The two kinds of zones in a copy: those that its origin owns, and the eventual zones. */
 export type Share = "mirrored" | "merged";
@@ -45,6 +46,7 @@ interface Zoned {
   readonly appliedIndex: number;
   readonly zones: ZoneTable;
   readonly fixed: ReadonlySet<string>;
+  readonly lacks: Lacks;
 }
 
 /** Estimated memory of a difference without its path and data. Changing it needs an ability. */
@@ -55,7 +57,7 @@ const differenceBytes = 512;
  * readers see the old state until the last part replaces it in one step.
  */
 export class Copies {
-  /** Whether any share has been torn since the tree was created or restored. */
+  /** Whether any share or range has been torn since the tree was created or restored. */
   hasTorn = false;
   readonly #tree: Zoned;
   readonly #progress = new Map<string, CopyProgress>();
@@ -140,6 +142,15 @@ export class Copies {
    * now. With `isDeep`, the paths below count too. No reader may see a torn path.
    */
   tornAt(
+    path: string,
+    isDeep: boolean,
+    index: number = this.#tree.appliedIndex,
+  ): string | undefined {
+    return this.mixedAt(path, isDeep, index) ?? this.#tree.lacks.originAt(path, isDeep, index);
+  }
+
+  /** Like `tornAt`, but only for copies of whole clusters, and not for ranges that are lacking. */
+  mixedAt(
     path: string,
     isDeep: boolean,
     index: number = this.#tree.appliedIndex,

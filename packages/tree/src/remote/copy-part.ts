@@ -66,7 +66,7 @@ export function faultOfPart({ copies }: State, seed: SeedRemote): string | undef
  *
  * Suppose a part of a zone has moved to a group, come back and lost its entry meanwhile. Neither
  * table shows that, and its writes in the group are in no stream that this cluster accepts. So on
- * a platform with groups, the other homes are copied anew.
+ * a platform with groups, the other homes are copied anew, unless the tables have epochs.
  */
 function applyTable(
   state: State,
@@ -75,10 +75,10 @@ function applyTable(
   table: readonly Difference[],
 ): readonly Transaction[] {
   const version = (): number => state.nodes.get(zonesPath)?.version ?? 0;
-  const before = version();
+  const [before, { epoch }] = [version(), state.zones.placements];
   const applied = apply(state, timeMs, seed, table);
   const { holding, zones, regionList, fixed } = state;
-  if (version() - before < tablesPerReturn) return applied;
+  if (epoch > 0 || version() - before < tablesPerReturn) return applied;
   if (!holding.isSelective && regionList.every(({ voters }) => !voters)) return applied;
   for (const root of fixed) {
     const { cluster = seed.origin } = zones.ownership(root);

@@ -1,6 +1,7 @@
 import { rulesInForce } from "../access/rules-in-force.ts";
 import type { Change, Position, Transaction } from "../change.ts";
 import type { Draft } from "../nodes/draft.ts";
+import type { Lack } from "../ranges/lacks.ts";
 import type { Applied } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { switchRegions } from "../zones/region-switch.ts";
@@ -17,12 +18,18 @@ export function mirrorTransaction(state: State, transaction: Transaction): Appli
   const draft = state.draft(index, timeMs);
   if (index !== 0) mirrorChanges(state, draft, changes);
   else flaggingSkips(state, draft, changes, () => mirrorChanges(state, draft, changes));
+  if (state.lacks.all.length > 0 && draft.zonesChanged) {
+    // With the table, the region has emptied ranges whose last changes it had missed.
+    const lacking = changes.filter(({ path }) => state.lacks.at(path, false));
+    draft.flagSkips(new Set(lacking.map(({ path }) => path)));
+  }
   // Transactions before the next `mirrorProgress` belong after the current index.
   const source = { origin, incarnation, index, timeMs, isKept: changes.length === 0 };
   const applied = state.finish(draft, source, state.appliedIndex + 1);
   const position = { cluster: origin, incarnation, index };
   if (index === 0) {
-    state.history.interrupt(origin);
+    // A part of a range leaves a gap in that range alone.
+    if (incarnation > 0) state.history.interrupt(origin);
   } else {
     if (state.history.isInterrupted(origin)) state.history.resume(position);
     else state.history.begin({ ...position, index: index - 1 });
@@ -60,6 +67,23 @@ export function mirrorProgress(state: State, index: number, cursors: Iterable<Po
     state.history.begin(position);
   }
   if (isFirst) state.resetHistory();
+}
+
+/** Takes over the lacks of the upstream region. See `TreeRanges.mirrorLacks`. */
+export function mirrorLacks(
+  { lacks, cursors, appliedIndex }: State,
+  told: readonly Lack[],
+  isAll: boolean,
+): void {
+  if (lacks.all.length + told.length === 0) return;
+  const isTold = (it: Lack) =>
+    told.some(({ prefix, origin }) => it.prefix === prefix && it.origin === origin);
+  const others = lacks.all.filter((lack) => !isTold(lack));
+  lacks.set(isAll ? told : [...others, ...told]);
+  for (const { prefix, origin: cluster } of isAll ? others : []) {
+    const until = cursors.get(cluster) ?? { cluster, incarnation: 0, index: 0 };
+    lacks.noteGap({ prefix, until, index: appliedIndex, timeMs: 0 });
+  }
 }
 
 /** The position up to which the mirror has a cluster's history. */

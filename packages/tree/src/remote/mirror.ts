@@ -1,4 +1,11 @@
-import { comparePaths, globalCluster, isUncovered, mayHold, type Ownership } from "@meridian/zones";
+import {
+  comparePaths,
+  globalCluster,
+  isUncovered,
+  mayHold,
+  type Ownership,
+  zonesPath,
+} from "@meridian/zones";
 import type { Change, Transaction } from "../change.ts";
 import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
@@ -17,14 +24,29 @@ type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
  */
 export function takeTransaction(state: State, draft: Draft, transaction: Transaction): void {
   const { origin, index } = transaction;
+  const isPlaced = state.zones.placements.epoch > 0;
   for (const change of transaction.changes) {
     if (draft.zonesChanged && followsFromMove(state, origin, change)) continue;
     const rule = ruleFor(state, origin, change);
+    if (isPlaced && isVoid(state, transaction, change, rule)) continue;
     if (rule === "merge") mergeChange(state, draft, change);
     else if (rule === "mirror" && !isSuperseded(state, transaction, change))
       mirrorChange(state, draft, change);
     else if (state.completeAfter.has(origin)) state.completeAfter.set(origin, index);
   }
+}
+
+/** Whether the state that a handover or a copy brings includes a change. */
+function isVoid(
+  { zones, lacks }: State,
+  made: Transaction,
+  { path, stat }: Change,
+  rule: ReturnType<typeof ruleFor>,
+): boolean {
+  // Each cluster makes the roots of a table on its own.
+  if (rule === undefined && stat.mzxid === 0) return true;
+  if (zones.isReleased(path, made.origin, made)) return true;
+  return rule === "mirror" && lacks.all.length > 0 && path !== zonesPath && lacks.awaits(path);
 }
 
 /**
@@ -184,7 +206,7 @@ function ruleFor(state: State, origin: string, change: Change): "mirror" | "merg
  * either deleted or never replicated to the origin.
  */
 function missingFrom(state: State, seed: SeedRemote): readonly Znode[] {
-  const { origin, afterPath, toPath, nodes, replaces = false } = seed;
+  const { origin, afterPath, toPath, nodes, replaces = false, uncopied = [] } = seed;
   const present = new Set(nodes.map(({ path }) => path));
   const missing: Znode[] = [];
   state.nodes.walk(afterPath === "" ? undefined : afterPath, (node) => {
@@ -194,7 +216,9 @@ function missingFrom(state: State, seed: SeedRemote): readonly Znode[] {
     const ownership = state.zones.ownership(path);
     const isCovered =
       ownership.cluster === undefined
-        ? replaces && isHeldBy(ownership, origin)
+        ? replaces &&
+          isHeldBy(ownership, origin) &&
+          !uncopied.some((it) => state.zones.isInRange(it, path))
         : ownership.cluster === origin && !isUncovered(ownership);
     if (isCovered) missing.push(node);
     return true;

@@ -4,6 +4,7 @@ import type { Change, Transaction } from "../change.ts";
 import type { Command, Operation } from "../command.ts";
 import { faultOfPart, takePart } from "./copy-part.ts";
 import { takeSeed, takeTransaction } from "./mirror.ts";
+import { takeRangePart } from "../ranges/range-copy.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
 
@@ -24,7 +25,8 @@ export function applyRemote(
   const { timeMs } = command;
   const fault =
     faultOfCursor(state, operation) ??
-    faultOfTransactions(state, operation, boundsOf(command).path);
+    faultOfTransactions(state, operation, boundsOf(command).path) ??
+    (operation.range && faultOfPaths(state, operation.range.nodes, boundsOf(command).path));
   if (fault !== undefined) return refused(index, fault);
   const { origin, incarnation, from, to } = operation;
   // Members running earlier releases do not track `completeAfter`.
@@ -43,7 +45,9 @@ export function applyRemote(
       return { ...unchanged(index), transactions: taken };
     }
   }
-  state.cursors.set(origin, { cluster: origin, incarnation, index: to });
+  const position = { cluster: origin, incarnation, index: to };
+  state.cursors.set(origin, position);
+  if (operation.range) taken.push(...takeRangePart(state, timeMs, position, operation.range));
   return { ...unchanged(index), transactions: taken };
 }
 
@@ -73,6 +77,11 @@ export function seedRemote(
   const source = { origin, incarnation, timeMs, index: position.index, isKept };
   const end = state.finish(state.draft(index, timeMs), source, index);
   state.copies.end(origin, index);
+  state.lacks.end(
+    state.lacks.all.filter((lack) => lack.origin === origin),
+    position,
+    timeMs,
+  );
   state.history.resume(position);
   state.cursors.set(origin, position);
   if (command.hasEarlierMerges !== true) state.completeAfter.set(origin, position.index);

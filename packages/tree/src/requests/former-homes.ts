@@ -1,4 +1,4 @@
-import { isWithin, type ZoneTable } from "@meridian/zones";
+import { isWithin, planChange, type ZoneTable } from "@meridian/zones";
 import { requestKeptMs, type RequestTable } from "./request-table.ts";
 
 /** A cluster that a zone has recently left, and that may have applied writes with request ids. */
@@ -32,6 +32,7 @@ export class FormerHomes {
 export interface RememberingState {
   readonly cluster: string;
   readonly zones: ZoneTable;
+  readonly regions: readonly string[];
   readonly requests: RequestTable;
   readonly formerHomes: FormerHomes;
 }
@@ -62,5 +63,31 @@ export function noteFormerHomes(state: RememberingState, before: ZoneTable, time
       `${zone.home} has taken over the zone, and may not have the write`,
     );
   }
-  formerHomes.all = homes;
+  formerHomes.all = [
+    ...homes,
+    ...homesOfEmptied(before, zones, timeMs + requestKeptMs),
+    ...formerWriters(state, before, timeMs + requestKeptMs),
+  ];
+}
+
+/** The former owners of the used ranges that a table hands over empty. */
+function homesOfEmptied(before: ZoneTable, now: ZoneTable, untilMs: number): readonly FormerHome[] {
+  return now.placements.ranges.flatMap(({ prefix, acquired = 0, roots = [] }) => {
+    if (acquired <= before.placements.epoch || roots.length === 0) return [];
+    const { cluster } = before.ownership(prefix);
+    return cluster === undefined ? [] : { prefix, cluster, isLost: false, untilMs };
+  });
+}
+
+/** The regions of eventual ranges whose callers may come to this cluster from now on. */
+function formerWriters(
+  { cluster: own, zones, regions }: RememberingState,
+  old: ZoneTable,
+  untilMs: number,
+): readonly FormerHome[] {
+  return planChange(old, zones, regions).flatMap(({ path: prefix, before, writers, releasing }) => {
+    if (before.cluster !== undefined) return [];
+    const formers = writers.includes(own) ? releasing : writers;
+    return formers.map((cluster) => ({ prefix, cluster, isLost: false, untilMs }));
+  });
 }

@@ -26,6 +26,7 @@ export function digestOf(state: State): string {
   addHash(merged, state.provisional.hash());
   addHash(merged, state.authorities.hash());
   addHash(merged, state.copies.hash());
+  addHash(merged, state.lacks.hash());
   addHash(merged, state.requests.hash());
   for (const part of [nodes.hash(), sessions.hash(), merged, hashOf(cursors), quotas]) {
     hashNumber(hash, part.low);

@@ -99,6 +99,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
   for (const authority of header.authorities ?? []) state.authorities.restore(authority);
   state.authorities.jumps = header.jumps ?? [];
   state.formerHomes.all = header.formerHomes ?? [];
+  state.lacks.set(header.lacks ?? []);
 }
 
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {

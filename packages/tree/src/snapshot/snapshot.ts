@@ -7,6 +7,7 @@ import type { ProvisionalWrite } from "../provisional/provisional-writes.ts";
 import type { Loss } from "../zones/journal.ts";
 import type { NodeRecord, NodeSink } from "../nodes/node-view.ts";
 import type { QuotaRecord } from "../quotas/quota-meter.ts";
+import type { Lack } from "../ranges/lacks.ts";
 import type { CopyRecord } from "../remote/copies.ts";
 import type { FormerHome } from "../requests/former-homes.ts";
 import type { RememberedRequest } from "../requests/request-table.ts";
@@ -32,6 +33,8 @@ export interface HeaderRecord {
   readonly jumps?: Jumps;
   /** See `FormerHomes`. Empty if absent. */
   readonly formerHomes?: readonly FormerHome[];
+  /** See `Lacks`. Empty if absent. */
+  readonly lacks?: readonly Lack[];
 }
 
 /**
@@ -139,6 +142,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
       ...(authorities.length > 0 && { authorities }),
       ...(jumps.length > 0 && { jumps }),
       ...(state.formerHomes.all.length > 0 && { formerHomes: state.formerHomes.all }),
+      ...(state.lacks.all.length > 0 && { lacks: state.lacks.all }),
     },
     quotas: nodes.quotas.records(),
     sessions: sessions.records(),

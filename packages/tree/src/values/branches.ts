@@ -66,8 +66,8 @@ function compare(state: State, step: Comparison): boolean | Failure {
  * home. Its zxids are not the revisions that doors show, and members need not agree on those.
  */
 function refuseUndecidable(state: State, { test }: Comparison, path: string): Failure | undefined {
-  const { cluster, zone } = state.zones.ownership(path);
-  const hasMoved = (zone.moved ?? zone.fence) !== undefined;
+  const { cluster } = state.zones.ownership(path);
+  const hasMoved = state.zones.hasMovedAt(path);
   if (cluster === state.cluster && !(hasMoved && isOfRevision(test))) return undefined;
   return { code: "BAD_VERSION", message: `${state.cluster} cannot compare ${quote(path)}` };
 }

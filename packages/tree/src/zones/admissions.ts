@@ -7,6 +7,8 @@ interface Admission {
   readonly before: readonly string[];
   /** Regions that may hold the zone now; undefined means all. */
   readonly now: readonly string[] | undefined;
+  /** Whether the table has an epoch, so that clusters ask for the zone themselves. */
+  readonly isPlaced: boolean;
 }
 
 const admissionsMax = 1_000;
@@ -35,7 +37,7 @@ export class Admissions {
       const old = before.ownership(prefix).zone.residency;
       const now = after.ownership(prefix).zone.residency;
       if (old === undefined || now?.every((region) => old.includes(region)) === true) continue;
-      made.push({ index, before: old, now });
+      made.push({ index, before: old, now, isPlaced: after.placements.epoch > 0 });
     }
     this.#all = [...this.#all, ...made].slice(-admissionsMax);
   }
@@ -44,8 +46,9 @@ export class Admissions {
    * Whether a region that has followed up to `index` is missing data that it is now allowed to
    * hold.
    */
-  lacks(region: string, index: number): boolean {
+  lacks(region: string, index: number, fetches: boolean): boolean {
     return this.#all.some((one) => {
+      if (fetches && one.isPlaced) return false;
       if (one.index <= index || one.before.includes(region)) return false;
       return one.now === undefined || one.now.includes(region) || one.now.includes(regionTemplate);
     });

@@ -40,13 +40,14 @@ export interface ResidentState {
   readonly requests: RequestTable;
   readonly history: History;
   residueIndex: number;
+  evictedIndex: number;
   /** Whether a path's zone allows its data in this region. */
   mayKeep(path: string): boolean;
 }
 
 /**
- * Removes what the current zone table no longer permits in this region. Returns true if the region
- * may have sent such data to followers, whose history must then restart.
+ * Removes what the current zone table no longer permits in this region. Returns true if the history
+ * has such data and must restart; see `purgeHistory`.
  *
  * The log entries remain. `State.residueIndex` signals the replica to drop them, by taking a
  * snapshot without this data and deleting the log before it.
@@ -64,7 +65,20 @@ export function evict(state: ResidentState, before: ZoneTable): boolean {
   // Watchers of these paths must move from the edge to its region, even if there was no data yet.
   let isFound = state.isAtEdge;
   for (const root of roots) isFound = removeBelow(state, root, isAway) || isFound;
-  return isFound || roots.some((root) => isInHistory(state, root));
+  return (
+    (isFound || roots.some((root) => isInHistory(state, root))) && !purgeHistory(state, isAway)
+  );
+}
+
+/**
+ * Removes evicted paths from the history, so that readers of other zones can resume. Returns false
+ * on an edge, and under the tables of earlier releases, whose mirrors rely on a restart.
+ */
+function purgeHistory(state: ResidentState, isAway: (path: string) => boolean): boolean {
+  if (state.founding === undefined || state.zones.placements.epoch === 0) return false;
+  state.history.purge(isAway);
+  state.evictedIndex = state.appliedIndex;
+  return true;
 }
 
 /**
@@ -86,7 +100,7 @@ function evictFromGroup(state: ResidentState, before: ZoneTable): boolean {
   if (holding.isSelective || hasLeft) forgetResults(state, isAway, holding.cluster);
   // Every cluster has the blank root of every zone.
   const isData = ({ path, stat }: Change): boolean => stat.mzxid !== 0 && isAway(path);
-  return roots.some((root) => isInHistory(state, root, isData));
+  return roots.some((root) => isInHistory(state, root, isData)) && !purgeHistory(state, isAway);
 }
 
 function forgetResults(state: ResidentState, isAway: (path: string) => boolean, place: string) {

@@ -1,5 +1,12 @@
 import { utf8Text } from "@meridian/merge";
-import { globalCluster, parseZones, tablesPath, zonesPath, type ZoneTable } from "@meridian/zones";
+import {
+  globalCluster,
+  parseZones,
+  tablesPath,
+  tableText,
+  zonesPath,
+  type ZoneTable,
+} from "@meridian/zones";
 import type { Operation } from "../command.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
@@ -12,10 +19,11 @@ type Growth = Extract<Operation, { kind: "grow" }>;
  * Returns the zone table that the global tier stores after taking it over from a standalone region.
  * The system tables become strict, and all other paths keep their owners.
  */
-export function zonesHandedOver({ zones }: Pick<ZoneTable, "zones">): string {
+export function zonesHandedOver({ zones, placements }: ZoneTable): string {
   const strict = { prefix: tablesPath, consistency: "strict", home: "", conflict: "lww" };
   const others = zones.filter(({ prefix }) => !`${prefix}/`.startsWith(`${tablesPath}/`));
-  return JSON.stringify([...others, { ...strict, replicate: "all" }]);
+  const tables = { ...strict, replicate: "all" };
+  return tableText([...others, tables], placements);
 }
 
 /**

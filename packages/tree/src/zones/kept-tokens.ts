@@ -1,4 +1,4 @@
-import { fenceOf, tokenAt, type Zone, type ZoneTable } from "@meridian/zones";
+import { tokenAt, type Zone, type ZoneTable } from "@meridian/zones";
 import type { Draft } from "../nodes/draft.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 
@@ -34,8 +34,8 @@ export function keepTokens(
     if (fencingToken !== undefined || !(isHome || goesOn(now.zone))) continue;
     const token =
       isHome && old.cluster === cluster
-        ? ownToken(owner, czxid, old.zone, now.zone)
-        : movedToken(czxid, now.zone);
+        ? ownToken(owner, czxid, before.fenceAt(path), zones.fenceAt(path))
+        : movedToken(czxid, now.zone, before.placementAt(path) && before.fenceAt(path));
     if (token !== undefined) draft.keepToken(node, token);
   }
 }
@@ -44,16 +44,23 @@ export function keepTokens(
  * Returns the token of a node that this cluster created at `index`, if its zone's offset is
  * changing.
  */
-function ownToken({ incarnation }: Owner, index: number, old: Zone, now: Zone): number | undefined {
-  return fenceOf(old) === fenceOf(now) ? undefined : tokenAt({ incarnation, index }, fenceOf(old));
+function ownToken(
+  { incarnation }: Owner,
+  index: number,
+  old: number,
+  now: number,
+): number | undefined {
+  return old === now ? undefined : tokenAt({ incarnation, index }, old);
 }
 
 /**
  * Returns the token of a node that the zone's former home created at `index`, if the zone has
  * moved.
  */
-function movedToken(index: number, { moved }: Zone): number | undefined {
-  return moved && tokenAt({ incarnation: moved.incarnation, index }, moved.fenceBefore ?? 0);
+function movedToken(index: number, { moved }: Zone, fence: number | undefined): number | undefined {
+  return (
+    moved && tokenAt({ incarnation: moved.incarnation, index }, fence ?? moved.fenceBefore ?? 0)
+  );
 }
 
 /**
@@ -68,7 +75,7 @@ export function fetchTokens(mirror: Owner, before: ZoneTable): void {
     const [old, now] = [before.ownership(path), zones.ownership(path)];
     const { cluster = "" } = now;
     if (fencingToken !== undefined || old.cluster !== cluster) continue;
-    if (fenceOf(old.zone) !== fenceOf(now.zone) && completeAfter.has(cluster))
+    if (before.fenceAt(path) !== zones.fenceAt(path) && completeAfter.has(cluster))
       mirror.copyAnew(cluster);
   }
 }

@@ -5,7 +5,6 @@ import { fixRoots, type ZonedState } from "./zone-switch.ts";
 /** The part of a cluster's state that depends on the list of regions, and the list itself. */
 interface ListedState extends ZonedState {
   regionList: readonly RegionEntry[];
-  isRemoved(region: string): boolean;
 }
 
 /**

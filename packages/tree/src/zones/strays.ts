@@ -31,5 +31,5 @@ export function isStray(
   const ownership = zones.ownership(path);
   if (owner === undefined || ownership.cluster !== cluster) return false;
   const isKnown = sessions.get(owner) !== undefined || sessions.isEnding(owner);
-  return ownership.zone.moved !== undefined && !isKnown;
+  return !isKnown && (ownership.zone.moved ?? zones.placementAt(path)?.hasMoved) !== undefined;
 }

@@ -1,4 +1,4 @@
-import { regionTemplate, type ZoneTable } from "@meridian/zones";
+import { groupsPath, isWithin, overlap, regionTemplate, type ZoneTable } from "@meridian/zones";
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import {
   addHash,
@@ -9,7 +9,10 @@ import {
   hashText,
   hexOf,
   newHash,
+  subtractHash,
 } from "../nodes/hash.ts";
+import { hashOf } from "../nodes/node-digest.ts";
+import { NodeTally, ownHash } from "../nodes/node-tally.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import type { SessionTable } from "../sessions/session-table.ts";
@@ -34,30 +37,54 @@ export interface ZoneDigest {
 }
 
 /**
- * Summarizes the contents of the zone that contains a path, excluding nested zones. It visits every
- * node but reads the data of only a few, because node hashes are cached.
+ * Summarizes the contents of the zone that contains a path, excluding nested zones. Of several
+ * calls, only the first visits its nodes. `sealed` is the table under which the homes compare.
  */
-export function digestZone(state: DigestedState, path: string): ZoneDigest {
-  const { zones, nodes, fixed, sessions } = state;
-  const { zone } = zones.ownership(path);
-  nodes.hash();
-  const sum: Hash = { low: 0, high: 0 };
-  const found = { nodes: 0, bytes: 0, ephemerals: 0, strangers: 0 };
-  const visit = (node: Znode): boolean => {
-    if (zones.ownership(node.path).zone === zone) {
-      addHash(sum, fixed.has(node.path) ? hashOfRoot(node) : hashKept(node));
-      found.nodes += 1;
-      found.bytes += node.dataLength;
-      if (node.owner !== undefined) {
-        found.ephemerals += 1;
-        if (sessions.get(node.owner) === undefined) found.strangers += 1;
-      }
-    }
-    return true;
+export function digestZone(
+  state: DigestedState,
+  path: string,
+  sealed: ZoneTable = state.zones,
+): ZoneDigest {
+  const { nodes, fixed, sessions } = state;
+  const [tally, hasEpoch] = [tallyOf(state, path), sealed.placements.epoch > 0];
+  const sum = { ...(hasEpoch ? tally.sum : tally.ownSum) };
+  for (const root of [...fixed].filter(tally.includes).flatMap((it) => nodes.get(it) ?? [])) {
+    subtractHash(sum, hasEpoch ? tally.hashOf(root) : ownHash(root));
+    addHash(sum, hashOfRoot(root));
+  }
+  const ephemerals = nodes.ephemerals().filter((node) => tally.includes(node.path));
+  return {
+    digest: hexOf(sum),
+    nodes: tally.nodes,
+    bytes: tally.bytes,
+    ephemerals: ephemerals.length,
+    strangers: ephemerals.filter(({ owner = 0 }) => sessions.get(owner) === undefined).length,
   };
-  const root = nodes.get(topOf(zone.prefix, path));
-  if (root !== undefined && visit(root)) visitBelow(root, visit);
-  return { digest: hexOf(sum), ...found };
+}
+
+/**
+ * A mirror's sequence counters may be higher, for example at a home that was lost, and no copy
+ * lowers them. Under a table without an epoch they count all the same, as in earlier releases.
+ */
+function tallyOf({ zones, nodes }: DigestedState, path: string): NodeTally {
+  const { zone } = zones.ownership(path);
+  const top = topOf(zone.prefix, path);
+  const borders = zones.zones.map(({ prefix }) => prefix).filter((it) => overlap(it, top));
+  const hasRecords = zones.usesGroups && overlap(groupsPath, top);
+  const name = JSON.stringify([top, zone.prefix, borders.sort(), hasRecords]);
+  return nodes.tally(name, () => {
+    const tally = new NodeTally(
+      (it) => isWithin(it, top) && zones.ownership(it).zone === zone,
+      (node) => (node.nextSequence > 0 ? hashOf(node, 0) : undefined),
+    );
+    const visit = (node: Znode): boolean => {
+      tally.add(node);
+      return true;
+    };
+    const root = nodes.get(top);
+    if (root !== undefined && visit(root)) visitBelow(root, visit);
+    return tally;
+  });
 }
 
 /**
@@ -70,10 +97,6 @@ function topOf(prefix: string, path: string): string {
   const parts = path.split("/").slice(0, prefix.split("/").length);
   const place = parts.indexOf(regionTemplate);
   return (place === -1 ? parts : parts.slice(0, place)).join("/") || "/";
-}
-
-function hashKept({ hashLow: low, hashHigh: high }: Znode): Hash {
-  return { low, high };
 }
 
 /**

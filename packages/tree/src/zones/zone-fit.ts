@@ -5,8 +5,12 @@ import {
   expandPrefix,
   globalCluster,
   isWithin,
+  numbersOf,
+  parentOf,
   planChange,
   regionTemplate,
+  rootNumbers,
+  type RootState,
   tablesPath,
   type ZoneTable,
 } from "@meridian/zones";
@@ -25,6 +29,16 @@ interface RangeSize {
   readonly path: string;
   readonly nodes: number;
   readonly bytes: number;
+  /** The nodes that are no data, but have been used. */
+  readonly roots: readonly UsedRoot[];
+  /** If the range is empty: none of its nodes was created at a later index. */
+  readonly usedIndex: number;
+}
+
+interface UsedRoot {
+  readonly path: string;
+  readonly stat?: Omit<RootState, "path"> | undefined;
+  readonly isGuarded: boolean;
 }
 
 /** How data fits a proposed zone table. */
@@ -35,6 +49,12 @@ export interface ZoneFit {
 }
 
 const violationsMax = 10;
+/** The policies whose values the recipes store differently under any other. */
+const misreadings: Readonly<Record<string, string>> = {
+  counter: "the counter would read 0",
+  set: "the set would be empty",
+  map: "the map would be empty",
+};
 
 /** The reason for a node whose owner would change without a move. */
 export const unmoved =
@@ -52,7 +72,7 @@ export function zoneFit(state: State, table: ZoneTable): ZoneFit {
   const sizes = ranges.flatMap((range) => {
     if (!concernsData(range) || !range.writers.includes(state.cluster)) return [];
     const { path, before, after } = range;
-    const size = { path, nodes: 0, bytes: 0 };
+    const size = { path, nodes: 0, bytes: 0, roots: [] as UsedRoot[] };
     const open = nodesAt(state, path).filter((it) => it.path === path || !roots.has(it.path));
     for (const node of open) {
       const isInside =
@@ -60,15 +80,47 @@ export function zoneFit(state: State, table: ZoneTable): ZoneFit {
         table.ownership(node.path).zone === after.zone;
       if (!isInside) continue;
       node.children?.visit(undefined, (child) => open.push(child) > 0);
-      if (isImplied(node, implied)) continue;
+      if (isImplied(node, implied)) {
+        size.roots.push(...usedRoot(node));
+        continue;
+      }
       size.nodes += 1;
       size.bytes += node.dataLength;
       const reason = misfits.length < violationsMax ? reasonOf(range, node) : undefined;
       if (reason !== undefined) misfits.push({ path: node.path, reason });
     }
-    return size;
+    const used = [path, ...size.roots.map((it) => it.path)].map((it) => usedIndexAt(state, it));
+    return { ...size, usedIndex: Math.max(...used) };
   });
-  return { misfits, sizes };
+  return { misfits: misfits.length > 0 ? misfits : unfitRoots(state, implied), sizes };
+}
+
+/** A node that a table implies lasts as long as its zone. A container merely stays empty then. */
+function unfitRoots(state: State, implied: ReadonlySet<string>): readonly ZoneViolation[] {
+  const misfits = [...implied].flatMap((path) => {
+    const node = state.fixed.has(path) ? undefined : state.nodes.get(path);
+    if (node === undefined || state.zones.ownership(path).cluster !== state.cluster) return [];
+    const isExpiring = node.owner !== undefined || node.ttlMs > 0;
+    if (!isExpiring && (node.mode !== "value" || node.dataLength > 0)) return [];
+    const harm = isExpiring ? "it would outlast its session or TTL" : "the empty key would vanish";
+    return { path, reason: `${harm} as the root of a zone: delete it first` };
+  });
+  return misfits.slice(0, violationsMax);
+}
+
+function usedRoot(node: Znode): readonly UsedRoot[] {
+  if (rootNumbers.every((key) => node[key] === 0)) return [];
+  return [{ path: node.path, stat: numbersOf(node), isGuarded: node.acl !== undefined }];
+}
+
+/** The last index at which a path, or a child of it, can have come or gone. */
+function usedIndexAt({ nodes }: State, start: string): number {
+  let index = 0;
+  for (let path = start; ; path = parentOf(path)) {
+    const { czxid = 0, pzxid = 0 } = nodes.get(path) ?? {};
+    index = Math.max(index, czxid, pzxid);
+    if (czxid > 0 || path === "/") return index;
+  }
 }
 
 /** The nodes at a prefix. A template stands for the regions, and for `limit` other names. */
@@ -113,9 +165,9 @@ function reasonOf(
       );
     case "reread": {
       const unfit = unfitData(after.zone.conflict, node.data);
-      if (unfit !== undefined || before.zone.conflict !== "counter" || node.dataLength === 0)
-        return unfit;
-      return "the counter would read 0 under another conflict policy: delete it, or keep this one";
+      const misread = before.cluster === undefined ? misreadings[before.zone.conflict] : undefined;
+      if (unfit !== undefined || misread === undefined || node.dataLength === 0) return unfit;
+      return `${misread} under another conflict policy: delete it, or keep this one`;
     }
   }
 }

@@ -1,17 +1,7 @@
 import { utf8Text } from "@meridian/merge";
-import {
-  expandPrefix,
-  globalCluster,
-  isInGroup,
-  mayHold,
-  type Ownership,
-  parseZones,
-  sameConflict,
-  sameOwners,
-  type Zone,
-  zonesPath,
-  type ZoneTable,
-} from "@meridian/zones";
+import { isInGroup, parseZones, type Zone, zonesPath, type ZoneTable } from "@meridian/zones";
+import { copyReturned, forgetCursors } from "../earlier/whole-copies.ts";
+import { acquireRanges, type AcquiringState } from "../ranges/acquire.ts";
 import type { Draft } from "../nodes/draft.ts";
 import type { Position } from "../change.ts";
 import { noteFormerHomes, type RememberingState } from "../requests/former-homes.ts";
@@ -28,13 +18,12 @@ import { type HoldingState, switchHolding } from "../groups/holding-switch.ts";
 
 /** The part of a cluster's state that depends on the zone table, and the table itself. */
 export interface ZonedState
-  extends MovingState, LosingState, HoldingState, DigestedState, RememberingState {
+  extends MovingState, LosingState, HoldingState, DigestedState, RememberingState, AcquiringState {
   readonly cluster: string;
   readonly incarnation: number;
   readonly admissions: Admissions;
   readonly zoneChanges: ZoneChanges;
   readonly cursors: Map<string, Position>;
-  readonly completeAfter: ReadonlyMap<string, number>;
   isGroup(cluster: string): boolean;
   useZones(zones: ZoneTable): void;
   fixed: ReadonlySet<string>;
@@ -58,11 +47,14 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   noteGroupBranches(state, before);
   noteFormerHomes(state, before, draft.timeMs);
   endMovedEphemerals(state, before, draft);
-  keepTokens(state, before, draft, goesOn);
+  // Otherwise the copy of a range would report its ephemeral nodes as changed.
+  keepTokens(state, before, draft, (zone) => goesOn(zone) || isHandedOver(state, before, zone));
   keepLostWrites(state, before, draft.timeMs);
   ensureRoots(state, draft);
-  forgetCursors(state, before, goesOn);
-  copyReturned(state, before);
+  const [{ epoch: old }, { epoch }] = [before.placements, state.zones.placements];
+  if (old + epoch > 0) acquireRanges(state, before, draft, goesOn);
+  if (!hasEpochs(before, state.zones)) forgetCursors(state, before, goesOn);
+  if (old === 0) copyReturned(state, before);
   fetchTokens(state, before);
   findStrays(state);
   // A session may have ended at the old home since the digest was taken. A mirror that resumes from
@@ -73,10 +65,26 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   return drop(state, before) || isAhead;
 }
 
+/** Whether a table with an epoch records a zone's move from the owner that this tree knew. */
+function isHandedOver({ zones }: ZonedState, before: ZoneTable, { prefix, moved }: Zone): boolean {
+  return (
+    zones.placements.epoch > 0 &&
+    moved !== undefined &&
+    moved.from === before.ownership(prefix).cluster
+  );
+}
+
+/** Whether epochs tell all that has changed between two tables of the same cluster. */
+function hasEpochs(before: ZoneTable, now: ZoneTable): boolean {
+  const [{ epoch: old }, { epoch }] = [before.placements, now.placements];
+  if (before.ownership(zonesPath).cluster !== now.ownership(zonesPath).cluster) return false;
+  return old === 0 ? epoch === 1 : epoch > 0;
+}
+
 /** Removes what this tree no longer stores. Returns whether a residency has evicted data. */
 function drop(state: ZonedState, before: ZoneTable): boolean {
   const isEvicted = evict(state, before);
-  switchHolding(state, before);
+  switchHolding(state, before, state.edgeRegion === undefined && !hasEpochs(before, state.zones));
   return isEvicted;
 }
 
@@ -150,59 +158,6 @@ function endMovedEphemerals(state: ZonedState, before: ZoneTable, draft: Draft):
 }
 
 /**
- * Marks clusters that must be copied again because the zone table changed.
- *
- * Suppose a path moves from cluster A to cluster B. Changes by B may have arrived before the table
- * did, and were ignored because B did not own the path yet. So B needs a new snapshot, unless
- * `followsOn` holds. The global cluster needs no snapshot, because it sends the table in order with
- * its own changes, unless the zone's data has come to it from another home. Previously uncovered
- * paths need none either, because their changes were accepted from any origin.
- *
- * An eventual zone with a new policy is copied again as well. A value that lost under the old
- * policy may win under the new one, and other regions may still have it.
- */
-function forgetCursors(
-  state: ZonedState,
-  before: ZoneTable,
-  goesOn: (zone: Zone) => boolean,
-): void {
-  const { regions } = state;
-  // Before the handover, the changes of the global cluster were ignored like those of any other.
-  const isHandedOver = before.ownership(zonesPath).cluster !== globalCluster;
-  for (const prefix of changedPrefixes(before, state.zones)) {
-    for (const path of expandPrefix(prefix, regions)) {
-      const now = state.zones.ownership(path);
-      const old = before.ownership(path);
-      // A newly admitted region is missing the data that was withheld from it.
-      const isAdmitted = !mayHold(old, state.region) && mayHold(now, state.region);
-      const isUnchanged = before.isStructure(path) || isRuledAlike(old, now);
-      if (!isAdmitted && (isUnchanged || goesOn(now.zone))) continue;
-      if (!state.holding.has(path)) continue;
-      for (const name of writersOf(state, now, isHandedOver)) state.copyAnew(name);
-    }
-  }
-}
-
-/** The clusters whose writes to a path may have arrived under another table. */
-function writersOf(state: ZonedState, { cluster, zone }: Ownership, isHandedOver: boolean) {
-  if (cluster === globalCluster && !isHandedOver && !isInGroup(zone)) return [];
-  if (cluster !== undefined) return state.cursors.has(cluster) ? [cluster] : [];
-  return [...state.cursors.keys()].filter((name) => isHandedOver || !state.isGroup(name));
-}
-
-/**
- * Marks the homes of zones that have been elsewhere between two tables. That happens when the table
- * arrives with a copy. The writes of the other home were ignored.
- */
-function copyReturned(state: ZonedState, before: ZoneTable): void {
-  for (const { prefix, home, moved } of state.zones.zones) {
-    if (moved === undefined || !state.holding.has(prefix)) continue;
-    const old = before.ownership(prefix);
-    if (old.cluster === home && old.zone.moved?.since !== moved.since) state.copyAnew(home);
-  }
-}
-
-/**
  * Maps each zone that the new table moves to another home to whether this cluster's copy matches
  * the old home's digest.
  */
@@ -211,7 +166,7 @@ function arrivalsIn(state: ZonedState, before: ZoneTable): ReadonlyMap<Zone, boo
   for (const zone of state.zones.zones) {
     const { prefix, home, moved } = zone;
     if (moved?.digest === undefined || before.ownership(prefix).cluster === home) continue;
-    arrivals.set(zone, digestZone(state, prefix).digest === moved.digest);
+    arrivals.set(zone, digestZone(state, prefix, before).digest === moved.digest);
   }
   return arrivals;
 }
@@ -223,29 +178,6 @@ function arrivalsIn(state: ZonedState, before: ZoneTable): ReadonlyMap<Zone, boo
  */
 function followsOn({ completeAfter }: ZonedState, { home, moved }: Zone): boolean {
   return (completeAfter.get(home) ?? Infinity) <= (moved?.since ?? -1);
-}
-
-function isRuledAlike(a: Ownership, b: Ownership): boolean {
-  return a.cluster === b.cluster && (a.cluster !== undefined || sameConflict(a.zone, b.zone));
-}
-
-/** Prefixes of zones that are in only one of the tables, or whose rules differ. */
-export function changedPrefixes(before: ZoneTable, after: ZoneTable): readonly string[] {
-  const old = new Map(before.zones.map((zone) => [zone.prefix, zone]));
-  const prefixes: string[] = [];
-  for (const zone of after.zones) {
-    const known = old.get(zone.prefix);
-    if (known === undefined || !isAlike(known, zone)) {
-      prefixes.push(zone.prefix);
-    }
-    old.delete(zone.prefix);
-  }
-  return [...prefixes, ...old.keys()];
-}
-
-function isAlike(a: Zone, b: Zone): boolean {
-  const isKeptAlike = String(a.residency) === String(b.residency);
-  return sameOwners(a, b) && sameConflict(a, b) && isKeptAlike;
 }
 
 function byPath(a: Znode, b: Znode): number {

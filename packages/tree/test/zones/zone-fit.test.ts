@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type Operation, parseZones, Tree, type ZoneTable } from "../../src/index.ts";
+import { Cluster, zones } from "../support/cluster.ts";
 
 const tableOf = (...zones: readonly object[]): string => {
   return JSON.stringify([{ prefix: "/", consistency: "strict" }, ...zones]);
@@ -24,5 +25,13 @@ test("a template is checked under every name, however many other names there are
   expect(violations.map(({ path }) => path)).toEqual(["/users/west/orders", "/users/zoe/orders"]);
   const whole = { prefix: "/users", consistency: "regional", home: "west" };
   const { sizes } = tree.zoneFit(parseZones(tableOf(whole)) as ZoneTable);
-  expect(sizes).toEqual([{ path: "/users", nodes: 100_004, bytes: 100_002 }]);
+  expect(sizes).toMatchObject([{ path: "/users", nodes: 100_004, bytes: 100_002 }]);
+});
+
+test("an etcd key with an empty value does not become a root", () => {
+  const global = new Cluster("global");
+  global.create("/global/marker", "", { mode: "value" });
+  const table = JSON.stringify([...zones, { prefix: "/global/marker", consistency: "strict" }]);
+  const { misfits } = global.tree.zoneFit(parseZones(table) as ZoneTable);
+  expect(misfits.map(({ path }) => path)).toEqual(["/global/marker"]);
 });

@@ -8,13 +8,19 @@ import type { Codec, Encodable, Method } from "../codec.ts";
 import { readUint64 } from "../integers.ts";
 import { readPosition, type IPosition, writePosition } from "./common.ts";
 import {
+  readLack,
   readLoss,
+  readRangePart,
   readSeedRemote,
   readTransaction,
+  type ILack,
   type ILoss,
+  type IRangePart,
   type ISeedRemote,
   type ITransaction,
+  writeLack,
   writeLoss,
+  writeRangePart,
   writeSeedRemote,
   writeTransaction,
 } from "./log.ts";
@@ -52,6 +58,8 @@ export interface IFollowFrame {
   readonly reads: readonly IPartReads[];
   /** Reports that the consumer has caught up after a snapshot, which the producer may now release. */
   readonly releasesCopy: boolean;
+  /** Asks for the next parts of ranges. Only the platform's own clusters may. */
+  readonly ranges: readonly IRangeRequest[];
 }
 /** Codec of FollowFrame. */
 export const FollowFrame: Codec<IFollowFrame> = codec(
@@ -81,6 +89,12 @@ export function writeFollowFrame(m: Encodable<IFollowFrame>, w: Writer): void {
   if (m.releasesCopy !== undefined && m.releasesCopy !== false) {
     w.bool(40, m.releasesCopy);
   }
+  if (m.ranges !== undefined)
+    for (const item of m.ranges) {
+      const start = w.begin(50);
+      writeRangeRequest(item, w);
+      w.end(start);
+    }
 }
 
 export function readFollowFrame(r: Reader): IFollowFrame {
@@ -89,6 +103,7 @@ export function readFollowFrame(r: Reader): IFollowFrame {
   let sentAtMsValue = 0;
   const readsValue: IPartReads[] = [];
   let releasesCopyValue = false;
+  const rangesValue: IRangeRequest[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -107,6 +122,9 @@ export function readFollowFrame(r: Reader): IFollowFrame {
       case 40:
         releasesCopyValue = r.uint32() !== 0;
         break;
+      case 50:
+        rangesValue.push(readNested(r, readRangeRequest));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -117,6 +135,7 @@ export function readFollowFrame(r: Reader): IFollowFrame {
     sentAtMs: sentAtMsValue,
     reads: readsValue,
     releasesCopy: releasesCopyValue,
+    ranges: rangesValue,
   };
 }
 
@@ -394,6 +413,8 @@ export interface IChangeFrame {
   readonly traces: readonly ITracedChange[];
   /** The current inventory. Sent only on request: before the first change, and whenever it changes. */
   readonly inventory: IInventory | undefined;
+  /** A requested part of a range, as it is at the bookmark's position. */
+  readonly range: IRangePart | undefined;
 }
 /** Codec of ChangeFrame. */
 export const ChangeFrame: Codec<IChangeFrame> = codec(
@@ -441,6 +462,11 @@ export function writeChangeFrame(m: Encodable<IChangeFrame>, w: Writer): void {
     writeInventory(m.inventory, w);
     w.end(start);
   }
+  if (m.range !== undefined) {
+    const start = w.begin(74);
+    writeRangePart(m.range, w);
+    w.end(start);
+  }
 }
 
 export function readChangeFrame(r: Reader): IChangeFrame {
@@ -452,6 +478,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
   let packedValue: Uint8Array = EMPTY;
   const tracesValue: ITracedChange[] = [];
   let inventoryValue: IInventory | undefined;
+  let rangeValue: IRangePart | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -479,6 +506,9 @@ export function readChangeFrame(r: Reader): IChangeFrame {
       case 66:
         inventoryValue = readNested(r, readInventory);
         break;
+      case 74:
+        rangeValue = readNested(r, readRangePart);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -492,6 +522,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
     packed: packedValue,
     traces: tracesValue,
     inventory: inventoryValue,
+    range: rangeValue,
   };
 }
 
@@ -751,6 +782,12 @@ export interface IBookmark {
    * to `seen`. 0 without `seen`, and from earlier releases.
    */
   readonly zonesSeen: number;
+  /** For an edge: the ranges that the producer lacks, or has lacked since the last bookmark. */
+  readonly lacks: readonly ILack[];
+  /** Whether the producer has yet to copy eventual data, and so still needs all tombstones. */
+  readonly isMerging: boolean;
+  /** Sent with the first `zones_seen` of each table, if a zone asks for acknowledgements. */
+  readonly recentChanges: IRecentChanges | undefined;
 }
 /** Codec of Bookmark. */
 export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readBookmark);
@@ -785,6 +822,20 @@ export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
   if (m.zonesSeen !== undefined && m.zonesSeen !== 0) {
     w.uint64(336, m.zonesSeen);
   }
+  if (m.lacks !== undefined)
+    for (const item of m.lacks) {
+      const start = w.begin(346);
+      writeLack(item, w);
+      w.end(start);
+    }
+  if (m.isMerging !== undefined && m.isMerging !== false) {
+    w.bool(352, m.isMerging);
+  }
+  if (m.recentChanges !== undefined) {
+    const start = w.begin(362);
+    writeRecentChanges(m.recentChanges, w);
+    w.end(start);
+  }
 }
 
 export function readBookmark(r: Reader): IBookmark {
@@ -795,6 +846,9 @@ export function readBookmark(r: Reader): IBookmark {
   const seenValue: IPosition[] = [];
   let quorumAgeMsValue = 0;
   let zonesSeenValue = 0;
+  const lacksValue: ILack[] = [];
+  let isMergingValue = false;
+  let recentChangesValue: IRecentChanges | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -819,6 +873,15 @@ export function readBookmark(r: Reader): IBookmark {
       case 336:
         zonesSeenValue = readUint64(r);
         break;
+      case 346:
+        lacksValue.push(readNested(r, readLack));
+        break;
+      case 352:
+        isMergingValue = r.uint32() !== 0;
+        break;
+      case 362:
+        recentChangesValue = readNested(r, readRecentChanges);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -831,6 +894,9 @@ export function readBookmark(r: Reader): IBookmark {
     seen: seenValue,
     quorumAgeMs: quorumAgeMsValue,
     zonesSeen: zonesSeenValue,
+    lacks: lacksValue,
+    isMerging: isMergingValue,
+    recentChanges: recentChangesValue,
   };
 }
 
@@ -953,6 +1019,158 @@ export function readZoneSelection(r: Reader): IZoneSelection {
     }
   }
   return { kept: keptValue, skipped: skippedValue };
+}
+
+/** Asks for parts of a range. It replaces an earlier request for that range. */
+export interface IRangeRequest {
+  /** Root of the range. */
+  readonly prefix: string;
+  /** The producer sends parts only while the range has this epoch. */
+  readonly epoch: number;
+  /** The path after which the first part begins. Empty for the root. */
+  readonly afterPath: string;
+  /** Maximum number of parts. */
+  readonly parts: number;
+}
+/** Codec of RangeRequest. */
+export const RangeRequest: Codec<IRangeRequest> = codec(
+  "RangeRequest",
+  writeRangeRequest,
+  readRangeRequest,
+);
+
+export function writeRangeRequest(m: Encodable<IRangeRequest>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.epoch !== undefined && m.epoch !== 0) {
+    w.uint64(16, m.epoch);
+  }
+  if (m.afterPath !== undefined && m.afterPath !== "") {
+    w.string(26, m.afterPath);
+  }
+  if (m.parts !== undefined && m.parts !== 0) {
+    w.uint32(32, m.parts);
+  }
+}
+
+export function readRangeRequest(r: Reader): IRangeRequest {
+  let prefixValue = "";
+  let epochValue = 0;
+  let afterPathValue = "";
+  let partsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 16:
+        epochValue = readUint64(r);
+        break;
+      case 26:
+        afterPathValue = readString(r);
+        break;
+      case 32:
+        partsValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { prefix: prefixValue, epoch: epochValue, afterPath: afterPathValue, parts: partsValue };
+}
+
+/** The ranges that the last zone tables have changed. */
+export interface IRecentChanges {
+  /** The epoch of the present table. */
+  readonly epoch: number;
+  /** `ranges` has the changes of all tables after this epoch. */
+  readonly afterEpoch: number;
+  /** The latest come first. */
+  readonly ranges: readonly IRangeEpoch[];
+}
+/** Codec of RecentChanges. */
+export const RecentChanges: Codec<IRecentChanges> = codec(
+  "RecentChanges",
+  writeRecentChanges,
+  readRecentChanges,
+);
+
+export function writeRecentChanges(m: Encodable<IRecentChanges>, w: Writer): void {
+  if (m.epoch !== undefined && m.epoch !== 0) {
+    w.uint64(8, m.epoch);
+  }
+  if (m.afterEpoch !== undefined && m.afterEpoch !== 0) {
+    w.uint64(16, m.afterEpoch);
+  }
+  if (m.ranges !== undefined)
+    for (const item of m.ranges) {
+      const start = w.begin(26);
+      writeRangeEpoch(item, w);
+      w.end(start);
+    }
+}
+
+export function readRecentChanges(r: Reader): IRecentChanges {
+  let epochValue = 0;
+  let afterEpochValue = 0;
+  const rangesValue: IRangeEpoch[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        epochValue = readUint64(r);
+        break;
+      case 16:
+        afterEpochValue = readUint64(r);
+        break;
+      case 26:
+        rangesValue.push(readNested(r, readRangeEpoch));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { epoch: epochValue, afterEpoch: afterEpochValue, ranges: rangesValue };
+}
+
+/** The last change of a range. */
+export interface IRangeEpoch {
+  /** The root of the range. */
+  readonly prefix: string;
+  /** The epoch of the table that changed it. */
+  readonly epoch: number;
+}
+/** Codec of RangeEpoch. */
+export const RangeEpoch: Codec<IRangeEpoch> = codec("RangeEpoch", writeRangeEpoch, readRangeEpoch);
+
+export function writeRangeEpoch(m: Encodable<IRangeEpoch>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.epoch !== undefined && m.epoch !== 0) {
+    w.uint64(16, m.epoch);
+  }
+}
+
+export function readRangeEpoch(r: Reader): IRangeEpoch {
+  let prefixValue = "";
+  let epochValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 16:
+        epochValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { prefix: prefixValue, epoch: epochValue };
 }
 
 /**

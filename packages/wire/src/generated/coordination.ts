@@ -3643,6 +3643,8 @@ export interface IZoneFit {
   readonly misfits: readonly IZoneMisfit[];
   /** The data in each range that the table concerns, once for each cluster that has measured it. */
   readonly sizes: readonly IRangeSize[];
+  /** Whether the servers close and hand over the ranges that a written table changes. */
+  readonly handsOver: boolean;
 }
 /** Codec of ZoneFit. */
 export const ZoneFit: Codec<IZoneFit> = codec("ZoneFit", writeZoneFit, readZoneFit);
@@ -3660,11 +3662,15 @@ export function writeZoneFit(m: Encodable<IZoneFit>, w: Writer): void {
       writeRangeSize(item, w);
       w.end(start);
     }
+  if (m.handsOver !== undefined && m.handsOver !== false) {
+    w.bool(24, m.handsOver);
+  }
 }
 
 export function readZoneFit(r: Reader): IZoneFit {
   const misfitsValue: IZoneMisfit[] = [];
   const sizesValue: IRangeSize[] = [];
+  let handsOverValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3674,11 +3680,14 @@ export function readZoneFit(r: Reader): IZoneFit {
       case 18:
         sizesValue.push(readNested(r, readRangeSize));
         break;
+      case 24:
+        handsOverValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { misfits: misfitsValue, sizes: sizesValue };
+  return { misfits: misfitsValue, sizes: sizesValue, handsOver: handsOverValue };
 }
 
 /** The data in a subtree, without the zones below its root. */
@@ -3689,6 +3698,10 @@ export interface IRangeSize {
   readonly nodes: number;
   /** Sum of the sizes of their values. */
   readonly bytes: number;
+  /** The znodes that are no data, but have been used. */
+  readonly roots: readonly IUsedRoot[];
+  /** If the range is empty: none of its znodes was created at a later index. */
+  readonly usedIndex: number;
 }
 /** Codec of RangeSize. */
 export const RangeSize: Codec<IRangeSize> = codec("RangeSize", writeRangeSize, readRangeSize);
@@ -3703,12 +3716,23 @@ export function writeRangeSize(m: Encodable<IRangeSize>, w: Writer): void {
   if (m.bytes !== undefined && m.bytes !== 0) {
     w.uint64(24, m.bytes);
   }
+  if (m.roots !== undefined)
+    for (const item of m.roots) {
+      const start = w.begin(34);
+      writeUsedRoot(item, w);
+      w.end(start);
+    }
+  if (m.usedIndex !== undefined && m.usedIndex !== 0) {
+    w.uint64(40, m.usedIndex);
+  }
 }
 
 export function readRangeSize(r: Reader): IRangeSize {
   let pathValue = "";
   let nodesValue = 0;
   let bytesValue = 0;
+  const rootsValue: IUsedRoot[] = [];
+  let usedIndexValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3721,11 +3745,23 @@ export function readRangeSize(r: Reader): IRangeSize {
       case 24:
         bytesValue = readUint64(r);
         break;
+      case 34:
+        rootsValue.push(readNested(r, readUsedRoot));
+        break;
+      case 40:
+        usedIndexValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, nodes: nodesValue, bytes: bytesValue };
+  return {
+    path: pathValue,
+    nodes: nodesValue,
+    bytes: bytesValue,
+    roots: rootsValue,
+    usedIndex: usedIndexValue,
+  };
 }
 
 /** A list of node paths. */
@@ -5108,6 +5144,55 @@ export function readReadRate(r: Reader): IReadRate {
     }
   }
   return {};
+}
+
+/** A znode that a zone table requires, and that has neither a value nor a session. */
+export interface IUsedRoot {
+  /** Path of the znode. */
+  readonly path: string;
+  /** Its numbers. */
+  readonly stat: IStat | undefined;
+  /** Whether it has an access control list. */
+  readonly isGuarded: boolean;
+}
+/** Codec of UsedRoot. */
+export const UsedRoot: Codec<IUsedRoot> = codec("UsedRoot", writeUsedRoot, readUsedRoot);
+
+export function writeUsedRoot(m: Encodable<IUsedRoot>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.stat !== undefined) {
+    const start = w.begin(18);
+    writeStat(m.stat, w);
+    w.end(start);
+  }
+  if (m.isGuarded !== undefined && m.isGuarded !== false) {
+    w.bool(24, m.isGuarded);
+  }
+}
+
+export function readUsedRoot(r: Reader): IUsedRoot {
+  let pathValue = "";
+  let statValue: IStat | undefined;
+  let isGuardedValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 18:
+        statValue = readNested(r, readStat);
+        break;
+      case 24:
+        isGuardedValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, stat: statValue, isGuarded: isGuardedValue };
 }
 
 /**

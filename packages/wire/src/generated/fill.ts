@@ -77,6 +77,7 @@ import type {
   IGroupVoter,
   IVectorEntry,
   IAccessEntry,
+  IUsedRoot,
   ICheck,
   IBase,
 } from "./index.ts";
@@ -347,6 +348,7 @@ function fillZoneFit(m: Encodable<IZoneFit>): IZoneFit {
   return {
     misfits: m.misfits?.map(fillZoneMisfit) ?? [],
     sizes: m.sizes?.map(fillRangeSize) ?? [],
+    handsOver: m.handsOver ?? false,
   };
 }
 
@@ -633,6 +635,8 @@ function fillRangeSize(m: Encodable<IRangeSize>): IRangeSize {
     path: m.path ?? "",
     nodes: m.nodes === undefined ? 0 : integerWithin(m.nodes, 0, Infinity),
     bytes: m.bytes === undefined ? 0 : integerWithin(m.bytes, 0, Infinity),
+    roots: m.roots?.map(fillUsedRoot) ?? [],
+    usedIndex: m.usedIndex === undefined ? 0 : integerWithin(m.usedIndex, 0, Infinity),
   };
 }
 
@@ -726,6 +730,10 @@ function fillAccessEntry(m: Encodable<IAccessEntry>): IAccessEntry {
     scheme: m.scheme ?? "",
     id: m.id ?? "",
   };
+}
+
+function fillUsedRoot(m: Encodable<IUsedRoot>): IUsedRoot {
+  return { path: m.path ?? "", stat: m.stat && fillStat(m.stat), isGuarded: m.isGuarded ?? false };
 }
 
 function fillCheck(m: Encodable<ICheck>): ICheck {

@@ -186,6 +186,12 @@ export {
   type IOriginAge,
   ZoneSelection,
   type IZoneSelection,
+  RangeRequest,
+  type IRangeRequest,
+  RecentChanges,
+  type IRecentChanges,
+  RangeEpoch,
+  type IRangeEpoch,
   ChangesService,
 } from "./changes.ts";
 export {
@@ -376,6 +382,8 @@ export {
   type IPlatformResult,
   ReadRate,
   type IReadRate,
+  UsedRoot,
+  type IUsedRoot,
   CoordinationService,
 } from "./coordination.ts";
 export {
@@ -514,6 +522,10 @@ export {
   type ISnapshotSession,
   SnapshotAnswer,
   type ISnapshotAnswer,
+  RangePart,
+  type IRangePart,
+  Lack,
+  type ILack,
 } from "./log.ts";
 export {
   RaftMessageType,

@@ -2595,6 +2595,13 @@ export interface IChange {
   readonly access: IAccessList | undefined;
   /** Whether the node's data is null. */
   readonly isNull: boolean;
+  /**
+   * Only for backups: the index of the producer's log at which an etcd key with another home was
+   * created.
+   */
+  readonly createdRevision: number;
+  /** Like `created_revision`, for the key's last write. */
+  readonly modifiedRevision: number;
 }
 /** Codec of Change. */
 export const Change: Codec<IChange> = codec("Change", writeChange, readChange);
@@ -2638,6 +2645,12 @@ export function writeChange(m: Encodable<IChange>, w: Writer): void {
   if (m.isNull !== undefined && m.isNull !== false) {
     w.bool(168, m.isNull);
   }
+  if (m.createdRevision !== undefined && m.createdRevision !== 0) {
+    w.uint64(176, m.createdRevision);
+  }
+  if (m.modifiedRevision !== undefined && m.modifiedRevision !== 0) {
+    w.uint64(184, m.modifiedRevision);
+  }
 }
 
 export function readChange(r: Reader): IChange {
@@ -2651,6 +2664,8 @@ export function readChange(r: Reader): IChange {
   let mergedValue: IReplicatedValue | undefined;
   let accessValue: IAccessList | undefined;
   let isNullValue = false;
+  let createdRevisionValue = 0;
+  let modifiedRevisionValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2684,6 +2699,12 @@ export function readChange(r: Reader): IChange {
       case 168:
         isNullValue = r.uint32() !== 0;
         break;
+      case 176:
+        createdRevisionValue = readUint64(r);
+        break;
+      case 184:
+        modifiedRevisionValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2699,6 +2720,8 @@ export function readChange(r: Reader): IChange {
     merged: mergedValue,
     access: accessValue,
     isNull: isNullValue,
+    createdRevision: createdRevisionValue,
+    modifiedRevision: modifiedRevisionValue,
   };
 }
 
@@ -3228,6 +3251,8 @@ export interface IApplyRemote {
   readonly to: number;
   /** The transactions, in order. */
   readonly transactions: readonly ITransaction[];
+  /** A part of a range, as it was at `to`. It is applied after the transactions. */
+  readonly range: IRangePart | undefined;
 }
 /** Codec of ApplyRemote. */
 export const ApplyRemote: Codec<IApplyRemote> = codec(
@@ -3255,6 +3280,11 @@ export function writeApplyRemote(m: Encodable<IApplyRemote>, w: Writer): void {
       writeTransaction(item, w);
       w.end(start);
     }
+  if (m.range !== undefined) {
+    const start = w.begin(50);
+    writeRangePart(m.range, w);
+    w.end(start);
+  }
 }
 
 export function readApplyRemote(r: Reader): IApplyRemote {
@@ -3263,6 +3293,7 @@ export function readApplyRemote(r: Reader): IApplyRemote {
   let fromValue = 0;
   let toValue = 0;
   const transactionsValue: ITransaction[] = [];
+  let rangeValue: IRangePart | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3281,6 +3312,9 @@ export function readApplyRemote(r: Reader): IApplyRemote {
       case 42:
         transactionsValue.push(readNested(r, readTransaction));
         break;
+      case 50:
+        rangeValue = readNested(r, readRangePart);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3291,6 +3325,7 @@ export function readApplyRemote(r: Reader): IApplyRemote {
     from: fromValue,
     to: toValue,
     transactions: transactionsValue,
+    range: rangeValue,
   };
 }
 
@@ -3326,6 +3361,8 @@ export interface ISeedRemote {
   readonly part: number;
   /** With `part`, how much may be held back for the mirrored zones, and for the eventual ones. */
   readonly heldBytesMax: number;
+  /** Eventual ranges of which the origin has no copy yet. They replace nothing. */
+  readonly uncopied: readonly string[];
 }
 /** Codec of SeedRemote. */
 export const SeedRemote: Codec<ISeedRemote> = codec("SeedRemote", writeSeedRemote, readSeedRemote);
@@ -3370,6 +3407,10 @@ export function writeSeedRemote(m: Encodable<ISeedRemote>, w: Writer): void {
   if (m.heldBytesMax !== undefined && m.heldBytesMax !== 0) {
     w.uint64(88, m.heldBytesMax);
   }
+  if (m.uncopied !== undefined)
+    for (const item of m.uncopied) {
+      w.string(98, item);
+    }
 }
 
 export function readSeedRemote(r: Reader): ISeedRemote {
@@ -3385,6 +3426,7 @@ export function readSeedRemote(r: Reader): ISeedRemote {
   let copyValue = "";
   let partValue = 0;
   let heldBytesMaxValue = 0;
+  const uncopiedValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3424,6 +3466,9 @@ export function readSeedRemote(r: Reader): ISeedRemote {
       case 88:
         heldBytesMaxValue = readUint64(r);
         break;
+      case 98:
+        uncopiedValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3441,6 +3486,7 @@ export function readSeedRemote(r: Reader): ISeedRemote {
     copy: copyValue,
     part: partValue,
     heldBytesMax: heldBytesMaxValue,
+    uncopied: uncopiedValue,
   };
 }
 
@@ -3948,6 +3994,8 @@ export interface ISnapshotHeader {
   readonly jumps: readonly IJump[];
   /** The clusters that may remember request IDs of zones that have moved. */
   readonly formerHomes: readonly IFormerHome[];
+  /** The ranges that the cluster has yet to copy. */
+  readonly lacks: readonly ILack[];
 }
 /** Codec of SnapshotHeader. */
 export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
@@ -4007,6 +4055,12 @@ export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): v
       writeFormerHome(item, w);
       w.end(start);
     }
+  if (m.lacks !== undefined)
+    for (const item of m.lacks) {
+      const start = w.begin(98);
+      writeLack(item, w);
+      w.end(start);
+    }
 }
 
 export function readSnapshotHeader(r: Reader): ISnapshotHeader {
@@ -4021,6 +4075,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   const authoritiesValue: IRootAuthority[] = [];
   const jumpsValue: IJump[] = [];
   const formerHomesValue: IFormerHome[] = [];
+  const lacksValue: ILack[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4057,6 +4112,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 90:
         formerHomesValue.push(readNested(r, readFormerHome));
         break;
+      case 98:
+        lacksValue.push(readNested(r, readLack));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4073,6 +4131,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     authorities: authoritiesValue,
     jumps: jumpsValue,
     formerHomes: formerHomesValue,
+    lacks: lacksValue,
   };
 }
 
@@ -4408,4 +4467,165 @@ export function readSnapshotAnswer(r: Reader): ISnapshotAnswer {
     }
   }
   return { sequence: sequenceValue, index: indexValue, response: responseValue };
+}
+
+/** Consecutive znodes of a range: the paths of one zone at and below a prefix. */
+export interface IRangePart {
+  /** Root of the range. */
+  readonly prefix: string;
+  /** Epoch of the last zone table that changed the range, at the producer. */
+  readonly epoch: number;
+  /** Exclusive start, in tree order. Empty in the first part. */
+  readonly afterPath: string;
+  /** Inclusive end. Empty in the last part. */
+  readonly toPath: string;
+  /** The znodes and tombstones in between, after the znodes that lead to the start. */
+  readonly nodes: readonly IChange[];
+  /**
+   * The first nodes are above the part's start, with no value and the path "/". These are the
+   * lengths of their real paths.
+   */
+  readonly aboveLengths: readonly number[];
+}
+/** Codec of RangePart. */
+export const RangePart: Codec<IRangePart> = codec("RangePart", writeRangePart, readRangePart);
+
+export function writeRangePart(m: Encodable<IRangePart>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.epoch !== undefined && m.epoch !== 0) {
+    w.uint64(16, m.epoch);
+  }
+  if (m.afterPath !== undefined && m.afterPath !== "") {
+    w.string(26, m.afterPath);
+  }
+  if (m.toPath !== undefined && m.toPath !== "") {
+    w.string(34, m.toPath);
+  }
+  if (m.nodes !== undefined)
+    for (const item of m.nodes) {
+      const start = w.begin(42);
+      writeChange(item, w);
+      w.end(start);
+    }
+  if (m.aboveLengths !== undefined && m.aboveLengths.length > 0) {
+    w.packed(50, m.aboveLengths);
+  }
+}
+
+export function readRangePart(r: Reader): IRangePart {
+  let prefixValue = "";
+  let epochValue = 0;
+  let afterPathValue = "";
+  let toPathValue = "";
+  const nodesValue: IChange[] = [];
+  const aboveLengthsValue: number[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 16:
+        epochValue = readUint64(r);
+        break;
+      case 26:
+        afterPathValue = readString(r);
+        break;
+      case 34:
+        toPathValue = readString(r);
+        break;
+      case 42:
+        nodesValue.push(readNested(r, readChange));
+        break;
+      case 48:
+        aboveLengthsValue.push(readUint64(r));
+        break;
+      case 50:
+        readPackedUint64(r, aboveLengthsValue);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    prefix: prefixValue,
+    epoch: epochValue,
+    afterPath: afterPathValue,
+    toPath: toPathValue,
+    nodes: nodesValue,
+    aboveLengths: aboveLengthsValue,
+  };
+}
+
+/** A range that a cluster stores, and has yet to copy. */
+export interface ILack {
+  /** Root of the range. */
+  readonly prefix: string;
+  /** The cluster to copy it from. */
+  readonly origin: string;
+  /** The last path that has arrived. Empty if none has. */
+  readonly afterPath: string;
+  /** Number of znodes that have arrived. */
+  readonly nodes: number;
+  /** Whether the range is eventual and new to the cluster, and the origin has had it before. */
+  readonly isFirst: boolean;
+}
+/** Codec of Lack. */
+export const Lack: Codec<ILack> = codec("Lack", writeLack, readLack);
+
+export function writeLack(m: Encodable<ILack>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.origin !== undefined && m.origin !== "") {
+    w.string(18, m.origin);
+  }
+  if (m.afterPath !== undefined && m.afterPath !== "") {
+    w.string(26, m.afterPath);
+  }
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    w.uint64(32, m.nodes);
+  }
+  if (m.isFirst !== undefined && m.isFirst !== false) {
+    w.bool(40, m.isFirst);
+  }
+}
+
+export function readLack(r: Reader): ILack {
+  let prefixValue = "";
+  let originValue = "";
+  let afterPathValue = "";
+  let nodesValue = 0;
+  let isFirstValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        originValue = readString(r);
+        break;
+      case 26:
+        afterPathValue = readString(r);
+        break;
+      case 32:
+        nodesValue = readUint64(r);
+        break;
+      case 40:
+        isFirstValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    prefix: prefixValue,
+    origin: originValue,
+    afterPath: afterPathValue,
+    nodes: nodesValue,
+    isFirst: isFirstValue,
+  };
 }

@@ -1781,6 +1781,10 @@ export interface ITakenPosition {
   readonly index: number;
   /** See `Bookmark.zones_seen`. */
   readonly zonesSeen: number;
+  /** The leader's own `zones_seen`, if it is another one and `differences` are known; otherwise 0. */
+  readonly zonesCompared: number;
+  /** The prefixes outside of which the two tables agree. */
+  readonly differences: readonly string[];
 }
 /** Codec of TakenPosition. */
 export const TakenPosition: Codec<ITakenPosition> = codec(
@@ -1802,6 +1806,13 @@ export function writeTakenPosition(m: Encodable<ITakenPosition>, w: Writer): voi
   if (m.zonesSeen !== undefined && m.zonesSeen !== 0) {
     w.uint64(32, m.zonesSeen);
   }
+  if (m.zonesCompared !== undefined && m.zonesCompared !== 0) {
+    w.uint64(40, m.zonesCompared);
+  }
+  if (m.differences !== undefined)
+    for (const item of m.differences) {
+      w.string(50, item);
+    }
 }
 
 export function readTakenPosition(r: Reader): ITakenPosition {
@@ -1809,6 +1820,8 @@ export function readTakenPosition(r: Reader): ITakenPosition {
   let incarnationValue = 0;
   let indexValue = 0;
   let zonesSeenValue = 0;
+  let zonesComparedValue = 0;
+  const differencesValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1824,6 +1837,12 @@ export function readTakenPosition(r: Reader): ITakenPosition {
       case 32:
         zonesSeenValue = readUint64(r);
         break;
+      case 40:
+        zonesComparedValue = readUint64(r);
+        break;
+      case 50:
+        differencesValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1833,6 +1852,8 @@ export function readTakenPosition(r: Reader): ITakenPosition {
     incarnation: incarnationValue,
     index: indexValue,
     zonesSeen: zonesSeenValue,
+    zonesCompared: zonesComparedValue,
+    differences: differencesValue,
   };
 }
 

@@ -786,6 +786,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sentAtMs: { type: "uint64", id: 3, protoName: "sent_at_ms" },
                 reads: { rule: "repeated", type: "PartReads", id: 4 },
                 releasesCopy: { type: "bool", id: 5, protoName: "releases_copy" },
+                ranges: { rule: "repeated", type: "RangeRequest", id: 6 },
               },
             },
             PartReads: {
@@ -830,6 +831,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 packed: { type: "bytes", id: 6 },
                 traces: { rule: "repeated", type: "TracedChange", id: 7 },
                 inventory: { type: "Inventory", id: 8 },
+                range: { type: "RangePart", id: 9 },
               },
             },
             Inventory: {
@@ -867,6 +869,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 seen: { rule: "repeated", type: "Position", id: 40 },
                 quorumAgeMs: { type: "uint64", id: 41, protoName: "quorum_age_ms" },
                 zonesSeen: { type: "uint64", id: 42, protoName: "zones_seen" },
+                lacks: { rule: "repeated", type: "Lack", id: 43 },
+                isMerging: { type: "bool", id: 44, protoName: "is_merging" },
+                recentChanges: { type: "RecentChanges", id: 45, protoName: "recent_changes" },
               },
             },
             OriginAge: {
@@ -883,6 +888,24 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 kept: { rule: "repeated", type: "string", id: 1 },
                 skipped: { rule: "repeated", type: "string", id: 2 },
               },
+            },
+            RangeRequest: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                epoch: { type: "uint64", id: 2 },
+                afterPath: { type: "string", id: 3, protoName: "after_path" },
+                parts: { type: "uint32", id: 4 },
+              },
+            },
+            RecentChanges: {
+              fields: {
+                epoch: { type: "uint64", id: 1 },
+                afterEpoch: { type: "uint64", id: 2, protoName: "after_epoch" },
+                ranges: { rule: "repeated", type: "RangeEpoch", id: 3 },
+              },
+            },
+            RangeEpoch: {
+              fields: { prefix: { type: "string", id: 1 }, epoch: { type: "uint64", id: 2 } },
             },
             EntryKind: {
               values: {
@@ -1239,6 +1262,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 merged: { type: "ReplicatedValue", id: 8 },
                 access: { type: "AccessList", id: 20 },
                 isNull: { type: "bool", id: 21, protoName: "is_null" },
+                createdRevision: { type: "uint64", id: 22, protoName: "created_revision" },
+                modifiedRevision: { type: "uint64", id: 23, protoName: "modified_revision" },
               },
             },
             ReplicatedValue: {
@@ -1308,6 +1333,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 from: { type: "uint64", id: 3 },
                 to: { type: "uint64", id: 4 },
                 transactions: { rule: "repeated", type: "Transaction", id: 5 },
+                range: { type: "RangePart", id: 6 },
               },
             },
             SeedRemote: {
@@ -1324,6 +1350,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 copy: { type: "string", id: 9 },
                 part: { type: "uint64", id: 10 },
                 heldBytesMax: { type: "uint64", id: 11, protoName: "held_bytes_max" },
+                uncopied: { rule: "repeated", type: "string", id: 12 },
               },
             },
             SnapshotRecord: {
@@ -1419,6 +1446,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   id: 11,
                   protoName: "former_homes",
                 },
+                lacks: { rule: "repeated", type: "Lack", id: 12 },
               },
             },
             SnapshotNode: {
@@ -1458,6 +1486,30 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sequence: { type: "uint64", id: 1 },
                 index: { type: "uint64", id: 2 },
                 response: { type: "Response", id: 3 },
+              },
+            },
+            RangePart: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                epoch: { type: "uint64", id: 2 },
+                afterPath: { type: "string", id: 3, protoName: "after_path" },
+                toPath: { type: "string", id: 4, protoName: "to_path" },
+                nodes: { rule: "repeated", type: "Change", id: 5 },
+                aboveLengths: {
+                  rule: "repeated",
+                  type: "uint64",
+                  id: 6,
+                  protoName: "above_lengths",
+                },
+              },
+            },
+            Lack: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                origin: { type: "string", id: 2 },
+                afterPath: { type: "string", id: 3, protoName: "after_path" },
+                nodes: { type: "uint64", id: 4 },
+                isFirst: { type: "bool", id: 5, protoName: "is_first" },
               },
             },
             Coordination: {
@@ -1913,6 +1965,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 misfits: { rule: "repeated", type: "ZoneMisfit", id: 1 },
                 sizes: { rule: "repeated", type: "RangeSize", id: 2 },
+                handsOver: { type: "bool", id: 3, protoName: "hands_over" },
               },
             },
             RangeSize: {
@@ -1920,6 +1973,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 path: { type: "string", id: 1 },
                 nodes: { type: "uint64", id: 2 },
                 bytes: { type: "uint64", id: 3 },
+                roots: { rule: "repeated", type: "UsedRoot", id: 4 },
+                usedIndex: { type: "uint64", id: 5, protoName: "used_index" },
               },
             },
             PathsResult: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -2077,6 +2132,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             ReadRate: { fields: {} },
+            UsedRoot: {
+              fields: {
+                path: { type: "string", id: 1 },
+                stat: { type: "Stat", id: 2 },
+                isGuarded: { type: "bool", id: 3, protoName: "is_guarded" },
+              },
+            },
             LocalPlatform: {
               methods: {
                 Inspect: { requestType: "InspectRequest", responseType: "InspectResponse" },
@@ -2374,6 +2436,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 incarnation: { type: "uint64", id: 2 },
                 index: { type: "uint64", id: 3 },
                 zonesSeen: { type: "uint64", id: 4, protoName: "zones_seen" },
+                zonesCompared: { type: "uint64", id: 5, protoName: "zones_compared" },
+                differences: { rule: "repeated", type: "string", id: 6 },
               },
             },
             ForwardedCall: {

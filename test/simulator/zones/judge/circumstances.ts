@@ -4,7 +4,7 @@ import { covers, policyOf, zoneAt } from "../policy.ts";
 import { mayHaveApplied, tablesDuring } from "./settings.ts";
 
 /** How long before the loss of a home its writes may not have reached another region. */
-const lagMs = 500;
+export const lagMs = 500;
 
 /** A plot's calls, and what weakens the promises to them: faults, takeovers and its own policy. */
 export class Circumstances {
@@ -58,6 +58,15 @@ export class Circumstances {
   /** Whether a home that was then taken over may have answered a call. */
   isAtLostHome(call: Call): boolean {
     return this.takeovers.some((it) => overlap(it, call) && (call.cluster ?? it.lost) === it.lost);
+  }
+
+  /** Whether a home from which the plot was taken loses another zone. A token names no zone. */
+  isLostAgain(call: Call): boolean {
+    const homes = this.takeovers.filter(({ toMs }) => toMs < call.fromMs).map(({ lost }) => lost);
+    const during = this.#rounds.filter(({ fault }) => fault !== undefined && overlap(fault, call));
+    return during
+      .flatMap(({ changes }) => changes)
+      .some((it) => it.way === "takeover" && homes.includes(it.lost));
   }
 
   /** Whether a fault may have sent a write to a region that merges it later. */

@@ -40,8 +40,9 @@ export function* judgeChanges({ rounds }: History): Iterable<Finding> {
       if (outcome === "ok" || hasDied === true || mayFail(change, round)) continue;
       yield { kind: "stuck", atMs, text: `${way} ${prefix}: ${message}` };
     }
-    for (const { prefix, moving } of round.after) {
-      if (moving !== undefined) yield { kind: "stuck", atMs, text: `${prefix} keeps moving` };
+    for (const { prefix, moving, nextResidency } of round.after) {
+      if ((moving ?? nextResidency) !== undefined)
+        yield { kind: "stuck", atMs, text: `${prefix} keeps moving` };
     }
   }
 }
@@ -56,6 +57,7 @@ function isExcused(plot: Circumstances, call: Call, history: History): boolean {
     case "PERMISSION_DENIED":
       return verb === "trespass";
     case "CAUSALITY_LOST":
+      return plot.isAtLostHome(call) || plot.isLostAgain(call);
     case "FORKED":
       return plot.isAtLostHome(call);
     case "RESIDENCY_DENIED":
@@ -67,7 +69,10 @@ function isExcused(plot: Circumstances, call: Call, history: History): boolean {
     }
     case "UNSUPPORTED": {
       if (verb === "watch" && isScattered(call, history)) return true;
-      return (mode !== undefined || verb === "lock") && plot.mayBeEventual(call);
+      return (
+        (mode !== undefined || verb === "lock") &&
+        (plot.mayBeEventual(call) || plot.mayConflict(call))
+      );
     }
     default:
       return false;

@@ -8,7 +8,11 @@ export function* judgeStats(plot: Circumstances): Iterable<Finding> {
   const writes = plot
     .done("create", "set")
     .filter((call) => plot.fateOf(call) === "sure" && !plot.mayBeEventual(call));
-  yield* growing(plot, "revision", writes, (call) => call.nodes?.[0]?.revision);
+  // The SDK's `mzxid` is an index in the log that the receipt names, as released programs expect.
+  for (const home of new Set(writes.map(({ cluster }) => cluster))) {
+    const own = writes.filter(({ cluster }) => cluster === home);
+    yield* growing(plot, "revision", own, (call) => call.nodes?.[0]?.revision);
+  }
   yield* counting(plot, writes);
   yield* lasting(plot, writes);
 }

@@ -60,7 +60,7 @@ function applied(table: Table, change: Change): readonly Table[] {
   const { prefix } = change;
   const zone = zoneAt(table, prefix);
   const moved = (home: string): readonly Table[] => {
-    const own = tableWith(table, prefix, { ...zone, ...homeIn(home), home });
+    const own = tableWith(table, prefix, { ...mirroredAfter(zone, home), ...homeIn(home), home });
     // A zone that returns to its template's home may lose its entry, if that changes no setting.
     const without = tableWith(table, prefix);
     const isAlike = differences(zoneAt(own, prefix), zoneAt(without, prefix)).length === 0;
@@ -88,6 +88,14 @@ function applied(table: Table, change: Change): readonly Table[] {
     case "restore":
       return [table];
   }
+}
+
+/** An old home joins the named mirrors of a zone with `acks`, if one of those succeeds it. */
+function mirroredAfter(zone: ZoneSettings, to: string): ZoneSettings {
+  const { acks = "async", replicate, home = "" } = zone;
+  if (acks === "async" || typeof replicate !== "object" || !writerRegions.includes(home))
+    return zone;
+  return replicate.includes(to) ? { ...zone, replicate: [...new Set([...replicate, home])] } : zone;
 }
 
 /** `acks` has no effect in a group, but must be in force again when the zone moves to a region. */

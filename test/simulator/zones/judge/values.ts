@@ -1,7 +1,7 @@
 import type { HistoryEvent } from "../../../linearizability/history.ts";
 import { judge } from "../../../linearizability/judge.ts";
 import { type Call, type Span, ttlMs } from "../history.ts";
-import type { Circumstances } from "./circumstances.ts";
+import { type Circumstances, lagMs } from "./circumstances.ts";
 import type { Finding } from "./finding.ts";
 
 /** A read or a write of one node. The value of a missing node is null. */
@@ -61,7 +61,12 @@ function readsOf(plot: Circumstances, call: Call, path: string): readonly Access
   if (!tells || (verb !== "list" && call.path !== path)) return [];
   if (plot.isAtLostHome(call) || (!isRead && plot.mayConflict(call))) return [];
   const value = nodes.find((node) => node.path === path)?.value ?? null;
-  return [{ f: "read", value, fromMs, toMs, call }];
+  return [{ f: "read", value, fromMs: fromMs - ageOf(call, path), toMs, call }];
+}
+
+/** A TTL also ends while the platform rests, and a mirror hears of it later. */
+function ageOf({ verb, mode }: Call, path: string): number {
+  return verb === "list" && mode !== "strict" && path.endsWith("/ttl") ? lagMs : 0;
 }
 
 function writesOf(plot: Circumstances, call: Call, path: string): readonly Access[] {

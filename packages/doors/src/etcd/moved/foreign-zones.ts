@@ -31,9 +31,11 @@ export class ForeignZones {
   /** Whether znodes below the root may have zxids from another cluster, including a former home. */
   get hasForeignIndexes(): boolean {
     const { tree, root } = this.#place;
-    const hasMoved = ({ moved, fence }: Zone): boolean => (moved ?? fence) !== undefined;
-    if (!this.isEmpty || hasMoved(tree.ownership(root).zone)) return true;
-    return tree.zonesInForce.some((zone) => hasMoved(zone) && isWithin(zone.prefix, root));
+    const { zones } = tree.holding;
+    if (!this.isEmpty || zones.hasMovedAt(root)) return true;
+    const hasMoved = ({ prefix }: Pick<Zone, "prefix">) =>
+      isWithin(prefix, root) && zones.hasMovedAt(prefix);
+    return zones.zones.some(hasMoved) || zones.placements.ranges.some(hasMoved);
   }
 
   /** The other cluster that owns a path; undefined if the path is local or has no single owner. */

@@ -8,14 +8,14 @@ import {
   zonesPath,
   zonesWith,
 } from "@meridian/zones";
-import { fencingToken } from "../recipes/fencing/fencing-token.ts";
-import type { RecipeContext } from "../recipes/recipe-context.ts";
-import { hasCode } from "../recipes/waiting/retry.ts";
-import { GLOBAL } from "../routing/route.ts";
-import type { OperationOptions } from "../routing/router.ts";
-import { awaitTable } from "./platform-request.ts";
-import { attemptsMax, readZones, type ZoneFile } from "./zone-file.ts";
-import { changedRanges } from "./zone-ranges.ts";
+import { fencingToken } from "../../recipes/fencing/fencing-token.ts";
+import type { RecipeContext } from "../../recipes/recipe-context.ts";
+import { hasCode } from "../../recipes/waiting/retry.ts";
+import { GLOBAL } from "../../routing/route.ts";
+import type { OperationOptions } from "../../routing/router.ts";
+import { awaitTable } from "../platform-request.ts";
+import { attemptsMax, readZones, type ZoneFile } from "../zone-file.ts";
+import { changedRanges } from "../zone-ranges.ts";
 
 /** Covers the tokens that the table's own cluster issues until the new table is in its log. */
 const tokenMargin = 2 ** 20;
@@ -119,7 +119,7 @@ async function close(
 }
 
 /** The table after a change. */
-export function tableAfter(
+function tableAfter(
   zones: Zones,
   prefix: string,
   after: ZoneSettings | undefined,

@@ -1,15 +1,12 @@
 import { utf8Text } from "@meridian/merge";
-import {
-  type Operation,
-  type Position,
-  stateIn,
-  type ZoneFit,
-  type ZoneViolation,
-} from "@meridian/tree";
+import { type Position, stateIn, type ZoneFit, type ZoneViolation } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import {
   type ChangedRange,
   concernsData,
+  mayHold,
+  otherHolders,
+  type Ownership,
   parseZones,
   planChange,
   zonesPath,
@@ -21,7 +18,7 @@ import { tablePosition } from "../platform/table-position.ts";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
-import { faultOfSites, groupsOf, type Sites, sitesOf } from "./zone-sites.ts";
+import { faultOfSites, groupsOf, type Sites, sitesOf } from "../writes/zone-sites.ts";
 
 /** The dependencies of `ZoneCheck`. */
 export interface ZoneCheckOptions {
@@ -38,10 +35,20 @@ interface Verdict extends ZoneFit {
   readonly last?: Position;
 }
 
+/** The outcome of a check. */
+export interface Judgement extends ZoneFit {
+  /** The ranges whose writers had to respond. The outcome holds only while they are not written. */
+  readonly judged: readonly ChangedRange[];
+  readonly verdicts: readonly Verdict[];
+}
+
+const nothing: Judgement = { misfits: [], sizes: [], judged: [], verdicts: [] };
+const misfitsMax = 10;
+
 /**
  * Judges the step to a new zone table, whichever client writes it. The planner names the ranges
  * that change, and the clusters that write them check their data. One that may lose data must
- * respond. Other clusters are not asked.
+ * respond. Of the other clusters, only the owners of new roots are asked.
  */
 export class ZoneCheck {
   readonly #options: ZoneCheckOptions;
@@ -57,43 +64,81 @@ export class ZoneCheck {
    * What conflicts with a table, apart from the errors that the tree itself reports. A dry run also
    * measures the ranges that only change where they are stored.
    */
-  async fitOf(bytes: Uint8Array, isDryRun: boolean): Promise<ZoneFit> {
+  async judge(bytes: Uint8Array, isDryRun: boolean): Promise<Judgement> {
     const { member, topology } = this.#options;
     const table = parseZones(utf8Text(bytes));
-    if (typeof table === "string") return { misfits: [], sizes: [] };
+    if (typeof table === "string") return nothing;
     const { holding, regions, regionList, cluster: own } = member.tree;
     const sites = sitesOf(topology(), regions);
     const ranges = planChange(holding.zones, table, regions);
     const refusals = ranges.flatMap((range) => refusalOf(range, holding.zones, sites) ?? []);
-    if (refusals.length > 0) return { misfits: refusals.slice(0, 1), sizes: [] };
+    if (refusals.length > 0) return { ...nothing, misfits: refusals.slice(0, 1) };
     const isOther = (name: string): boolean =>
       name !== own && (regions.includes(name) || sites.groups.has(name));
     // The removal of a region drains it by itself, or accepts its loss.
     const isStaying = (name: string): boolean => stateIn(regionList, name) !== "leaving";
-    const drained = ranges.filter(
-      (it) => it.after.cluster === undefined && it.releasing.some(isStaying),
-    );
+    const drained = ranges.filter((it) => holdersOf(it, regions).leaving.some(isStaying));
     const judged = ranges.filter((it) => it.condition !== undefined || drained.includes(it));
     const needed = new Set([
       ...judged.flatMap(({ writers }) => writers),
+      ...judged.flatMap((it) => provisionalWriters(it, regions).filter(isStaying)),
       ...ranges.flatMap((it) => groupsBound(it, sites)),
     ]);
     const widened = ranges.filter((it) => it.before.cluster === undefined && it.gaining.length > 0);
     const measured = (isDryRun ? ranges.filter(concernsData) : widened).flatMap((it) => it.writers);
-    const asked = new Set([...needed, ...measured]);
+    const rooted = ownersOfNewRoots(holding.zones, table, regions);
+    const asked = new Set([...needed, ...measured, ...rooted]);
     const verdicts = await Promise.all(
       [...asked].filter(isOther).map((it) => this.#ask(it, bytes)),
     );
     // This cluster comes last, since it has taken writes while the others were asked.
     if (asked.has(own)) verdicts.unshift(this.#ownVerdict(table));
     const misfits = verdicts
-      .filter(({ cluster }) => needed.has(cluster))
+      .filter(({ cluster, last }) => needed.has(cluster) || (last && rooted.includes(cluster)))
       .sort((a, b) => Number(a.last === undefined) - Number(b.last === undefined))
       .flatMap((verdict) => verdict.misfits);
     misfits.push(...widened.flatMap((range) => this.#lackOfSource(range, verdicts) ?? []));
     const lags = misfits.length > 0 ? [] : drained.map((range) => this.#lagsIn(range, verdicts));
+    const sizes = verdicts.flatMap((verdict) => verdict.sizes);
+    if (misfits.length === 0) lags.push(...judged.map((it) => this.#lostGuard(it, verdicts)));
     misfits.push(...(await Promise.all(lags)).flat());
-    return { misfits: misfits.slice(0, 1), sizes: verdicts.flatMap(({ sizes }) => sizes) };
+    const distinct = [...new Map(misfits.map((it) => [`${it.path} ${it.reason}`, it])).values()];
+    return { misfits: distinct.slice(0, misfitsMax), sizes, judged, verdicts };
+  }
+
+  /** Positions of the new owners of used ranges. Without one, tokens merely leap further. */
+  async heirsOf({ judged, sizes }: Judgement): Promise<ReadonlyMap<string, Position>> {
+    const { tree, incarnation } = this.#options.member;
+    const { zones } = tree.holding;
+    const isUsed = ({ path, before, after }: ChangedRange): boolean =>
+      before.cluster !== after.cluster &&
+      (zones.placementAt(path)?.released !== undefined ||
+        zones.hasMovedAt(path) ||
+        sizes.some((size) => size.path === path && size.usedIndex > 0));
+    const heirs = new Set(judged.filter(isUsed).flatMap(({ after }) => after.cluster ?? []));
+    const positions = [...heirs].map(async (cluster): Promise<readonly Position[]> => {
+      if (cluster === tree.cluster) return [{ cluster, incarnation, index: tree.appliedIndex }];
+      if (!tree.regions.includes(cluster) && !tree.isGroup(cluster)) return [];
+      const copy = await this.#asked.copyIfAny(cluster, zonesPath);
+      return copy ? [{ cluster, incarnation: copy.incarnation, index: copy.index }] : [];
+    });
+    return new Map((await Promise.all(positions)).flat().map((it) => [it.cluster, it]));
+  }
+
+  /** The table must not show an access control list, so a new owner needs it in its mirror. */
+  async #lostGuard(
+    { path, before, after, gaining }: ChangedRange,
+    verdicts: readonly Verdict[],
+  ): Promise<readonly ZoneViolation[]> {
+    const { sizes = [], last } = verdicts.find(({ cluster }) => cluster === before.cluster) ?? {};
+    const root = sizes.find((it) => it.path === path)?.roots.find(({ isGuarded }) => isGuarded);
+    const { cluster: heir } = after;
+    if (root === undefined || last === undefined || heir === before.cluster) return [];
+    const isMirror = heir !== undefined && !gaining.includes(heir);
+    const copy = isMirror ? await this.#asked.copyIfAny(heir, root.path, [last]) : undefined;
+    const reason =
+      "its access control list would be lost: move the zone instead, or clear the list";
+    return copy?.isTorn === false ? [] : [{ path: root.path, reason }];
   }
 
   #ownVerdict(table: ZoneTable): Verdict {
@@ -142,30 +187,74 @@ export class ZoneCheck {
     return { path, reason: `the data cannot be copied from ${writers.join(" or ")}: ${remedy}` };
   }
 
-  /** The regions that remain in an eventual range, and lack writes of those that will purge it. */
+  /** The regions that remain in a range, and may lack writes that the leaving ones have. */
   async #lagsIn(
-    { path, writers, releasing }: ChangedRange,
+    range: ChangedRange,
     verdicts: readonly Verdict[],
   ): Promise<readonly ZoneViolation[]> {
+    const { path, writers } = range;
+    const sources = range.after.cluster === undefined ? range.releasing : writers;
+    const { remaining } = holdersOf(range, this.#options.member.tree.regions);
     const of = (names: readonly string[]) => verdicts.filter((it) => names.includes(it.cluster));
     const isEmpty = ({ sizes }: Verdict) => sizes.some((it) => it.path === path && it.nodes === 0);
     if (of(writers).every(isEmpty)) return [];
-    const after = of(releasing).flatMap(({ last }) => last ?? []);
-    const lags = writers
-      .filter((region) => !releasing.includes(region))
-      .map(async (region) => {
-        try {
-          await this.#asked.copy(region, zonesPath, this.#options.clock.nowMs() + silentMs, after);
-          return [];
-        } catch (error) {
-          if (!(error instanceof MeridianError)) throw error;
-          const leaving = releasing.join(", ");
-          const lack = `${region} has not confirmed that it has all writes of ${leaving}`;
-          return { path, reason: `${lack}: try again (${error.description})` };
-        }
-      });
+    const after = of(sources).flatMap(({ last }) => last ?? []);
+    const lags = remaining.map(async (region) => {
+      try {
+        const untilMs = this.#options.clock.nowMs() + silentMs;
+        const asked = range.after.cluster === undefined ? zonesPath : path;
+        const { isTorn } = await this.#asked.copy(region, asked, untilMs, after);
+        return isTorn ? { path, reason: `${region} is still copying it: try again` } : [];
+      } catch (error) {
+        if (!(error instanceof MeridianError)) throw error;
+        const lack = `${region} has not confirmed that it has all writes of ${sources.join(", ")}`;
+        return { path, reason: `${lack}: try again (${error.description})` };
+      }
+    });
     return (await Promise.all(lags)).flat();
   }
+}
+
+/** The clusters that may have nodes which only the new table implies. */
+function ownersOfNewRoots(
+  old: ZoneTable,
+  now: ZoneTable,
+  regions: readonly string[],
+): readonly string[] {
+  const known = new Set(old.roots(regions));
+  return now
+    .roots(regions)
+    .flatMap((path) => (known.has(path) ? [] : (old.ownership(path).cluster ?? [])));
+}
+
+/** The regions that may have provisional writes for an owner that the range leaves. */
+function provisionalWriters(
+  { before, after }: ChangedRange,
+  regions: readonly string[],
+): readonly string[] {
+  const isLeft = before.zone.degraded === "provisional" && before.cluster !== after.cluster;
+  return isLeft ? regions.filter((it) => mayHold(before, it)) : [];
+}
+
+/**
+ * Of the regions that may have the only lasting copy of a write, those that leave a range and those
+ * that remain: the writers of an eventual one, or the mirrors that acknowledge for a home.
+ */
+function holdersOf(
+  { before, after, writers, releasing }: ChangedRange,
+  regions: readonly string[],
+): Readonly<Record<"leaving" | "remaining", readonly string[]>> {
+  if (after.cluster === undefined)
+    return { leaving: releasing, remaining: writers.filter((it) => !releasing.includes(it)) };
+  const isAcked =
+    before.cluster === after.cluster && [before, after].every(({ zone }) => zone.acks);
+  const mirrorsOf = ({ zone, residency, cluster = "" }: Ownership) =>
+    isAcked ? otherHolders({ ...zone, residency }, cluster, regions) : [];
+  const [old, now] = [mirrorsOf(before), mirrorsOf(after)];
+  return {
+    leaving: old.filter((it) => !now.includes(it)),
+    remaining: old.filter((it) => now.includes(it)),
+  };
 }
 
 /** Refuses a range without a look at its data. An unchanged zone's sites were accepted before. */
@@ -186,17 +275,4 @@ function groupsBound({ before, after }: ChangedRange, { groups }: Sites): readon
   const isSame = String(before.residency) === String(after.residency);
   const bound = isSame ? groupsOf(before.zone, groups) : [];
   return groupsOf(after.zone, groups).filter((group) => !bound.includes(group));
-}
-
-/** The zone table that a write installs, if any. */
-export function zonesIn(operation: Operation): Uint8Array | undefined {
-  if (operation.kind === "set") return operation.path === zonesPath ? operation.data : undefined;
-  if (operation.kind !== "multi") return undefined;
-  const { operations } = operation;
-  // The last write to the table wins.
-  for (let at = operations.length - 1; at >= 0; at -= 1) {
-    const part = operations[at];
-    if (part?.kind === "set" && part.path === zonesPath) return part.data;
-  }
-  return undefined;
 }

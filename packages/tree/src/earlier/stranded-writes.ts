@@ -1,8 +1,8 @@
 import type { ZoneTable } from "@meridian/zones";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
-import { isHandedOver, isImplied, nodesAt, unmoved } from "./zone-fit.ts";
-import { changedPrefixes } from "./zone-switch.ts";
+import { isHandedOver, isImplied, nodesAt, unmoved } from "../zones/zone-fit.ts";
+import { changedPrefixes } from "../zones/changed-prefixes.ts";
 
 /** Number of names that stand for a template. Stored logs were applied with this bound. */
 const namesMax = 100_000;

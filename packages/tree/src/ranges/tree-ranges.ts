@@ -1,0 +1,41 @@
+import type { ZoneTable } from "@meridian/zones";
+import type { Position, RangePart } from "../change.ts";
+import { mirrorLacks } from "../remote/edge-mirror.ts";
+import type { State } from "../state.ts";
+import type { Lack, Lacks } from "./lacks.ts";
+import { readPart } from "./range-copy.ts";
+import { missingReleases } from "./releases.ts";
+
+/** What a tree offers for handovers and copies of ranges. */
+export interface TreeRanges {
+  readonly lacks: Readonly<
+    Pick<Lacks, "all" | "at" | "since" | "hides" | "hasGapAfter" | "isMerged">
+  >;
+  /** See `readPart`. */
+  read(prefix: string, afterPath: string, bytesMax: number): RangePart;
+  /** See `missingReleases`. */
+  missingReleases(table: ZoneTable, isReached: (release: Position) => boolean): readonly Position[];
+  /**
+   * Records what the upstream region lacks. Edges only. With `isAll`, this tree has all of that
+   * region's changes and cursors, and lacks nothing else.
+   */
+  mirrorLacks(lacks: readonly Lack[], isAll: boolean): void;
+  /** See `State.completeAfter`; Infinity if it is not known. */
+  completeAfter(origin: string): number;
+  /** Whether a copy of eventual data is awaited from a region that is not away. */
+  isMerging(): boolean;
+}
+
+/** Binds `TreeRanges` to a state. */
+export function rangesOf(state: State): TreeRanges {
+  const { lacks, absences } = state;
+  return {
+    lacks,
+    read: (...part) => readPart(state, ...part),
+    missingReleases: (...asked) => missingReleases(state, ...asked),
+    mirrorLacks: (...told) => mirrorLacks(state, ...told),
+    completeAfter: (origin) => state.completeAfter.get(origin) ?? Infinity,
+    isMerging: () =>
+      lacks.all.some((it) => lacks.isMerged(it) && absences.get(it.origin)?.state !== "away"),
+  };
+}

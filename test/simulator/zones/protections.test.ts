@@ -1,0 +1,151 @@
+/** What a change of a zone must keep, or else refuse. */
+import { restoreBackup } from "@meridian/migrate/restore";
+import { zonesPath } from "@meridian/tree";
+import { expect, test } from "vitest";
+import { groupIn } from "../groups/plans.ts";
+import { homeIn } from "./policy.ts";
+import { a, b, c, staged } from "./staged.ts";
+
+test("acks return with a zone from a group", async () => {
+  const { client, done } = await staged(
+    { ...homeIn(a), acks: 1 },
+    { groups: [groupIn("red", [b])] },
+  );
+  for (const home of ["red", "global", a]) await done(client.zones.move("/z", home));
+  expect(await done(client.zones.show("/z"))).toMatchObject({ home: a, acks: 1 });
+});
+
+test("a root's access control list follows it, or the change is refused", async () => {
+  const { client, done } = await staged();
+  await done(
+    client.create("/z/guarded", "", {
+      access: [{ scheme: "world", id: "anyone", permissions: 1 }],
+    }),
+  );
+  await expect(done(client.zones.put("/z/guarded", homeIn("global")))).rejects.toThrow(
+    /access control list/,
+  );
+  await done(client.zones.put("/z/guarded", homeIn(b)));
+  await expect(done(client.set("/z/guarded", "x"))).rejects.toMatchObject({
+    code: "PERMISSION_DENIED",
+  });
+});
+
+test.each([a, b])(
+  "acks go on while %s misses a change of another zone, not of theirs",
+  async (cut) => {
+    const { client, done, run, link, at } = await staged({ ...homeIn(a), acks: "all" });
+    await done(client.create("/z/n"));
+    link(cut, "global", { cut: true });
+    await done(at(c).zones.put(`/regions/${c}/other`, { acks: 1 }));
+    await run(1_000);
+    await done(client.set("/z/n", "kept"));
+    await done(at(c).zones.put("/z", { edge: "none" }));
+    await run(1_000);
+    await expect(done(client.set("/z/n", "in doubt"))).rejects.toMatchObject({ code: "UNKNOWN" });
+  },
+);
+
+test("an eventual zone leaves its regions only once the new ones have its data", async () => {
+  const { stage, client, done, run, link, at } = await staged({
+    consistency: "eventual",
+    residency: [a],
+  });
+  const holders = () => [a, b, c].filter((it) => stage.group(it).leader?.tree.stat("/z/n"));
+  await done(client.create("/z/n"));
+  expect(await done(client.zones.plan("/z", { residency: [b] }))).toMatchObject({
+    nodes: 1,
+    misfits: [],
+  });
+  await done(client.zones.put("/z", { residency: [b] }));
+  await run(500);
+  expect(holders()).toEqual([b]);
+  link(b, c, { cut: true });
+  const change = client.zones.put("/z", { residency: [c] }, { deadlineMs: 8_000 });
+  await expect(done(change)).rejects.toMatchObject({ code: "UNKNOWN" });
+  await done(at(b).set("/z/n", "meanwhile"));
+  link(b, c, { cut: false });
+  await run(15_000);
+  expect(holders()).toEqual([c]);
+  expect((await done(at(c).get("/z/n"))).text).toBe("meanwhile");
+});
+
+test("a node with a session or a TTL does not become a root", async () => {
+  const { client, done } = await staged();
+  await done(client.create("/z/ttl", "", { ttlMs: 60_000 }));
+  await done(client.create("/z/held", "", { ephemeral: true }));
+  for (const [prefix, home] of [
+    ["/z/ttl", a],
+    ["/z/ttl", b],
+    ["/z/ttl/in", a],
+    ["/z/held", a],
+  ] as const) {
+    await expect(done(client.zones.put(prefix, homeIn(home)))).rejects.toThrow("would outlast");
+  }
+});
+
+test.each([{ consistency: "eventual" }, { consistency: "strict", degraded: "provisional" }])(
+  "a restore does not let a zone merge writes again: %j",
+  async (zone) => {
+    const { client, done } = await staged(zone);
+    const { text } = await done(client.get(zonesPath));
+    const table = { path: zonesPath, data: btoa(text) };
+    const ordered = { consistency: "strict", degraded: "refuse" } as const;
+    await done(client.zones.put("/z", ordered));
+    await done(restoreBackup(client, { nodes: [table], table }, () => {}, 1));
+    expect(await done(client.zones.show("/z"))).toMatchObject(ordered);
+  },
+);
+
+test.each([
+  ["set", '["a"]'],
+  ["map", '{"a":"1"}'],
+])("a %s keeps its policy while it has a value", async (conflict, value) => {
+  const { client, done } = await staged({ consistency: "eventual", conflict });
+  await done(client.create("/z/n", value));
+  await expect(done(client.zones.put("/z", { conflict: "lww" }))).rejects.toThrow("would be empty");
+});
+
+test("a provisional zone keeps its owner while a region is cut off", async () => {
+  const { stage, client, done } = await staged({ consistency: "strict", degraded: "provisional" });
+  stage.cut(b, true);
+  await expect(done(client.zones.put("/z", homeIn(a)))).rejects.toThrow(`${b} does not respond`);
+});
+
+test("a restore gives a zone's root its access control list", async () => {
+  const { client, done } = await staged();
+  const access = [{ scheme: "world", id: "anyone", permissions: 1 }];
+  const nodes = [{ path: "/z", data: btoa("guarded"), access }];
+  await done(restoreBackup(client, { nodes, table: undefined }, () => {}, 1));
+  await expect(done(client.set("/z", ""))).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+});
+
+test("a new template lifts no residency of a zone that it crosses", async () => {
+  const { client, done } = await staged();
+  await done(client.zones.put(`/z/${a}`, { residency: [a] }));
+  await expect(done(client.zones.put("/z/{region}/x", {}))).rejects.toThrow(`zone put /z/${a}/x`);
+  await done(client.zones.put(`/z/${a}/x`, {}));
+  const { effects } = await done(client.zones.put("/z/{region}/x", {}));
+  expect(effects).toEqual([`These zones keep their own settings: /z/${a}/x.`]);
+});
+
+test("the only region that has acknowledged a write stays until another has it", async () => {
+  const { stage, client, done, run, link, at } = await staged({ ...homeIn(a), acks: 1 });
+  const narrow = () => done(at(c).zones.put("/z", { residency: [a, b] }));
+  link(a, b, { cut: true });
+  await done(client.create("/z/n"));
+  await expect(narrow()).rejects.toThrow(`${b} has not confirmed`);
+  stage.cut(a, true);
+  await expect(narrow()).rejects.toThrow(`${a} does not respond`);
+  stage.cut(a, false);
+  link(a, b, { cut: false });
+  await run(12_000);
+  await narrow();
+});
+
+test("the only mirror of a zone with acks takes it over", async () => {
+  const { stage, done, at } = await staged({ ...homeIn(a), acks: 1, replicate: [b] });
+  for (const region of [a, c]) stage.cut(region, true);
+  await done(at(b).zones.moveLost("/z", b, { deadlineMs: 15_000 }));
+  expect(await done(at(b).zones.show("/z"))).toMatchObject({ home: b, acks: 1, replicate: [b, a] });
+});
