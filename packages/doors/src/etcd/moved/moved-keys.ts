@@ -31,6 +31,8 @@ export interface OwnCopy extends KeyPlace {
 const openMax = 1_000;
 /** How long to wait for the local mirror to catch up with the home cluster. */
 const copyMsMax = 5_000;
+/** Pause before a home is asked again, if its zone table differs from the local one. */
+const movingMs = 50;
 
 /** Errors that indicate a stale mirror. The write is re-evaluated after catching up. */
 const races: ReadonlySet<MeridianErrorCode> = new Set([
@@ -89,9 +91,22 @@ export class MovedKeys {
 
   /** Waits until the local mirror has all earlier writes to the moved keys in `ranges`. */
   async catchUp(ranges: readonly KeyRange[]): Promise<void> {
-    const homes = new Set(ranges.flatMap((range) => this.#mirrored(range)));
-    const clusters = new Set([...homes].map(({ cluster }) => cluster));
-    await Promise.all([...clusters].map((cluster) => this.#catchUp(cluster)));
+    const { conditions } = this.#own;
+    for (let waitedMs = 0; waitedMs < copyMsMax; waitedMs += movingMs) {
+      const { zonesInForce } = this.#own.tree;
+      const parts = ranges.flatMap((range) => this.#mirrored(range));
+      const homes = [...new Map(parts.map(({ path, cluster }) => [path, cluster]))];
+      // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
+      const found = await Promise.all(
+        homes.map(([path, cluster]) => this.#catchUpAt(cluster, path)),
+      );
+      if (found.every(Boolean)) return;
+      // oxlint-disable-next-line no-await-in-loop -- as above
+      await conditions.within(() => this.#own.tree.zonesInForce !== zonesInForce, movingMs);
+      // Keys that have come home need a read index, which only a new request takes.
+      if (homes.some(([path]) => this.zones.clusterOf(path) === undefined)) break;
+    }
+    throw refusal("timeout");
   }
 
   /**
@@ -161,20 +176,26 @@ export class MovedKeys {
 
   async #catchUp(cluster: string): Promise<void> {
     const first = this.#mirrored({ from: "", to: undefined }).find((it) => it.cluster === cluster);
-    if (first === undefined) return;
-    const answer = await this.#execute(cluster, { sync: { path: first.path } }).catch(
-      (error: unknown) => {
-        throw awayFrom(cluster, error);
-      },
-    );
-    await this.#copied(cluster, answer, answer.response.index);
+    if (first !== undefined) await this.#catchUpAt(cluster, first.path);
+  }
+
+  /** Returns false if the path has left `cluster`, or the table that brings it is not there. */
+  async #catchUpAt(cluster: string, path: string): Promise<boolean> {
+    const answer = await this.#execute(cluster, { sync: { path } }).catch((error: unknown) => {
+      if (error instanceof MeridianError && error.code === "MOVED") return undefined;
+      throw awayFrom(cluster, error);
+    });
+    if (answer !== undefined) await this.#copied(cluster, answer, answer.response.index);
+    return answer !== undefined;
   }
 
   /** Waits until the local mirror reaches `index` of the home cluster's log. */
   async #copied(cluster: string, { incarnation }: HomeAnswer, index: number): Promise<void> {
     const { node, conditions } = this.#own;
     const holds = (): boolean => {
-      const cursor = this.#own.tree.cursors().get(cluster);
+      const { tree, root } = this.#own;
+      if (tree.ranges.lacks.at(root, true)?.origin === cluster) return false;
+      const cursor = tree.cursors().get(cluster);
       if (cursor === undefined || cursor.incarnation !== incarnation) {
         return (cursor?.incarnation ?? 0) > incarnation;
       }
