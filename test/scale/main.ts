@@ -15,6 +15,8 @@ import { saturate } from "./saturate.ts";
 import { writeShapes } from "./shapes.ts";
 import { watchSlowly } from "./slow.ts";
 import { ThreeRegions } from "./three-regions.ts";
+import { moveLarge } from "./zones/large-move.ts";
+import { addTenants } from "./zones/tenants.ts";
 
 const usage = `Large loads on a region of three servers, or on three regions: what they cost.
 
@@ -28,6 +30,8 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
   npm run scale -- floods [--nice N] [--only PATTERN] [--rounds N] [--follower]
   npm run scale -- backup [--seconds N] [--turns N] [--rate N] [--value N]
   npm run scale -- groups [--seconds N]
+  npm run scale -- tenants [--zones N] [--megabytes N]
+  npm run scale -- move [--nodes N]
   npm run scale -- observation [--sessions N] [--rate N] [--turns N] [--seconds N] [--only NAME]
 
   crowd  N sessions with N watches each; one event to all of them; leaders are killed with
@@ -44,6 +48,8 @@ const usage = `Large loads on a region of three servers, or on three regions: wh
             one protocol or one flood alone: --only etcd, --only zookeeper/watches
   backup    writes in turns, with a continuous backup and without one
   groups    a group's write latency and failover time; a write's cost with one group and with four
+  tenants   N zones are created and every tenth is moved, beside other data under load
+  move      a large zone moves while it is written, locked, and watched at a mirror that lags
   observation  what a node spends on metrics, sampled traces and the dashboard; one of them alone:
                scrape, costs, dashboard`;
 
@@ -73,6 +79,9 @@ const { values, positionals } = parseArgs({
     multi: { type: "string", default: "128" },
     depth: { type: "string", default: "30" },
     children: { type: "string", default: "200000" },
+    zones: { type: "string", default: "500" },
+    megabytes: { type: "string", default: "50" },
+    nodes: { type: "string", default: "500000" },
     keys: { type: "string", default: "10000" },
     conflict: { type: "string", default: "lww" },
     rate: { type: "string" },
@@ -114,6 +123,7 @@ async function main(): Promise<number> {
   }
   const [what = ""] = positionals;
   if (what === "backlog") return await runBacklog();
+  if (what === "tenants" || what === "move") return await runZones(what);
   if (what === "floods") return await runFloods();
   if (what === "observation") return await runObservation();
   if (what === "groups") return await measureGroups(Number(values.seconds ?? 10)).then(() => 0);
@@ -137,6 +147,14 @@ function sayer(): (line: string) => void {
   return (line) => {
     console.info(`${Math.round((performance.now() - startedMs) / 1_000)} s: ${line}`);
   };
+}
+
+async function runZones(what: "tenants" | "move"): Promise<number> {
+  const report = await (what === "move"
+    ? moveLarge(Number(values.nodes), sayer())
+    : addTenants(Number(values.zones), Number(values.megabytes), sayer()));
+  console.info(JSON.stringify(report, undefined, 2));
+  return report.faults.length === 0 ? 0 : 1;
 }
 
 async function runBacklog(): Promise<number> {
