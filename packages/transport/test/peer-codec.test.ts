@@ -126,7 +126,16 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       answeredAtMs: fc.nat(),
       growthRefusal: fc.constantFrom("", "full"),
       silences: fc.array(fc.record({ session: index, ms: index })),
-      taken: fc.array(fc.record({ cluster: id, incarnation: index, index, zonesSeen: fc.nat() })),
+      taken: fc.array(
+        fc.record({
+          cluster: id,
+          incarnation: index,
+          index,
+          zonesSeen: fc.nat(),
+          zonesCompared: fc.nat(),
+          differences: fc.array(id),
+        }),
+      ),
     }),
     { nil: undefined },
   ),
