@@ -237,17 +237,3 @@ test("a takeover deletes an ephemeral node without changing it first", async () 
   await run(3_000);
   expect(events).toEqual(["deleted /z/held"]);
 });
-
-test.each([a, b])("a watch resumes from before a new zone below it, in %s", async (home) => {
-  const { client, done, run, at } = await staged();
-  const first = at(c).watch("/z", { recursive: true });
-  await done(first.ready);
-  await done(client.create("/z/seen"));
-  const { value } = await done(first.next());
-  await done(client.zones.put("/z/in", homeIn(home)));
-  await done(client.create("/z/in/n"));
-  await run(1_000);
-  const events = eventsOf(at(c).watch("/z", { recursive: true, from: value?.token }));
-  await run(1_000);
-  expect(events).toEqual(["created /z/in", "created /z/in/n"]);
-});

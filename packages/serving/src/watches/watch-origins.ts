@@ -2,7 +2,7 @@ import type { Position, Tree, Zone } from "@meridian/tree";
 import { isAtOrPast } from "./early-watches.ts";
 import type { WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
-import { hasZoneBelow, isHeldBack, isLacking, spansZones } from "./watch-span.ts";
+import { isHeldBack, isLacking, spansZones } from "./watch-span.ts";
 
 /** The clusters from which a watch can receive events. */
 export interface Origins {
@@ -22,8 +22,7 @@ export function originsOf(
   seen: ReadonlyMap<string, Position>,
   tree: Tree,
 ): Origins {
-  if (spansZones(subject, tree))
-    return { includes: () => true, starts: startsOfAll(subject, seen, tree) };
+  if (spansZones(subject, tree)) return { includes: () => true, starts: seen };
   const { cluster: owner, zone } = tree.ownership(subject.path);
   if (owner === undefined) return writersOf(subject, seen, tree);
   const origins = new Set([owner]);
@@ -42,17 +41,6 @@ export function originsOf(
   }
   if (zone.moved !== undefined && isBefore(zone.moved, seen)) origins.add(zone.moved.from);
   return { includes: (cluster) => origins.has(cluster), starts, isAhead };
-}
-
-/** A watcher from before the first zone below its path has only the position of one owner. */
-function startsOfAll(
-  { path }: WatchSubject,
-  seen: ReadonlyMap<string, Position>,
-  tree: Tree,
-): Origins["starts"] {
-  const split = tree.handovers.splitOf(path, seen, ({ zones }) => hasZoneBelow(path, zones));
-  const later = split.filter((at) => !isAtOrPast(seen.get(at.cluster), at));
-  return new Map([...seen, ...later.map((at) => [at.cluster, at] as const)]);
 }
 
 /** The origins in an eventual zone. A watcher that has followed its last owner knows no others. */

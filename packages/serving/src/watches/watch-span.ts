@@ -42,7 +42,7 @@ export function isLacking({ path, kind }: WatchSubject, { ranges: { lacks } }: T
 const prefixParts = new WeakMap<readonly Zone[], readonly (readonly string[])[]>();
 
 /** Whether a zone begins below a path. The zone's prefix may contain the region template. */
-export function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
+function hasZoneBelow(path: string, zones: readonly Zone[]): boolean {
   let prefixes = prefixParts.get(zones);
   if (prefixes === undefined) {
     prefixes = zones.map(({ prefix }) => prefix.slice(1).split("/"));

@@ -133,29 +133,6 @@ export class Handovers {
     return undefined;
   }
 
-  /**
-   * The positions before which other clusters have nothing for a reader of a path, because it had
-   * no zone below it and one owner, whom the reader has followed. Empty if that is not known.
-   */
-  splitOf(
-    path: string,
-    seen: ReadonlyMap<string, Position>,
-    isSplit: (zones: ZoneTable) => boolean,
-  ): readonly Position[] {
-    const place = this.#replaced.findIndex(({ zones }) => !isSplit(zones));
-    const whole = this.#replaced[place];
-    const { cluster: owner = "" } = whole?.zones.ownership(path) ?? {};
-    const earlier = this.#replaced
-      .slice(place)
-      .find(({ zones }) => isSplit(zones) || zones.ownership(path).cluster !== owner);
-    const [since, known] = [positionIn(earlier?.positions ?? this.#start, owner), seen.get(owner)];
-    if (known?.incarnation !== since.incarnation || known.index <= since.index) return [];
-    // The entry that has replaced the table also creates roots.
-    return (whole?.positions ?? [])
-      .filter(({ cluster }) => cluster !== owner)
-      .map((at) => (at.cluster === this.#tree.cluster ? { ...at, index: at.index - 1 } : at));
-  }
-
   /** An index of its owner's log by which a path had last changed hands; 0 if it never has. */
   arrivalOf(path: string): number {
     const { moved, fence } = this.#tree.zones.ownership(path).zone;
