@@ -1,6 +1,7 @@
 import type { IPosition } from "@meridian/wire";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { isAtOrPast } from "../watches/early-watches.ts";
 
 /**
  * A lost home that made contact within this time is considered recovered, and its lost writes are
@@ -50,15 +51,33 @@ export function refuseLostHistory(
   if (moved?.isLost !== true) return undefined;
   const { from, incarnation, index } = moved;
   const seen = after.find(({ cluster }) => cluster === from);
-  if (seen === undefined || seen.incarnation < incarnation) return undefined;
-  if (seen.incarnation === incarnation && seen.index <= index) return undefined;
-  const cursor = tree.cursors().get(from);
-  const hasFollowed = cursor !== undefined && member.reach(cursor) >= seen.index;
-  // Once the home has been back, its positions are those of its other zones.
-  const wasBack = (cursor?.index ?? 0) > Math.max(index, tree.ranges.completeAfter(from));
-  if (hasFollowed || wasBack || member.ageMs(from) <= silentMs) return undefined;
+  if (seen === undefined || isAtOrPast({ cluster: from, incarnation, index }, seen))
+    return undefined;
+  if (seen.incarnation > incarnation && index > 0 && isRestored(tree, from)) return undefined;
+  if (hasReturned(member, seen, index)) return undefined;
   const message =
     `the token refers to position ${seen.index} of ${from}, which was lost: only its data up ` +
     `to ${index} remains. To continue with that data, call forget("${from}")`;
   return { code: "CAUSALITY_LOST", message };
+}
+
+/** Once a home has been back, its positions after `lostIndex` are those of its other zones. */
+function hasReturned(
+  member: Pick<ServingNode, "tree" | "ageMs" | "reach">,
+  { cluster, index }: IPosition,
+  lostIndex: number,
+): boolean {
+  const { tree } = member;
+  const cursor = tree.cursors().get(cluster);
+  const hasFollowed = cursor !== undefined && member.reach(cursor) >= index;
+  const wasBack = (cursor?.index ?? 0) > Math.max(lostIndex, tree.ranges.completeAfter(cluster));
+  return hasFollowed || wasBack || member.ageMs(cluster) <= silentMs;
+}
+
+/**
+ * Whether this cluster comes from a backup, and has yet to meet a lost home. A later incarnation of
+ * that home began with the same restore, so its table has the takeover.
+ */
+function isRestored(tree: ServingNode["tree"], home: string): boolean {
+  return tree.incarnation > 1 && (tree.cursors().get(home)?.index ?? 0) === 0;
 }
