@@ -14,8 +14,8 @@ import { overlap } from "@meridian/zones";
  */
 export class AckDemand {
   readonly prefix: string;
-  /** Number of acknowledgements required. */
-  readonly count: number;
+  /** Number of acknowledgements required. It falls if the zone comes to require fewer. */
+  count: number;
   /** Whether to fail immediately if too few of `holders` are reachable. */
   readonly fails: boolean;
   /** The regions that can acknowledge the write. */
@@ -106,7 +106,9 @@ export class AckDemand {
     if (home !== tree.cluster || (this.#index <= since && since < tree.appliedIndex)) {
       this.#onMoved(tree, home, zone);
     } else if (zone.moving?.isLost !== true) {
-      this.#holdersUnder.set(zonesSeen, holdersOf(tree, ownership));
+      const holders = holdersOf(tree, ownership);
+      this.#holdersUnder.set(zonesSeen, holders);
+      this.count = Math.min(this.count, zone.acks === "all" ? holders.length : (zone.acks ?? 0));
     }
   }
 

@@ -8,6 +8,8 @@ import { changesBetween, recentChanges } from "@meridian/zones";
  * takes.
  */
 const awayMs = 3_000;
+/** Time without a look, as while no zone has `acks`, after which reachability is judged anew. */
+const unwatchedMs = 1_000;
 
 /** A stream on which another region reports how much of this region's log it has persisted. */
 export interface TellingStream {
@@ -29,6 +31,7 @@ export class TakenPositions {
   readonly #known = new Map<string, Omit<TakenPosition, "cluster">>();
   /** Each region's oldest report whose zone table is not known yet. */
   readonly #undated = new Map<string, IBookmark>();
+  #lookedAtMs = 0;
 
   /** The current positions, with index 0 for unreachable regions. */
   look(
@@ -36,6 +39,8 @@ export class TakenPositions {
     streams: Iterable<readonly [string, TellingStream]>,
     nowMs: number,
   ): TakenPosition[] {
+    if (nowMs - this.#lookedAtMs > unwatchedMs) this.#reachedAtMs.clear();
+    this.#lookedAtMs = nowMs;
     const positions: TakenPosition[] = [];
     for (const [cluster, { connected, report }] of streams) {
       if (connected || !this.#reachedAtMs.has(cluster)) this.#reachedAtMs.set(cluster, nowMs);

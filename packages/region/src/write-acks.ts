@@ -63,6 +63,8 @@ export class WriteAcks {
 
   /** Completes the writes that the entries of this turn have decided. */
   onTurnEnd(): void {
+    // The leader reports nothing while no zone has `acks`, so its last report goes out of date.
+    if (this.#taken.size > 0 && !this.#member.tree.asksAcks) this.#taken = new Map();
     if (this.#waiting.length === 0) return;
     if (this.#isBehind || this.#zones !== this.#member.tree.zonesInForce) this.#settleAll();
   }

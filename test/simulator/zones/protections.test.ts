@@ -149,3 +149,24 @@ test("the only mirror of a zone with acks takes it over", async () => {
   await done(at(b).zones.moveLost("/z", b, { deadlineMs: 15_000 }));
   expect(await done(at(b).zones.show("/z"))).toMatchObject({ home: b, acks: 1, replicate: [b, a] });
 });
+
+test("a region that was away under earlier `acks` does not fail a write under later ones", async () => {
+  const zone = { ...homeIn(a), acks: "all", acksShort: "fail" } as const;
+  const { stage, client, done, run } = await staged(zone);
+  stage.cut(b, true);
+  await run(15_000);
+  await done(client.zones.put("/z", { acks: "async" }));
+  stage.cut(b, false);
+  await run(15_000);
+  const written = client.zones.put("/z", zone).then(() => client.create("/z/n"));
+  expect((await done(written)).path).toBe("/z/n");
+});
+
+test("a write that awaits `acks` succeeds when the zone gives them up", async () => {
+  const { client, done, run, link } = await staged({ ...homeIn(a), acks: "all" });
+  link(a, b, { delayMs: 500 });
+  const written = client.create("/z/n").then(({ path }) => path, String);
+  await run(50);
+  await done(client.zones.put("/z", { acks: "async" }));
+  expect(await done(written)).toBe("/z/n");
+});
