@@ -58,13 +58,14 @@ export function uncopied(
 
 /**
  * Waits until the new home has its first copy of a zone, and the old one follows the new. If the
- * copy is still growing at `untilMs`, returns the number of its nodes.
+ * copy is still growing at `untilMs`, returns the number of its nodes. `isOver` ends the wait.
  * @throws {MeridianError} REGION_UNAVAILABLE if it has made no progress.
  */
 export async function firstCopy(
   homes: Homes,
   version: number,
   untilMs: number,
+  isOver: () => boolean,
 ): Promise<number | undefined> {
   const { prefix, from, to, asked, clock } = homes;
   const counts = new Set<number>();
@@ -72,6 +73,7 @@ export async function firstCopy(
     // A cluster that is copying the global tier has no position in it to wait for.
     const request = { zoneDigest: { path: prefix } };
     const { response, servedBy } = await asked.ask(to, request, clock.nowMs() + silentMs);
+    if (isOver()) return undefined;
     const { zoneDigest, index = 0, positions = [] } = response ?? {};
     const isCopied = positions.some((at) => at.cluster === from && at.index > 0);
     if (isCopied && (zoneDigest?.zonesVersion ?? 0) >= version) {

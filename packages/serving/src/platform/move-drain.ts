@@ -31,11 +31,15 @@ const nodesPerMs = 5_000;
 const comparisonsMax = 64;
 
 /**
- * Waits until the new home has nearly caught up, without blocking writes. Returns the old home's
- * copy of the zone.
+ * Waits until the new home has nearly caught up, without blocking writes, or until `isOver`.
+ * Returns the old home's copy of the zone.
  * @throws {MeridianError} REGION_UNAVAILABLE if it has not caught up by `untilMs`.
  */
-export async function approach(homes: Homes, untilMs: number): Promise<ZoneCopy> {
+export async function approach(
+  homes: Homes,
+  untilMs: number,
+  isOver: () => boolean,
+): Promise<ZoneCopy> {
   const { prefix, from, to, asked, clock } = homes;
   for (;;) {
     const sinceMs = clock.nowMs();
@@ -45,6 +49,7 @@ export async function approach(homes: Homes, untilMs: number): Promise<ZoneCopy>
       throw new MeridianError("BAD_ARGUMENTS", `${old.backend} is the authority there: ${remedy}`);
     }
     while (!isCaughtUp(await asked.copy(to, prefix, untilMs), old, from)) {
+      if (isOver()) return old;
       if (clock.nowMs() > untilMs) throw farBehind(to, clock.nowMs() - sinceMs);
       await sleep(clock, comparedMs + old.nodes / nodesPerMs);
     }

@@ -125,6 +125,13 @@ export class ZoneMoves {
     return [from, to].some((home) => this.#context.member.tree.isGroup(home));
   }
 
+  /** Whether another change has taken a zone from its old home, or ended the new home's copy. */
+  #isOutdated(homes: Homes): boolean {
+    const { cluster, zone } = this.#context.member.tree.ownership(homes.prefix);
+    if (cluster !== homes.from) return true;
+    return this.#hasGroup(homes) && zone.copiedBy?.includes(homes.to) !== true;
+  }
+
   /** Has the new home copy a zone that moves to or from a group. See `firstCopy`. */
   async #copy(homes: Homes, caller: AuditedCaller, untilMs: number): Promise<number | undefined> {
     const { tables, member, clock } = this.#context;
@@ -140,7 +147,9 @@ export class ZoneMoves {
         [zonesPath]: zonesWith(zones, prefix, copiedTo(zone, zoneAt(zones, prefix) ?? zone, to)),
       };
     });
-    return await firstCopy(homes, member.tree.zones().version, copiedMs);
+    return await firstCopy(homes, member.tree.zones().version, copiedMs, () =>
+      this.#isOutdated(homes),
+    );
   }
 
   /** Seals the zone once the new home has nearly caught up, unless it is already sealed. */
@@ -169,9 +178,9 @@ export class ZoneMoves {
       ? await this.#copy(homes, caller, untilMs).catch(unmoved(homes))
       : undefined;
     if (nodes !== undefined) return { ...request, from, nodes, step: "copying" };
-    const size = sizeOf(
-      await approach(homes, Math.min(untilMs, clock.nowMs() + drainMaxMs)).catch(unmoved(homes)),
-    );
+    const nearMs = Math.min(untilMs, clock.nowMs() + drainMaxMs);
+    const near = approach(homes, nearMs, () => this.#isOutdated(homes));
+    const size = sizeOf(await near.catch(unmoved(homes)));
     const sinceMs = clock.nowMs();
     let id = request.id;
     await tables.edit(caller, () => {
@@ -179,7 +188,7 @@ export class ZoneMoves {
       // A write whose outcome was unknown did apply, and the leader has completed the move.
       if (zoneAt(zones, prefix)?.moved?.id === id) return undefined;
       const zone = this.#movable(prefix, to);
-      if (zone.home !== from || (hasGroup && zone.copiedBy?.includes(to) !== true)) {
+      if (this.#isOutdated(homes)) {
         throw new MeridianError("BAD_VERSION", `${prefix} has changed meanwhile: try again`);
       }
       id = zone.moving?.id ?? id;
