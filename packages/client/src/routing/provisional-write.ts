@@ -57,7 +57,13 @@ export async function writeEither(context: RouterContext, write: EitherWrite): P
     if (runtime.nowMs() >= deadlineAtMs) break;
     // A counter update that was sent may have been applied, and must not be applied twice.
     if (isOpen && policy.conflict === "counter") continue;
-    const late = await writeProvisionally(context, write);
+    const late = await writeProvisionally(context, write).catch((refusal: unknown) => {
+      // The owner may still apply what the region refuses, so only its failure settles that.
+      return owned.catch((error: unknown) => {
+        const isUnknown = refusal instanceof MeridianError && refusal.code === "UNKNOWN";
+        throw isUnknown || isUnavailable(error) ? refusal : error;
+      });
+    });
     if (late === undefined) continue;
     stop.abort(new MeridianError("UNKNOWN", "the caller's region accepted the write"));
     return late;
