@@ -34,9 +34,7 @@ test("a new authority costs no operation, and the old one counts no more", async
     await certs("issue", name, "--dir", own ?? "", ...node);
   }
   await certs("issue", "app", "--dir", own ?? "");
-  let reads = 0;
   const client = () => {
-    reads += 1;
     return { authority: read("ca.pem"), certificate: read("app.pem"), key: read("app.key") };
   };
   const settings = (name: string): object => {
@@ -53,6 +51,7 @@ test("a new authority costs no operation, and the old one counts no more", async
     clients,
     paceMs: 100,
   });
+  await using early = await connect({ endpoints, region, deadlineMs, tls: client });
   const former = client();
   const oldRoot = read("ca.pem");
   const newRoot = read("ca.pem", next);
@@ -63,13 +62,11 @@ test("a new authority costs no operation, and the old one counts no more", async
     const before = cluster.nodes.map(({ output }) => renewals(output));
     const { count } = load;
     await change();
-    const readBefore = reads;
     await until("all nodes have noticed it", 60_000, () => {
       const isNoticed = cluster.nodes.every(
         ({ output }, index) => renewals(output) > (before[index] ?? 0),
       );
-      const areClientsToo = reads > readBefore + 2 * clients;
-      return (isNoticed && areClientsToo && load.count > count + 100) || undefined;
+      return (isNoticed && load.count > count + 100) || undefined;
     });
   };
   await step(() => replace("ca.pem", both));
@@ -81,6 +78,12 @@ test("a new authority costs no operation, and the old one counts no more", async
   const late = connect({ endpoints, region, tls: { ...former, authority: newRoot } });
   await expect(late).rejects.toThrow(/"app" is signed by an authority/);
   expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
+  // Only a new connection shows which certificates a client has.
+  await Promise.all(cluster.nodes.map((node) => node.stop("SIGKILL")));
+  for (const node of cluster.nodes) node.start();
+  await until("a client from before connects again", 60_000, () => {
+    return early.get(`/regions/${region}/load-0/value`, { consistency: "strict" });
+  });
 });
 
 /** Generates load with the `meridian` command, which presents a context's certificates. */
