@@ -90,7 +90,7 @@ export class Tree {
   readonly formerHomes: Pick<State["formerHomes"], "at">;
   readonly handovers: Pick<
     State["handovers"],
-    "of" | "arrivalOf" | "sharingOf" | "wasDropped" | "awaitsCopy" | "unseen"
+    "of" | "arrivalOf" | "sharingOf" | "periods" | "wasDropped" | "awaitsCopy" | "unseen"
   >;
   readonly #state: State;
   /** The most recently computed zone digest. */

@@ -237,3 +237,58 @@ test("a takeover deletes an ephemeral node without changing it first", async () 
   await run(3_000);
   expect(events).toEqual(["deleted /z/held"]);
 });
+
+test.each([a, b])("a watch resumes from before a new zone below it, in %s", async (home) => {
+  const { client, done, run, at } = await staged();
+  const first = at(c).watch("/z", { recursive: true });
+  await done(first.ready);
+  await done(client.create("/z/seen"));
+  const { value } = await done(first.next());
+  await done(client.zones.put("/z/in", homeIn(home)));
+  await done(client.create("/z/in/n"));
+  await run(1_000);
+  const events = eventsOf(at(c).watch("/z", { recursive: true, from: value?.token }));
+  await run(1_000);
+  expect(events).toEqual(["created /z/in", "created /z/in/n"]);
+});
+
+test("a watch over several zones goes on in a region after one has moved to a group", async () => {
+  const { client, done, run, at } = await staged(homeIn("global"), {
+    groups: [groupIn("red", [b])],
+  });
+  await done(client.zones.put("/z/in", homeIn("global")));
+  const events = eventsOf(at(c).watch("/z", { recursive: true, consistency: "strict" }));
+  await run(1_000);
+  await done(client.zones.move("/z", "red"));
+  await done(client.create("/z/n"));
+  await run(30_000);
+  await done(client.create("/z/in/n"));
+  await run(3_000);
+  expect(events).toEqual(["created /z/n", "created /z/in/n"]);
+});
+
+test("the moves of a zone do not end a watch in a group's zone below it", async () => {
+  const { client, done, run } = await staged();
+  await done(client.zones.put("/z/in", homeIn("global")));
+  const events = eventsOf(client.watch("/z/in", { consistency: "strict" }));
+  for (const home of [b, c]) await done(client.zones.move("/z", home));
+  await done(client.set("/z/in", "value"));
+  await run(1_000);
+  expect(events).toEqual(["changed /z/in"]);
+});
+
+test("a region does not refuse a write that the owner may still apply", async () => {
+  const { stage, client, done, run } = await staged({
+    consistency: "strict",
+    degraded: "provisional",
+  });
+  await done(client.create("/z/first"));
+  stage.cut(a, true);
+  const created = client.create("/z/n-", "", { sequential: true, deadlineMs: 50_000 });
+  const outcome = created.then(
+    () => "ok",
+    ({ code }: { code: string }) => code,
+  );
+  await run(55_000);
+  expect(await outcome).toBe("UNKNOWN");
+});

@@ -96,17 +96,20 @@ test("a strict watch reports the zones below its path, at any node", async () =>
   }
 });
 
-test("a watch at the global tier ends when a region gets a zone below it", async () => {
+test("a watch at the global tier resumes in a region that gets a zone below it", async () => {
   using global = new GenericClient(platform.address("global"));
   await create("a", "/global/above");
   const watches = [at("b"), global].map((client) => client.watch("/global/above", strict));
   await until("both run", 30_000, () => watches.every(({ token }) => token !== "") || undefined);
   const { zones } = await platform.client("a");
   await zones.put("/global/above/own", { consistency: "regional", home: "a" });
+  await until("a owns it", 30_000, () => at("a").set("/global/above/own", "unseen"));
   for (const watch of watches) {
     expect(await until("the watch ends", 30_000, () => watch.code)).toBe("REGION_UNAVAILABLE");
     const resumed = at("b").watch("/global/above", { ...strict, token: watch.token });
-    expect(await until("it cannot resume", 30_000, () => resumed.code)).toBe("COMPACTED");
+    const told = () => resumed.code ?? resumed.values.find((value) => value === "unseen");
+    expect(await until("it resumes", 30_000, told)).toBe("unseen");
+    resumed.cancel();
   }
 });
 

@@ -3,6 +3,7 @@ import { isAtOrPast } from "./early-watches.ts";
 import type { WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
 import { isHeldBack, isLacking, spansZones } from "./watch-span.ts";
+import { wideStarts } from "./wide-starts.ts";
 
 /** The clusters from which a watch can receive events. */
 export interface Origins {
@@ -22,7 +23,8 @@ export function originsOf(
   seen: ReadonlyMap<string, Position>,
   tree: Tree,
 ): Origins {
-  if (spansZones(subject, tree)) return { includes: () => true, starts: seen };
+  if (spansZones(subject, tree))
+    return { includes: () => true, starts: wideStarts(subject.path, seen, tree) };
   const { cluster: owner, zone } = tree.ownership(subject.path);
   if (owner === undefined) return writersOf(subject, seen, tree);
   const origins = new Set([owner]);

@@ -1,5 +1,6 @@
 import { isUncovered, isWithin, type Ownership, type ZoneTable } from "@meridian/zones";
 import type { Position } from "../change.ts";
+import { Holding } from "../groups/holding.ts";
 import { changedPrefixes } from "../zones/changed-prefixes.ts";
 
 /** A path's change of owner. */
@@ -18,6 +19,13 @@ interface Replaced {
   readonly positions: readonly Position[];
 }
 
+/** A zone table, and the tree's positions between which it was in force. */
+export interface Period {
+  readonly zones: ZoneTable;
+  readonly since: (cluster: string) => Position;
+  readonly until: (cluster: string) => Position;
+}
+
 /** A zone in which watchers have missed the writes of a whole stay at one home. */
 interface Unseen {
   readonly path: string;
@@ -27,6 +35,7 @@ interface Unseen {
 interface Zoned {
   readonly cluster: string;
   readonly zones: ZoneTable;
+  readonly holding: Holding;
   /** Undefined on a member. */
   readonly edgeRegion: string | undefined;
 }
@@ -72,6 +81,7 @@ export class Handovers {
     for (const { prefix: path, home, moved } of zones.zones) {
       const hasLeft = moved !== undefined && this.#tree.zones.ownership(path).cluster !== home;
       if (!hasLeft || !this.awaitsCopy(positionIn(positions, home))) continue;
+      if (!new Holding(zones, this.#tree.holding).has(path)) continue;
       this.unseen = [...this.unseen.filter((it) => it.path !== path && isListed(it)), { path }];
     }
     if (this.#tree.edgeRegion === undefined) return;
@@ -131,6 +141,24 @@ export class Handovers {
       if (old.cluster !== undefined) return { from: old.cluster, at: positions };
     }
     return undefined;
+  }
+
+  /**
+   * The tables within the history, newest first. `now` are the tree's positions. Empty on an edge
+   * and under the tables of earlier releases, where nothing records what a copy has hidden.
+   */
+  periods(now: readonly Position[]): readonly Period[] {
+    if (this.#tree.edgeRegion !== undefined || this.#tree.zones.placements.epoch === 0) return [];
+    const all = [{ zones: this.#tree.zones, positions: now }, ...this.#replaced];
+    return all.map(({ zones, positions }, place) => {
+      const previous = all[place + 1];
+      const since = (cluster: string): Position => {
+        const at = positionIn(previous?.positions ?? this.#start, cluster);
+        // The tree's own position already counted the entry that brought the table.
+        return previous && cluster === this.#tree.cluster ? { ...at, index: at.index - 1 } : at;
+      };
+      return { zones, since, until: (cluster) => positionIn(positions, cluster) };
+    });
   }
 
   /** An index of its owner's log by which a path had last changed hands; 0 if it never has. */

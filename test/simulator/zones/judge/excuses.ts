@@ -1,3 +1,4 @@
+import { writerRegions } from "../../writers/stage.ts";
 import type { Call, Change, History, Round } from "../history.ts";
 import { covers, permits, policyOf, zoneAt } from "../policy.ts";
 import type { Circumstances } from "./circumstances.ts";
@@ -49,7 +50,7 @@ export function* judgeChanges({ rounds }: History): Iterable<Finding> {
 
 function isExcused(plot: Circumstances, call: Call, history: History): boolean {
   const { verb, outcome, mode, region } = call;
-  if (outages.has(outcome)) return plot.hasFault(call);
+  if (outages.has(outcome)) return plot.hasFault(call) || isWidened(call, history);
   switch (outcome) {
     case "NO_NODE":
       // This answer counts as a read, and is judged with the values.
@@ -86,6 +87,22 @@ function isScattered({ path, fromMs, toMs }: Call, { rounds }: History): boolean
     const below = table.filter(({ prefix }) => prefix !== path && covers(path, prefix));
     const zones = [zoneAt(table, path), ...below].map(policyOf);
     return below.length > 0 && zones.some((it) => it.replicate !== "all" || it.residency !== "all");
+  });
+}
+
+/** Whether a watch has ended because its region may now hold a zone that the watch left out. */
+function isWidened({ verb, outcome, path, region, toMs }: Call, history: History): boolean {
+  const round = history.rounds.findLast(({ fromMs }) => fromMs <= toMs);
+  if (verb !== "watch" || outcome !== "COMPACTED" || round === undefined) return false;
+  const tables = tablesDuring(round);
+  const below = history.plots.filter(({ root }) => root !== path && covers(path, root));
+  return tables.slice(0, -1).some((old, place) => {
+    const holders = writerRegions.filter((it) => permits(zoneAt(old, path), it));
+    return (holders.includes(region) ? [region] : holders).some((serving) => {
+      const later = tables.slice(place + 1);
+      const omitted = below.filter(({ root }) => !permits(zoneAt(old, root), serving));
+      return omitted.some(({ root }) => later.some((it) => permits(zoneAt(it, root), serving)));
+    });
   });
 }
 

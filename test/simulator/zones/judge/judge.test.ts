@@ -49,6 +49,14 @@ const watched = (...values: readonly string[]): Sketch => {
 /** Each case gives a wrong history, and a right one that differs in one detail. */
 const cases: readonly (readonly [Kind, string, (isWrong: boolean) => Sketch])[] = [
   [
+    "watch",
+    "a value is told again, though no takeover has lost the next",
+    (isWrong) => ({
+      ...watched("a", "b", "a"),
+      rounds: [isWrong ? { fault } : { fault, changes: [takeover], to: { home: "us-west" } }],
+    }),
+  ],
+  [
     "lost",
     "a node vanishes",
     (isWrong) => ({ calls: [create, isWrong ? list() : list(node("a"))] }),

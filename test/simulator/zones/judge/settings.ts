@@ -1,4 +1,4 @@
-import type { ZoneSettings } from "@meridian/client";
+import type { ZoneChange, ZoneSettings } from "@meridian/client";
 import { writerRegions } from "../../writers/stage.ts";
 import type { Change, History, Round, Table } from "../history.ts";
 import { homeIn, permits, policyOf, tableWith, zoneAt } from "../policy.ts";
@@ -71,10 +71,7 @@ function applied(table: Table, change: Change): readonly Table[] {
       const next = { ...zone, ...change.settings };
       if (next.home === "") next.home = "global";
       if (next.consistency === "strict" && zone.consistency !== "strict") delete next.acks;
-      // The default of `replicate` depends on the home and on `degraded`.
-      const { replicate, ...unset } = zone;
-      const isDefault = replicate === policyOf(unset).replicate;
-      if (isDefault && change.settings.consistency !== undefined) delete next.replicate;
+      if (!keepsMirrors(zone, change.settings, prefix)) delete next.replicate;
       return [tableWith(table, prefix, { ...next, ...change.settings, home: next.home ?? "" })];
     }
     case "remove":
@@ -88,6 +85,16 @@ function applied(table: Table, change: Change): readonly Table[] {
     case "restore":
       return [table];
   }
+}
+
+/** The default of `replicate` depends on the owner, and only the same owner inherits the list. */
+function keepsMirrors(zone: ZoneSettings, settings: ZoneChange, prefix: string): boolean {
+  const { consistency, home = zone.home } = settings;
+  if (consistency === undefined) return true;
+  const { replicate, ...unset } = zone;
+  const isSameOwner =
+    consistency === zone.consistency && (home || "global") === (zone.home ?? "global");
+  return replicate !== policyOf(unset).replicate && (zone.prefix === prefix || isSameOwner);
 }
 
 /** An old home joins the named mirrors of a zone with `acks`, if one of those succeeds it. */

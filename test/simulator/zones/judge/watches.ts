@@ -29,13 +29,29 @@ export function* judgeWatches(plot: Circumstances, history: History): Iterable<F
     const byNode = [...new Set(due.map(({ path }) => path))].map((path) => {
       return due.filter((call) => call.path === path);
     });
-    for (const part of [calm, ...byNode]) yield* breachesOf(watch, part, restMs);
+    const told = { ...watch, events: withoutRollbacks(watch, plot, possible) };
+    for (const part of [calm, ...byNode]) yield* breachesOf(told, part, restMs);
     for (const call of writes.filter((it) => it.value && plot.fateOf(it) === "failed")) {
       if (!watch.events.some(({ data }) => data === call.value)) continue;
       const text = `${watch.name} reports ${call.value}, which failed with ${call.outcome}`;
       yield { kind: "watch", atMs: call.toMs, text };
     }
   }
+}
+
+/** A watcher that saw a write that a takeover has lost must hear the node's earlier state again. */
+function withoutRollbacks(
+  { events }: Watched,
+  plot: Circumstances,
+  writes: readonly Call[],
+): Watched["events"] {
+  const lost = writes.filter((call) => plot.fateOf(call) === "open" && plot.isAtLostHome(call));
+  if (lost.length === 0) return events;
+  return events.filter(({ path, data }, place) => {
+    const earlier = events.slice(0, place).filter((event) => event.path === path);
+    const isAfterLoss = lost.some((it) => it.path === path && it.value === earlier.at(-1)?.data);
+    return !isAfterLoss || !earlier.some((event) => event.data === data);
+  });
 }
 
 /** Asks the watch model. Its indexes are the times at which the writes began. */
