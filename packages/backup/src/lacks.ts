@@ -19,7 +19,7 @@ export async function lacksOf(store: BackupStore, manifest: Manifest): Promise<r
   const { lacks, path, region = "", incarnations = {}, isWhole } = manifest;
   if (lacks !== undefined || path !== "/" || !isWhole) return lacks ?? [];
   const { nodes, damages } = await stateAt(store, manifest, Infinity);
-  const table = tableIn(nodes);
+  const table = tableOf(nodes.get(zonesPath));
   if (typeof table === "string" || damages.length > 0) return [];
   const regions = Object.keys(incarnations).filter((name) => name !== globalCluster);
   return table.roots(regions).flatMap((root) => {
@@ -37,6 +37,28 @@ export function lacksAt(lacks: readonly Lack[], atMs: number): readonly Lack[] {
 }
 
 /**
+ * The zones that a new table splits off from outdated ones. They are outdated too, even if the
+ * cluster stores them again: its copy does not name the nodes that were deleted meanwhile.
+ */
+export function splitLacks(
+  { lacks = [], incarnations = {} }: Pick<Manifest, "lacks" | "incarnations">,
+  before: NodeRecord | undefined,
+  after: NodeRecord,
+): readonly Lack[] {
+  const outdated = lacks.filter(({ sinceMs }) => sinceMs !== undefined);
+  if (outdated.length === 0) return [];
+  const [old, now] = [tableOf(before), tableOf(after)];
+  if (typeof old === "string" || typeof now === "string") return [];
+  const roots = now.roots(Object.keys(incarnations));
+  return outdated.flatMap((lack) => {
+    const left = roots.filter(
+      (it) => old.isInRange(lack.path, it) && !now.isInRange(lack.path, it),
+    );
+    return left.map((path) => ({ ...lack, path }));
+  });
+}
+
+/**
  * Selects what a backup has and lacks of a subtree. Omits the empty nodes that stand in for zones
  * that the cluster does not store, because restoring one would erase the real node's value. Also
  * omits the zones that the cluster had ceased to store by `atMs`, whose values may be outdated.
@@ -47,7 +69,7 @@ export function subtreeOf(
   root: string,
   atMs: number = Infinity,
 ): { readonly chosen: readonly NodeRecord[]; readonly lacks: readonly Lack[] } {
-  const table = tableIn(nodes);
+  const table = tableOf(nodes.get(zonesPath));
   const zoneOf = (path: string) => typeof table === "string" || table.ownership(path).zone.prefix;
   const covers = (lack: Lack, path: string): boolean =>
     isWithin(path, lack.path) && zoneOf(path) === zoneOf(lack.path);
@@ -113,6 +135,6 @@ export function lackInWords({ path, cause, home, residency }: Lack, region = "it
   }
 }
 
-function tableIn(nodes: ReadonlyMap<string, NodeRecord>): ZoneTable | string {
-  return parseZones(Buffer.from(nodes.get(zonesPath)?.data ?? "", "base64").toString());
+function tableOf(node: NodeRecord | undefined): ZoneTable | string {
+  return parseZones(Buffer.from(node?.data ?? "", "base64").toString());
 }

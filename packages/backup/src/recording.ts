@@ -7,10 +7,12 @@ import {
   type Position,
 } from "@meridian/client";
 import { OperatorError } from "@meridian/input";
+import { zonesPath } from "@meridian/tree";
 import { Loss } from "@meridian/wire";
 import { deleteBackup } from "./archive/deletion.ts";
-import type { Manifest, NodeRecord } from "./archive/format.ts";
+import type { Manifest, NodeRecord, Transaction } from "./archive/format.ts";
 import { BackupWriter, type WriterOptions } from "./archive/writer.ts";
+import { splitLacks } from "./lacks.ts";
 import type { BackupStore } from "./store/store.ts";
 
 /** Options for `Recording`. */
@@ -60,6 +62,7 @@ export class Recording {
   #lastMs: number;
   /** The latest of those times. Transactions of different clusters arrive in any order. */
   #latestMs = 0;
+  #table: NodeRecord | undefined;
 
   constructor(meridian: Pick<Meridian, "changes">, store: BackupStore, options: RecordingOptions) {
     const { path, cluster, signal } = options;
@@ -163,6 +166,14 @@ export class Recording {
     }
   }
 
+  async #add(transaction: Transaction): Promise<void> {
+    const table = transaction.nodes.findLast(({ path }) => path === zonesPath);
+    const split = table === undefined ? [] : splitLacks(this.manifest, this.#table, table);
+    if (split.length > 0) await this.#writer.lack(split);
+    this.#table = table ?? this.#table;
+    await this.#writer.add(transaction);
+  }
+
   async #take(event: ChangesEvent): Promise<void> {
     const nowMs = this.#options.nowMs();
     this.#place = event.resumeFrom[0] ?? this.#place;
@@ -174,7 +185,7 @@ export class Recording {
         return;
       case "snapshot-part":
         this.#lastMs = nowMs;
-        return this.#writer.add({ timeMs: nowMs, position: "", nodes: event.nodes.map(recordOf) });
+        return this.#add({ timeMs: nowMs, position: "", nodes: event.nodes.map(recordOf) });
       case "snapshot-end":
         await this.#writer.endSnapshot();
         this.#wholeMs = nowMs;
@@ -184,7 +195,7 @@ export class Recording {
         const place = { position: `${cluster}@${index}`, incarnation };
         this.#lastMs = event.timeMs;
         const nodes = event.changes.map(recordOf);
-        return this.#writer.add({ timeMs: event.timeMs, ...place, nodes });
+        return this.#add({ timeMs: event.timeMs, ...place, nodes });
       }
       case "bookmark":
     }
