@@ -292,3 +292,19 @@ test("a region does not refuse a write that the owner may still apply", async ()
   await run(55_000);
   expect(await outcome).toBe("UNKNOWN");
 });
+
+test("a watch follows a zone that moves between groups and is removed at once", async () => {
+  const groups = [groupIn("red", [b]), groupIn("green", [c])];
+  const { client, done, run } = await staged(
+    { ...homeIn("green"), prefix: "/global/z" },
+    { groups },
+  );
+  for (let count = 0; count < 50; count += 1) await done(client.set("/global/z", ""));
+  const events = eventsOf(client.watch("/global/z", { consistency: "strict" }));
+  await run(1_000);
+  await done(client.zones.move("/global/z", "red").then(() => client.zones.remove("/global/z")));
+  await done(client.set("/global/z", "value"));
+  await run(3_000);
+  // The first event brings the root's last state to a cluster that did not store it.
+  expect(events).toEqual(["changed /global/z", "changed /global/z"]);
+});

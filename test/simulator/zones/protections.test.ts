@@ -150,7 +150,7 @@ test("the only mirror of a zone with acks takes it over", async () => {
   expect(await done(at(b).zones.show("/z"))).toMatchObject({ home: b, acks: 1, replicate: [b, a] });
 });
 
-test("a region that was away under earlier `acks` does not fail a write under later ones", async () => {
+test("a region that was away under earlier `acks` fails no later write", async () => {
   const zone = { ...homeIn(a), acks: "all", acksShort: "fail" } as const;
   const { stage, client, done, run } = await staged(zone);
   stage.cut(b, true);

@@ -31,7 +31,7 @@ import { regionOf } from "../residency.ts";
 import { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { ProgressRounds, type ProgressStream } from "../watches/progress-rounds.ts";
 import { isKnownKind } from "../watches/watch-events.ts";
-import { progressOf } from "../watches/watch-origins.ts";
+import { progressAtHandovers, progressOf } from "../watches/watch-origins.ts";
 import { WatchRegistry } from "../watches/watch-registry.ts";
 import { type LoneWatch, type RouteWatch, StandaloneWatch } from "../watches/standalone-watch.ts";
 import type { WriteOutcome } from "../writes/offered-write.ts";
@@ -360,16 +360,9 @@ export class SessionService implements StreamHost {
     }
   }
 
-  /**
-   * A group's history of a zone begins with its copy, just before the zone is sealed. Watchers need
-   * a later position to resume there.
-   */
   #tellSealed(): void {
-    const { tree } = this.member;
-    if (!tree.zonesInForce.some((it) => it.moving && it.copiedBy && it.home === tree.cluster))
-      return;
-    const progress = progressOf(tree, positionOf(this.member));
-    for (const stream of this.#allStreams()) stream.progress(progress);
+    const progress = progressAtHandovers(this.member.tree, positionOf(this.member));
+    if (progress !== undefined) for (const stream of this.#allStreams()) stream.progress(progress);
   }
 
   #tellProgress(): void {

@@ -147,7 +147,8 @@ export class SessionWatches implements WatchSink {
   progress(progress: Progress): void {
     const untold = this.#untold ?? this.#watches.values();
     const hasMore = step(untold, (watch) => {
-      if (!watch.isUnresumable && !this.isLate(watch.id)) this.#tell(watch.id, progress(watch));
+      const report = watch.isUnresumable || this.isLate(watch.id) ? undefined : progress(watch);
+      if (report !== undefined) this.#tell(watch.id, report);
     });
     this.#untold = hasMore ? untold : undefined;
   }

@@ -122,7 +122,8 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   progress(progress: Progress): void {
     if (this.#isOver || this.#catchUp !== undefined || this.#stream.bufferedBytes > 0) return;
     if (this.#watch === undefined) return;
-    this.#stream.send({ events: { watch: watchId, ...progress(this.#watch).content } });
+    const report = progress(this.#watch);
+    if (report !== undefined) this.#stream.send({ events: { watch: watchId, ...report.content } });
   }
 
   /** Ends the watch with a reason. */

@@ -1,6 +1,6 @@
 import { Holding, isInGroup, type Zone } from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
-import { beginsBelow, globalCluster } from "@meridian/zones";
+import { beginsBelow, zonesPath } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
 import { refuseUncopied } from "../reads/missing-copy.ts";
 import type { Refusal } from "../refusal.ts";
@@ -24,7 +24,7 @@ export function refuseUnheard(
   const { cluster: owner = "", zone: own } = tree.ownership(path);
   // Earlier SDKs expect the global tier to omit the zones that have always been the regions'.
   const counts = (zone: Zone): boolean => {
-    if (owner !== globalCluster) return true;
+    if (owner !== tree.ownership(zonesPath).cluster) return true;
     return (
       isUnresumable || isInGroup(own) || isInGroup(zone) || tree.isGroup(zone.moved?.from ?? "")
     );

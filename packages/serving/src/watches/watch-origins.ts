@@ -1,4 +1,5 @@
 import type { Position, Tree, Zone } from "@meridian/tree";
+import { overlap } from "@meridian/zones";
 import { isAtOrPast } from "./early-watches.ts";
 import type { WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
@@ -70,8 +71,21 @@ function isBefore(
   return (seen.get(from)?.index ?? index) < index;
 }
 
-/** Returns the progress notification for a watch. */
-export type Progress = (subject: WatchSubject) => WatchReport;
+/** Returns the progress notification for a watch, if one is due. */
+export type Progress = (subject: WatchSubject) => WatchReport | undefined;
+
+/**
+ * The progress for the watches of ranges that are about to change hands, if there are such ranges.
+ * The next holder's history may have only just begun, so they need late positions to resume there.
+ */
+export function progressAtHandovers(tree: Tree, own: Position): Progress | undefined {
+  const { zones, placements } = tree.holding.zones;
+  const sealed = zones.filter((zone) => zone.moving ?? zone.nextResidency);
+  const ranges = [...sealed, ...placements.closed];
+  if (ranges.length === 0) return undefined;
+  const progress = progressOf(tree, own);
+  return (it) => (ranges.some(({ prefix }) => overlap(prefix, it.path)) ? progress(it) : undefined);
+}
 
 /**
  * Returns the progress of a tree that does not change meanwhile. Watches share the reports.
@@ -79,7 +93,7 @@ export type Progress = (subject: WatchSubject) => WatchReport;
  * A watch gets the positions of its origins alone. Suppose a zone has moved from A to B, and this
  * node lacks the new table. With B's position, the watcher would seem to have seen the handover.
  */
-export function progressOf(tree: Tree, own: Position): Progress {
+export function progressOf(tree: Tree, own: Position): (subject: WatchSubject) => WatchReport {
   const all = [own, ...tree.cursors().values()];
   const reports = new Map<Zone["moved"] | string, WatchReport>();
   const awaitsCopy = all.some((at) => at !== own && tree.handovers.awaitsCopy(at));

@@ -15,7 +15,7 @@ import { Holding } from "../groups/holding.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { ResidentState } from "../zones/eviction.ts";
-import { type Lack, type Lacks, newLack } from "./lacks.ts";
+import { type Gap, type Lack, type Lacks, newLack } from "./lacks.ts";
 import { type RangedNodes, visitRange } from "./range-walk.ts";
 
 /** A cluster whose zone table has just changed. */
@@ -142,19 +142,36 @@ function empty(
   state.eventual.evict((path) => state.zones.placementAt(path) === placement);
   if (missed.length === 0) return true;
   if (wasStored) draft.flagSkips(new Set(missed.map(([{ path }]) => path)));
-  // Each region of an eventual zone has a last write of its own.
-  const last = wasEventual ? Infinity : Math.max(0, ...roots.flatMap((it) => [it.mzxid, it.pzxid]));
   for (const at of released) {
     if ((before.ownership(prefix).cluster ?? at.cluster) !== at.cluster) continue;
-    const until = { ...at, index: Math.min(at.index, last) };
     state.lacks.noteGap({
       prefix,
-      until,
+      ...lastWrite(before.ownership(prefix), roots, at),
       index: wasStored ? state.appliedIndex : 0,
       timeMs: draft.timeMs,
     });
   }
   return false;
+}
+
+/** A position by which a former writer had made its last change to an empty range. */
+function lastWrite(
+  { cluster, zone }: Ownership,
+  roots: NonNullable<Placement["roots"]>,
+  release: Position,
+): Pick<Gap, "until" | "unless"> {
+  // Each region of an eventual zone has a last write of its own.
+  if (cluster === undefined) return { until: release };
+  const upTo = (index: number): Position => ({ ...release, index: Math.min(release.index, index) });
+  const numbers = roots.flatMap((it) => [it.mzxid, it.pzxid]);
+  const { moved } = zone;
+  if (moved === undefined || moved.isLost === true) return { until: upTo(Math.max(0, ...numbers)) };
+  // A number outside this writer's stay is from the log of an earlier home.
+  const own = numbers.filter((index) => index > moved.since && index <= release.index);
+  if (own.length > 0) return { until: upTo(Math.max(...own)) };
+  if (numbers.every((index) => index === 0)) return { until: upTo(0) };
+  const unless = { cluster: moved.from, incarnation: moved.incarnation, index: moved.index };
+  return { until: upTo(moved.since + 1), unless };
 }
 
 /** The placement at a prefix, if it has changed hands empty since an earlier table. */

@@ -14,9 +14,11 @@ export interface Lack {
 }
 
 /** A range whose history omits changes of one cluster, up to a position of that cluster. */
-interface Gap {
+export interface Gap {
   readonly prefix: string;
   readonly until: Position;
+  /** A position of an earlier home at which the range had the same state. */
+  readonly unless?: Position;
   /** The local index from which the range was no longer lacking; 0 if it never was. */
   readonly index: number;
   readonly timeMs: number;
@@ -113,13 +115,18 @@ export class Lacks {
 
   /** Whether a reader of a path would pass over a gap if it resumed from these positions. */
   hides(path: string, isDeep: boolean, positions: ReadonlyMap<string, Position>): boolean {
-    const isBefore = ({ cluster, incarnation, index }: Position): boolean => {
+    const indexIn = ({ cluster, incarnation }: Position): number | undefined => {
       const known = positions.get(cluster);
-      return known?.incarnation === incarnation && known.index < index;
+      return known?.incarnation === incarnation ? known.index : undefined;
+    };
+    const isAhead = ({ until, unless }: Gap): boolean => {
+      const earlier = unless === undefined ? undefined : indexIn(unless);
+      if (earlier !== Infinity && (earlier ?? -1) >= (unless?.index ?? 0)) return false;
+      return (indexIn(until) ?? Infinity) < until.index;
     };
     return (
       this.at(path, isDeep) !== undefined ||
-      this.#gaps.some(({ prefix, until }) => isBefore(until) && this.#meets(prefix, path, isDeep))
+      this.#gaps.some((gap) => isAhead(gap) && this.#meets(gap.prefix, path, isDeep))
     );
   }
 

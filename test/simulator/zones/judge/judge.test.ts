@@ -50,7 +50,7 @@ const watched = (...values: readonly string[]): Sketch => {
 const cases: readonly (readonly [Kind, string, (isWrong: boolean) => Sketch])[] = [
   [
     "watch",
-    "a value is told again, though no takeover has lost the next",
+    "a watch repeats a value, though no takeover has lost the next",
     (isWrong) => ({
       ...watched("a", "b", "a"),
       rounds: [isWrong ? { fault } : { fault, changes: [takeover], to: { home: "us-west" } }],

@@ -70,7 +70,8 @@ function applied(table: Table, change: Change): readonly Table[] {
     case "put": {
       const next = { ...zone, ...change.settings };
       if (next.home === "") next.home = "global";
-      if (next.consistency === "strict" && zone.consistency !== "strict") delete next.acks;
+      // Only a move lays `acks` to rest, or wakes them.
+      if ((next.consistency === "strict") !== (zone.consistency === "strict")) delete next.acks;
       if (!keepsMirrors(zone, change.settings, prefix)) delete next.replicate;
       return [tableWith(table, prefix, { ...next, ...change.settings, home: next.home ?? "" })];
     }
