@@ -35,6 +35,8 @@ export interface Change {
   readonly merged?: ReplicatedValue;
   /** Access control list of the node. If absent, access is unrestricted. */
   readonly acl?: AccessList;
+  /** The node's next sequence number, less the one that its Stat implies. Defaults to 0. */
+  readonly sequenceOffset?: number;
   /**
    * Set if a mirror may have skipped writes of the node, or children that came and went. Only live
    * watches see this flag; it is neither kept in the history nor sent to followers.

@@ -140,6 +140,7 @@ export class State {
   useZones(zones: ZoneTable): void {
     const { cluster, founding } = this;
     this.zones = zones;
+    this.nodes.isExact = zones.placements.epoch > 0;
     this.holding = new Holding(zones, founding ?? { cluster, isGroup: this.isGroup(cluster) });
   }
 

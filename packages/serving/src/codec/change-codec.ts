@@ -90,6 +90,7 @@ export function encodeChange(change: Change): Encodable<IChange> {
     mode: modeNumber(change.mode),
     ttlMs: change.ttlMs,
     access: change.acl === undefined ? undefined : { entries: change.acl },
+    sequenceOffset: change.sequenceOffset,
   };
 }
 
@@ -104,6 +105,11 @@ export function encodeLocalChange(change: Change): Encodable<IChange> {
  * @throws {Error} if the change is from a newer version and is not recognized.
  */
 export function decodeChange(change: IChange): Change {
+  const { sequenceOffset } = change;
+  return sequenceOffset === 0 ? stateOf(change) : { ...stateOf(change), sequenceOffset };
+}
+
+function stateOf(change: IChange): Change {
   const { path, stat, stamp, ttlMs, merged, access } = change;
   const data = change.isNull ? dataOf(change) : change.data;
   const mode = modeOf(change.mode);

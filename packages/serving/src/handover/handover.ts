@@ -223,7 +223,9 @@ function releasesIn(
     }
     const roots = sizes
       .flatMap((size) => size.roots)
-      .flatMap(({ path: root, stat }) => (stat ? { path: root, ...numbersOf(stat) } : []))
+      .flatMap(({ path: root, stat, nextSequence }) => {
+        return stat ? { path: root, ...numbersOf({ ...stat, nextSequence }) } : [];
+      })
       .sort((a, b) => a.cversion - b.cversion);
     releases.set(path, {
       positions: own.flatMap(({ last }) => last ?? []),

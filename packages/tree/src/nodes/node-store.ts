@@ -41,6 +41,8 @@ export class NodeStore {
   readonly versioned: VersionedRoots = new VersionedRoots();
   /** Whether any node has had a restrictive access control list since this store was built. */
   isGuarded = false;
+  /** Whether a mirror takes the owner's sequence numbers as they are. See `Znode.take`. */
+  isExact = false;
   readonly #nodes = new NodeMap();
   readonly #digest = new NodeDigest();
   readonly #slabs = new DataSlabs();
@@ -220,7 +222,7 @@ export class NodeStore {
     this.setData(node, change.data);
     this.setOwner(node, ephemeralOwner === 0 ? undefined : ephemeralOwner);
     if (change.acl !== node.acl) this.setAccess(node, change.acl);
-    node.take(change);
+    node.take(change, this.isExact);
   }
 
   /** Replaces the access control list of a node. The caller must call `touch` first. */

@@ -2,6 +2,7 @@ import { nullData, type ReplicatedValue } from "@meridian/merge";
 import type { Change, Stamp } from "../change.ts";
 import type { AccessList } from "./access-list.ts";
 import type { Slab } from "./data-slabs.ts";
+import { impliedSequence, withSequence } from "./sequence-numbers.ts";
 import type { Siblings } from "./siblings.ts";
 import type { CreateMode, Revisions, Stat } from "./stat.ts";
 
@@ -391,11 +392,10 @@ export class Znode {
 
   /**
    * Copies the counters from a change. The store sets the data and owner, and children are separate
-   * nodes. The sequence counter is derived from the child counts.
+   * nodes. Without `isExact` the sequence counter only grows, as in earlier releases.
    */
-  take(change: Change): void {
+  take(change: Change, isExact: boolean): void {
     const { stat, mode, ttlMs, stamp, merged, acl } = change;
-    const { cversion, numChildren } = stat;
     const { aversion, vector, fencingToken, revisions } = stat;
     const { owner } = this.#traits;
     const isPlain = mode === "persistent" && ttlMs === 0 && aversion === 0 && owner === undefined;
@@ -409,13 +409,19 @@ export class Znode {
     this.ctimeMs = stat.ctimeMs;
     this.mtimeMs = stat.mtimeMs;
     this.version = stat.version;
-    this.cversion = cversion;
-    this.nextSequence = Math.max(this.nextSequence, Math.ceil((cversion + numChildren) / 2));
+    this.cversion = stat.cversion;
+    const implied = impliedSequence(stat);
+    this.nextSequence = isExact
+      ? implied + (change.sequenceOffset ?? 0)
+      : Math.max(this.nextSequence, implied);
   }
 
   /** A change that carries the node's current state. */
   change(kind: "created" | "changed"): Change {
-    return changeOf(this, kind, this.data, this.stat());
+    const change = changeOf(this, kind, this.data, this.stat());
+    return this.#offspring === undefined || change.stamp !== undefined
+      ? change
+      : withSequence(change, this.nextSequence);
   }
 
   /**

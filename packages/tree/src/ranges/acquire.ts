@@ -13,6 +13,7 @@ import {
 import type { Change, Position } from "../change.ts";
 import { Holding } from "../groups/holding.ts";
 import type { Draft } from "../nodes/draft.ts";
+import { withSequence } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { ResidentState } from "../zones/eviction.ts";
 import { type Gap, type Lack, type Lacks, newLack } from "./lacks.ts";
@@ -108,12 +109,13 @@ export function differencesFromRelease(
     const numbers = numbersOf(root);
     const isPlain = node.dataLength === 0 && node.stamp === undefined;
     if (isPlain && rootNumbers.every((key) => node[key] === numbers[key])) return true;
+    const { nextSequence, ...stat } = numbers;
     const change = {
       ...blank,
-      stat: { ...blank.stat, ...numbers, numChildren },
+      stat: { ...blank.stat, ...stat, numChildren },
       ...(acl && root && { acl }),
     };
-    return differences.push([node, change]) > 0;
+    return differences.push([node, withSequence(change, nextSequence)]) > 0;
   });
   return differences;
 }

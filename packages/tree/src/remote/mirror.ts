@@ -154,7 +154,7 @@ export function mirrorChange(state: State, draft: Draft, change: Change): void {
     return;
   }
   implyParents(state, draft, change.path);
-  draft.create(nodeOf(arrived(state, draft, change)));
+  draft.create(nodeOf(state, arrived(state, draft, change)));
 }
 
 /**
@@ -169,7 +169,7 @@ export function placeChange(state: State, draft: Draft, change: Change): Znode |
     return undefined;
   }
   implyParents(state, draft, change.path);
-  const made = nodeOf(arrived(state, draft, change));
+  const made = nodeOf(state, arrived(state, draft, change));
   draft.place(made);
   return made.parent;
 }
@@ -265,12 +265,12 @@ function arrived(state: State, draft: Draft, change: Change, node?: Znode): Chan
   return isKey ? arrivedAt(draft.index, change, node?.stat()) : change;
 }
 
-function nodeOf(change: Change): Znode {
+function nodeOf({ nodes }: State, change: Change): Znode {
   const { path, data, stat } = change;
   const node = new Znode(path, stat.czxid, stat.ctimeMs);
   node.data = data;
   if (stat.ephemeralOwner !== 0) node.owner = stat.ephemeralOwner;
-  node.take(change);
+  node.take(change, nodes.isExact);
   return node;
 }
 

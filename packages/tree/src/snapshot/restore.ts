@@ -105,7 +105,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {
   const { path, data, stat } = change;
   const node = new Znode(path, stat.czxid, stat.ctimeMs);
-  node.take(change);
+  node.take(change, true);
   node.data = data;
   node.nextSequence = nextSequence;
   if (stat.ephemeralOwner !== 0) node.owner = stat.ephemeralOwner;

@@ -63,8 +63,8 @@ export function digestZone(
 }
 
 /**
- * A mirror's sequence counters may be higher, for example at a home that was lost, and no copy
- * lowers them. Under a table without an epoch they count all the same, as in earlier releases.
+ * Earlier releases may have left a mirror's sequence counters too high, for example at a home that
+ * was lost. Under a table without an epoch they count all the same, as those releases expect.
  */
 function tallyOf({ zones, nodes }: DigestedState, path: string): NodeTally {
   const { zone } = zones.ownership(path);

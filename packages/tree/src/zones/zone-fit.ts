@@ -37,7 +37,8 @@ interface RangeSize {
 
 interface UsedRoot {
   readonly path: string;
-  readonly stat?: Omit<RootState, "path"> | undefined;
+  readonly stat?: Omit<RootState, "path" | "nextSequence"> | undefined;
+  readonly nextSequence: number;
   readonly isGuarded: boolean;
 }
 
@@ -110,7 +111,8 @@ function unfitRoots(state: State, implied: ReadonlySet<string>): readonly ZoneVi
 
 function usedRoot(node: Znode): readonly UsedRoot[] {
   if (rootNumbers.every((key) => node[key] === 0)) return [];
-  return [{ path: node.path, stat: numbersOf(node), isGuarded: node.acl !== undefined }];
+  const { nextSequence, ...stat } = numbersOf(node);
+  return [{ path: node.path, stat, nextSequence, isGuarded: node.acl !== undefined }];
 }
 
 /** The last index at which a path, or a child of it, can have come or gone. */

@@ -5154,6 +5154,8 @@ export interface IUsedRoot {
   readonly stat: IStat | undefined;
   /** Whether it has an access control list. */
   readonly isGuarded: boolean;
+  /** The number of its next sequential child. */
+  readonly nextSequence: number;
 }
 /** Codec of UsedRoot. */
 export const UsedRoot: Codec<IUsedRoot> = codec("UsedRoot", writeUsedRoot, readUsedRoot);
@@ -5170,12 +5172,16 @@ export function writeUsedRoot(m: Encodable<IUsedRoot>, w: Writer): void {
   if (m.isGuarded !== undefined && m.isGuarded !== false) {
     w.bool(24, m.isGuarded);
   }
+  if (m.nextSequence !== undefined && m.nextSequence !== 0) {
+    w.uint64(32, m.nextSequence);
+  }
 }
 
 export function readUsedRoot(r: Reader): IUsedRoot {
   let pathValue = "";
   let statValue: IStat | undefined;
   let isGuardedValue = false;
+  let nextSequenceValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5188,11 +5194,19 @@ export function readUsedRoot(r: Reader): IUsedRoot {
       case 24:
         isGuardedValue = r.uint32() !== 0;
         break;
+      case 32:
+        nextSequenceValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue, stat: statValue, isGuarded: isGuardedValue };
+  return {
+    path: pathValue,
+    stat: statValue,
+    isGuarded: isGuardedValue,
+    nextSequence: nextSequenceValue,
+  };
 }
 
 /**

@@ -733,7 +733,12 @@ function fillAccessEntry(m: Encodable<IAccessEntry>): IAccessEntry {
 }
 
 function fillUsedRoot(m: Encodable<IUsedRoot>): IUsedRoot {
-  return { path: m.path ?? "", stat: m.stat && fillStat(m.stat), isGuarded: m.isGuarded ?? false };
+  return {
+    path: m.path ?? "",
+    stat: m.stat && fillStat(m.stat),
+    isGuarded: m.isGuarded ?? false,
+    nextSequence: m.nextSequence === undefined ? 0 : integerWithin(m.nextSequence, 0, Infinity),
+  };
 }
 
 function fillCheck(m: Encodable<ICheck>): ICheck {

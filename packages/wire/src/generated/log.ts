@@ -5,7 +5,7 @@ import type { Reader } from "protobufjs/minimal.js";
 import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable } from "../codec.ts";
-import { readPackedUint64, readUint64 } from "../integers.ts";
+import { readPackedUint64, readSint64, readUint64 } from "../integers.ts";
 import {
   readCreate,
   readDelete,
@@ -2602,6 +2602,8 @@ export interface IChange {
   readonly createdRevision: number;
   /** Like `created_revision`, for the key's last write. */
   readonly modifiedRevision: number;
+  /** The node's next sequence number, less the one that its Stat implies. */
+  readonly sequenceOffset: number;
 }
 /** Codec of Change. */
 export const Change: Codec<IChange> = codec("Change", writeChange, readChange);
@@ -2651,6 +2653,9 @@ export function writeChange(m: Encodable<IChange>, w: Writer): void {
   if (m.modifiedRevision !== undefined && m.modifiedRevision !== 0) {
     w.uint64(184, m.modifiedRevision);
   }
+  if (m.sequenceOffset !== undefined && m.sequenceOffset !== 0) {
+    w.sint64(192, m.sequenceOffset);
+  }
 }
 
 export function readChange(r: Reader): IChange {
@@ -2666,6 +2671,7 @@ export function readChange(r: Reader): IChange {
   let isNullValue = false;
   let createdRevisionValue = 0;
   let modifiedRevisionValue = 0;
+  let sequenceOffsetValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2705,6 +2711,9 @@ export function readChange(r: Reader): IChange {
       case 184:
         modifiedRevisionValue = readUint64(r);
         break;
+      case 192:
+        sequenceOffsetValue = readSint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2722,6 +2731,7 @@ export function readChange(r: Reader): IChange {
     isNull: isNullValue,
     createdRevision: createdRevisionValue,
     modifiedRevision: modifiedRevisionValue,
+    sequenceOffset: sequenceOffsetValue,
   };
 }
 

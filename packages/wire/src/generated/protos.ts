@@ -1264,6 +1264,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isNull: { type: "bool", id: 21, protoName: "is_null" },
                 createdRevision: { type: "uint64", id: 22, protoName: "created_revision" },
                 modifiedRevision: { type: "uint64", id: 23, protoName: "modified_revision" },
+                sequenceOffset: { type: "sint64", id: 24, protoName: "sequence_offset" },
               },
             },
             ReplicatedValue: {
@@ -2137,6 +2138,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 path: { type: "string", id: 1 },
                 stat: { type: "Stat", id: 2 },
                 isGuarded: { type: "bool", id: 3, protoName: "is_guarded" },
+                nextSequence: { type: "uint64", id: 4, protoName: "next_sequence" },
               },
             },
             LocalPlatform: {

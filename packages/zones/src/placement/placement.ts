@@ -18,6 +18,7 @@ export const rootNumbers = [
   "version",
   "cversion",
   "aversion",
+  "nextSequence",
 ] as const;
 
 /** What is left of a used range once it is empty: its root, or a node above an inner zone. */
@@ -25,7 +26,7 @@ export type RootState = { readonly path: string } & Readonly<
   Record<(typeof rootNumbers)[number], number>
 >;
 
-/** Picks the numbers of a root from a node or its Stat. Those of a blank node are 0. */
+/** Picks the numbers of a root from a node. Those of a blank node are 0. */
 export function numbersOf(node: Omit<RootState, "path"> | undefined): Omit<RootState, "path"> {
   const numbers = rootNumbers.map((key) => [key, node?.[key] ?? 0]);
   return Object.fromEntries(numbers) as Omit<RootState, "path">;
