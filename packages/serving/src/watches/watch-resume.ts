@@ -49,7 +49,7 @@ export class WatchResume {
     const outcome = tree.outcomeAt(reached);
     if (outcome !== "continue") return outcome;
     if (skipsAbsence(watch, tree, seen, reached)) return "compacted";
-    if (isInLack(watch, tree, new Map([...seen, ...reached]))) return "compacted";
+    if (isInLack(watch, tree, furthest(seen, reached))) return "compacted";
     const here = [own, ...tree.cursors().values()];
     watch.seen = new ResumeFilter(originsOf(watch, seen, tree).starts.values(), here);
     comeBackTo(here, reached);
@@ -77,7 +77,8 @@ export class WatchResume {
     if (this.#reached !== undefined) {
       // Since the last step, zones may have changed and new clusters may have appeared.
       this.#reached = resumePositions(watch, this.#seen, this.#reached, tree, own);
-      if (isInLack(watch, tree, this.#reached)) return lost(watch.path, "compacted");
+      if (isInLack(watch, tree, furthest(this.#seen, this.#reached)))
+        return lost(watch.path, "compacted");
       const outcome = this.#read(tree, this.#reached, roomBytes);
       if (outcome !== "done" || this.#hasFired) return outcome;
       watch.seen?.reach([own, ...tree.cursors().values()]);
@@ -187,6 +188,18 @@ function comeBackTo(here: readonly Position[], reached: Map<string, Position>): 
     // Index 0 means that nothing from that cluster has been replicated here yet.
     if (isBehind && known.index !== Infinity && index > 0) reached.set(cluster, position);
   }
+}
+
+/** The positions up to which a watcher needs no history, although this node may be behind them. */
+function furthest(
+  seen: ReadonlyMap<string, Position>,
+  reached: ReadonlyMap<string, Position>,
+): ReadonlyMap<string, Position> {
+  const later = [...reached].filter(([cluster, at]) => {
+    const known = seen.get(cluster);
+    return known?.incarnation !== at.incarnation || known.index < at.index;
+  });
+  return new Map([...seen, ...later]);
 }
 
 /** Whether a lasting watch would pass over changes of a backend that were never imported. */
