@@ -15,3 +15,18 @@ test("a watch resumes at a new home that is far behind in the log of the old one
   await run(8_000);
   expect(events.at(-1)).toBe("created /z/part/n");
 });
+
+test("a watch does not fall back to a region that may not hold one of its zones", async () => {
+  const { stage, done, run, at } = await staged(homeIn("global"));
+  await done(at(a).zones.put("/z/kept", { ...homeIn(b), residency: [a, b] }));
+  await done(at(a).zones.put("/z/own", { ...homeIn(a), residency: [a] }));
+  await run(1_000);
+  const events = eventsOf(at(a).watch("/z", { recursive: true }));
+  await run(1_000);
+  await stage.toggle(a, 0);
+  await run(8_000);
+  await stage.mend();
+  await done(at(a).create("/z/own/n"));
+  await run(8_000);
+  expect(events).toEqual(["created /z/own/n"]);
+});

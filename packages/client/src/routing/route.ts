@@ -155,13 +155,35 @@ export function watchSteps(
     ? regionSteps(policy, consistency, vantage, below)
     : zoneSteps(policy, consistency, vantage);
   const steps = all.filter((step) => below.every((zone) => receives(step, zone, vantage)));
-  if (steps.length > 0 || below.length === 0) return steps;
+  if (steps.length > 0 || below.length === 0) return omittingNoMore(steps, below, vantage);
   const remedy = below.some(isInGroup) ? ", or mirror them with `replicate`" : "";
   const apart = below.filter((zone) => ownerOf(zone, vantage) !== ownerOf(policy, vantage));
   const names = (apart.length > 0 ? apart : below).map(({ prefix }) => prefix);
   const zones = [...new Set(names)].join(", ");
   const message = `no cluster holds both ${path} and the zones below it (${zones})`;
   throw new MeridianError("UNSUPPORTED", `${message}: watch each zone${remedy}`);
+}
+
+/** Leaves out the fallbacks that a residency bars from a zone which the first destination has. */
+function omittingNoMore(
+  steps: readonly Step[],
+  below: readonly ZonePolicy[],
+  vantage: Vantage,
+): readonly Step[] {
+  const [first, ...fallbacks] = steps;
+  const has = (cluster: string, zone: ZonePolicy): boolean =>
+    mayBeIn(zone, cluster) || ownerOf(zone, vantage) === cluster;
+  const near = first?.destination.kind === "cluster" ? first.destination.cluster : vantage.region;
+  const bound = below.filter((zone) => zone.residency !== undefined && has(near, zone));
+  if (first === undefined || bound.length === 0) return steps;
+  const whole = fallbacks.flatMap(({ destination, consistency }) => {
+    const others = destination.kind === "edges" ? [] : vantage.regions.filter((it) => it !== near);
+    const clusters = destination.kind === "cluster" ? [destination.cluster] : others;
+    return clusters
+      .filter((cluster) => bound.every((zone) => has(cluster, zone)))
+      .map((cluster) => inCluster(cluster, consistency));
+  });
+  return [first, ...whole];
 }
 
 /** Whether a destination receives a zone. A group's zone reaches only regions that mirror it. */

@@ -1,5 +1,5 @@
 import { writerRegions } from "../../writers/stage.ts";
-import type { Call, Change, History, Round } from "../history.ts";
+import type { Call, Change, History, Round, Table } from "../history.ts";
 import { covers, permits, policyOf, zoneAt } from "../policy.ts";
 import type { Circumstances } from "./circumstances.ts";
 import type { Finding } from "./finding.ts";
@@ -62,7 +62,11 @@ function isExcused(plot: Circumstances, call: Call, history: History): boolean {
     case "FORKED":
       return plot.isAtLostHome(call);
     case "RESIDENCY_DENIED":
-      return plot.mayBe(call, (it) => it.outside === "refused" && !permits(it, region));
+      // A watch may begin above the plot, in a zone with another policy.
+      return tablesAround(call, history).some((table) => {
+        const policy = policyOf(zoneAt(table, call.path));
+        return policy.outside === "refused" && !permits(policy, region);
+      });
     case "BAD_ARGUMENTS": {
       const typed = verb === "add" ? ["set", "map"] : ["counter", "set", "map"];
       const isWrite = verb === "add" || call.value !== undefined;
@@ -80,10 +84,15 @@ function isExcused(plot: Circumstances, call: Call, history: History): boolean {
   }
 }
 
+/** The tables that may have been in force during a call. */
+function tablesAround({ fromMs, toMs }: Call, { rounds }: History): readonly Table[] {
+  return rounds.filter((it) => it.fromMs <= toMs && fromMs <= it.toMs).flatMap(tablesDuring);
+}
+
 /** Whether a watch covers several zones, of which some are not stored everywhere. */
-function isScattered({ path, fromMs, toMs }: Call, { rounds }: History): boolean {
-  const during = rounds.filter((round) => round.fromMs <= toMs && fromMs <= round.toMs);
-  return during.flatMap(tablesDuring).some((table) => {
+function isScattered(call: Call, history: History): boolean {
+  const { path } = call;
+  return tablesAround(call, history).some((table) => {
     const below = table.filter(({ prefix }) => prefix !== path && covers(path, prefix));
     const zones = [zoneAt(table, path), ...below].map(policyOf);
     return below.length > 0 && zones.some((it) => it.replicate !== "all" || it.residency !== "all");
