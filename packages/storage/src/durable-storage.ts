@@ -154,6 +154,10 @@ export class DurableStorage implements Storage {
     return this.#log;
   }
 
+  get storedFrom(): number {
+    return this.#log.extent.recordsFrom;
+  }
+
   get largeBytes(): number {
     return this.#large.bytes;
   }

@@ -96,6 +96,8 @@ export interface Storage {
    * Bytes of large entries written since the storage was opened. They are stored in separate files.
    */
   readonly largeBytes: number;
+  /** The first index on the disk. A compacted entry stays while later ones share its record. */
+  readonly storedFrom: number;
   /**
    * Space for optional pages, available until the storage is closed; undefined if there is none.
    */

@@ -210,19 +210,21 @@ export class SnapshotTaker {
   get holdsResidue(): boolean {
     const { residueIndex } = this.#tree();
     if (residueIndex === 0) return false;
-    const { log } = this.#options.storage;
-    return log.firstIndex() <= residueIndex || (log.snapshot()?.index ?? 0) < residueIndex;
+    const { log, storedFrom } = this.#options.storage;
+    return storedFrom <= residueIndex || (log.snapshot()?.index ?? 0) < residueIndex;
   }
 
   /**
    * Removes data that is no longer allowed in this region: takes a snapshot without it, or drops
-   * everything before the existing snapshot.
+   * everything before the existing snapshot. Later entries go too if they share its record.
    */
   #purge(applied: AppliedLog): void {
     const { storage } = this.#options;
-    const { residueIndex } = this.#tree();
-    if ((storage.log.snapshot()?.index ?? 0) < residueIndex) this.#begin(applied);
-    else void this.#run(() => storage.compact(residueIndex));
+    const { residueIndex, appliedIndex } = this.#tree();
+    const [first, saved] = [storage.log.firstIndex(), storage.log.snapshot()?.index ?? 0];
+    if (saved >= Math.max(first, residueIndex)) {
+      void this.#run(() => storage.compact(first <= residueIndex ? residueIndex : saved));
+    } else if (appliedIndex > saved) this.#begin(applied);
   }
 
   /**

@@ -113,6 +113,23 @@ test("a snapshot of a large tree is taken once hardly anything is written", () =
   expect({ attempts, looks: looks.length }).toEqual({ attempts: 1, looks: 0 });
 });
 
+test.each([
+  ["the log is compacted up to the snapshot", 8, { attempts: 0, compacted: [8] }],
+  ["a later snapshot is taken", 5, { attempts: 1, compacted: [] }],
+])("if restricted data shares a record with later entries, %s", (_, saved, expected) => {
+  attempts = 0;
+  const compacted: number[] = [];
+  const known = { ...options(), snapshotEntries: 1_000 };
+  Object.assign(known.storage, {
+    storedFrom: 5,
+    compact: (to: number) => Promise.resolve(void compacted.push(to)),
+  });
+  Object.assign(known.storage.log, { firstIndex: () => 6, snapshot: () => ({ index: saved }) });
+  const tree = (): Tree => Object.assign(lostTree(), { residueIndex: 5 });
+  new SnapshotTaker(known, tree, () => expect.unreachable()).consider(appliedLog(1), 0);
+  expect({ attempts, compacted }).toEqual(expected);
+});
+
 let attempts = 0;
 const configuration = {
   groups: [{ name: "voters", voters: ["a"], weight: 1 }],
