@@ -1,5 +1,5 @@
 import type { Meridian, MultiOperation, Stat } from "@meridian/client";
-import { Change } from "@meridian/wire";
+import { Change, type IChange } from "@meridian/wire";
 
 import type { NodeRecord } from "./archive/format.ts";
 
@@ -63,10 +63,16 @@ export async function skipTo(meridian: NumberingClient, path: string, next: numb
  * Returns the next sequence number of a backed-up node, or undefined if the node has no counter or
  * the number is unknown.
  */
-export function nextNumberOf({ exact = "" }: NodeRecord): number | undefined {
-  const { stat, stamp } = Change.decode(Buffer.from(exact, "base64"));
+export function nextNumberOf(node: NodeRecord): number | undefined {
+  const { stat, stamp, sequenceOffset } = exactOf(node);
   // Only nodes in eventual zones have a stamp.
-  return stat === undefined || stamp !== undefined ? undefined : Math.ceil(nextNumber(stat));
+  if (stat === undefined || stamp !== undefined) return undefined;
+  return Math.ceil(nextNumber(stat)) + Math.max(0, sequenceOffset);
+}
+
+/** A backed-up node in the platform's own terms. It has no Stat if the backup predates those. */
+export function exactOf({ exact = "" }: NodeRecord): IChange {
+  return Change.decode(Buffer.from(exact, "base64"));
 }
 
 /** Advances the parent's sequence counter past `numbers`. Returns an error message on failure. */

@@ -1,8 +1,9 @@
 import { type CreateOptions, type Meridian, nullData } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 import { identityPath, regionsPath, revocationsPath, sequenceGap } from "@meridian/tree";
+import { CreateMode } from "@meridian/wire";
 import type { NodeRecord } from "./archive/format.ts";
-import { nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
+import { exactOf, nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
 
 /** The client methods that a restore needs. */
 export type RestoringClient = NumberingClient & Pick<Meridian, "create" | "get" | "set">;
@@ -82,6 +83,8 @@ async function put(
     const next = gaps === 0 || container === true ? undefined : nextNumberOf(node);
     if (next === undefined) await meridian.create(path, bytes, options);
     else await createCounting(meridian, { path, bytes, options }, next, gaps * sequenceGap);
+    // An empty node that was never set counts only as a parent, not as an etcd key.
+    if (isEmptyKey(node)) await meridian.set(path, bytes);
     return "created";
   } catch (error) {
     if ((error as { readonly code?: string }).code !== "NODE_EXISTS") throw error;
@@ -91,8 +94,21 @@ async function put(
   const now = await meridian.get(path);
   const isSameKind = (now.data === nullData) === (bytes === nullData);
   if (isSameKind && Buffer.compare(now.data, bytes) === 0) return "unchanged";
+  if (now.stat.ephemeralOwner !== 0) {
+    throw new Error("a session or a lease owns this node now: restore it when that has ended");
+  }
+  // A key that was put on a mere parent is later than the backup, and stays.
+  const isParent = container === true && bytes.byteLength === 0;
+  if (isParent && now.stat.czxid !== exactOf(node).stat?.czxid) return "unchanged";
   await meridian.set(path, bytes);
   return "changed";
+}
+
+/** Whether a node was an etcd key with an empty value, and this client may write it. */
+function isEmptyKey(node: NodeRecord): boolean {
+  if (node.data !== "" || (node.null ?? node.container ?? node.access) !== undefined) return false;
+  const { mode, stat } = exactOf(node);
+  return mode === CreateMode.VALUE || (stat?.version ?? 0) > 0;
 }
 
 interface Creation {

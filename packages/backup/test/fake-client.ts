@@ -52,7 +52,8 @@ export function platform(
       count(created, path);
       return Promise.resolve({ path, stat: { cversion: 0 } });
     },
-    get: (path: string) => Promise.resolve({ data: Buffer.from(nodes.get(path) ?? "") }),
+    get: (path: string) =>
+      Promise.resolve({ data: Buffer.from(nodes.get(path) ?? ""), stat: { ephemeralOwner: 0 } }),
     set(path: string, data: Uint8Array) {
       nodes.set(path, Buffer.from(data).toString());
       return Promise.resolve({});

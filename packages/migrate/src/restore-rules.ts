@@ -2,7 +2,7 @@ import type { NodeRecord, RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import { accessPath, accountsName, nameOf } from "@meridian/tree";
 
-/** The nodes with access rules that a restore leaves alone. */
+/** The nodes with access rules or fencing tokens that a restore leaves alone. */
 interface KeptRules {
   /** Paths of those that have changed since the backup. */
   readonly kept: readonly string[];
@@ -13,6 +13,7 @@ interface KeptRules {
 /**
  * Finds the access rules, of the platform or of an etcd store, that a restore would replace. Older
  * rules may grant what has since been revoked, so they return only if `named` is their own path.
+ * The same holds for the token of a `FencedNode`, which would admit a former holder.
  */
 export async function keptRules(
   meridian: Meridian,
@@ -22,14 +23,23 @@ export async function keptRules(
   const kept: string[] = [];
   const refused: { path: string; reason: string }[] = [];
   for (const { path, data = "" } of nodes) {
-    if (path === named || (path !== accessPath && nameOf(path) !== accountsName)) continue;
+    const saved = Buffer.from(data, "base64");
+    const isRule = path === accessPath || nameOf(path) === accountsName;
+    if (path === named || !(isRule || (nameOf(path) === "token" && tokenIn(saved) >= 0))) continue;
     try {
-      const present = await meridian.get(path, { consistency: "strict" });
-      if (!Buffer.from(data, "base64").equals(present.data)) kept.push(path);
+      const present = await meridian.get(path, isRule ? { consistency: "strict" } : {});
+      if (isRule ? !saved.equals(present.data) : tokenIn(present.data) > tokenIn(saved))
+        kept.push(path);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       if (error.code !== "NO_NODE") refused.push({ path, reason: error.message });
     }
   }
   return { kept, refused };
+}
+
+/** The fencing token that some data spells, or -1. */
+function tokenIn(data: Uint8Array): number {
+  const text = Buffer.from(data).toString();
+  return /^\d{1,16}$/.test(text) ? Number(text) : -1;
 }

@@ -50,7 +50,7 @@ interface ChosenNodes {
 
 /**
  * Writes a backup's nodes to a running platform, each under its original zone. `kept` lists the
- * access rules that have changed since the backup, and stay.
+ * access rules and fencing tokens that have changed since the backup, and stay.
  */
 export async function restoreBackup(
   meridian: Meridian,

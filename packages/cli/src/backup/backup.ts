@@ -127,7 +127,8 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     return await restoreBackup(meridian, backup, onProgress, await countRestore(store, manifest));
   });
   for (const kept of result.kept) {
-    note(`kept the present access rules in ${kept}: to replace them, restore with that --path`);
+    const [what, it] = kept.endsWith("/token") ? ["fencing token", "it"] : ["access rules", "them"];
+    note(`kept the present ${what} in ${kept}: to replace ${it}, restore with that --path`);
   }
   const at = new Date(atMs).toISOString();
   if (choice.output === "json") await printJson({ id: manifest.id, at, ...result, lacks });
