@@ -52,7 +52,7 @@ export {
   tableText,
 } from "./placement/placement.ts";
 export { changesBetween, type RecentChanges, recentChanges } from "./placement/recent-changes.ts";
-export { type ChangedRange, concernsData, planChange } from "./planner.ts";
+export { type ChangedRange, concernsData, partedTemplates, planChange } from "./planner.ts";
 export { mayHold } from "./residency.ts";
 export { defaultReplicate, parseZones } from "./schema.ts";
 export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";

@@ -1,5 +1,6 @@
 import { conflictOf } from "./effects.ts";
 import { expandPrefix, regionTemplate } from "./matcher.ts";
+import { parentOf } from "./path.ts";
 import { mayHold } from "./residency.ts";
 import { isSentTo, type Ownership, type Zone } from "./zone.ts";
 import type { ZoneTable } from "./zone-table.ts";
@@ -69,6 +70,20 @@ export function planChange(
 /** Whether a step sets a condition on the data of a range, or changes where it is stored. */
 export function concernsData({ condition, gaining, losing }: ChangedRange): boolean {
   return condition !== undefined || gaining.length + losing.length > 0;
+}
+
+/**
+ * The templates that a step leaves with another owner than their parents. `{region}` stands for any
+ * name, and a parent's home would not know of the children that no table implies.
+ */
+export function partedTemplates(old: ZoneTable, now: ZoneTable): readonly string[] {
+  const templates = now.zones.map((it) => it.prefix).filter((it) => it.includes(regionTemplate));
+  return templates.filter((prefix) => {
+    const [before, after] = [old, now].map((table) => {
+      return [prefix, parentOf(prefix)].map((path) => table.ownership(path).cluster);
+    });
+    return after?.[0] !== after?.[1] && String(before) !== String(after);
+  });
 }
 
 /**

@@ -170,3 +170,28 @@ test("a write that awaits `acks` succeeds when the zone gives them up", async ()
   await done(client.zones.put("/z", { acks: "async" }));
   expect(await done(written)).toBe("/z/n");
 });
+
+test("a move that would be refused at its end is refused at once, also in a dry run", async () => {
+  const { client, done } = await staged(
+    { ...homeIn(a), acks: 1 },
+    { groups: [groupIn("red", [b])] },
+  );
+  await done(client.zones.move("/z", "red"));
+  await done(client.zones.put("/z", { replicate: "none" }));
+  const table = await done(client.zones.list());
+  await expect(done(client.zones.planMove("/z", c))).rejects.toThrow(/widen `replicate`/);
+  await expect(done(client.zones.move("/z", c))).rejects.toThrow(/widen `replicate`/);
+  expect(await done(client.zones.list())).toEqual(table);
+});
+
+test("no node in a template's place is parted from its parent, or numbered without it", async () => {
+  const { client, done } = await staged(homeIn(a), { groups: [groupIn("red", [b])] });
+  await done(client.create("/z/config", "value"));
+  await done(client.zones.put("/z/{region}", {}));
+  await expect(done(client.zones.move("/z", "red"))).rejects.toThrow(/\/z\/config: it is in/);
+  await done(client.delete("/z/config"));
+  await done(client.zones.move("/z", "red"));
+  const numbered = client.create("/z/job-", "", { sequential: true });
+  await expect(done(numbered)).rejects.toMatchObject({ code: "UNSUPPORTED" });
+  await done(client.create(`/z/${a}/job-`, "", { sequential: true }));
+});

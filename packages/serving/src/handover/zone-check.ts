@@ -8,6 +8,7 @@ import {
   otherHolders,
   type Ownership,
   parseZones,
+  partedTemplates,
   planChange,
   zonesPath,
   type ZoneTable,
@@ -215,16 +216,15 @@ export class ZoneCheck {
   }
 }
 
-/** The clusters that may have nodes which only the new table implies. */
+/** The clusters that may have nodes which only the new table implies, or parts from a parent. */
 function ownersOfNewRoots(
   old: ZoneTable,
   now: ZoneTable,
   regions: readonly string[],
 ): readonly string[] {
   const known = new Set(old.roots(regions));
-  return now
-    .roots(regions)
-    .flatMap((path) => (known.has(path) ? [] : (old.ownership(path).cluster ?? [])));
+  const roots = now.roots(regions).filter((path) => !known.has(path));
+  return [...roots, ...partedTemplates(old, now)].flatMap((it) => old.ownership(it).cluster ?? []);
 }
 
 /** The regions that may have provisional writes for an owner that the range leaves. */

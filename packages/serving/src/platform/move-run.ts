@@ -1,6 +1,6 @@
-import { fenceAfter, zonesPath } from "@meridian/tree";
+import { fenceAfter, type Tree, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { zoneAt, zonesRejoined, zonesWith } from "@meridian/zones";
+import { zoneAt, type ZoneEntry, zonesRejoined, zonesWith } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import { drain, type Drained, drainMaxMs, type Homes, refuseSplit } from "./move-drain.ts";
 import type { PlatformContext } from "./platform-context.ts";
@@ -121,41 +121,19 @@ export class MoveRun {
   }
 
   /** Records the new home in the table, unless the move has already ended. */
-  async #switch({ old, copy }: Drained): Promise<void> {
+  async #switch(drained: Drained): Promise<void> {
     const { tables, member } = this.#context;
     const { prefix, from, to, id } = this.move;
     const hasGroup = member.tree.isGroup(from) || member.tree.isGroup(to);
-    if (hasGroup) refuseSplit(old);
+    if (hasGroup) refuseSplit(drained.old);
     this.#reach("drained");
     await tables.edit(theNode, () => {
       const { zones } = tables;
       const known = zones.find((zone) => zone.prefix === prefix);
       if (known?.moving?.id !== id) return undefined;
-      const { moving: _, ...zone } = known;
-      const { zones: table } = member.tree.holding;
-      const fence = fenceAfter({ fence: table.fenceIn(prefix) }, old, copy);
-      const fences = { fence, fenceBefore: table.fenceAt(prefix) };
-      const { incarnation, index, digest } = old;
-      const later = copy.incarnation > 1 && { sinceIncarnation: copy.incarnation };
-      const moved = {
-        from,
-        incarnation,
-        index,
-        since: copy.index,
-        ...later,
-        ...fences,
-        id,
-        digest,
+      return {
+        [zonesPath]: zonesWith(zones, prefix, switched(member.tree, known, this.move, drained)),
       };
-      const there = hasGroup
-        ? arrived(
-            { ...table.placementAt(prefix)?.dormant, ...zone },
-            this.move,
-            old,
-            member.tree.isGroup(to),
-          )
-        : uncopied(keepingAcks(zone, from, to), to);
-      return { [zonesPath]: zonesWith(zones, prefix, { ...there, home: to, moved }) };
     });
   }
 
@@ -185,6 +163,27 @@ export class MoveRun {
     this.step = step;
     for (const done of this.#waiters) done();
   }
+}
+
+/** Returns a zone's entry at the end of a move. */
+export function switched(
+  tree: Tree,
+  { moving: _, ...zone }: ZoneEntry,
+  move: Omit<SealedMove, "nodes">,
+  { old, copy }: Drained,
+): ZoneEntry {
+  const { prefix, from, to, id } = move;
+  const { zones: table } = tree.holding;
+  const fence = fenceAfter({ fence: table.fenceIn(prefix) }, old, copy);
+  const fences = { fence, fenceBefore: table.fenceAt(prefix) };
+  const { incarnation, index, digest } = old;
+  const later = copy.incarnation > 1 && { sinceIncarnation: copy.incarnation };
+  const moved = { from, incarnation, index, since: copy.index, ...later, ...fences, id, digest };
+  const there =
+    tree.isGroup(from) || tree.isGroup(to)
+      ? arrived({ ...table.placementAt(prefix)?.dormant, ...zone }, move, old, tree.isGroup(to))
+      : uncopied(keepingAcks(zone, from, to), to);
+  return { ...there, home: to, moved };
 }
 
 /** Rewords an error that occurred after the switch, to state that the zone has moved. */

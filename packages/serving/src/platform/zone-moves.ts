@@ -1,3 +1,4 @@
+import { utf8Bytes } from "@meridian/merge";
 import { type Zone, zonesPath } from "@meridian/tree";
 import {
   type Encodable,
@@ -8,11 +9,12 @@ import {
 } from "@meridian/wire";
 import { zoneAt, zonesWith } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
+import { checkZones } from "../reads/zone-fit.ts";
 import { isPassing } from "../redirect.ts";
 import { moveLost } from "./lost-home.ts";
 import { approach, drainMaxMs, type Homes, refuseSplit } from "./move-drain.ts";
-import { checkQuotas, type HomedZone, movableZone } from "./move-refusal.ts";
-import { MoveRun, type SealedMove, takeBack } from "./move-run.ts";
+import { checkQuotas, type HomedZone, movableZone, refused } from "./move-refusal.ts";
+import { MoveRun, type SealedMove, switched, takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
 import { arrived, copiedTo, firstCopy } from "./move-copies.ts";
@@ -107,10 +109,30 @@ export class ZoneMoves {
     const zone = this.#movable(prefix, to);
     const homes = { prefix, from: zone.home, to };
     const old = await asking().copy(zone.home, prefix, untilMs);
+    await this.#rehearse(homes, old);
     if (!this.#hasGroup(homes)) return { ...homes, ...sizeOf(old) };
-    refuseSplit(old);
     const { stores } = arrived(zone, homes, old, member.tree.isGroup(to));
     return { ...homes, ...sizeOf(old), stores };
+  }
+
+  /** Refuses a move whose last step would be refused, before its first one changes anything. */
+  async #rehearse(homes: Pick<Homes, "prefix" | "from" | "to">, old: ZoneCopy): Promise<void> {
+    const { member, tables } = this.#context;
+    const { prefix, to } = homes;
+    const { zones } = member.tree.holding;
+    if (this.#hasGroup(homes)) refuseSplit(old);
+    const [zone, move] = [this.#movable(prefix, to), { ...homes, id: "rehearsal" }];
+    if (zone.moving !== undefined || member.lacking?.has("handovers") === true) return;
+    const entry = switched(member.tree, zone, move, { old, copy: old });
+    const table = utf8Bytes(JSON.stringify(zonesWith(tables.zones, prefix, entry)));
+    const { error, zoneFit } = await checkZones(member, table);
+    const [misfit] = zoneFit?.misfits ?? [];
+    const reason = error?.message ?? (misfit && `${misfit.path}: ${misfit.reason}`);
+    // The verdict may be about another step. The real one is judged in any case.
+    if (reason === undefined || member.tree.holding.zones !== zones) return;
+    const hasWoken = error !== undefined && zone.acks === undefined && entry.acks !== undefined;
+    const remedy = hasWoken ? "; its earlier acks return with it, so widen `replicate` first" : "";
+    throw refused(`${prefix} cannot move to ${to}: ${reason}${remedy}`);
   }
 
   #movable(prefix: string, to: string): HomedZone {
@@ -138,7 +160,7 @@ export class ZoneMoves {
     const { prefix, from, to, asked } = homes;
     // Half of the time is left for the comparison and the seal.
     const copiedMs = (clock.nowMs() + untilMs) / 2;
-    refuseSplit(await asked.copy(from, prefix, untilMs));
+    await this.#rehearse(homes, await asked.copy(from, prefix, untilMs));
     await asked.ask(to, { zoneDigest: { path: prefix } }, copiedMs);
     await tables.edit(caller, () => {
       const [zone, { zones }] = [this.#movable(prefix, to), tables];
@@ -180,7 +202,8 @@ export class ZoneMoves {
     if (nodes !== undefined) return { ...request, from, nodes, step: "copying" };
     const nearMs = Math.min(untilMs, clock.nowMs() + drainMaxMs);
     const near = approach(homes, nearMs, () => this.#isOutdated(homes));
-    const size = sizeOf(await near.catch(unmoved(homes)));
+    const old = await near.catch(unmoved(homes));
+    if (!hasGroup && !this.#isOutdated(homes)) await this.#rehearse(homes, old);
     const sinceMs = clock.nowMs();
     let id = request.id;
     await tables.edit(caller, () => {
@@ -197,7 +220,7 @@ export class ZoneMoves {
       const sealed = { ...zone, moving: { to, id, isDriven: true, ...(isNew && { isNew }) } };
       return { [zonesPath]: zonesWith(zones, prefix, sealed) };
     });
-    const move = { prefix, from, to, id, ...size };
+    const move = { prefix, from, to, id, ...sizeOf(old) };
     const run = this.#runs.get(id) ?? this.#drive(move);
     if (id === request.id) run.sinceMs = sinceMs;
     return { ...move, step: "sealed" };

@@ -12,6 +12,7 @@ import {
   type Zone,
 } from "@meridian/tree";
 import type { Encodable, IResponse } from "@meridian/wire";
+import { parentOf, regionTemplate } from "@meridian/zones";
 import { encodePart } from "../codec/answer-codec.ts";
 import type { Place, ServingNode } from "../serving-node.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
@@ -70,6 +71,7 @@ export function checkWrite(
     const isProvisional = operation.kind === "provisional" && takesProvisional(member, path, paths);
     const refusal =
       refuseOwner(place, ownership, path, isProvisional) ??
+      refuseNumbering(tree, ownership, operation, part) ??
       (ownership.zone.conflict === "lww"
         ? undefined
         : refuseValue(ownership.zone, path, operation, part));
@@ -88,6 +90,25 @@ function takesProvisional(
   const { tree } = member;
   const [group, same] = [groupOf(tree.ownership(path).zone), groupOf(tree.ownership(first).zone)];
   return group === same && tree.holding.has(path) && member.isCutOff?.(group) === true;
+}
+
+/** Refuses a sequential node in a template's place, if another cluster has its parent's counter. */
+function refuseNumbering(
+  tree: ServingNode["tree"],
+  { cluster, zone }: Ownership,
+  operation: Operation,
+  part: number,
+): Refusal | undefined {
+  const written = operation.kind === "multi" ? operation.operations[part] : operation;
+  if (written?.kind !== "create" || !written.mode.endsWith("sequential")) return undefined;
+  if (!zone.prefix.endsWith(regionTemplate)) return undefined;
+  const parent = parentOf(written.path);
+  if (tree.ownership(parent).cluster === cluster) return undefined;
+  const cause = `the children of ${parent} are in ${zone.prefix}, which has another home`;
+  return {
+    code: "UNSUPPORTED",
+    message: `${cause}: put sequential nodes and locks one level down`,
+  };
 }
 
 /** Whether a part of a write modifies its znode. */

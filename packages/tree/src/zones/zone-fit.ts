@@ -7,6 +7,7 @@ import {
   isWithin,
   numbersOf,
   parentOf,
+  partedTemplates,
   planChange,
   regionTemplate,
   rootNumbers,
@@ -93,12 +94,29 @@ export function zoneFit(state: State, table: ZoneTable): ZoneFit {
     const used = [path, ...size.roots.map((it) => it.path)].map((it) => usedIndexAt(state, it));
     return { ...size, usedIndex: Math.max(...used) };
   });
-  return { misfits: misfits.length > 0 ? misfits : unfitRoots(state, implied), sizes };
+  if (misfits.length > 0) return { misfits, sizes };
+  const unfit = [...unfitRoots(state, implied), ...partedChildren(state, table, implied)];
+  return { misfits: unfit.slice(0, violationsMax), sizes };
+}
+
+/** The nodes in a template's place that would vanish from the list of their parent's children. */
+function partedChildren(
+  state: State,
+  table: ZoneTable,
+  implied: ReadonlySet<string>,
+): readonly ZoneViolation[] {
+  return partedTemplates(state.zones, table).flatMap((prefix) => {
+    const reason =
+      `it is in ${prefix}, and would have another home than its parent: ` +
+      "give it a zone of its own first, or delete it";
+    const unlisted = nodesAt(state, prefix).filter(({ path }) => !implied.has(path));
+    return unlisted.map(({ path }) => ({ path, reason }));
+  });
 }
 
 /** A node that a table implies lasts as long as its zone. A container merely stays empty then. */
 function unfitRoots(state: State, implied: ReadonlySet<string>): readonly ZoneViolation[] {
-  const misfits = [...implied].flatMap((path) => {
+  return [...implied].flatMap((path) => {
     const node = state.fixed.has(path) ? undefined : state.nodes.get(path);
     if (node === undefined || state.zones.ownership(path).cluster !== state.cluster) return [];
     const isExpiring = node.owner !== undefined || node.ttlMs > 0;
@@ -106,7 +124,6 @@ function unfitRoots(state: State, implied: ReadonlySet<string>): readonly ZoneVi
     const harm = isExpiring ? "it would outlast its session or TTL" : "the empty key would vanish";
     return { path, reason: `${harm} as the root of a zone: delete it first` };
   });
-  return misfits.slice(0, violationsMax);
 }
 
 function usedRoot(node: Znode): readonly UsedRoot[] {

@@ -39,14 +39,19 @@ export function* judgeWatches(plot: Circumstances, history: History): Iterable<F
   }
 }
 
-/** A watcher that saw a write that a takeover has lost must hear the node's earlier state again. */
+/**
+ * A watcher that saw a write that a takeover has lost must hear the node's earlier state again. The
+ * lost home may also have deleted an ephemeral node, without a call.
+ */
 function withoutRollbacks(
   { events }: Watched,
   plot: Circumstances,
   writes: readonly Call[],
 ): Watched["events"] {
   const lost = writes.filter((call) => plot.fateOf(call) === "open" && plot.isAtLostHome(call));
-  if (lost.length === 0) return events;
+  if (plot.takeovers.length === 0) return events;
+  const ephemerals = writes.filter(({ mode }) => mode === "ephemeral");
+  lost.push(...ephemerals.map((it) => ({ ...it, value: undefined })));
   return events.filter(({ path, data }, place) => {
     const earlier = events.slice(0, place).filter((event) => event.path === path);
     const isAfterLoss = lost.some((it) => it.path === path && it.value === earlier.at(-1)?.data);
