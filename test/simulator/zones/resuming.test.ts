@@ -30,3 +30,16 @@ test("a watch does not fall back to a region that may not hold one of its zones"
   await run(8_000);
   expect(events).toEqual(["created /z/own/n"]);
 });
+
+test("a watch at the global tier follows a zone below it that leaves for one region", async () => {
+  const { done, run, at } = await staged(homeIn("global"), { groups: [groupIn("red", [b])] });
+  await done(at(c).zones.put("/z/part", {}));
+  await done(at(c).zones.put("/other", homeIn("red")));
+  await done(at(c).set("/z/part", ""));
+  const events = eventsOf(at(b).watch("/z", { recursive: true, consistency: "strict" }));
+  await run(2_000);
+  await done(at(c).zones.put("/z/part", { ...homeIn(c), residency: [c] }));
+  await done(at(c).create("/z/part/n"));
+  await run(5_000);
+  expect(events).toEqual(["created /z/part/n"]);
+});

@@ -37,6 +37,7 @@ export class Streams {
       get directory() {
         return topology.directory;
       },
+      learnZones: () => topology.reach(0),
       steps: (isRecursive) => {
         const { directory } = topology;
         const below = isRecursive ? directory.zones.zonesBelow(path, directory.regions) : [];

@@ -117,6 +117,8 @@ export interface WatchContext {
   readonly origins: readonly string[];
   /** The present directory. It is replaced when the zones or regions change. */
   readonly directory: Directory;
+  /** Waits for the zone tables that nodes have announced. Resolves also if none responds. */
+  learnZones(): Promise<void>;
   /**
    * Destinations for the watch under the present directory, in order of preference.
    * @throws {MeridianError} if there is none.
@@ -451,7 +453,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       !transient.has(errorAt(this.#steps[this.#step], error).code) &&
       !this.#outlastsEdge(error)
     ) {
-      this.#end(error);
+      if (this.#mayBeMisled(error)) void this.#context.learnZones().then(() => this.#leaveOr(error));
+      else this.#end(error);
       return;
     }
     this.#failures += 1;
@@ -459,6 +462,21 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const { runtime } = this.#context;
     const delayMs = Math.max(error.retryAfterMs, ceilingMs * (0.5 + runtime.random() / 2));
     this.#cancelRetry = runtime.after(delayMs, () => this.#subscribe());
+  }
+
+  /** Whether a group may lack events because a zone below the path has left it. */
+  #mayBeMisled({ code }: MeridianError): boolean {
+    const { destination } = this.#steps[this.#step] ?? {};
+    const isAtGroup =
+      destination?.kind === "cluster" && !this.#directory.regions.includes(destination.cluster);
+    return code === "COMPACTED" && this.isRecursive && this.#isRunning && isAtGroup;
+  }
+
+  /** Resumes elsewhere if the present zones rule the destination out, and otherwise ends. */
+  #leaveOr(error: MeridianError): void {
+    if (this.#isOver || !this.#renewSteps()) return;
+    if (this.#step === -1) this.#subscribe();
+    else this.#end(error);
   }
 
   #noteCopy({ events, positions }: IWatchEvents): void {
