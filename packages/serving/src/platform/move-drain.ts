@@ -126,6 +126,7 @@ function farBehind(to: string, behindMs: number): MeridianError {
 
 function unequal(from: string, to: string, { old, copy }: Drained): MeridianError {
   const found = `${copy.nodes} of the ${old.nodes} nodes in ${from}`;
-  const unknown = copy.strangers === 0 ? "" : `, ${copy.strangers} owned by unknown sessions`;
+  const owners = `unknown sessions, or by leases whose ids are in use in ${to}`;
+  const unknown = copy.strangers === 0 ? "" : `, ${copy.strangers} owned by ${owners}`;
   return new MeridianError("REGION_UNAVAILABLE", `${to} has received only ${found}${unknown}`);
 }

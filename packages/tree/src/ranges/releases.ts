@@ -14,7 +14,7 @@ export function missingReleases(
   isReached: (release: Position) => boolean,
 ): readonly Position[] {
   const { epoch, ranges } = table.placements;
-  const { nodes, sessions, fixed, zones } = state;
+  const { cluster, nodes, sessions, fixed, zones } = state;
   return ranges.flatMap((placement) => {
     const { prefix, acquired, released = [], roots } = placement;
     if (acquired !== epoch || !stores(state.holding, prefix)) return [];
@@ -22,7 +22,7 @@ export function missingReleases(
     const { cluster: owner } = zones.ownership(prefix);
     const open = released.filter((it) => (owner ?? it.cluster) === it.cluster && !isReached(it));
     if (open.length === 0) return [];
-    const next = { nodes, sessions, fixed, zones: table };
+    const next = { cluster, nodes, sessions, fixed, zones: table };
     const isThere =
       roots === undefined
         ? digestZone(next, prefix).digest === table.ownership(prefix).zone.moved?.digest

@@ -15,10 +15,12 @@ import { hashOf } from "../nodes/node-digest.ts";
 import { NodeTally, ownHash } from "../nodes/node-tally.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
+import { isLease } from "../sessions/guests.ts";
 import type { SessionTable } from "../sessions/session-table.ts";
 
 /** The part of a cluster's state that the digest of a zone reads. */
 export interface DigestedState {
+  readonly cluster: string;
   readonly zones: ZoneTable;
   readonly nodes: NodeStore;
   readonly fixed: ReadonlySet<string>;
@@ -45,7 +47,7 @@ export function digestZone(
   path: string,
   sealed: ZoneTable = state.zones,
 ): ZoneDigest {
-  const { nodes, fixed, sessions } = state;
+  const { nodes, fixed } = state;
   const [tally, hasEpoch] = [tallyOf(state, path), sealed.placements.epoch > 0];
   const sum = { ...(hasEpoch ? tally.sum : tally.ownSum) };
   for (const root of [...fixed].filter(tally.includes).flatMap((it) => nodes.get(it) ?? [])) {
@@ -58,8 +60,22 @@ export function digestZone(
     nodes: tally.nodes,
     bytes: tally.bytes,
     ephemerals: ephemerals.length,
-    strangers: ephemerals.filter(({ owner = 0 }) => sessions.get(owner) === undefined).length,
+    strangers: ephemerals.filter((node) => isStranger(state, node)).length,
   };
+}
+
+/**
+ * Whether a cluster lacks an ephemeral node's session. Clients may choose the ids of leases, so a
+ * lease of a cluster that has never written the node is another one.
+ */
+function isStranger({ sessions, zones, cluster }: DigestedState, { path, owner }: Znode): boolean {
+  const session = sessions.get(owner ?? 0);
+  if (session === undefined || !isLease(session)) return session === undefined;
+  const { cluster: home, zone } = zones.ownership(path);
+  const formers = zones.placementAt(path)?.released?.map((it) => it.cluster) ?? [];
+  return ![home, zone.moved?.from, ...formers, ...Object.values(zone.stores ?? {})].includes(
+    cluster,
+  );
 }
 
 /**

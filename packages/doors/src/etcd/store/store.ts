@@ -155,9 +155,16 @@ export class Store {
     return hasKeys || !this.hasKeysOutside(session) ? { session, lease } : undefined;
   }
 
-  /** Whether ending a lease's session would delete keys of another store. */
+  /**
+   * Whether ending a lease's session would delete keys of another store. In the mirror of a zone
+   * that has never moved, the same id means a session of that zone's home.
+   */
   hasKeysOutside({ id }: Session): boolean {
-    return this.tree.values.ownsSome(id, (path) => !isWithin(path, this.root));
+    const { values, cluster, holding } = this.tree;
+    return values.ownsSome(id, (path) => {
+      if (isWithin(path, this.root)) return false;
+      return holding.zones.ownership(path).cluster === cluster || holding.zones.hasMovedAt(path);
+    });
   }
 
   /** Converts a value to the form that clients receive. @throws {EtcdError} if its ACL hides it. */

@@ -1,0 +1,34 @@
+/** Clients of etcd may choose the ids of their leases, so two stores may use the same. */
+import { expect, test } from "vitest";
+import { servicesAt } from "../../../packages/doors/test/etcd/support/services.ts";
+import { a, b, c, staged } from "./staged.ts";
+
+const ID = 7;
+const put = { key: Buffer.from("/k"), value: Buffer.from("v"), lease: ID };
+
+/** Two stores with the same lease: one at /z in `a`, where it has a key, and one in `b`. */
+async function stores() {
+  const made = await staged();
+  const { stage, done, run } = made;
+  const storeAt = (region: string, root: string) =>
+    servicesAt(stage.group(region), stage.group(region).leader!, root);
+  const [first, second] = [storeAt(a, "/z"), storeAt(b, `/regions/${b}/etcd`)];
+  for (const { leases, call } of [first, second]) await done(leases.grant({ ID, TTL: 300 }, call));
+  await done(first.kv.put(put, first.call));
+  await run(1_000);
+  return { ...made, second };
+}
+
+test("the mirror of another region's key hides no lease", async () => {
+  const { second, done } = await stores();
+  await done(second.kv.put(put, second.call));
+  await done(second.leases.revoke({ ID }, second.call));
+  expect(second.store.tree.values.get(second.store.pathOf("/k"))).toBeUndefined();
+});
+
+test("a zone does not move to a cluster whose own lease has the id of one of its leases", async () => {
+  const { client, done } = await stores();
+  await expect(done(client.zones.move("/z", b))).rejects.toThrow(/ids are in use in eu-west/);
+  await done(client.zones.move("/z", c));
+  await done(client.zones.move("/z", a));
+});
