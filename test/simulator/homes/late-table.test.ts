@@ -236,13 +236,30 @@ test.each(
   },
 );
 
-test("a watch ends if its region has seen nothing of the home in between", async () => {
+test("a watch gets the writes of the home in between once the tables arrive", async () => {
   const { stage, cut, told, writer } = await awayAndBack("global");
   await stage.done(writer.set("/shop/carts/n", "three"));
   await stage.scene.run(2_000);
   cut(["global"], false);
   await stage.scene.run(15_000);
-  expect(told.at(-1)).toBe("COMPACTED");
+  expect(told).toEqual(["one", "two", "three"]);
+});
+
+test("a token from a region without those tables passes over none of these writes", async () => {
+  const { stage, cut, first, watch, told, writer } = await shop();
+  first.close();
+  const own = watch(late, undefined, "/shop/carts");
+  await stage.done(own.ready);
+  cut(["global"]);
+  await stage.done(writer.zones.move("/shop/carts", next));
+  await stage.done(writer.create("/shop/carts/n", "between"));
+  await stage.done(writer.zones.move("/shop/carts", old));
+  await stage.done(writer.create("/shop/n"));
+  await stage.scene.run(8_000);
+  own.close();
+  watch(next, own.token, "/shop/carts");
+  await stage.scene.run(2_000);
+  expect(told).toEqual(["between"]);
 });
 
 test("a watch that begins before a move skips no write that its client has seen", async () => {

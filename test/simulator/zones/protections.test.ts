@@ -195,3 +195,18 @@ test("no node in a template's place is parted from its parent, or numbered witho
   await expect(done(numbered)).rejects.toMatchObject({ code: "UNSUPPORTED" });
   await done(client.create(`/z/${a}/job-`, "", { sequential: true }));
 });
+
+test("a region that joins an eventual zone is not sent the writes from before", async () => {
+  const { stage, client, done, run, arrived } = await staged({
+    consistency: "eventual",
+    residency: [a],
+  });
+  await done(client.create("/z/n", "deleted since"));
+  await done(client.delete("/z/n"));
+  await run(1_000);
+  await stage.toggle(c, 0);
+  await done(client.zones.put("/z", { residency: "all" }));
+  await stage.mend();
+  await run(5_000);
+  expect(arrived.some((it) => it.includes("deleted since"))).toBe(false);
+});

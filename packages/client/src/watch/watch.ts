@@ -453,7 +453,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       !transient.has(errorAt(this.#steps[this.#step], error).code) &&
       !this.#outlastsEdge(error)
     ) {
-      if (this.#mayBeMisled(error)) void this.#context.learnZones().then(() => this.#leaveOr(error));
+      if (this.#mayBeMisled(error))
+        void this.#context.learnZones().then(() => this.#leaveOr(error));
       else this.#end(error);
       return;
     }

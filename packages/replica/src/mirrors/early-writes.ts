@@ -12,6 +12,9 @@ import type { Replica } from "../replica.ts";
  *
  * The writes of a lost home after a takeover look the same, but no table will make them valid. The
  * wait therefore also ends once this region's table proves to be at least as new as the writer's.
+ *
+ * If the zone has also returned to A, nothing in A's writes shows that, and A's position would pass
+ * over those of B. So A names a table that its stream waits for.
  */
 export class EarlyWrites {
   readonly #origin: string;
@@ -21,8 +24,11 @@ export class EarlyWrites {
   #heardIndex = 0;
   /** Up to this index, the origin wrote under no newer table than this region's. */
   #clearedIndex = 0;
-  /** When the present wait began, and an index that the origin had reached by then. */
-  #wait: { readonly sinceMs: number; readonly index: number } | undefined;
+  /** The epoch that the origin's stream needs, and the last one that no table has proved to have. */
+  #neededEpoch = 0;
+  #clearedEpoch = 0;
+  /** When the present wait began, and how far the origin had come by then. */
+  #wait: { readonly sinceMs: number; readonly index: number; readonly epoch: number } | undefined;
   /** The table under which none of the queued transactions is in doubt. */
   #plainUnder: ZoneTable | undefined;
 
@@ -36,11 +42,14 @@ export class EarlyWrites {
   reset(): void {
     this.#heardIndex = 0;
     this.#clearedIndex = 0;
+    this.#neededEpoch = 0;
+    this.#clearedEpoch = 0;
     this.#wait = undefined;
   }
 
   /** Takes note of a bookmark on its arrival. */
-  onHeard({ position, zonesSeen }: IBookmark): void {
+  onHeard({ position, zonesSeen, neededEpoch }: IBookmark): void {
+    if (position !== undefined) this.#neededEpoch = neededEpoch;
     this.#heardIndex = position?.index ?? this.#heardIndex;
     if (zonesSeen > 0 && zonesSeen <= 1 + this.#replica.tree.zones().version) {
       this.#clearedIndex = this.#heardIndex;
@@ -62,13 +71,15 @@ export class EarlyWrites {
 
   /** Whether the stream's next transactions must wait. */
   mustWait(transactions: readonly ITransaction[] = []): boolean {
-    const isPlain = this.#plainUnder === this.#replica.tree.holding.zones;
+    const { zones } = this.#replica.tree.holding;
+    const isPlain = this.#plainUnder === zones;
     const early = isPlain ? undefined : transactions.findLast((it) => this.#isInDoubt(it));
-    if (early !== undefined) {
-      const index = Math.max(early.index, this.#heardIndex);
-      this.#wait ??= { sinceMs: this.#clock.nowMs(), index };
+    const epoch = this.#neededEpoch;
+    if (early !== undefined || epoch > Math.max(zones.placements.epoch, this.#clearedEpoch)) {
+      const index = Math.max(early?.index ?? 0, this.#heardIndex);
+      this.#wait ??= { sinceMs: this.#clock.nowMs(), index, epoch };
       if (!this.#hasTableOf(this.#wait.sinceMs)) return true;
-      this.#clearedIndex = this.#wait.index;
+      [this.#clearedIndex, this.#clearedEpoch] = [this.#wait.index, this.#wait.epoch];
     }
     this.#wait = undefined;
     return false;

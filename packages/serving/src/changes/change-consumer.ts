@@ -2,7 +2,6 @@ import type { Caller, FrameHandler, FrameStream } from "@meridian/transport";
 import {
   type EdgeConsumer,
   isWithin,
-  type Lack,
   mayHold,
   type Position,
   selectedBy,
@@ -17,7 +16,6 @@ import {
   MeridianError,
   OpenOutcome,
 } from "@meridian/wire";
-import { type RecentChanges, recentChanges } from "@meridian/zones";
 import type { CallAudit } from "../access/call-audit.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
 import { mayHide, refuseHidden } from "../access/visibility.ts";
@@ -26,6 +24,7 @@ import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import type { ChangePacker, FrameContent } from "./change-packer.ts";
 import { type Clock, inTurn } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { Bookmarks } from "./bookmarks.ts";
 import { edgeOf, withinEdge } from "./edge-filter.ts";
 import { costOf, frameBytesMax, isApart } from "./frame-sizes.ts";
 import { Inventory } from "./inventory.ts";
@@ -49,14 +48,9 @@ import {
   wholeRoots,
 } from "./stream-opening.ts";
 import type { Refusal } from "../refusal.ts";
-import { ageOf } from "../status.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import type { TracedChange } from "../traces/traces.ts";
 
-/** Interval at which this region's replication positions are sent to another region. */
-const seenPeriodMs = 2_000;
-/** Period after a full bookmark in which small frames to other regions carry only the position. */
-const briefMs = 50;
 /**
  * While another region lags by more than this many indexes, a frame that has reached
  * `frameBytesMin` ends at the next aligned index (see `isApart`). Regions that resume from
@@ -133,22 +127,12 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   /** The index up to which the local history has been sent or filtered out. */
   #cursor = 0;
   #credit = 0;
-  #echoMs = 0;
-  #echoedAtMs = 0;
-  /** When the consumer was last sent a full bookmark. */
-  #toldAtMs = -Infinity;
-  /** The `zonesSeen` with which recent changes were last sent. */
-  #zonesTold = 0;
-  #seenToldAtMs = -Infinity;
-  /** Whether clients in the consumer's region are waiting for confirmation of replicated writes. */
-  #isAwaited = false;
+  readonly #bookmarks: Bookmarks;
   /** The snapshot that the consumer reads, or catches up from. */
   #copy: OutgoingCopy | undefined;
   #isSeeding = false;
   /** Created when another cluster first asks for a range. */
   #ranges: RangeSender | undefined;
-  /** The index after which an edge has yet to hear of lacking ranges. */
-  #lacksToldAt = 0;
   /** Whether more data is scheduled for a later turn. Until then, only bookmarks are sent. */
   #isScheduled = false;
   #ended = false;
@@ -170,6 +154,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     this.#clock = clock;
     this.#stream = stream;
     this.#acceptedAtMs = clock.nowMs();
+    this.#bookmarks = new Bookmarks(member, clock);
   }
 
   onFrame(frame: IFollowFrame): void {
@@ -179,10 +164,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       for (const { path, reads } of frame.reads) this.#feed.popularity.add(path, reads);
     }
     if (frame.releasesCopy && !this.#isSeeding) this.#leaveCopy(true);
-    if (frame.sentAtMs > 0) {
-      this.#echoMs = frame.sentAtMs;
-      this.#echoedAtMs = this.#clock.nowMs();
-    }
+    if (frame.sentAtMs > 0) this.#bookmarks.echo(frame.sentAtMs);
     if (this.#open === undefined) {
       if (frame.open === undefined) return this.cut();
       this.#access = new StreamAccess(this.#caller, frame.open);
@@ -242,7 +224,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     if (this.#ended) return;
     this.#feed.block(this, this.#roomBytes <= 0);
     // Bookmarks would only accumulate for a consumer that is not reading.
-    const isOwed = this.#isAwaited && this.#cursor >= this.#member.tree.appliedIndex;
+    const isOwed = this.#bookmarks.isAwaited && this.#cursor >= this.#member.tree.appliedIndex;
     if (((bookmark && !sent) || isOwed) && this.#roomBytes > 0) this.#tellPlace();
   }
 
@@ -252,7 +234,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
    */
   #tellPlace(): void {
     const hasPosition = !this.#isSeeding && !this.#isAhead;
-    this.#stream.send(hasPosition ? { bookmark: this.#bookmark(false) } : {});
+    this.#stream.send(hasPosition ? { bookmark: this.#bookmarks.at(this.#cursor, false) } : {});
   }
 
   /** Sends the next snapshot or change frame. Returns false if there was none. */
@@ -268,16 +250,19 @@ export class Consumer implements FrameHandler<IFollowFrame> {
 
   /** Sends a part of a range, once the consumer has all changes before it. */
   #sendRange(ranges: RangeSender): boolean {
-    const { tree, place, incarnation } = this.#member;
+    const { tree } = this.#member;
     const isInStep = !this.#ended && !this.#isSeeding && this.#cursor === tree.appliedIndex;
     const range = isInStep && this.#mayGoOn ? ranges.next(tree) : undefined;
     if (range === undefined) return false;
-    const position = { cluster: place.cluster, incarnation, index: this.#cursor };
     const content = this.#feed.packer.seed({ range }, this.#isFar);
     const valueBytes = range.nodes?.reduce((sum, { data }) => sum + (data?.byteLength ?? 0), 0);
     const costBytes = Math.max(frameBytesMax, valueBytes ?? 0);
     this.#credit -= costBytes;
-    this.#stream.send({ ...content, costBytes, bookmark: { position } });
+    this.#stream.send({
+      ...content,
+      costBytes,
+      bookmark: this.#bookmarks.placeAt(this.#cursor),
+    });
     return true;
   }
 
@@ -319,7 +304,12 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       if (costBytes === 0) continue;
       this.#credit -= costBytes;
       this.#account?.received(costBytes);
-      this.#stream.send({ ...content, costBytes, traces, bookmark: this.#bookmark(true) });
+      this.#stream.send({
+        ...content,
+        costBytes,
+        traces,
+        bookmark: this.#bookmarks.at(this.#cursor, true),
+      });
       return true;
     }
     return false;
@@ -380,7 +370,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       this.#leaveCopy(true);
       this.#copy = this.#feed.copies.begin(this, open, access);
     }
-    this.#lacksToldAt = this.#cursor;
+    this.#bookmarks.begin(open, this.#cursor, this.#isFar);
     const popular = popularFor(this.#member, this.#feed.popularity, open);
     this.#stream.send({ opened: { outcome, position, popular } });
   }
@@ -529,10 +519,13 @@ export class Consumer implements FrameHandler<IFollowFrame> {
         break;
       }
       read = index;
-      const asked = this.#filter(transaction);
+      const due = this.#open?.ownOnly
+        ? this.#member.tree.ranges.lessWithheld(access.region, index, transaction)
+        : transaction;
+      const asked = this.#filter(due);
       const passed = asked && access.pass(this.#member.tree, asked);
       // The key includes the region, and residency treats all callers in a region alike.
-      isShared &&= passed === asked || access.isExempt;
+      isShared &&= due === transaction && (passed === asked || access.isExempt);
       if (passed === undefined) continue;
       if ("code" in passed) return passed;
       indexes.push(index);
@@ -594,7 +587,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #filter(transaction: Transaction): Transaction | undefined {
     const { ownOnly = false, prefixes = [] } = this.#open ?? {};
     if (ownOnly && transaction.origin !== this.#member.place.cluster) {
-      if (this.#member.tree.asksAcks) this.#isAwaited ||= this.#isAwaiting(transaction);
+      if (this.#member.tree.asksAcks) this.#bookmarks.isAwaited ||= this.#isAwaiting(transaction);
       return undefined;
     }
     const { tree } = this.#member;
@@ -614,79 +607,5 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const { tree } = this.#member;
     if (origin !== this.#open?.region) return false;
     return changes.some(({ path }) => tree.ownership(path).zone.acks !== undefined);
-  }
-
-  /** The current bookmark. With `brief`, only the position, if a full one was sent recently. */
-  #bookmark(brief: boolean): NonNullable<Encodable<IChangeFrame>["bookmark"]> {
-    const { place, incarnation, tree } = this.#member;
-    const position = { cluster: place.cluster, incarnation, index: this.#cursor };
-    // The ages are valid only for a consumer that has received everything. A consumer that is ahead
-    // is following a history that this cluster has lost.
-    const isAll = this.#cursor === tree.appliedIndex;
-    // The ages of other clusters would dominate a small frame, and this consumer receives none of
-    // their data.
-    const { ownOnly = false } = this.#open ?? {};
-    if (brief && ownOnly && this.#isFar && this.#clock.nowMs() - this.#toldAtMs < briefMs) {
-      return { position };
-    }
-    this.#toldAtMs = this.#clock.nowMs();
-    const mirrored = ownOnly ? [] : tree.cursors().values();
-    const others = [...mirrored].map((cursor) => {
-      return { ...cursor, index: this.#member.reach(cursor) };
-    });
-    const ages = (isAll ? [position, ...others] : []).map(({ cluster, ...place }) => {
-      return { ...place, origin: cluster, ageMs: ageOf(this.#member, cluster) };
-    });
-    const heldMs = Math.ceil(this.#clock.nowMs() - this.#echoedAtMs);
-    const seen = isAll && ownOnly ? this.#seen() : [];
-    const quorumAgeMs = ownOnly ? this.#quorumAgeMs() : 0;
-    const zonesSeen = seen.length === 0 ? 0 : 1 + tree.zones().version;
-    const told = { position, echoMs: this.#echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
-    if (zonesSeen > 0) this.#addChanges(told);
-    // No range has ever been lacking in a tree that was never torn.
-    return tree.copies.hasTorn
-      ? { ...told, lacks: this.#lacks(), isMerging: tree.ranges.isMerging() }
-      : told;
-  }
-
-  /** Tells once for each table which ranges have changed, so that acks of other zones count. */
-  #addChanges(bookmark: { readonly zonesSeen: number; recentChanges?: RecentChanges }): void {
-    const { tree } = this.#member;
-    if (bookmark.zonesSeen === this.#zonesTold || !tree.asksAcks) return;
-    this.#zonesTold = bookmark.zonesSeen;
-    bookmark.recentChanges = recentChanges(tree.holding.zones.placements);
-  }
-
-  /** How long ago a group's quorum was last confirmed; 0 if that is not known. */
-  #quorumAgeMs(): number {
-    const provenMs = this.#member.place.tier === "global" ? this.#member.quorumAgeMs : undefined;
-    return provenMs === undefined ? 0 : Math.max(1, Math.ceil(provenMs));
-  }
-
-  /** For an edge, the ranges that were lacking since the last bookmark. */
-  #lacks(): readonly Lack[] {
-    if (this.#open?.unpacks !== true || this.#open.ownOnly) return [];
-    const all = this.#member.tree.ranges.lacks.since(this.#lacksToldAt);
-    this.#lacksToldAt = this.#cursor;
-    // A residency may withhold the name at which the copy stands.
-    return all.map((lack) => ({ ...lack, afterPath: "" }));
-  }
-
-  /** Periodically reports how far other clusters are replicated. See `EventualZones.forget`. */
-  #seen(): readonly Position[] {
-    const nowMs = this.#clock.nowMs();
-    const { tree } = this.#member;
-    if (nowMs - this.#seenToldAtMs < seenPeriodMs && !tree.asksAcks) return [];
-    this.#seenToldAtMs = nowMs;
-    this.#isAwaited = false;
-    // A region must not acknowledge the writes that it passes over.
-    const unkept = tree.ranges.lacks.all.filter(({ prefix }) => {
-      const { cluster, zone } = tree.ownership(prefix);
-      return cluster !== undefined && zone.acks !== undefined;
-    });
-    return [...tree.cursors().values()].map((cursor) => {
-      const isKept = !unkept.some(({ origin }) => origin === cursor.cluster);
-      return { ...cursor, index: isKept ? this.#member.reach(cursor) : 0 };
-    });
   }
 }

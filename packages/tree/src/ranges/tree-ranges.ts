@@ -1,5 +1,5 @@
 import type { ZoneTable } from "@meridian/zones";
-import type { Position, RangePart } from "../change.ts";
+import type { Position, RangePart, Transaction } from "../change.ts";
 import { mirrorLacks } from "../remote/edge-mirror.ts";
 import type { State } from "../state.ts";
 import type { Lack, Lacks } from "./lacks.ts";
@@ -20,6 +20,8 @@ export interface TreeRanges {
    * region's changes and cursors, and lacks nothing else.
    */
   mirrorLacks(lacks: readonly Lack[], isAll: boolean): void;
+  /** See `Admissions.lessWithheld`. */
+  lessWithheld(region: string, index: number, transaction: Transaction): Transaction;
   /** See `State.completeAfter`; Infinity if it is not known. */
   completeAfter(origin: string): number;
   /** Whether a copy of eventual data is awaited from a region that is not away. */
@@ -34,6 +36,7 @@ export function rangesOf(state: State): TreeRanges {
     read: (...part) => readPart(state, ...part),
     missingReleases: (...asked) => missingReleases(state, ...asked),
     mirrorLacks: (...told) => mirrorLacks(state, ...told),
+    lessWithheld: (region, index, made) => state.admissions.lessWithheld(region, index, made),
     completeAfter: (origin) => state.completeAfter.get(origin) ?? Infinity,
     isMerging: () =>
       lacks.all.some((it) => lacks.isMerged(it) && absences.get(it.origin)?.state !== "away"),

@@ -11,7 +11,8 @@ import type { Operation } from "../command.ts";
 import { isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
 import type { Difference, Share } from "./copies.ts";
-import { continues, flaggingSkips } from "./skipped-writes.ts";
+import { skipsStay } from "../earlier/unseen-stays.ts";
+import { flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
 import { type Traits, Znode } from "../nodes/znode.ts";
@@ -146,10 +147,7 @@ export function mirrorChange(state: State, draft: Draft, change: Change): void {
     // use here.
     const isBlank = change.kind === "created" && change.stat.czxid === 0;
     if (isBlank) return;
-    // The zone may have been away and come back under tables that have yet to arrive.
-    const mayLack = state.zones.hasMoved || state.zones.usesGroups;
-    const isGap = mayLack && change.stamp === undefined && change.stat.version > node.version + 1;
-    const skips = isGap && continues(state, node, change);
+    const skips = state.zones.placements.epoch === 0 && skipsStay(state, node, change);
     draft.take(node, arrived(state, draft, lasting(state, change), node), skips);
     return;
   }

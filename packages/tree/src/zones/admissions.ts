@@ -1,4 +1,5 @@
-import { regionTemplate, type ZoneTable } from "@meridian/zones";
+import { covers, mayHold, overlap, regionTemplate, ZoneTable } from "@meridian/zones";
+import type { Transaction } from "../change.ts";
 
 /** A zone change that allows more regions to hold the zone. */
 interface Admission {
@@ -9,6 +10,8 @@ interface Admission {
   readonly now: readonly string[] | undefined;
   /** Whether the table has an epoch, so that clusters ask for the zone themselves. */
   readonly isPlaced: boolean;
+  /** Whether the change concerns a path, and a region could not hold it before. */
+  readonly wasBarred: (path: string, region: string) => boolean;
 }
 
 const admissionsMax = 1_000;
@@ -37,7 +40,8 @@ export class Admissions {
       const old = before.ownership(prefix).zone.residency;
       const now = after.ownership(prefix).zone.residency;
       if (old === undefined || now?.every((region) => old.includes(region)) === true) continue;
-      made.push({ index, before: old, now, isPlaced: after.placements.epoch > 0 });
+      const isPlaced = after.placements.epoch > 0;
+      made.push({ index, before: old, now, isPlaced, wasBarred: barredIn(before, prefix) });
     }
     this.#all = [...this.#all, ...made].slice(-admissionsMax);
   }
@@ -52,6 +56,21 @@ export class Admissions {
       if (one.index <= index || one.before.includes(region)) return false;
       return one.now === undefined || one.now.includes(region) || one.now.includes(regionTemplate);
     });
+  }
+
+  /**
+   * Leaves out the eventual writes at a local index that a region could not hold then. It copies
+   * their range instead. Replayed, they would revive nodes whose tombstones are gone.
+   */
+  lessWithheld(region: string, index: number, transaction: Transaction): Transaction {
+    if ((this.#all.at(-1)?.index ?? 0) <= index) return transaction;
+    const later = this.#all.filter((one) => one.isPlaced && one.index > index);
+    const changes = transaction.changes.filter(({ path, stamp }) => {
+      return stamp === undefined || !later.some((one) => one.wasBarred(path, region));
+    });
+    return changes.length === transaction.changes.length
+      ? transaction
+      : { ...transaction, changes };
   }
 
   /** Whether an edge that has followed up to an index needs a new snapshot; see `Tree`. */
@@ -73,4 +92,10 @@ export class Admissions {
       else this.#copiedAnewAt = index;
     }
   }
+}
+
+/** Keeps only the zones that concern a prefix, since many admissions may be remembered. */
+function barredIn({ zones }: ZoneTable, prefix: string): Admission["wasBarred"] {
+  const table = new ZoneTable(zones.filter((zone) => overlap(zone.prefix, prefix)));
+  return (path, region) => covers(prefix, path) && !mayHold(table.ownership(path), region);
 }

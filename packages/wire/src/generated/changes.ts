@@ -788,6 +788,11 @@ export interface IBookmark {
   readonly isMerging: boolean;
   /** Sent with the first `zones_seen` of each table, if a zone asks for acknowledgements. */
   readonly recentChanges: IRecentChanges | undefined;
+  /**
+   * For a cluster: the epoch of a zone table that it needs before it passes `position`, because a
+   * range has since returned to the producer.
+   */
+  readonly neededEpoch: number;
 }
 /** Codec of Bookmark. */
 export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readBookmark);
@@ -836,6 +841,9 @@ export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
     writeRecentChanges(m.recentChanges, w);
     w.end(start);
   }
+  if (m.neededEpoch !== undefined && m.neededEpoch !== 0) {
+    w.uint64(368, m.neededEpoch);
+  }
 }
 
 export function readBookmark(r: Reader): IBookmark {
@@ -849,6 +857,7 @@ export function readBookmark(r: Reader): IBookmark {
   const lacksValue: ILack[] = [];
   let isMergingValue = false;
   let recentChangesValue: IRecentChanges | undefined;
+  let neededEpochValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -882,6 +891,9 @@ export function readBookmark(r: Reader): IBookmark {
       case 362:
         recentChangesValue = readNested(r, readRecentChanges);
         break;
+      case 368:
+        neededEpochValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -897,6 +909,7 @@ export function readBookmark(r: Reader): IBookmark {
     lacks: lacksValue,
     isMerging: isMergingValue,
     recentChanges: recentChangesValue,
+    neededEpoch: neededEpochValue,
   };
 }
 

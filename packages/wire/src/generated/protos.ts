@@ -872,6 +872,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 lacks: { rule: "repeated", type: "Lack", id: 43 },
                 isMerging: { type: "bool", id: 44, protoName: "is_merging" },
                 recentChanges: { type: "RecentChanges", id: 45, protoName: "recent_changes" },
+                neededEpoch: { type: "uint64", id: 46, protoName: "needed_epoch" },
               },
             },
             OriginAge: {

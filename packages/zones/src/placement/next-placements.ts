@@ -28,6 +28,7 @@ export function nextPlacements(
   const epoch = old.placements.epoch + 1;
   const records = new Map(old.placements.ranges.map((it) => [it.prefix, it]));
   const paths = new Set(ranges.map(({ path }) => path));
+  let { returns } = old.placements;
   for (const range of ranges) {
     const { path, before, after } = range;
     const inner = old.placementsIn(path).filter(({ prefix }) => {
@@ -45,10 +46,14 @@ export function nextPlacements(
       continue;
     }
     for (const { prefix } of inner) records.delete(prefix);
-    records.set(path, changed(acquired(inner.reduce(merged, own), range, releases.get(path))));
+    const past = inner.reduce(merged, own);
+    records.set(path, changed(acquired(past, range, releases.get(path))));
+    const formers = [before.zone.moved?.from, ...(past.released ?? []).map((it) => it.cluster)];
+    if (after.cluster !== undefined && formers.includes(after.cluster))
+      returns = { ...returns, [after.cluster]: epoch - 1 };
   }
   const closed = old.placements.closed.filter((it) => !isConcerned(old, it, ranges));
-  return bounded(now, { epoch, ranges: [...records.values()], closed });
+  return bounded(now, { epoch, ranges: [...records.values()], closed, returns });
 }
 
 /** The offset that an entry newly asks for, as a restore's does; 0 if it asks for none. */

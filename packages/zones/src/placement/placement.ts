@@ -67,6 +67,8 @@ export interface Placements {
   readonly epoch: number;
   readonly ranges: readonly Placement[];
   readonly closed: readonly Closure[];
+  /** For each cluster to which a range has returned, the epoch of the last table before that. */
+  readonly returns?: Readonly<Record<string, number>> | undefined;
 }
 
 /** The placements of a table that only earlier releases have written. */
