@@ -4,3 +4,4 @@ export { nodeOf } from "./etcd/support/door-node.ts";
 export { isInstalled, startEtcd } from "./etcd/support/real-etcd.ts";
 export { openZookeeperDoors } from "./support/live-zookeeper.ts";
 export { doorQueues, openBothDoors } from "./support/waiting-clients.ts";
+export { servicesAt } from "./etcd/support/services.ts";

@@ -1,6 +1,6 @@
 /** Clients of etcd may choose the ids of their leases, so two stores may use the same. */
+import { servicesAt } from "@meridian/doors/harness";
 import { expect, test } from "vitest";
-import { servicesAt } from "../../../packages/doors/test/etcd/support/services.ts";
 import { a, b, c, staged } from "./staged.ts";
 
 const ID = 7;
@@ -26,7 +26,7 @@ test("the mirror of another region's key hides no lease", async () => {
   expect(second.store.tree.values.get(second.store.pathOf("/k"))).toBeUndefined();
 });
 
-test("a zone does not move to a cluster whose own lease has the id of one of its leases", async () => {
+test("a zone does not move to a cluster that uses the id of one of its leases", async () => {
   const { client, done } = await stores();
   await expect(done(client.zones.move("/z", b))).rejects.toThrow(/ids are in use in eu-west/);
   await done(client.zones.move("/z", c));

@@ -184,7 +184,7 @@ test("a move that would be refused at its end is refused at once, also in a dry 
   expect(await done(client.zones.list())).toEqual(table);
 });
 
-test("no node in a template's place is parted from its parent, or numbered without it", async () => {
+test("no node in a template's place is parted from its parent and its numbers", async () => {
   const { client, done } = await staged(homeIn(a), { groups: [groupIn("red", [b])] });
   await done(client.create("/z/config", "value"));
   await done(client.zones.put("/z/{region}", {}));

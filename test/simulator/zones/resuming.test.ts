@@ -43,3 +43,20 @@ test("a watch at the global tier follows a zone below it that leaves for one reg
   await run(5_000);
   expect(events).toEqual(["created /z/part/n"]);
 });
+
+test("a mirror needs no copy of an empty zone that returns to the global tier", async () => {
+  const { client, done, run, at, link } = await staged(homeIn("global"));
+  await done(client.set("/z", ""));
+  await run(1_000);
+  link(c, "global", { delayMs: 100 });
+  const events = eventsOf(at(c).watch("/z", { recursive: true }));
+  await run(2_000);
+  const homes = [a, "global"];
+  for (const home of homes) {
+    await done(client.zones.put("/z", homeIn(home)));
+    await done(client.create(`/z/${home}`));
+    await done(client.delete(`/z/${home}`));
+    await run(2_000);
+  }
+  expect(events).toEqual(homes.flatMap((it) => [`created /z/${it}`, `deleted /z/${it}`]));
+});

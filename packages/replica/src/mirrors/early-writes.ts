@@ -24,7 +24,7 @@ export class EarlyWrites {
   #heardIndex = 0;
   /** Up to this index, the origin wrote under no newer table than this region's. */
   #clearedIndex = 0;
-  /** The epoch that the origin's stream needs, and the last one that no table has proved to have. */
+  /** The epoch that the stream needs, and the last that it passed because no such table exists. */
   #neededEpoch = 0;
   #clearedEpoch = 0;
   /** When the present wait began, and how far the origin had come by then. */

@@ -30,6 +30,8 @@ export function takeTransaction(state: State, draft: Draft, transaction: Transac
     if (draft.zonesChanged && followsFromMove(state, origin, change)) continue;
     const rule = ruleFor(state, origin, change);
     if (isPlaced && isVoid(state, transaction, change, rule)) continue;
+    // The table's cluster sends what the table has made it do, which each cluster does on its own.
+    if (isPlaced && rule === undefined && draft.zonesChanged) continue;
     if (rule === "merge") mergeChange(state, draft, change);
     else if (rule === "mirror" && !isSuperseded(state, transaction, change))
       mirrorChange(state, draft, change);
