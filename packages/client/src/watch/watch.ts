@@ -199,6 +199,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #step = -1;
   #pipeline: Pipeline | undefined;
   #failures = 0;
+  /** Whether a fallback has lacked history since the watch last ran at its preferred destination. */
+  #hasTurnedBack = false;
   #cancelReturn: () => void = () => undefined;
   #isOver = false;
   #cancelRetry: () => void = () => undefined;
@@ -355,6 +357,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     this.#isRunning = true;
     this.#settleReady();
     this.#cancelReturn();
+    this.#hasTurnedBack &&= this.#step !== 0;
     if (this.#step === 0) return;
     // The watch is not at its preferred destination, so retry that destination periodically.
     this.#cancelReturn = this.#context.runtime.after(returnMs, () => {
@@ -449,10 +452,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#isOver) return;
     this.#pipeline = undefined;
     this.#cancelReturn();
-    if (
-      !transient.has(errorAt(this.#steps[this.#step], error).code) &&
-      !this.#outlastsEdge(error)
-    ) {
+    const isTransient = transient.has(errorAt(this.#steps[this.#step], error).code);
+    if (!isTransient && !this.#seeksHistory(error)) {
       if (this.#mayBeMisled(error))
         void this.#context.learnZones().then(() => this.#leaveOr(error));
       else this.#end(error);
@@ -485,11 +486,19 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     else if (positions.length > 0) this.#isInCopy = false;
   }
 
-  /** Whether an edge lacks history that its region may have, as after the edge's new copy. */
-  #outlastsEdge({ code }: MeridianError): boolean {
+  /**
+   * Turns to a destination that may have the history which this one lacks: from an edge to the
+   * next, and once from a fallback to the preferred cluster. Returns false if there is none.
+   */
+  #seeksHistory({ code }: MeridianError): boolean {
+    if (code !== "COMPACTED" || this.#isInCopy) return false;
     const [here, next] = this.#steps.slice(Math.max(0, this.#step));
-    const isAtEdge = here?.destination.kind === "edges" && next !== undefined;
-    return code === "COMPACTED" && isAtEdge && !this.#isInCopy;
+    if (here?.destination.kind === "edges" && next !== undefined) return true;
+    const isFallback = this.#step > 0 && this.#steps[0]?.destination.kind === "cluster";
+    if (!isFallback || this.#hasTurnedBack) return false;
+    this.#hasTurnedBack = true;
+    this.#step = -1;
+    return true;
   }
 
   /** Tries the next destination. After the last one, it starts over after a pause. */

@@ -379,3 +379,26 @@ test("a watch whose edge lacks its position goes on in the region", async () => 
   fleet.cluster("global").seed("/global/n0");
   expect(await take(fleet, watch, 1)).toEqual(["/global/n0"]);
 });
+
+test.each([
+  ["goes on in its own region", false],
+  ["ends if its own region lacks it too", true],
+])("a watch whose fallback lacks its position %s", async (_, isGone) => {
+  const { fleet, client } = await scene();
+  const watch = client.watch("/global", { recursive: true });
+  await fleet.runtime.until(watch.ready);
+  let refusals = 0;
+  for (const server of fleet.servers.values()) {
+    const isOwn = server.place.cluster === "us-west" && server.place.role !== "edge";
+    server.script = ({ watch: asked }) => {
+      if (asked === undefined) return undefined;
+      if (!isOwn) refusals += 1;
+      else if (refusals < 2) return { error: { code: ErrorCode.STALE } };
+      return isOwn && !isGone ? undefined : { error: { code: ErrorCode.COMPACTED } };
+    };
+    for (const stream of server.streams) stream.sink.break();
+  }
+  fleet.cluster("global").seed("/global/n0");
+  if (isGone) await expect(take(fleet, watch, 1)).rejects.toThrow("COMPACTED");
+  else expect(await take(fleet, watch, 1)).toEqual(["/global/n0"]);
+});
