@@ -1,6 +1,7 @@
 /** The numbers of a node belong to its data, so every later home goes on above them. */
 import type { MeridianClient } from "@meridian/client";
 import { expect, test } from "vitest";
+import { groupIn } from "../groups/plans.ts";
 import { homeIn } from "./policy.ts";
 import { a, b, c, staged } from "./staged.ts";
 
@@ -41,3 +42,12 @@ test.each(["move", "put"])(
     expect(numbers).toEqual([0, 1, 2, 3]);
   },
 );
+
+test("the holder of an etcd lock keeps it when its zone moves to a shorter log", async () => {
+  const { client, done, at } = await staged(homeIn(a), { groups: [groupIn("red", [b])] });
+  for (let count = 0; count < 200; count += 1) await done(client.set("/z", ""));
+  await done(client.create("/z/lock/694d7a1c", "", { ephemeral: true, parents: true }));
+  await done(client.zones.move("/z", "red"));
+  const second = at(b).lock("/z/lock").acquire({ deadlineMs: 3_000 });
+  await expect(done(second)).rejects.toMatchObject({ code: "DEADLINE" });
+});

@@ -72,7 +72,8 @@ function applied(table: Table, change: Change): readonly Table[] {
       if (next.home === "") next.home = "global";
       // Only a move lays `acks` to rest, or wakes them.
       if ((next.consistency === "strict") !== (zone.consistency === "strict")) delete next.acks;
-      if (!keepsMirrors(zone, change.settings, prefix)) delete next.replicate;
+      const isListed = table.some((it) => it.prefix === prefix);
+      if (!keepsMirrors(zone, change.settings, isListed)) delete next.replicate;
       return [tableWith(table, prefix, { ...next, ...change.settings, home: next.home ?? "" })];
     }
     case "remove":
@@ -89,13 +90,13 @@ function applied(table: Table, change: Change): readonly Table[] {
 }
 
 /** The default of `replicate` depends on the owner, and only the same owner inherits the list. */
-function keepsMirrors(zone: ZoneSettings, settings: ZoneChange, prefix: string): boolean {
+function keepsMirrors(zone: ZoneSettings, settings: ZoneChange, isListed: boolean): boolean {
   const { consistency, home = zone.home } = settings;
   if (consistency === undefined) return true;
   const { replicate, ...unset } = zone;
   const isSameOwner =
     consistency === zone.consistency && (home || "global") === (zone.home ?? "global");
-  return replicate !== policyOf(unset).replicate && (zone.prefix === prefix || isSameOwner);
+  return replicate !== policyOf(unset).replicate && (isListed || isSameOwner);
 }
 
 /** An old home joins the named mirrors of a zone with `acks`, if one of those succeeds it. */

@@ -60,9 +60,18 @@ export function unnumberedBefore(
 ): readonly Place[] {
   return children
     .filter((it) => isUnnumbered(it) && it.stat !== undefined && it.stat.ephemeralOwner !== 0)
-    .map(({ name, stat }) => ({ name, stat, number: stat?.czxid ?? 0 }))
-    .filter(({ number }) => number < (own?.czxid ?? Infinity))
+    .map(({ name, stat }) => ({ name, stat, number: arrivalOf(stat) }))
+    .filter(({ number }) => number < arrivalOf(own))
     .sort((a, b) => a.number - b.number);
+}
+
+/**
+ * A number that grows with the arrival of a node. One that has come with its zone is older than all
+ * others, although its `czxid` is from another log: it has kept its token.
+ */
+function arrivalOf(stat: Stat | undefined): number {
+  if (stat === undefined) return Infinity;
+  return stat.fencingToken > 0 ? stat.fencingToken - Number.MAX_SAFE_INTEGER : stat.czxid;
 }
 
 /** Whether kazoo contenders ahead of a node would wait for it, because its name has a dash. */
