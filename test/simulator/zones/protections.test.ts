@@ -210,3 +210,12 @@ test("a region that joins an eventual zone is not sent the writes from before", 
   await run(5_000);
   expect(arrived.some((it) => it.includes("deleted since"))).toBe(false);
 });
+
+test("a saved table does not pass for the end of the move that it records", async () => {
+  const { client, done } = await staged();
+  await done(client.create("/z/n"));
+  await done(client.zones.move("/z", b));
+  const { text } = await done(client.get(zonesPath));
+  await done(client.zones.move("/z", a));
+  await expect(done(client.set(zonesPath, text))).rejects.toThrow(/data would not move/);
+});

@@ -21,7 +21,14 @@ import {
 import { type Clock, sleep } from "../clock.ts";
 import { silentMs } from "../platform/regions-asked.ts";
 import type { ServingNode } from "../serving-node.ts";
-import { keepingMoves, type Propose, rebased, storedEntries, withTable } from "./table-write.ts";
+import {
+  keepingMoves,
+  type Propose,
+  rebased,
+  storedEntries,
+  withoutStaleMoves,
+  withTable,
+} from "./table-write.ts";
 import type { Judgement, ZoneCheck } from "./zone-check.ts";
 
 /** What a handover needs of the member that drives it. */
@@ -71,13 +78,19 @@ export class Handover {
     this.#driver = driver;
     this.#base = this.#entries();
     const step = this.#stepTo(entriesOf(utf8Text(table)));
-    this.#first = isOwn ? step : this.#stepTo(keepingMoves(step.entries, step.tables));
+    const wished = () => keepingMoves(withoutStaleMoves(step.entries, step.ranges), step.tables);
+    this.#first = isOwn ? step : this.#stepTo(wished());
     const given = parseZones(utf8Text(table));
     const [wasStrict, isStrict] = step.tables.map(
       (it) => it.ownership("/").zone.consistency === "strict",
     );
     const isGrowth = wasStrict === true && isStrict === false && typeof given === "object";
     this.#brought = isGrowth ? given.placements : undefined;
+  }
+
+  /** What conflicts with the step, on a platform whose log cannot take placements yet. */
+  judge(): Promise<Judgement> {
+    return this.#judge(this.#first);
   }
 
   /**

@@ -1,7 +1,9 @@
 import { utf8Bytes, utf8Text } from "@meridian/merge";
 import type { Command, NodeOperation, Operation, Refused, Tree, ZoneFit } from "@meridian/tree";
 import {
+  type ChangedRange,
   entriesOf,
+  fenceOf,
   parseZones,
   tableText,
   type ZoneEntry,
@@ -70,6 +72,26 @@ export function stamped(data: Uint8Array, { placements }: ZoneTable): Uint8Array
   const text = utf8Text(data);
   if (placements.epoch === 0 || typeof parseZones(text) === "string") return data;
   return utf8Bytes(tableText(entriesOf(text), { ...placements, epoch: placements.epoch + 1 }));
+}
+
+/**
+ * Returns a caller's entries without the records of moves that have not just happened, as in a saved
+ * table. Such a record would pass for the end of a move, which is taken to have carried the data.
+ * Only clients of earlier releases end moves themselves, and their records have no id.
+ */
+export function withoutStaleMoves(
+  entries: readonly ZoneEntry[],
+  ranges: readonly ChangedRange[],
+): readonly ZoneEntry[] {
+  const stale = ranges.filter(({ isMove, before, after: { zone } }) => {
+    const isPrepared = zone.moved?.isLost === true || before.zone.moving?.to === zone.home;
+    return isMove && (zone.moved?.id !== undefined || !isPrepared);
+  });
+  return entries.map((entry) => {
+    if (!stale.some(({ after }) => after.zone.prefix === entry.prefix)) return entry;
+    const { moved: _, ...policy } = entry;
+    return fenceOf(entry) > 0 ? { ...policy, fence: fenceOf(entry) } : policy;
+  });
 }
 
 /**

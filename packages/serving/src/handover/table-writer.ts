@@ -116,13 +116,13 @@ export class TableWriter implements Driver {
   async #attempt({ command, table, isOwn, propose }: TableWrite): Promise<boolean> {
     const { member } = this;
     const { zones } = member.tree.holding;
+    const handover = new Handover(this, table, isOwn);
     if (member.lacking?.has("handovers") === true) {
-      const { misfits } = await this.check.judge(table, false);
+      const { misfits } = await handover.judge();
       if (member.tree.holding.zones !== zones) return false;
       refuseMisfit(misfits);
       return await propose(command).then(() => true);
     }
-    const handover = new Handover(this, table, isOwn);
     try {
       return await handover.run(command, propose);
     } finally {
