@@ -60,3 +60,21 @@ test("a mirror needs no copy of an empty zone that returns to the global tier", 
   }
   expect(events).toEqual(homes.flatMap((it) => [`created /z/${it}`, `deleted /z/${it}`]));
 });
+
+test("a watch at a lost home misses no write of the new one", async () => {
+  const { stage, client, done, run, at } = await staged();
+  const events = eventsOf(client.watch("/z", { recursive: true }));
+  await run(1_000);
+  stage.cut(a, true);
+  await done(at(b).zones.moveLost("/z"));
+  for (const [writer, path] of [
+    [client, "/z/void"],
+    [at(b), "/z/kept"],
+  ] as const) {
+    await done(writer.create(path));
+    await done(writer.delete(path));
+  }
+  stage.cut(a, false);
+  await run(15_000);
+  expect(events.includes("created /z/kept") || events.at(-1) === "COMPACTED").toBe(true);
+});

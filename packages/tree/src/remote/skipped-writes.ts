@@ -53,7 +53,18 @@ export function flaggingSkips(
     }
   }
   apply();
-  if (before.size > 0) draft.flagSkips(skippedPaths(draft.changes, before));
+  if (before.size === 0) return;
+  const forked = [...before].flatMap(([path, stat]) => (mayBeLost(state, path, stat) ? path : []));
+  draft.flagSkips(new Set([...skippedPaths(draft.changes, before), ...forked]));
+}
+
+/**
+ * Whether a node may have writes that a takeover has lost. Its counters then say nothing about how
+ * many the new home has made.
+ */
+function mayBeLost({ zones }: State, path: string, stat: Stat | undefined): boolean {
+  const { isLost = false, index = 0 } = zones.ownership(path).zone.moved ?? {};
+  return isLost && stat !== undefined && Math.max(stat.mzxid, stat.pzxid) > index;
 }
 
 /**
