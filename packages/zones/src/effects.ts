@@ -61,7 +61,9 @@ function effectOnConflicts(
   const effect = `When several regions write to a node concurrently, ${outcomes[now]}.`;
   if (after.consistency !== "eventual" || (old ?? "lww") === now) return [effect];
   const exchange = "Regions exchange the zone's data again; reads are not interrupted.";
-  return [effect, exchange];
+  const keepsAll = (policy = ""): boolean => ["siblings", "application"].includes(policy);
+  const choice = "A node that has siblings shows only the winner, which its next write replaces.";
+  return keepsAll(old) && !keepsAll(now) ? [effect, choice, exchange] : [effect, exchange];
 }
 
 function effectOfCuts(before: ZoneSettings | undefined, after: ZoneSettings): readonly string[] {

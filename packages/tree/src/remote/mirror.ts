@@ -15,6 +15,7 @@ import { skipsStay } from "../earlier/unseen-stays.ts";
 import { flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
+import { staysAsRoot } from "../values/value.ts";
 import { type Traits, Znode } from "../nodes/znode.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
@@ -256,6 +257,7 @@ function takenOf({ absences, cluster }: State): number {
  */
 function lasting(state: State, change: Change): Change {
   if (change.mode === "persistent" || !state.fixed.has(change.path)) return change;
+  if (staysAsRoot(state.zones, change)) return change;
   return { ...change, mode: "persistent", ttlMs: 0, stat: { ...change.stat, ephemeralOwner: 0 } };
 }
 

@@ -82,7 +82,7 @@ export function zoneFit(state: State, table: ZoneTable): ZoneFit {
         table.ownership(node.path).zone === after.zone;
       if (!isInside) continue;
       node.children?.visit(undefined, (child) => open.push(child) > 0);
-      if (isImplied(node, implied)) {
+      if (isImplied(node, implied) && node.mode !== "value") {
         size.roots.push(...usedRoot(node));
         continue;
       }

@@ -13,6 +13,7 @@ import { keepLostWrites, type LosingState } from "./lost-writes.ts";
 import { findStrays, type MovingState } from "./strays.ts";
 import type { ZoneChanges } from "./zone-changes.ts";
 import { type DigestedState, digestZone } from "./zone-digest.ts";
+import { staysAsRoot } from "../values/value.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
 import { type HoldingState, switchHolding } from "../groups/holding-switch.ts";
 
@@ -102,7 +103,7 @@ export function ensureRoots(state: ZonedState, draft: Draft): void {
   for (const path of state.fixed) {
     const node = state.nodes.get(path);
     if (node === undefined) draft.create(Znode.blank(path));
-    else if (node.isTransient) draft.keep(node);
+    else if (node.isTransient && !staysAsRoot(state.zones, node)) draft.keep(node);
   }
 }
 

@@ -1,4 +1,4 @@
-/** Clients of etcd may choose the ids of their leases, so two stores may use the same. */
+/** What a change of zones must keep of an etcd store. Its clients may choose the ids of leases. */
 import { servicesAt } from "@meridian/doors/harness";
 import { expect, test } from "vitest";
 import { a, b, c, staged } from "./staged.ts";
@@ -31,4 +31,16 @@ test("a zone does not move to a cluster that uses the id of one of its leases", 
   await expect(done(client.zones.move("/z", b))).rejects.toThrow(/ids are in use in eu-west/);
   await done(client.zones.move("/z", c));
   await done(client.zones.move("/z", a));
+});
+
+test("an empty key at the root of a zone outlasts other changes, and moves with it", async () => {
+  const { stage, client, done, run } = await staged();
+  const { kv, call } = servicesAt(stage.group(a), stage.group(a).leader!, "/z");
+  await done(client.zones.put("/z/app", {}));
+  await run(1_000);
+  await done(kv.put({ key: Buffer.from("/app"), value: Buffer.alloc(0) }, call));
+  await done(client.zones.put("/global/other", {}));
+  await expect(done(client.zones.put("/z/app", { home: b }))).rejects.toThrow(/would not move/);
+  await done(client.zones.move("/z/app", b));
+  expect(stage.group(b).leader?.tree.values.get("/z/app")).toBeDefined();
 });
