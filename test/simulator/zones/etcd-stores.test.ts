@@ -44,3 +44,19 @@ test("an empty key at the root of a zone outlasts other changes, and moves with 
   await done(client.zones.move("/z/app", b));
   expect(stage.group(b).leader?.tree.values.get("/z/app")).toBeDefined();
 });
+
+test("a key at the root of a zone ends with its lease, also after other changes", async () => {
+  const { stage, client, done, run } = await staged();
+  const { kv, leases, call } = servicesAt(stage.group(a), stage.group(a).leader!, "/z");
+  await done(client.zones.put("/z/k", {}));
+  await run(1_000);
+  await done(leases.grant({ ID, TTL: 300 }, call));
+  await done(kv.put(put, call));
+  await done(client.zones.put("/global/other", {}));
+  await done(client.zones.move("/z/k", b));
+  await run(1_000);
+  await done(leases.revoke({ ID }, call));
+  await run(3_000);
+  const values = [a, b, c].map((it) => stage.group(it).leader?.tree.values.get("/z/k"));
+  expect(values).toEqual([undefined, undefined, undefined]);
+});

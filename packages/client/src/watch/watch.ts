@@ -199,7 +199,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #step = -1;
   #pipeline: Pipeline | undefined;
   #failures = 0;
-  /** Whether a fallback has lacked history since the watch last ran at its preferred destination. */
+  /** Whether a fallback has lacked history since the watch last ran at its first destination. */
   #hasTurnedBack = false;
   #cancelReturn: () => void = () => undefined;
   #isOver = false;

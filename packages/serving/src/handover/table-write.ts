@@ -75,8 +75,8 @@ export function stamped(data: Uint8Array, { placements }: ZoneTable): Uint8Array
 }
 
 /**
- * Returns a caller's entries without the records of moves that have not just happened, as in a saved
- * table. Such a record would pass for the end of a move, which is taken to have carried the data.
+ * Returns a caller's entries without the records of past moves, as in a saved table. Such a record
+ * would pass for the end of a move, which is taken to have carried the data.
  * Only clients of earlier releases end moves themselves, and their records have no id.
  */
 export function withoutStaleMoves(

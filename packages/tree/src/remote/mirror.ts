@@ -15,7 +15,6 @@ import { skipsStay } from "../earlier/unseen-stays.ts";
 import { flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
-import { staysAsRoot } from "../values/value.ts";
 import { type Traits, Znode } from "../nodes/znode.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
@@ -253,11 +252,11 @@ function takenOf({ absences, cluster }: State): number {
 
 /**
  * Makes a change's node persistent if the zone table requires the node, even if its owner does not
- * know that yet.
+ * know that yet. Under epochs the mirror waits for the owner's own change; see `ensureRoots`.
  */
 function lasting(state: State, change: Change): Change {
   if (change.mode === "persistent" || !state.fixed.has(change.path)) return change;
-  if (staysAsRoot(state.zones, change)) return change;
+  if (state.zones.placements.epoch > 0) return change;
   return { ...change, mode: "persistent", ttlMs: 0, stat: { ...change.stat, ephemeralOwner: 0 } };
 }
 

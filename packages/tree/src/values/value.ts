@@ -1,4 +1,3 @@
-import type { ZoneTable } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { AccessList } from "../nodes/access-list.ts";
@@ -22,11 +21,6 @@ export function hasValue(node: Pick<Znode, "mode" | "dataLength" | "version">): 
   if (node.dataLength > 0) return true;
   if (node.mode === "container") return false;
   return node.version > 0 || node.mode !== "persistent";
-}
-
-/** Whether a zone's root keeps its mode, as an empty key must. Earlier releases reset every mode. */
-export function staysAsRoot({ placements }: ZoneTable, { mode }: Pick<Change, "mode">): boolean {
-  return mode === "value" && placements.epoch > 0;
 }
 
 /** Whether the changed node has a value or, for a deletion, had one. */

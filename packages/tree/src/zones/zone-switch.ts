@@ -13,7 +13,6 @@ import { keepLostWrites, type LosingState } from "./lost-writes.ts";
 import { findStrays, type MovingState } from "./strays.ts";
 import type { ZoneChanges } from "./zone-changes.ts";
 import { type DigestedState, digestZone } from "./zone-digest.ts";
-import { staysAsRoot } from "../values/value.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
 import { type HoldingState, switchHolding } from "../groups/holding-switch.ts";
 
@@ -97,13 +96,17 @@ export function readZones(state: ZonedState): boolean {
   return true;
 }
 
-/** Creates the nodes that the table implies, so that every zone has a root node. */
+/**
+ * Creates the nodes that the table implies, so that every zone has a root node. An etcd key
+ * on a root keeps its lease or its empty value, unless the table is of an earlier release.
+ */
 export function ensureRoots(state: ZonedState, draft: Draft): void {
+  const settled = state.zones.placements.epoch > 0 ? state.fixed : undefined;
   fixRoots(state);
   for (const path of state.fixed) {
     const node = state.nodes.get(path);
     if (node === undefined) draft.create(Znode.blank(path));
-    else if (node.isTransient && !staysAsRoot(state.zones, node)) draft.keep(node);
+    else if (node.isTransient && settled?.has(path) !== true) draft.keep(node);
   }
 }
 
