@@ -504,8 +504,10 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #nextTransactions(access: StreamAccess): NextTransactions | Refusal | undefined {
     const from = this.#cursor;
     const indexes: number[] = [];
-    const history = this.#member.tree.changesSince(from);
+    const { tree } = this.#member;
+    const history = tree.changesSince(from);
     if (history.outcome !== "continue") return undefined;
+    const admissions = this.#open?.ownOnly ? tree.ranges.admissionsAfter(from) : undefined;
     const transactions: Transaction[] = [];
     const bytesMax = Math.min(this.#credit, this.#roomBytes, frameBytesMax);
     let costBytes = 0;
@@ -519,11 +521,9 @@ export class Consumer implements FrameHandler<IFollowFrame> {
         break;
       }
       read = index;
-      const due = this.#open?.ownOnly
-        ? this.#member.tree.ranges.lessWithheld(access.region, index, transaction)
-        : transaction;
+      const due = admissions?.lessWithheld(access.region, index, transaction) ?? transaction;
       const asked = this.#filter(due);
-      const passed = asked && access.pass(this.#member.tree, asked);
+      const passed = asked && access.pass(tree, asked);
       // The key includes the region, and residency treats all callers in a region alike.
       isShared &&= due === transaction && (passed === asked || access.isExempt);
       if (passed === undefined) continue;
@@ -532,7 +532,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       costBytes += costOf(passed);
       transactions.push(passed);
     }
-    this.#cursor = isAll ? this.#member.tree.appliedIndex : read;
+    this.#cursor = isAll ? tree.appliedIndex : read;
     if (costBytes === 0) return { content: {}, costBytes, traces: [] };
     return this.#pack(access, transactions, { from, indexes, costBytes, isShared });
   }

@@ -106,10 +106,8 @@ export function encodeLocalChange(change: Change): Encodable<IChange> {
  */
 export function decodeChange(change: IChange): Change {
   const { sequenceOffset } = change;
-  return sequenceOffset === 0 ? stateOf(change) : { ...stateOf(change), sequenceOffset };
-}
-
-function stateOf(change: IChange): Change {
+  if (sequenceOffset !== 0)
+    return { ...decodeChange({ ...change, sequenceOffset: 0 }), sequenceOffset };
   const { path, stat, stamp, ttlMs, merged, access } = change;
   const data = change.isNull ? dataOf(change) : change.data;
   const mode = modeOf(change.mode);

@@ -71,7 +71,7 @@ export function checkWrite(
     const isProvisional = operation.kind === "provisional" && takesProvisional(member, path, paths);
     const refusal =
       refuseOwner(place, ownership, path, isProvisional) ??
-      refuseNumbering(tree, ownership, operation, part) ??
+      (operation.kind === "set" ? undefined : refuseNumbering(tree, ownership, operation, part)) ??
       (ownership.zone.conflict === "lww"
         ? undefined
         : refuseValue(ownership.zone, path, operation, part));

@@ -8,6 +8,6 @@ import type { State } from "../state.ts";
  * arrive. Without epochs, a stream does not wait for them.
  */
 export function skipsStay(state: State, node: Znode, change: Change): boolean {
-  if (!(state.zones.hasMoved || state.zones.usesGroups) || change.stamp !== undefined) return false;
+  if (change.stamp !== undefined) return false;
   return change.stat.version > node.version + 1 && continues(state, node, change);
 }

@@ -1,7 +1,8 @@
 import type { ZoneTable } from "@meridian/zones";
-import type { Position, RangePart, Transaction } from "../change.ts";
+import type { Position, RangePart } from "../change.ts";
 import { mirrorLacks } from "../remote/edge-mirror.ts";
 import type { State } from "../state.ts";
+import type { Admissions } from "../zones/admissions.ts";
 import type { Lack, Lacks } from "./lacks.ts";
 import { readPart } from "./range-copy.ts";
 import { missingReleases } from "./releases.ts";
@@ -20,8 +21,8 @@ export interface TreeRanges {
    * region's changes and cursors, and lacks nothing else.
    */
   mirrorLacks(lacks: readonly Lack[], isAll: boolean): void;
-  /** See `Admissions.lessWithheld`. */
-  lessWithheld(region: string, index: number, transaction: Transaction): Transaction;
+  /** The record of widened residencies, if there has been one after a local index. */
+  admissionsAfter(index: number): Pick<Admissions, "lessWithheld"> | undefined;
   /** See `State.completeAfter`; Infinity if it is not known. */
   completeAfter(origin: string): number;
   /** Whether a copy of eventual data is awaited from a region that is not away. */
@@ -30,13 +31,13 @@ export interface TreeRanges {
 
 /** Binds `TreeRanges` to a state. */
 export function rangesOf(state: State): TreeRanges {
-  const { lacks, absences } = state;
+  const { lacks, absences, admissions } = state;
   return {
     lacks,
     read: (...part) => readPart(state, ...part),
     missingReleases: (...asked) => missingReleases(state, ...asked),
     mirrorLacks: (...told) => mirrorLacks(state, ...told),
-    lessWithheld: (region, index, made) => state.admissions.lessWithheld(region, index, made),
+    admissionsAfter: (index) => (admissions.lastIndex > index ? admissions : undefined),
     completeAfter: (origin) => state.completeAfter.get(origin) ?? Infinity,
     isMerging: () =>
       lacks.all.some((it) => lacks.isMerged(it) && absences.get(it.origin)?.state !== "away"),

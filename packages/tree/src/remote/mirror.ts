@@ -149,7 +149,9 @@ export function mirrorChange(state: State, draft: Draft, change: Change): void {
     // use here.
     const isBlank = change.kind === "created" && change.stat.czxid === 0;
     if (isBlank) return;
-    const skips = state.zones.placements.epoch === 0 && skipsStay(state, node, change);
+    const { hasMoved, usesGroups, placements } = state.zones;
+    const skips =
+      (hasMoved || usesGroups) && placements.epoch === 0 && skipsStay(state, node, change);
     draft.take(node, arrived(state, draft, lasting(state, change), node), skips);
     return;
   }

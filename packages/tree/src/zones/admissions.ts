@@ -30,6 +30,11 @@ export class Admissions {
   /** Last index at which a zone's edge policy became `none`; 0 if never. */
   #droppedAt = 0;
 
+  /** The index of the last table that has admitted a region; 0 if none has. */
+  get lastIndex(): number {
+    return this.#all.at(-1)?.index ?? 0;
+  }
+
   /** Records which regions a new zone table admits at `index`. */
   note(index: number, before: ZoneTable, after: ZoneTable): void {
     const prefixes = new Set([...before.zones, ...after.zones].map(({ prefix }) => prefix));
@@ -63,7 +68,6 @@ export class Admissions {
    * their range instead. Replayed, they would revive nodes whose tombstones are gone.
    */
   lessWithheld(region: string, index: number, transaction: Transaction): Transaction {
-    if ((this.#all.at(-1)?.index ?? 0) <= index) return transaction;
     const later = this.#all.filter((one) => one.isPlaced && one.index > index);
     const changes = transaction.changes.filter(({ path, stamp }) => {
       return stamp === undefined || !later.some((one) => one.wasBarred(path, region));
