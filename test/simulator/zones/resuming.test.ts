@@ -1,4 +1,5 @@
 /** Where a watch can resume after its zone has changed. */
+import { decodeToken } from "@meridian/client";
 import { expect, test } from "vitest";
 import { groupIn } from "../groups/plans.ts";
 import { homeIn } from "./policy.ts";
@@ -77,4 +78,16 @@ test("a watch at a lost home misses no write of the new one", async () => {
   stage.cut(a, false);
   await run(15_000);
   expect(events.includes("created /z/kept") || events.at(-1) === "COMPACTED").toBe(true);
+});
+
+test("before a handover, a watcher learns how far a region without writes has come", async () => {
+  const { stage, done, run, at } = await staged({ consistency: "eventual" });
+  const watch = at(c).watch("/z");
+  eventsOf(watch);
+  for (let count = 0; count < 5; count += 1) await done(at(c).set("/z", ""));
+  await run(3_000);
+  const { appliedIndex } = stage.group(a).leader!.tree;
+  await done(at(b).zones.put("/z", { residency: [b, c] }));
+  const reached = decodeToken(watch.token).find(({ cluster }) => cluster === a);
+  expect(reached?.index).toBeGreaterThanOrEqual(appliedIndex);
 });

@@ -361,7 +361,7 @@ export class SessionService implements StreamHost {
   }
 
   #tellSealed(): void {
-    const progress = progressAtHandovers(this.member.tree, positionOf(this.member));
+    const progress = progressAtHandovers(this.member);
     if (progress !== undefined) for (const stream of this.#allStreams()) stream.progress(progress);
   }
 

@@ -1,5 +1,6 @@
 import type { Position, Tree, Zone } from "@meridian/tree";
 import { overlap } from "@meridian/zones";
+import { positionOf, type ServingNode } from "../serving-node.ts";
 import { isAtOrPast } from "./early-watches.ts";
 import type { WatchSubject } from "./watch-events.ts";
 import { WatchReport } from "./watch-report.ts";
@@ -77,13 +78,19 @@ export type Progress = (subject: WatchSubject) => WatchReport | undefined;
 /**
  * The progress for the watches of ranges that are about to change hands, if there are such ranges.
  * The next holder's history may have only just begun, so they need late positions to resume there.
+ * A cursor stays behind while its origin has no changes, so these are as far as the mirror reaches.
  */
-export function progressAtHandovers(tree: Tree, own: Position): Progress | undefined {
+export function progressAtHandovers(member: ServingNode): Progress | undefined {
+  const { tree } = member;
   const { zones, placements } = tree.holding.zones;
   const sealed = zones.filter((zone) => zone.moving ?? zone.nextResidency);
   const ranges = [...sealed, ...placements.closed];
   if (ranges.length === 0) return undefined;
-  const progress = progressOf(tree, own);
+  const reached = [...tree.cursors().values()].map((at) => ({
+    ...at,
+    index: at.index && member.reach(at),
+  }));
+  const progress = progressOf(tree, positionOf(member), reached);
   return (it) => (ranges.some(({ prefix }) => overlap(prefix, it.path)) ? progress(it) : undefined);
 }
 
@@ -93,8 +100,12 @@ export function progressAtHandovers(tree: Tree, own: Position): Progress | undef
  * A watch gets the positions of its origins alone. Suppose a zone has moved from A to B, and this
  * node lacks the new table. With B's position, the watcher would seem to have seen the handover.
  */
-export function progressOf(tree: Tree, own: Position): (subject: WatchSubject) => WatchReport {
-  const all = [own, ...tree.cursors().values()];
+export function progressOf(
+  tree: Tree,
+  own: Position,
+  others: Iterable<Position> = tree.cursors().values(),
+): (subject: WatchSubject) => WatchReport {
+  const all = [own, ...others];
   const reports = new Map<Zone["moved"] | string, WatchReport>();
   const awaitsCopy = all.some((at) => at !== own && tree.handovers.awaitsCopy(at));
   return (subject) => {
