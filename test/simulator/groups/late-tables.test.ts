@@ -45,7 +45,7 @@ test("a watch skips no write when the global tier's writes arrive with the move"
   expect(values).toEqual(["COMPACTED"]);
 });
 
-test("a watch ends at a skipped version when its zone was away between two tables", async () => {
+test("a watch waits for the tables when its zone was away between two of them", async () => {
   const { client, far, done, run, cut } = await staged({ replicate: "all" });
   const values = heard(far.watch("/z/a"));
   await run(500);
@@ -55,7 +55,10 @@ test("a watch ends at a skipped version when its zone was away between two table
     await done(client.set("/z/a", home));
   }
   await run(500);
-  expect(values).toEqual(["COMPACTED"]);
+  expect(values).toEqual([]);
+  cut("apac", "global", false);
+  await run(5_000);
+  expect(values).toEqual(["blue", "red"]);
 });
 
 test("a read that waits at a mirror goes to the home when the mirror is dropped", async () => {

@@ -495,7 +495,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const [here, next] = this.#steps.slice(Math.max(0, this.#step));
     if (here?.destination.kind === "edges" && next !== undefined) return true;
     const isFallback = this.#step > 0 && this.#steps[0]?.destination.kind === "cluster";
-    if (!isFallback || this.#hasTurnedBack) return false;
+    if (!isFallback || !this.#isRunning || this.#hasTurnedBack) return false;
     this.#hasTurnedBack = true;
     this.#step = -1;
     return true;

@@ -99,9 +99,9 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
     case "node": {
       const { change, nextSequence } = record;
       const { created: createdRevision, modified: modifiedRevision } = change.stat.revisions ?? {};
-      return {
-        node: { change: encodeChange(change), nextSequence, createdRevision, modifiedRevision },
-      };
+      // The record has the counter itself.
+      const plain = { ...encodeChange(change), sequenceOffset: 0 };
+      return { node: { change: plain, nextSequence, createdRevision, modifiedRevision } };
     }
     case "quota":
       return { quota: encodeQuota(record.quota) };

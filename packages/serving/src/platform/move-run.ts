@@ -179,9 +179,11 @@ export function switched(
   const { incarnation, index, digest } = old;
   const later = copy.incarnation > 1 && { sinceIncarnation: copy.incarnation };
   const moved = { from, incarnation, index, since: copy.index, ...later, ...fences, id, digest };
+  // The tree may know nothing yet of a group without zones.
+  const isGroup = !tree.regions.includes(to);
   const there =
-    tree.isGroup(from) || tree.isGroup(to)
-      ? arrived({ ...table.placementAt(prefix)?.dormant, ...zone }, move, old, tree.isGroup(to))
+    tree.isGroup(from) || isGroup
+      ? arrived({ ...table.placementAt(prefix)?.dormant, ...zone }, move, old, isGroup)
       : uncopied(keepingAcks(zone, from, to), to);
   return { ...there, home: to, moved };
 }

@@ -14,7 +14,7 @@ export function* judgeSettings({ rounds, plots }: History): Iterable<Finding> {
     const { changes, after, toMs: atMs } = round;
     const before = round.before.map((zone) => withDormantAcks(policyOf(zone), model));
     const compare = changes.some(({ way }) => way === "restore") ? weakenings : differences;
-    const [best] = outcomesOf(before, changes)
+    const ranked = outcomesOf(before, changes)
       .map((table) => {
         const wrong = plots.flatMap(({ root }) => {
           const found = compare(zoneAt(table, root), policyOf(zoneAt(after, root)));
@@ -23,7 +23,12 @@ export function* judgeSettings({ rounds, plots }: History): Iterable<Finding> {
         return { table, wrong };
       })
       .sort((a, b) => a.wrong.length - b.wrong.length);
-    model = best?.table ?? [];
+    const [best] = ranked;
+    const fitting = ranked.filter(({ wrong }) => wrong.length === best?.wrong.length);
+    // In a group, nothing shows whether a change with an unknown outcome has set `acks`.
+    model = (best?.table ?? []).filter(({ prefix, acks }) => {
+      return fitting.every(({ table }) => zoneAt(table, prefix).acks === acks);
+    });
     if (best === undefined || best.wrong.length === 0) continue;
     const kind = changes.length > 0 && !changes.some(mayHaveApplied) ? "refusal" : "setting";
     const asked = changes.map(({ way, prefix, outcome }) => `${way} ${prefix} (${outcome})`);
