@@ -91,3 +91,20 @@ test("before a handover, a watcher learns how far a region without writes has co
   const reached = decodeToken(watch.token).find(({ cluster }) => cluster === a);
   expect(reached?.index).toBeGreaterThanOrEqual(appliedIndex);
 });
+
+test("a watch resumes at a former home that has restarted, once its zone is eventual", async () => {
+  const zone = { ...homeIn(c), residency: [c] };
+  const { stage, client, done, run, at } = await staged(zone, { groups: [groupIn("red", [c])] });
+  const events = eventsOf(client.watch("/z", { recursive: true }));
+  await done(
+    client.zones.move("/z", "red").then(() => client.zones.put("/z", { replicate: "none" })),
+  );
+  await run(25_000);
+  for (let count = 0; count < 600; count += 1) await done(at(c).set(`/regions/${c}`, ""));
+  await stage.toggle(c, 0);
+  await stage.mend();
+  await done(client.zones.put("/z", { consistency: "eventual", replicate: "all" }));
+  await done(at(c).create("/z/n"));
+  await run(5_000);
+  expect(events.at(-1)).toBe("created /z/n");
+});

@@ -47,17 +47,27 @@ export function originsOf(
   return { includes: (cluster) => origins.has(cluster), starts, isAhead };
 }
 
-/** The origins in an eventual zone. A watcher that has followed its last owner knows no others. */
+/**
+ * The origins in an eventual zone. A watcher that has followed its last owner knows no others, or
+ * only from their earlier stays. It needs nothing of them from before the zone became eventual.
+ */
 function writersOf(
   { path }: WatchSubject,
   seen: ReadonlyMap<string, Position>,
   tree: Tree,
 ): Origins {
-  const isKnown = tree.regions.every((region) => seen.has(region));
-  const sharing = isKnown ? undefined : tree.handovers.sharingOf(path);
+  const sharing = tree.handovers.sharingOf(path);
   if (!sharing || !seen.has(sharing.from))
     return { includes: (it) => !tree.isGroup(it), starts: seen };
-  const starts = new Map([...sharing.at.map((at) => [at.cluster, at] as const), ...seen]);
+  const { released } = tree.holding.zones.placementAt(path) ?? {};
+  const starts = new Map(seen);
+  for (const at of sharing.at) {
+    const known = seen.get(at.cluster);
+    const stay = released?.find(({ cluster }) => cluster === at.cluster);
+    const isOver = released !== undefined && (stay === undefined || isAtOrPast(known, stay));
+    if (!known || (isOver && at.cluster !== sharing.from && !isAtOrPast(known, at)))
+      starts.set(at.cluster, at);
+  }
   return { includes: (it) => it === sharing.from || !tree.isGroup(it), starts };
 }
 
