@@ -108,3 +108,18 @@ test("a watch resumes at a former home that has restarted, once its zone is even
   await run(5_000);
   expect(events.at(-1)).toBe("created /z/n");
 });
+
+test("a watch outlasts the first copy of a cluster that wrote none of its zones", async () => {
+  const inGlobal = { consistency: "strict", home: "global", replicate: "all" } as const;
+  const { client, done, run } = await staged(inGlobal, { groups: [groupIn("red", [b])] });
+  await done(client.zones.put("/z/inner", {}));
+  await done(client.zones.put("/other", homeIn("red")));
+  const events = eventsOf(client.watch("/z", { recursive: true }));
+  await run(6_000);
+  await done(client.zones.put("/z", { replicate: "none" }));
+  await run(1_000);
+  await done(client.zones.move("/other", "global"));
+  await done(client.create("/z/n"));
+  await run(3_000);
+  expect(events).toEqual(["created /z/n"]);
+});

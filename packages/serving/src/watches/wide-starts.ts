@@ -40,6 +40,12 @@ export function wideStarts(path: string, seen: Positions, tree: Tree): Positions
   return starts;
 }
 
+/** Whether a cluster writes one of the zones at and below a path, or has just passed it on. */
+export function writesWithin(path: string, at: Position, tree: Tree): boolean {
+  const covered = coveredBy(path, tree.holding.zones, tree.regions);
+  return writersOf(covered, new Map([[at.cluster, at]]), tree).has(at.cluster);
+}
+
 /** Whether a start is later than the watcher's position, with no copy of a range in between. */
 function mayPass(path: string, known: Position | undefined, start: Position, tree: Tree): boolean {
   const from = known ?? beside(start, -1);
