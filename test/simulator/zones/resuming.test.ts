@@ -123,3 +123,17 @@ test("a watch outlasts the first copy of a cluster that wrote none of its zones"
   await run(3_000);
   expect(events).toEqual(["created /z/n"]);
 });
+
+test("a watch of a zone that was eventual outlasts such a copy too", async () => {
+  const groups = [groupIn("red", [b]), groupIn("green", [c])];
+  const { client, done, run } = await staged({ consistency: "eventual" }, { groups });
+  await done(client.zones.put("/other", homeIn("red")));
+  const events = eventsOf(client.watch("/z", { recursive: true }));
+  await run(6_000);
+  await done(client.zones.put("/z", homeIn("green")));
+  await run(1_000);
+  await done(client.zones.move("/other", "green"));
+  await done(client.create("/z/n"));
+  await run(3_000);
+  expect(events).toEqual(["created /z/n"]);
+});

@@ -14,7 +14,6 @@ import { missedBy } from "./missed-writes.ts";
 import { newsOf, type RegisteredWatch, reportOf, type WatchSink } from "./registered-watch.ts";
 import { isOnce, isRecursive, type WatchSubject } from "./watch-events.ts";
 import { isInLack, lost, WatchResume } from "./watch-resume.ts";
-import { spansZones } from "./watch-span.ts";
 import { writesWithin } from "./wide-starts.ts";
 
 /** Maximum number of watches per stream. */
@@ -110,7 +109,7 @@ export class WatchRegistry {
   #endAtCopies(tree: Tree): ReturnType<EarlyWatches["takeReached"]> {
     const reached = this.#early.takeReached(tree);
     for (const [watch, position] of reached) {
-      if (spansZones(watch, tree) && !writesWithin(watch.path, position, tree)) continue;
+      if (!writesWithin(watch.path, position, tree)) continue;
       const from = new Map([[position.cluster, position]]);
       const outcome = isInLack(watch, tree, from) ? "compacted" : tree.outcomeAt(from);
       if (outcome === "continue" || watch.seen === undefined) continue;
