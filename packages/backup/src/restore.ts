@@ -89,6 +89,16 @@ async function put(
   } catch (error) {
     if ((error as { readonly code?: string }).code !== "NODE_EXISTS") throw error;
   }
+  return await reset(meridian, node, bytes);
+}
+
+/** Gives an existing node the data that it has in the backup. */
+async function reset(
+  meridian: RestoringClient,
+  node: NodeRecord,
+  bytes: Uint8Array,
+): Promise<"changed" | "unchanged"> {
+  const { path, container } = node;
   // Restoring an older deny list would reinstate certificates revoked after the backup.
   if (path === revocationsPath) return "unchanged";
   const now = await meridian.get(path);

@@ -399,6 +399,6 @@ test.each([
     for (const stream of server.streams) stream.sink.break();
   }
   fleet.cluster("global").seed("/global/n0");
-  if (isGone) await expect(take(fleet, watch, 1)).rejects.toThrow("COMPACTED");
-  else expect(await take(fleet, watch, 1)).toEqual(["/global/n0"]);
+  const told = await take(fleet, watch, 1).catch(({ code }: { code: string }) => [code]);
+  expect(told).toEqual([isGone ? "COMPACTED" : "/global/n0"]);
 });

@@ -1,6 +1,7 @@
 import type { Caller, FrameHandler, FrameStream } from "@meridian/transport";
 import {
   type EdgeConsumer,
+  type HistoryEntry,
   isWithin,
   mayHold,
   type Position,
@@ -507,25 +508,24 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const { tree } = this.#member;
     const history = tree.changesSince(from);
     if (history.outcome !== "continue") return undefined;
-    const admissions = this.#open?.ownOnly ? tree.ranges.admissionsAfter(from) : undefined;
+    const [entries, isWhole] = this.#lessWithheld(history.transactions, access);
     const transactions: Transaction[] = [];
     const bytesMax = Math.min(this.#credit, this.#roomBytes, frameBytesMax);
     let costBytes = 0;
     let read = this.#cursor;
-    let isShared = true;
+    let isShared = isWhole;
     let isAll = history.next === undefined;
     const evenBytes = this.#isBacklogged ? Math.min(frameBytesMin, bytesMax) : bytesMax;
-    for (const { index, transaction } of history.transactions) {
+    for (const { index, transaction } of entries) {
       if (index !== read && costBytes >= (isApart(read, index) ? evenBytes : bytesMax)) {
         isAll = false;
         break;
       }
       read = index;
-      const due = admissions?.lessWithheld(access.region, index, transaction) ?? transaction;
-      const asked = this.#filter(due);
+      const asked = this.#filter(transaction);
       const passed = asked && access.pass(tree, asked);
       // The key includes the region, and residency treats all callers in a region alike.
-      isShared &&= due === transaction && (passed === asked || access.isExempt);
+      isShared &&= passed === asked || access.isExempt;
       if (passed === undefined) continue;
       if ("code" in passed) return passed;
       indexes.push(index);
@@ -535,6 +535,19 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     this.#cursor = isAll ? tree.appliedIndex : read;
     if (costBytes === 0) return { content: {}, costBytes, traces: [] };
     return this.#pack(access, transactions, { from, indexes, costBytes, isShared });
+  }
+
+  /** What another cluster is sent of some history, and whether that is the same for all regions. */
+  #lessWithheld(
+    entries: readonly HistoryEntry[],
+    { region }: StreamAccess,
+  ): readonly [readonly HistoryEntry[], boolean] {
+    const admissions = this.#member.tree.ranges.admissionsAfter(this.#cursor);
+    if (admissions === undefined || this.#open?.ownOnly !== true) return [entries, true];
+    const due = entries.map(({ index, transaction }) => {
+      return { index, transaction: admissions.lessWithheld(region, index, transaction) };
+    });
+    return [due, false];
   }
 
   /** Packs the transactions at `indexes` into a frame's content; undefined if they do not fit. */

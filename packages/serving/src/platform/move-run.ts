@@ -168,10 +168,11 @@ export class MoveRun {
 /** Returns a zone's entry at the end of a move. */
 export function switched(
   tree: Tree,
-  { moving: _, ...zone }: ZoneEntry,
+  sealed: ZoneEntry,
   move: Omit<SealedMove, "nodes">,
   { old, copy }: Drained,
 ): ZoneEntry {
+  const { moving: _, ...zone } = sealed;
   const { prefix, from, to, id } = move;
   const { zones: table } = tree.holding;
   const fence = fenceAfter({ fence: table.fenceIn(prefix) }, old, copy);

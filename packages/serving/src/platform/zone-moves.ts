@@ -203,7 +203,7 @@ export class ZoneMoves {
     const nearMs = Math.min(untilMs, clock.nowMs() + drainMaxMs);
     const near = approach(homes, nearMs, () => this.#isOutdated(homes));
     const old = await near.catch(unmoved(homes));
-    if (!hasGroup && !this.#isOutdated(homes)) await this.#rehearse(homes, old);
+    if (!this.#isOutdated(homes)) await this.#rehearse(homes, old);
     const sinceMs = clock.nowMs();
     let id = request.id;
     await tables.edit(caller, () => {

@@ -71,14 +71,13 @@ export function checkWrite(
     const isProvisional = operation.kind === "provisional" && takesProvisional(member, path, paths);
     const refusal =
       refuseOwner(place, ownership, path, isProvisional) ??
-      (operation.kind === "set" ? undefined : refuseNumbering(tree, ownership, operation, part)) ??
       (ownership.zone.conflict === "lww"
         ? undefined
         : refuseValue(ownership.zone, path, operation, part));
     if (refusal === undefined) continue;
     return tree.cluster === "" ? outside() : { ...refusal, part };
   }
-  return refuseUnreadable(member, operation) ?? tree.refuseSize(operation);
+  return refuseUnsupported(member, operation) ?? tree.refuseSize(operation);
 }
 
 /** Whether this region stands in for the owner of a path. One group must settle all of `paths`. */
@@ -90,25 +89,6 @@ function takesProvisional(
   const { tree } = member;
   const [group, same] = [groupOf(tree.ownership(path).zone), groupOf(tree.ownership(first).zone)];
   return group === same && tree.holding.has(path) && member.isCutOff?.(group) === true;
-}
-
-/** Refuses a sequential node in a template's place, if another cluster has its parent's counter. */
-function refuseNumbering(
-  tree: ServingNode["tree"],
-  { cluster, zone }: Ownership,
-  operation: Operation,
-  part: number,
-): Refusal | undefined {
-  const written = operation.kind === "multi" ? operation.operations[part] : operation;
-  if (written?.kind !== "create" || !written.mode.endsWith("sequential")) return undefined;
-  if (!zone.prefix.endsWith(regionTemplate)) return undefined;
-  const parent = parentOf(written.path);
-  if (tree.ownership(parent).cluster === cluster) return undefined;
-  const cause = `the children of ${parent} are in ${zone.prefix}, which has another home`;
-  return {
-    code: "UNSUPPORTED",
-    message: `${cause}: put sequential nodes and locks one level down`,
-  };
 }
 
 /** Whether a part of a write modifies its znode. */
@@ -163,13 +143,34 @@ function refuseOwner(
   return { code: "MOVED", message, hint: cluster ?? "" };
 }
 
-/** Rejects a write whose log entry would be unreadable to members that run an earlier release. */
-function refuseUnreadable(
-  member: Pick<ServingNode, "place" | "lacking">,
+/** Rejects a write that members of an earlier release cannot read, or that cannot be numbered. */
+function refuseUnsupported(
+  member: Pick<ServingNode, "place" | "tree" | "lacking">,
   operation: Operation,
-): Refusal | undefined {
+): WriteRefusal | undefined {
   const ability = member.lacking && lackingFor(operation, member.lacking);
-  return ability && refuseLacking(member, ability);
+  if (ability !== undefined) return refuseLacking(member, ability);
+  if (operation.kind === "create") return refuseNumbering(member.tree, operation);
+  if (operation.kind !== "multi") return undefined;
+  for (const [part, written] of operation.operations.entries()) {
+    const refusal = written.kind === "create" ? refuseNumbering(member.tree, written) : undefined;
+    if (refusal !== undefined) return { ...refusal, part };
+  }
+  return undefined;
+}
+
+/** Refuses a sequential node in a template's place, if another cluster has its parent's counter. */
+function refuseNumbering(
+  tree: ServingNode["tree"],
+  { path, mode }: Extract<Operation, { kind: "create" }>,
+): Refusal | undefined {
+  if (!mode.endsWith("sequential")) return undefined;
+  const [{ cluster, zone }, parent] = [tree.ownership(path), parentOf(path)];
+  if (!zone.prefix.endsWith(regionTemplate) || tree.ownership(parent).cluster === cluster)
+    return undefined;
+  const cause = `the children of ${parent} are in ${zone.prefix}, which has another home`;
+  const message = `${cause}: put sequential nodes and locks one level down`;
+  return { code: "UNSUPPORTED", message };
 }
 
 /** Refuses what needs an ability that a member of the cluster may lack. */
