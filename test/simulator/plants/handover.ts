@@ -40,7 +40,7 @@ export const handoverPlants: readonly Plant[] = [
     name: "acquire-without-evidence",
     what: "a cluster goes on with a range that it does not have as it was released",
     file: "packages/tree/src/ranges/acquire.ts",
-    find: "isReleased && wasStored && !skipped.has(prefix);",
+    find: "isReleased && isFollowed && !skipped.has(prefix);",
     replace: "!skipped.has(prefix);",
     ...hunt,
   },

@@ -137,3 +137,16 @@ test("a watch of a zone that was eventual outlasts such a copy too", async () =>
   await run(3_000);
   expect(events).toEqual(["created /z/n"]);
 });
+
+test("a watch at its home outlasts the removal of a template with a residency", async () => {
+  const zone = { prefix: "/global/{region}", ...homeIn("{region}"), residency: ["{region}"] };
+  const { done, run, at, link } = await staged(zone);
+  link(b, "global", { delayMs: 100 });
+  const events = eventsOf(at(b).watch(`/global/${b}`, { recursive: true }));
+  await run(2_000);
+  await done(at(a).zones.remove(zone.prefix));
+  await done(at(a).create(`/global/${b}/n`));
+  await done(at(a).delete(`/global/${b}/n`));
+  await run(3_000);
+  expect(events).toEqual([`created /global/${b}/n`, `deleted /global/${b}/n`]);
+});

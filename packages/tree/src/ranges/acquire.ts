@@ -6,6 +6,7 @@ import {
   type Ownership,
   type Placement,
   planChange,
+  regionTemplate,
   rootNumbers,
   type Zone,
   type ZoneTable,
@@ -50,6 +51,7 @@ export function acquireRanges(
     const [old, now] = [before.ownership(prefix), zones.ownership(prefix)];
     const placement = emptiedSince(state, before, prefix);
     const wasStored = stores(held, prefix);
+    const isFollowed = wasStored || isUnusedTemplate(held, placement);
     const isReleased = placement
       ? empty(state, before, draft, placement, wasStored) && hasAllSince(state, now, placement)
       : isRuledAlike(old, now) || isUncovered(old) || hasArrived(now.zone);
@@ -60,7 +62,7 @@ export function acquireRanges(
       if (cursor !== undefined) state.completeAfter.set(former, cursor.index);
     }
     const open = lacks.all.filter((lack) => before.isInRange(lack.prefix, prefix));
-    const isInStep = isReleased && wasStored && !skipped.has(prefix);
+    const isInStep = isReleased && isFollowed && !skipped.has(prefix);
     const isEventual = old.cluster === undefined && now.cluster === undefined;
     return writersOf(state, now).flatMap((origin) => {
       if (isInStep && open.length === 0) return [];
@@ -72,6 +74,15 @@ export function acquireRanges(
     });
   });
   lacks.set(next);
+}
+
+/**
+ * Whether a residency alone kept a template's other names away, which have changed hands unused.
+ * Their copy would bring nothing, and hold up the ranges of the regions in that template.
+ */
+function isUnusedTemplate(held: Holding, placement: Placement | undefined): boolean {
+  const { prefix = "", roots } = placement ?? {};
+  return prefix.includes(regionTemplate) && roots?.length === 0 && held.has(prefix);
 }
 
 /** Whether the tree has kept all changes that a range's returning writers have made since. */
