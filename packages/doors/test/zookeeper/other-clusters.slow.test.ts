@@ -195,11 +195,7 @@ test("a restored watch fires if its zone came to the session's home meanwhile", 
   for (let step = 0; step < 50; step += 1) await client.create(`/ahead-${step}`);
   await writer.create("/later");
   await writer.create("/far/a/child");
-  const [index, since] = [platform.tree("eu").appliedIndex, platform.tree("us").appliedIndex];
-  await platform.setZones({
-    ...near,
-    moved: { from: "eu", incarnation: 1, index, since, fence: 0 },
-  });
+  await move(platform, far);
   await client.connect(other);
   await client.setWatches({ child: ["/far/a"] });
   expect(client.events).toEqual(["4 /far/a"]);
