@@ -150,3 +150,25 @@ test("a watch at its home outlasts the removal of a template with a residency", 
   await run(3_000);
   expect(events).toEqual([`created /global/${b}/n`, `deleted /global/${b}/n`]);
 });
+
+test.each([
+  ["outlasts", [], ["created /z/n"]],
+  ["does not skip the writes of", ["/z/brief"], ["COMPACTED"]],
+])("a watch %s a stay in a group that it has missed", async (_, written, expected) => {
+  const { client, done, run, at } = await staged(homeIn("global"), {
+    groups: [groupIn("red", [b])],
+  });
+  await done(client.zones.put("/other", homeIn("red")));
+  await done(client.set("/z", ""));
+  const missing = at(b).watch("/z", { recursive: true, consistency: "strict" });
+  await run(2_000);
+  missing.close();
+  await done(client.zones.put("/z", homeIn("red")));
+  for (const path of written) await done(client.create(path).then(() => client.delete(path)));
+  await done(client.zones.put("/z", homeIn("global")));
+  await done(client.create("/z/n"));
+  const options = { recursive: true, consistency: "strict", from: missing.token } as const;
+  const events = eventsOf(at(b).watch("/z", options));
+  await run(2_000);
+  expect(events.filter((it) => it !== "changed /z")).toEqual(expected);
+});

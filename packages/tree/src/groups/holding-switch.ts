@@ -1,11 +1,12 @@
 import type { ZoneTable } from "@meridian/zones";
+import type { Handovers } from "../history/handovers.ts";
 import { removeBelow, type ResidentState } from "../zones/eviction.ts";
 import { Holding } from "./holding.ts";
 
 /** A cluster, or a copy of one, whose zone table has just changed. */
 export interface HoldingState extends ResidentState {
   readonly edgeRegion: string | undefined;
-  readonly handovers: { readonly dropped: Map<string, number> };
+  readonly handovers: Pick<Handovers, "noteDrop" | "noteReturn">;
   copyAnew(cluster: string): void;
 }
 
@@ -23,13 +24,25 @@ export function switchHolding(state: HoldingState, zones: ZoneTable, copiesWhole
   const isAway = (path: string): boolean => !now.has(path);
   for (const root of new Set([...fixed, ...zones.roots(regions)])) {
     if (isAway(root)) {
-      if (before.has(root)) state.handovers.dropped.set(root, state.appliedIndex);
-      // A later member of the group may be outside the residency, and would be sent the log.
-      if (before.has(root) && now.bars(root)) state.residueIndex = state.appliedIndex;
+      if (before.has(root)) noteDrop(state, zones, root);
       if (before.has(root) || !fixed.has(root)) removeBelow({ nodes, fixed }, root, isAway);
-    } else if (copiesWhole && !before.has(root)) {
+    } else if (!before.has(root)) {
+      state.handovers.noteReturn(root, zones);
+      if (!copiesWhole) continue;
       const { cluster } = now.zones.ownership(root);
       for (const origin of cluster === undefined ? regions : [cluster]) state.copyAnew(origin);
     }
   }
+}
+
+function noteDrop(state: HoldingState, before: ZoneTable, root: string): void {
+  const { holding, appliedIndex } = state;
+  // A later member of the group may be outside the residency, and would be sent the log.
+  if (holding.bars(root)) state.residueIndex = appliedIndex;
+  // A new residency purges the history.
+  const isWhole =
+    before.ownership(root).cluster === holding.cluster &&
+    String(before.ownership(root).residency) === String(holding.zones.ownership(root).residency);
+  const release = isWhole ? holding.zones.placementAt(root) : undefined;
+  state.handovers.noteDrop(root, appliedIndex, release);
 }

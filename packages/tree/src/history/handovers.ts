@@ -1,4 +1,10 @@
-import { isUncovered, isWithin, type Ownership, type ZoneTable } from "@meridian/zones";
+import {
+  isUncovered,
+  isWithin,
+  type Ownership,
+  type Placement,
+  type ZoneTable,
+} from "@meridian/zones";
 import type { Position } from "../change.ts";
 import { Holding } from "../groups/holding.ts";
 import { changedPrefixes } from "../zones/changed-prefixes.ts";
@@ -31,6 +37,16 @@ interface Unseen {
   readonly path: string;
 }
 
+/** The start of a time in which a tree did not store a zone. */
+interface Drop {
+  /** The local index. */
+  readonly index: number;
+  /** The index of the drop before this one; 0 if there was none. */
+  readonly earlier: number;
+  /** The placement with which this tree gave the zone away, if its history has all before that. */
+  readonly release: Placement | undefined;
+}
+
 /** The part of a tree's state that handovers depend on. */
 interface Zoned {
   readonly cluster: string;
@@ -55,8 +71,8 @@ export class Handovers {
   #start: readonly Position[] = [];
   /** On an edge, the clusters that its region may be copying anew. Its own cursors never rewind. */
   readonly #awaited = new Set<string>();
-  /** The local index at which this tree last ceased to store a zone, by the zone's root. */
-  readonly dropped: Map<string, number> = new Map();
+  /** When this tree last ceased to store a zone, by the zone's root. */
+  readonly #dropped = new Map<string, Drop>();
   /** The zones that have left a new home of which this tree had no copy yet. */
   unseen: readonly Unseen[] = [];
 
@@ -67,7 +83,7 @@ export class Handovers {
   /** Forgets the handovers before these positions. */
   reset(positions: readonly Position[]): void {
     this.#replaced = [];
-    this.dropped.clear();
+    this.#dropped.clear();
     this.#start = positions;
   }
 
@@ -92,9 +108,27 @@ export class Handovers {
     }
   }
 
+  /** Records that the tree has ceased to store a zone at a local index. */
+  noteDrop(root: string, index: number, release: Placement | undefined): void {
+    this.#dropped.set(root, { index, earlier: this.#dropped.get(root)?.index ?? 0, release });
+  }
+
+  /**
+   * Records that the tree stores a zone again. Suppose it left empty for one other owner, and comes
+   * back with the same numbers. Then it was not written, and the history omits nothing.
+   */
+  noteReturn(root: string, before: ZoneTable): void {
+    const { release, earlier = 0 } = this.#dropped.get(root) ?? {};
+    const { acquired, roots } = this.#tree.zones.placementAt(root) ?? {};
+    if (release?.roots === undefined || before.epochOf(root) !== release.epoch) return;
+    if (!before.ownership(root).cluster || acquired !== before.placements.epoch + 1) return;
+    if (JSON.stringify(roots) !== JSON.stringify(release.roots)) return;
+    this.#dropped.set(root, { index: earlier, earlier, release: undefined });
+  }
+
   /** Whether the history after a local index omits writes at a path, or by default below it. */
   wasDropped(path: string, afterIndex: number, isRecursive: boolean = true): boolean {
-    return [...this.dropped].some(([root, index]) => {
+    return [...this.#dropped].some(([root, { index }]) => {
       return index > afterIndex && (isWithin(path, root) || (isRecursive && isWithin(root, path)));
     });
   }
