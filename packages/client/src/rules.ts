@@ -4,6 +4,7 @@ export { decodeToken, encodeToken } from "./causality/token.ts";
 export { textOf } from "./operations/text.ts";
 export { CounterState } from "./recipes/counters/counter-state.ts";
 export { tokenOf } from "./recipes/fencing/fencing-token.ts";
+export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home-entry.ts";
 export {
   inOrder,
   isKazoos,

@@ -2,11 +2,10 @@ import type { NodeRecord, RestoreResult, RestoringClient } from "@meridian/backu
 import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 
+import { forEachInFlight } from "./in-flight.ts";
+import { atPresentHomes } from "./restore-homes.ts";
 import { keptRules } from "./restore-rules.ts";
 import { restoreZones } from "./restore-zones.ts";
-
-/** Maximum number of ACL writes in flight. */
-const openMax = 256;
 
 /** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;
@@ -58,7 +57,8 @@ export async function restoreBackup(
   onProgress: (done: number) => void,
   gaps: number,
 ): Promise<RestoreResult & { readonly kept: readonly string[] }> {
-  const zones = await restoreZones(meridian, nodes, table);
+  const homes = await atPresentHomes(meridian, nodes);
+  const zones = await restoreZones(meridian, homes.nodes, table);
   const { kept, refused } = await keptRules(meridian, zones.nodes, path);
   const left = new Set([...kept, ...refused.map((it) => it.path)]);
   const others = zones.nodes.filter((node) => !left.has(node.path));
@@ -67,7 +67,7 @@ export async function restoreBackup(
     ...rest,
     changed: zones.changed + rest.changed,
     unchanged: zones.unchanged + rest.unchanged,
-    refused: [...zones.refused, ...refused, ...rest.refused],
+    refused: [...homes.refused, ...zones.refused, ...refused, ...rest.refused],
     kept,
   };
 }
@@ -105,16 +105,12 @@ async function setParentLists(
   lists: ReadonlyMap<string, readonly AccessEntry[]>,
 ): Promise<RestoreResult["refused"]> {
   const refused: { path: string; reason: string }[] = [];
-  const waiting = lists.entries();
-  const worker = async (): Promise<void> => {
-    for (const [path, entries] of waiting) {
-      await setList(meridian, path, entries).catch((error: unknown) => {
-        if (!hasCode(error, "PERMISSION_DENIED") && !hasCode(error, "UNSUPPORTED")) throw error;
-        refused.push({ path, reason: (error as Error).message });
-      });
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(openMax, lists.size) }, worker));
+  await forEachInFlight(lists, async ([path, entries]) => {
+    await setList(meridian, path, entries).catch((error: unknown) => {
+      if (!hasCode(error, "PERMISSION_DENIED") && !hasCode(error, "UNSUPPORTED")) throw error;
+      refused.push({ path, reason: (error as Error).message });
+    });
+  });
   return refused;
 }
 

@@ -4,7 +4,7 @@ import { FencedNode, StaleTokenError } from "@meridian/client";
 import { restoreBackup } from "@meridian/migrate/restore";
 import { Change, CreateMode } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { staged } from "./staged.ts";
+import { b, staged } from "./staged.ts";
 
 async function restoring() {
   const { client, done } = await staged();
@@ -40,4 +40,42 @@ test("an empty etcd key comes back as a key, and a mere parent empties no later 
   );
   expect((await done(client.get("/z/flag"))).stat.version).toBe(1);
   expect((await done(client.get("/z/directory"))).text).toBe("later");
+});
+
+async function withSavedUser() {
+  const { client, done, restore } = await restoring();
+  const users = client.homes("/global/users");
+  const bob = await done(users.create("bob"));
+  await done(bob.create("city", "Portland"));
+  const { path: data } = await done(users.show("bob"));
+  const entry = `${users.path}/bob`;
+  const saved: NodeRecord[] = [];
+  for (const path of [entry, data, `${data}/city`, data.replace(/data$/, "open")])
+    saved.push({ path, data: btoa((await done(client.get(path))).text) });
+  const read = async (name: string) => (await done(bob.get(name, { consistency: "strict" }))).text;
+  return { client, done, restore, users, bob, entry, saved, read };
+}
+
+test.each([
+  ["the whole backup", 0],
+  ["its old home alone", 1],
+])("an entity that has moved gets its data where it is now, from %s", async (_, first) => {
+  const { client, done, restore, users, bob, saved, read } = await withSavedUser();
+  await done(users.move("bob", b));
+  await done(bob.create("order", "paid"));
+  await done(bob.set("city", "by mistake"));
+  expect(await restore(...saved.slice(first))).toMatchObject({ changed: 1, refused: [] });
+  expect([await read("city"), await read("order")]).toEqual(["Portland", "paid"]);
+  expect((await done(client.exists(saved[1]!.path))).exists).toBe(false);
+});
+
+test("a restore does not reopen an entity that is moving, and mends a lost entry", async () => {
+  const { client, done, restore, entry, saved, read } = await withSavedUser();
+  const next = { home: b, key: "0123456789ab" };
+  await done(client.set(entry, JSON.stringify({ ...JSON.parse(atob(saved[0]!.data!)), next })));
+  await done(client.delete(saved[3]!.path));
+  expect(await restore(...saved)).toMatchObject({ created: 0, refused: [{ path: entry }] });
+  await done(client.delete(entry));
+  expect(await restore(...saved)).toMatchObject({ created: 2, refused: [] });
+  expect(await read("city")).toBe("Portland");
 });

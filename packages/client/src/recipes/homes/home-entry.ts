@@ -49,3 +49,21 @@ export function whereabouts(directory: string, id: string, { home, key }: Place)
   const root = `/regions/${home}/homes${directory}/${id}/${key}`;
   return { root, data: `${root}/data`, open: `${root}/open`, filling: `${root}/filling` };
 }
+
+/** One copy of an entity's data, and the path of its entry in the directory. */
+export type EntityCopy = Whereabouts & { readonly entry: string };
+
+const copyPattern =
+  /^\/regions\/([^/]+)\/homes(\/.+?)\/([^/]+)\/([0-9a-f]{12})(\/data(\/.+)?|\/open|\/filling)?$/s;
+
+/** The copy to which a path belongs, if any. This is the inverse of `whereabouts`. */
+export function entityCopyAt(path: string): EntityCopy | undefined {
+  const [, home = "", directory = "", id, key = ""] = copyPattern.exec(path) ?? [];
+  if (id === undefined) return undefined;
+  return { entry: `${directory}/${id}`, ...whereabouts(directory, id, { home, key }) };
+}
+
+/** Whether a text has the form in which `Homes` writes its entries. */
+export function isHomeEntry(text: string): boolean {
+  return /^\{"home":"[^"]+","key":"[0-9a-f]{12}"[,}]/.test(text);
+}
