@@ -35,6 +35,11 @@ export function isConflictPolicy(text: unknown): text is ConflictPolicy {
   return (conflictPolicies as readonly unknown[]).includes(text);
 }
 
+/** Whether a policy keeps all concurrent values of a node. */
+export function keepsSiblings(conflict: ConflictPolicy | undefined): boolean {
+  return conflict === "siblings" || conflict === "application";
+}
+
 /** Returns the reason `data` is invalid under a policy, or undefined if it is valid. */
 export function unfitData(conflict: ConflictPolicy, data: Uint8Array): string | undefined {
   if (conflict === "counter") {
@@ -156,7 +161,7 @@ export function lostValues(
     const [won, ...others] = contenders(rule, state);
     if (won === undefined) return [];
     const isDelete = (version: Version): boolean => state.deletions?.includes(version) === true;
-    const isKept = conflict === "siblings" || conflict === "application" || isDelete(won);
+    const isKept = keepsSiblings(conflict) || isDelete(won);
     const lost = others.filter((version) => !isKept || isDelete(version) !== isDelete(won));
     return lost.map((version) => [version, won]);
   }

@@ -9,6 +9,7 @@ export {
   type ConflictRule,
   isConflictPolicy,
   isDeleted,
+  keepsSiblings,
   lostValues,
   shownValue,
   unfitData,

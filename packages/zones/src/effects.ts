@@ -61,9 +61,8 @@ function effectOnConflicts(
   const effect = `When several regions write to a node concurrently, ${outcomes[now]}.`;
   if (after.consistency !== "eventual" || (old ?? "lww") === now) return [effect];
   const exchange = "Regions exchange the zone's data again; reads are not interrupted.";
-  const keepsAll = (policy = ""): boolean => ["siblings", "application"].includes(policy);
-  const choice = "A node that has siblings shows only the winner, which its next write replaces.";
-  return keepsAll(old) && !keepsAll(now) ? [effect, choice, exchange] : [effect, exchange];
+  const parts = "Replicated sets and maps that were written under `lww` can be used only under it.";
+  return old === "lww" ? [effect, parts, exchange] : [effect, exchange];
 }
 
 function effectOfCuts(before: ZoneSettings | undefined, after: ZoneSettings): readonly string[] {

@@ -1,3 +1,4 @@
+import { keepsSiblings } from "@meridian/merge";
 import { conflictOf } from "./effects.ts";
 import { expandPrefix, regionTemplate } from "./matcher.ts";
 import { parentOf } from "./path.ts";
@@ -140,7 +141,8 @@ function conditionOf(
   if (staying.length === 0) return "purged";
   const [old, now] = [before.zone.conflict, after.zone.conflict];
   const isTyped = typed.includes(old) || typed.includes(now);
-  return old !== now && isTyped ? "reread" : undefined;
+  const hidesSiblings = keepsSiblings(old) && !keepsSiblings(now);
+  return (old !== now && isTyped) || hidesSiblings ? "reread" : undefined;
 }
 
 /** No path may join or leave a moving zone, whose two homes may have been compared already. */

@@ -219,3 +219,34 @@ test("a saved table does not pass for the end of the move that it records", asyn
   await done(client.zones.move("/z", a));
   await expect(done(client.set(zonesPath, text))).rejects.toThrow(/data would not move/);
 });
+
+test("nor does the takeover in a table that an earlier release has written", async () => {
+  const { client, done } = await staged();
+  await done(client.create("/z/n"));
+  await done(client.zones.move("/z", b));
+  const { text } = await done(client.get(zonesPath));
+  const saved = JSON.stringify(JSON.parse(text), (key, value: object) => {
+    return key === "moved" ? { ...value, id: undefined, digest: undefined, isLost: true } : value;
+  });
+  for (const home of [c, a]) await done(client.zones.move("/z", home));
+  await expect(done(client.set(zonesPath, saved))).rejects.toThrow(/data would not move/);
+});
+
+test("a zone keeps its siblings until they are resolved", async () => {
+  const { stage, client, done, run, at } = await staged({
+    consistency: "eventual",
+    conflict: "siblings",
+  });
+  stage.cut(b, true);
+  for (const region of [a, b]) await done(at(region).create("/z/n", region));
+  stage.cut(b, false);
+  await run(10_000);
+  const choose = () => done(client.zones.put("/z", { conflict: "lww" }));
+  await expect(choose()).rejects.toThrow(/\/z\/n: all but one of its siblings would be lost/);
+  await done(client.zones.put("/z", { conflict: "application" }));
+  const siblings = client.siblings("/z/n");
+  expect(await done(siblings.get())).toHaveLength(2);
+  await done(siblings.resolve("both"));
+  await run(1_000);
+  await choose();
+});

@@ -26,6 +26,7 @@ import {
   type Propose,
   rebased,
   storedEntries,
+  type TableWrite,
   withoutStaleMoves,
   withTable,
 } from "./table-write.ts";
@@ -78,7 +79,8 @@ export class Handover {
     this.#driver = driver;
     this.#base = this.#entries();
     const step = this.#stepTo(entriesOf(utf8Text(table)));
-    const wished = () => keepingMoves(withoutStaleMoves(step.entries, step.ranges), step.tables);
+    const { entries, ranges, tables } = step;
+    const wished = () => keepingMoves(withoutStaleMoves(entries, ranges, tables[0]), tables);
     this.#first = isOwn ? step : this.#stepTo(wished());
     const given = parseZones(utf8Text(table));
     const [wasStrict, isStrict] = step.tables.map(
@@ -88,9 +90,15 @@ export class Handover {
     this.#brought = isGrowth ? given.placements : undefined;
   }
 
-  /** What conflicts with the step, on a platform whose log cannot take placements yet. */
-  judge(): Promise<Judgement> {
-    return this.#judge(this.#first);
+  /** Like `run`, on a platform whose log cannot take placements yet. It closes no range. */
+  async runUnplaced({ command, table, propose }: TableWrite): Promise<boolean> {
+    const { misfits } = await this.#judge(this.#first);
+    if (!this.#isCurrent(this.#first)) return false;
+    refuseMisfit(misfits);
+    const judged = JSON.stringify(this.#first.entries);
+    const isAsWritten = judged === JSON.stringify(entriesOf(utf8Text(table)));
+    await propose(isAsWritten ? command : withTable(command, utf8Bytes(judged)));
+    return true;
   }
 
   /**
@@ -202,7 +210,7 @@ export class Handover {
 }
 
 /** @throws {MeridianError} BAD_ARGUMENTS with the first misfit, if there is one. */
-export function refuseMisfit([misfit]: readonly ZoneViolation[]): void {
+function refuseMisfit([misfit]: readonly ZoneViolation[]): void {
   if (misfit === undefined) return;
   const message = `the zone table was not changed: ${misfit.path}: ${misfit.reason}`;
   throw new MeridianError("BAD_ARGUMENTS", message);

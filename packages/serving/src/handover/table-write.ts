@@ -82,16 +82,25 @@ export function stamped(data: Uint8Array, { placements }: ZoneTable): Uint8Array
 export function withoutStaleMoves(
   entries: readonly ZoneEntry[],
   ranges: readonly ChangedRange[],
+  old: ZoneTable,
 ): readonly ZoneEntry[] {
-  const stale = ranges.filter(({ isMove, before, after: { zone } }) => {
-    const isPrepared = zone.moved?.isLost === true || before.zone.moving?.to === zone.home;
-    return isMove && (zone.moved?.id !== undefined || !isPrepared);
+  const stale = ranges.filter((range) => {
+    const { moved, home } = range.after.zone;
+    const isPrepared = moved?.isLost ? !hasLeft(range, old) : range.before.zone.moving?.to === home;
+    return range.isMove && (moved?.id !== undefined || !isPrepared);
   });
   return entries.map((entry) => {
     if (!stale.some(({ after }) => after.zone.prefix === entry.prefix)) return entry;
     const { moved: _, ...policy } = entry;
     return fenceOf(entry) > 0 ? { ...policy, fence: fenceOf(entry) } : policy;
   });
+}
+
+/** Whether a range has left its supposed new home since the arrival that its entry records. */
+function hasLeft({ path, before, after: { zone } }: ChangedRange, old: ZoneTable): boolean {
+  const { from: cluster, index = 0 } = before.zone.moved ?? {};
+  const releases = [{ cluster, index }, ...(old.placementAt(path)?.released ?? [])];
+  return releases.some((it) => it.cluster === zone.home && it.index > (zone.moved?.since ?? 0));
 }
 
 /**

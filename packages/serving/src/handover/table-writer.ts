@@ -9,7 +9,7 @@ import { theNode } from "../platform/tables.ts";
 import { isPassing } from "../redirect.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { UnnumberedOutcome, Writes } from "../writes/writes.ts";
-import { type Driver, Handover, refuseMisfit } from "./handover.ts";
+import { type Driver, Handover } from "./handover.ts";
 import { stamped, storedEntries, type TableWrite, withTable } from "./table-write.ts";
 import { ZoneCheck, type ZoneCheckOptions } from "./zone-check.ts";
 
@@ -113,16 +113,10 @@ export class TableWriter implements Driver {
   }
 
   /** Returns false if another table came in between, and nothing was proposed. */
-  async #attempt({ command, table, isOwn, propose }: TableWrite): Promise<boolean> {
-    const { member } = this;
-    const { zones } = member.tree.holding;
+  async #attempt(write: TableWrite): Promise<boolean> {
+    const { command, table, isOwn, propose } = write;
     const handover = new Handover(this, table, isOwn);
-    if (member.lacking?.has("handovers") === true) {
-      const { misfits } = await handover.judge();
-      if (member.tree.holding.zones !== zones) return false;
-      refuseMisfit(misfits);
-      return await propose(command).then(() => true);
-    }
+    if (this.member.lacking?.has("handovers")) return await handover.runUnplaced(write);
     try {
       return await handover.run(command, propose);
     } finally {

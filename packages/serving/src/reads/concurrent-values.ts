@@ -1,3 +1,4 @@
+import { keepsSiblings } from "@meridian/merge";
 import { isWithin, type Loss, type Tree } from "@meridian/tree";
 import {
   type Encodable,
@@ -16,8 +17,7 @@ const lossBytesMax = 2 * 1024 * 1024;
 
 /** All concurrent values of a znode, if its zone retains them and there is more than one. */
 export function siblingsOf(tree: Tree, path: string): readonly Encodable<ISibling>[] {
-  const { conflict } = tree.ownership(path).zone;
-  if (conflict !== "siblings" && conflict !== "application") return [];
+  if (!keepsSiblings(tree.ownership(path).zone.conflict)) return [];
   const values = tree.concurrentValues(path);
   if (values.length < 2) return [];
   return values.map(({ data, region, ms: timeMs }) => ({ data, region, timeMs }));

@@ -3,6 +3,7 @@ import {
   concurrentValues,
   type ConflictRule,
   type Dot,
+  keepsSiblings,
   lostValues,
   type ReplicatedValue,
   utf8Bytes,
@@ -91,7 +92,7 @@ export function lossesBy(
   before: ReplicatedValue,
   after: ReplicatedValue,
 ): Loss[] {
-  if (rule.conflict !== "siblings" && rule.conflict !== "application") return [];
+  if (!keepsSiblings(rule.conflict)) return [];
   const values = concurrentValues(rule, before);
   if (values.length < 2) return [];
   const [won] = after.versions;

@@ -1,4 +1,4 @@
-import { unfitData } from "@meridian/merge";
+import { concurrentValues, keepsSiblings, unfitData } from "@meridian/merge";
 import {
   type ChangedRange,
   concernsData,
@@ -6,6 +6,7 @@ import {
   globalCluster,
   isWithin,
   numbersOf,
+  type Ownership,
   parentOf,
   partedTemplates,
   planChange,
@@ -182,11 +183,16 @@ function reasonOf(
         `the data is only in ${writers.join(", ")}, and would be purged: ` +
         "first add the new regions to the residency, then remove the old ones"
       );
-    case "reread": {
-      const unfit = unfitData(after.zone.conflict, node.data);
-      const misread = before.cluster === undefined ? misreadings[before.zone.conflict] : undefined;
-      if (unfit !== undefined || misread === undefined || node.dataLength === 0) return unfit;
-      return `${misread} under another conflict policy: delete it, or keep this one`;
-    }
+    case "reread":
+      return unfitData(after.zone.conflict, node.data) ?? misreadingOf(before, node);
   }
+}
+
+/** What a node of an eventual zone would lose under a conflict policy of another kind. */
+function misreadingOf({ cluster, zone }: Ownership, node: Znode): string | undefined {
+  if (cluster !== undefined) return undefined;
+  if (keepsSiblings(zone.conflict) && node.merged && concurrentValues(zone, node.merged).length > 1)
+    return "all but one of its siblings would be lost: resolve them first";
+  const misread = node.dataLength === 0 ? undefined : misreadings[zone.conflict];
+  return misread && `${misread} under another conflict policy: delete it, or keep this one`;
 }
