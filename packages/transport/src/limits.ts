@@ -4,8 +4,10 @@
 export interface ServerLimits {
   /** Maximum message size, after decompression. */
   readonly messageBytesMax: number;
-  /** Maximum number of open streams and calls on one connection. */
+  /** Maximum number of short calls on one connection. Further ones wait in the client. */
   readonly streamsPerConnectionMax: number;
+  /** Maximum number of streams and of calls that may wait for another client, on one connection. */
+  readonly lastingPerConnectionMax: number;
   /**
    * Maximum number of clients' connections. Nodes and operators are accepted beyond this limit. The
    * effective limit is lower if the process cannot open that many files.
@@ -37,6 +39,7 @@ export interface ServerLimits {
 export const SERVER_LIMITS: ServerLimits = {
   messageBytesMax: 4 << 20,
   streamsPerConnectionMax: 1000,
+  lastingPerConnectionMax: 10_000,
   connectionsMax: 20_000,
   handshakesMax: 500,
   handshakeMs: 10_000,

@@ -6,7 +6,7 @@ import { PeerTraffic } from "../observability/usage.ts";
 /** The members that run in this process. */
 export const neighbours: Neighbours = new Neighbours();
 
-/** Maximum number of clients' streams on one connection. A node accepts 1,000. */
+/** Maximum number of clients' streams on one connection. A node of format 4 accepts 1,000. */
 const lineStreamsMax = 500;
 
 /** A node's connections to other nodes: one for each address, shared by all streams and calls. */

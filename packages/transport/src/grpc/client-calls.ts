@@ -1,10 +1,17 @@
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
-import { CoordinationService, type Method, PeerService, RecipesService } from "@meridian/wire";
+import {
+  CoordinationService,
+  MeridianError,
+  type Method,
+  PeerService,
+  RecipesService,
+} from "@meridian/wire";
 import { machineClock } from "../clock.ts";
 import { type AdmissionControl, type Flow, requestCost } from "../flow.ts";
 import { provedBy } from "../identity/proved-identities.ts";
 import type { ServerLimits } from "../limits.ts";
 import { proofOf } from "./admission/proof.ts";
+import { refuseStream } from "./admission/refuse-stream.ts";
 import { serverInternals, takeListeners } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
@@ -63,10 +70,12 @@ export class ClientCalls {
       const [stream, { ":path": path = "" }] = event;
       const isBrief = briefPaths.has(path);
       const isWatch = path === CoordinationService.watch.path;
-      if (!isWatch) streams.count(stream, !isBrief);
+      if (isBrief) streams.count(stream, false);
       const begin = (): void => {
         if (stream.destroyed || stream.closed) return void stream.destroy();
+        if (!isBrief && streams.isFull) return refuseLasting(stream, bounds);
         if (isWatch) streams.countGradually(stream);
+        else if (!isBrief) streams.count(stream, true);
         pass(event);
       };
       if (!isBrief && !isWatch) begin();
@@ -81,6 +90,13 @@ export class ClientCalls {
     const { stream } = serverInternals(call);
     if (stream.session) this.#answers.get(stream.session)?.add(stream, bytes, send);
   }
+}
+
+function refuseLasting(stream: ServerHttp2Stream, { lastingMax }: StreamBounds): void {
+  const message =
+    `a connection may have ${lastingMax} watches, sessions and waiting calls: ` +
+    "end some, or open another connection";
+  refuseStream(stream.on("error", ignore), new MeridianError("OVERLOADED", message));
 }
 
 /**

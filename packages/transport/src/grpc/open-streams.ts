@@ -18,8 +18,10 @@ const gradual = { streams: 32, freeMin: 64 };
 
 /** Bounds on the growth of a connection's stream limit. */
 export interface StreamBounds {
-  /** Maximum number of streams, across all kinds of calls. */
+  /** The number of streams up to which the limit grows for short calls. */
   readonly streamsMax: number;
+  /** Maximum number of long-lived calls. They have streams of their own. */
+  readonly lastingMax: number;
   /** Returns whether the limit may grow for short calls, which a distant client needs. */
   readonly mayGrow: () => boolean;
 }
@@ -52,6 +54,14 @@ export class OpenStreams {
   }
 
   /**
+   * Whether another long-lived call must be refused. If it waited in the client instead, so would
+   * the renewals behind it.
+   */
+  get isFull(): boolean {
+    return this.#lasting >= this.#bounds.lastingMax;
+  }
+
+  /**
    * Counts a call until its stream closes. Long-lived calls, such as watches and lock waits, raise
    * the limit; otherwise they could leave no stream for the call that releases the lock.
    */
@@ -69,7 +79,7 @@ export class OpenStreams {
     const isDue = this.#hasDrained && this.#nowMs() - this.#raisedAtMs >= growth.everyMs;
     if (!isDue || this.#session.pendingSettingsAck || !this.#bounds.mayGrow()) return;
     this.#hasDrained = false;
-    this.#raise(this.#limit + growth.streams);
+    this.#raise(Math.min(this.#limit + growth.streams, this.#lasting + this.#bounds.streamsMax));
   }
 
   /**
@@ -87,8 +97,8 @@ export class OpenStreams {
   }
 
   #raise(wanted: number): void {
-    const limit = Math.min(wanted, this.#bounds.streamsMax);
-    if (limit === this.#limit || this.#session.destroyed) return;
+    const limit = Math.min(wanted, this.#bounds.lastingMax + this.#bounds.streamsMax);
+    if (limit <= this.#limit || this.#session.destroyed) return;
     this.#limit = limit;
     this.#raisedAtMs = this.#nowMs();
     this.#session.settings({ maxConcurrentStreams: limit });

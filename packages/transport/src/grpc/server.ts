@@ -129,7 +129,8 @@ export async function serve(options: ServeOptions): Promise<Server> {
     const unread = unfinished.watch(session, flow, (bytes) => signs.arrived(bytes));
     // Each additional stream from a client with large requests would hold a window in memory.
     const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
-    calls.watch(session, flow, { streamsMax: limits.streamsPerConnectionMax, mayGrow });
+    const { streamsPerConnectionMax: streamsMax, lastingPerConnectionMax: lastingMax } = limits;
+    calls.watch(session, flow, { streamsMax, lastingMax, mayGrow });
   });
   const rules = { clientsMax: limits.connectionsMax, takesGuests: true };
   for (const each of http2Servers(server)) guardPort(each, rules);

@@ -15,7 +15,7 @@ const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at)
 const valueOf = (at: number): Buffer => Buffer.alloc(1_000_000, at);
 
 /** A server whose node defers all work by one turn, and reads one large message at a time. */
-async function contended(handlers: Partial<CoordinationHandlers>) {
+async function contended(handlers: Partial<CoordinationHandlers>, limits: object = {}) {
   const asked = { runs: 0, tickets: 0 };
   let turn = Promise.resolve();
   const admission: AdmissionControl = {
@@ -37,7 +37,11 @@ async function contended(handlers: Partial<CoordinationHandlers>) {
     }),
   };
   const coordination = { ...echo, ...handlers, admission };
-  const server = await serve({ listen: "127.0.0.1:0", coordination, limits: { graceMs: 20 } });
+  const server = await serve({
+    listen: "127.0.0.1:0",
+    coordination,
+    limits: { graceMs: 20, ...limits },
+  });
   const channel = openChannel(server.address);
   onTestFinished(() => server.close());
   onTestFinished(() => channel.close());
@@ -133,6 +137,32 @@ test("hundreds of watches without a session share a connection", async () => {
   await Promise.all(streams.map((stream) => once(stream.end(message), "data")));
   expect(session.remoteSettings.maxConcurrentStreams).toBeGreaterThan(900);
 });
+
+test.each(["watch", "session"] as const)(
+  "each %s beyond a connection's limit is refused, and the calls behind it go on",
+  async (method) => {
+    const limits = { streamsPerConnectionMax: 10, lastingPerConnectionMax: 100 };
+    const { address } = await contended({}, limits);
+    const session = http2.connect(`http://${address}`).on("error", () => undefined);
+    await once(session, "remoteSettings");
+    const open = (path: string) => {
+      const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+      return session.request(head).on("error", () => undefined);
+    };
+    const framed = (message: Uint8Array) => Buffer.concat(framedParts([message]));
+    const { watch, get } = CoordinationService;
+    const refusals: unknown[] = [];
+    for (const _ of upTo(150)) {
+      const stream = open(CoordinationService[method].path).resume();
+      stream.on("trailers", (trailers) => refusals.push(trailers["grpc-status"]));
+      if (method === "watch") stream.end(framed(watch.request.encode({ watch: { path: "/a" } })));
+    }
+    const behind = open(get.path).end(framed(get.request.encode({ get: { path: "/a" } })));
+    const [answer] = await once(behind.resume(), "response");
+    expect(answer).toMatchObject({ "grpc-message": encodeURI("there is no /a") });
+    await expect.poll(() => refusals, { timeout: 30_000 }).toEqual(upTo(50).map(() => "8"));
+  },
+);
 
 test("a stream that the node holds takes a narrow window from its client", async () => {
   const { address } = await contended({

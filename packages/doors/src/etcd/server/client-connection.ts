@@ -6,6 +6,7 @@ import {
   type InputAccount,
   type InputBudget,
   OpenStreams,
+  streamsAtFirst,
 } from "@meridian/transport";
 import type { Client } from "./client.ts";
 
@@ -20,7 +21,7 @@ export interface PortBounds {
  * Each stream may buffer 64 KiB of unread input, so the stream limit is never raised, even for
  * short calls.
  */
-const bounds = { streamsMax: 100_000, mayGrow: () => false };
+const bounds = { streamsMax: streamsAtFirst, lastingMax: 100_000, mayGrow: () => false };
 
 /** One HTTP/2 connection of an etcd client. */
 export class ClientConnection implements FlowOwner, Client {

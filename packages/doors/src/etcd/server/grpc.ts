@@ -11,7 +11,7 @@ import {
 } from "@meridian/transport";
 import { encode, encodeInSteps, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
-import { EtcdError, StatusCode } from "../protocol/status.ts";
+import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type PortBounds } from "./client-connection.ts";
@@ -112,7 +112,9 @@ export class GrpcServer {
     const connection = stream.session && this.#sessions.get(stream.session);
     if (connection === undefined) return;
     const unary = this.#handlers.unary.get(path);
-    connection.streams.count(stream, unary === undefined || waitingMethods.has(path));
+    const isLasting = unary === undefined || waitingMethods.has(path);
+    if (isLasting && connection.streams.isFull) return fail(stream, refusal("tooManyRequests"));
+    connection.streams.count(stream, isLasting);
     if (!type.startsWith("application/grpc")) return this.#others(stream, head, connection);
     const method = this.#methods.get(path);
     if (method === undefined) return fail(stream, this.#unknown(path));
