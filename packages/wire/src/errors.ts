@@ -87,6 +87,9 @@ export function grpcStatusOf(code: MeridianErrorCode): number {
   return TRAITS[code].grpcStatus;
 }
 
+/** The hint of a STALE for a watch whose position is before the node's new copy of a zone. */
+export const copiedHint = "just copied";
+
 /** Optional fields of a MeridianError. */
 export interface MeridianErrorOptions extends ErrorOptions {
   /** Minimum delay before a retry. */

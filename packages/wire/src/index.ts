@@ -1,6 +1,7 @@
 export { clientFramePortions } from "./client-frame-portions.ts";
 export type { Codec, Encodable, Method } from "./codec.ts";
 export {
+  copiedHint,
   MeridianError,
   errorCodeName,
   errorCodeNumber,

@@ -172,3 +172,19 @@ test.each([
   await run(2_000);
   expect(events.filter((it) => it !== "changed /z")).toEqual(expected);
 });
+
+test("a watch ends at once if every region has copied one of its zones since", async () => {
+  const zone = { prefix: "/global/{region}", ...homeIn("{region}") };
+  const { client, done, run } = await staged(zone);
+  for (const region of [a, b, c]) await done(client.create(`/global/${region}/n`));
+  const earlier = client.watch("/global", { recursive: true });
+  await run(2_000);
+  earlier.close();
+  await done(client.zones.put(zone.prefix, { residency: ["{region}"] }));
+  for (const region of [a, b, c]) await done(client.set(`/global/${region}/n`, "unseen"));
+  await done(client.zones.put(zone.prefix, { residency: "all" }));
+  await run(1_000);
+  const events = eventsOf(client.watch("/global", { recursive: true, from: earlier.token }));
+  await run(2_000);
+  expect(events).toEqual(["COMPACTED"]);
+});

@@ -1,4 +1,5 @@
 import {
+  copiedHint,
   EventKind,
   HiddenNodes,
   type IResponse,
@@ -201,6 +202,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #failures = 0;
   /** Whether a fallback has lacked history since the watch last ran at its first destination. */
   #hasTurnedBack = false;
+  /** The destinations whose copies have been too new for the watch, since it last ran. */
+  #tooNew: readonly (string | undefined)[] = [];
   #cancelReturn: () => void = () => undefined;
   #isOver = false;
   #cancelRetry: () => void = () => undefined;
@@ -348,6 +351,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   #onStarted(stream: NodeStream, response: IResponse): void {
     this.#failures = 0;
+    this.#tooNew = [];
     // A resumed watch still expects the events between its position and that of the response.
     if (this.#reached.size === 0 && stream.welcome !== undefined) {
       this.#reached.add(stream.welcome.cluster, stream.welcome.incarnation, response.index);
@@ -452,6 +456,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#isOver) return;
     this.#pipeline = undefined;
     this.#cancelReturn();
+    if (error.hint === copiedHint) {
+      this.#tooNew = [...new Set([...this.#tooNew, nameOf(this.#steps[this.#step]?.destination)])];
+      if (this.#isNewEverywhere) return void this.#context.learnZones().then(() => this.#giveUp());
+    }
     const isTransient = transient.has(errorAt(this.#steps[this.#step], error).code);
     if (!isTransient && !this.#seeksHistory(error)) {
       if (this.#mayBeMisled(error))
@@ -464,6 +472,23 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const { runtime } = this.#context;
     const delayMs = Math.max(error.retryAfterMs, ceilingMs * (0.5 + runtime.random() / 2));
     this.#cancelRetry = runtime.after(delayMs, () => this.#subscribe());
+  }
+
+  /** Whether no destination is left that may have the history. An edge copies its region. */
+  get #isNewEverywhere(): boolean {
+    return this.#steps.every(({ destination }) => {
+      return destination.kind === "edges" || this.#tooNew.includes(nameOf(destination));
+    });
+  }
+
+  /** Ends the watch, unless the present zones give it a destination that it has not tried. */
+  #giveUp(): void {
+    if (this.#isOver || !this.#renewSteps()) return;
+    if (!this.#isNewEverywhere) return this.#subscribe();
+    const why = `every region has copied a zone of ${this.path} since the watch's position`;
+    this.#end(
+      new MeridianError("COMPACTED", `${why}: read the data again, then start a new watch`),
+    );
   }
 
   /** Whether a group may lack events because a zone below the path has left it. */

@@ -1,6 +1,7 @@
 import { isWrite } from "@meridian/transport";
 import {
   Consistency,
+  copiedHint,
   CreateMode,
   type Encodable,
   type IError,
@@ -274,7 +275,7 @@ export class RequestRouter {
  */
 function pointsElsewhere(error: IError, cluster: string): boolean {
   const code = nameOf(error);
-  return code === "MOVED" || (code === "STALE" && error.hint !== "" && error.hint !== cluster);
+  return code === "MOVED" || (code === "STALE" && !["", copiedHint, cluster].includes(error.hint));
 }
 
 /** The error for a request that cannot be routed. `isSplit` means its paths have several owners. */

@@ -1,5 +1,5 @@
 import { Holding, isInGroup, type Zone } from "@meridian/tree";
-import type { IWatch } from "@meridian/wire";
+import { copiedHint, type IWatch } from "@meridian/wire";
 import { beginsBelow, zonesPath } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
 import { refuseUncopied } from "../reads/missing-copy.ts";
@@ -68,7 +68,7 @@ export function elsewhereFirst(
   );
   if (refusal.code !== "COMPACTED" || isUnresumable || !isFresh) return refusal;
   if (tree.ownership(path).cluster === place.cluster) return refusal;
-  return { code: "STALE", message: `${place.node} has only just copied ${path}` };
+  return { code: "STALE", message: `${place.node} has only just copied ${path}`, hint: copiedHint };
 }
 
 /** Sends a strict watcher back to its routing once the zone is eventual, and has no one history. */
