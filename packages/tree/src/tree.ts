@@ -38,7 +38,7 @@ import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
 import { State, type TreeLimits } from "./state.ts";
 import type { AccessList } from "./nodes/access-list.ts";
-import { countBelow } from "./nodes/subtree-walk.ts";
+import { countBelow, countBound } from "./nodes/subtree-walk.ts";
 import type { Stat } from "./nodes/stat.ts";
 import {
   type Branches,
@@ -373,6 +373,12 @@ export class Tree {
   countBelow(path: string): number | undefined {
     const node = this.#state.nodes.get(path);
     return node && countBelow(node);
+  }
+
+  /** See `countBound`. */
+  countBound(path: string): number | undefined {
+    const node = this.#state.nodes.get(path);
+    return node && countBound(node);
   }
 
   /** The access rules, or undefined if access is unrestricted. */

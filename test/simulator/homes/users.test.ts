@@ -120,3 +120,37 @@ test("a directory that is not strict, and an unknown region, are refused", async
   });
   expect(() => client.homes("/users").at("a/b")).toThrow(/single path component/);
 });
+
+test.each([
+  { access: [{ scheme: "world", id: "anyone", permissions: 1 }] },
+  { ttlMs: 60_000 },
+  { ephemeral: true },
+])("a user stays, and can be written, while a node has %j", async (traits) => {
+  const stage = await stageOf(24);
+  const { client } = stage.client("us-west");
+  const users = client.homes("/users");
+  const ada = await stage.done(users.create("ada"));
+  const { path } = await stage.done(users.show("ada"));
+  await stage.done(client.create(`${path}/deep/n`, "value", { ...traits, parents: true }));
+  await expect(stage.done(users.move("ada", "apac"))).rejects.toThrow(/a move would lose/);
+  await stage.done(ada.delete("deep/n"));
+  await stage.done(users.move("ada", "apac"));
+});
+
+test("a user's sequence numbers and residency outlast a move", async () => {
+  const stage = await stageOf(25);
+  const { client } = stage.client("us-west");
+  const users = client.homes("/users");
+  await stage.done(users.create("ada"));
+  const numbered = async () => {
+    const { path } = await stage.done(users.show("ada"));
+    return (await stage.done(client.create(`${path}/s-`, "", { sequential: true }))).path;
+  };
+  await numbered();
+  await stage.done(client.delete(await numbered()));
+  await stage.done(client.zones.put("/regions/us-west/homes", { residency: ["us-west"] }));
+  await expect(stage.done(users.move("ada", "apac"))).rejects.toThrow(/has none: give it one/);
+  await stage.done(client.zones.put("/regions/apac/homes", { residency: ["apac"] }));
+  await stage.done(users.move("ada", "apac"));
+  expect(await numbered()).toMatch(/^\/regions\/apac\/.*s-0000000002$/);
+});

@@ -26,22 +26,25 @@ export function encodeAccess(acl: AccessList | undefined): Encodable<IAccessList
 export function readAround(
   tree: Tree,
   { identities }: Reader,
-  { getAccess }: IRequest,
+  { getAccess, descendants }: IRequest,
   path: string,
 ): Encodable<IResponse> | undefined {
   const stat = tree.stat(path);
   if (stat === undefined) return undefined;
-  if (getAccess === undefined) return readCount(tree, path);
+  if (getAccess === undefined) return readCount(tree, path, descendants?.withBound === true);
   const acl = tree.accessOf(path);
   const shown = permits(acl, permission.admin, identities) ? acl : acl?.map(withoutProof);
   return { access: { access: encodeAccess(shown), stat: encodeStat(stat) } };
 }
 
 /** Counts a znode's descendants, unless groups keep some of them from this cluster. */
-function readCount(tree: Tree, path: string): Encodable<IResponse> {
+function readCount(tree: Tree, path: string, withBound: boolean): Encodable<IResponse> {
   const { zone: own } = tree.ownership(path);
   const gap = gapsBelow(tree.holding, path).find((zone) => isInGroup(own) || isInGroup(zone));
-  if (gap === undefined) return { count: { count: tree.countBelow(path) ?? 0 } };
+  if (gap === undefined) {
+    const bound = withBound ? tree.countBound(path) : undefined;
+    return { count: { count: tree.countBelow(path) ?? 0, bound } };
+  }
   const message = `${tree.cluster} does not store ${gap.prefix}: count each zone separately`;
   return { error: encodeRefusal({ code: "UNSUPPORTED", message }) };
 }

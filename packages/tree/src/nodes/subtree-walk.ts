@@ -22,6 +22,18 @@ export function countBelow(top: Znode): number {
   return count;
 }
 
+/** Counts the nodes of a subtree that have an access control list, a TTL or a session. */
+export function countBound(top: Znode): number {
+  let count = 0;
+  const visit = ({ acl, ttlMs, owner }: Znode): boolean => {
+    if ((acl ?? owner) !== undefined || ttlMs > 0) count += 1;
+    return true;
+  };
+  visit(top);
+  visitBelow(top, visit);
+  return count;
+}
+
 /** Returns the node at a path within `top`'s subtree, or its nearest existing ancestor. */
 export function nearestTo(top: Znode, path: string): Znode {
   let node = top;

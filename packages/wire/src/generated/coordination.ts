@@ -1706,6 +1706,8 @@ export function readEphemerals(r: Reader): IEphemerals {
 export interface IDescendants {
   /** Absolute path. */
   readonly path: string;
+  /** Whether to count the nodes that a copy of their values would not replace. */
+  readonly withBound: boolean;
 }
 /** Codec of Descendants. */
 export const Descendants: Codec<IDescendants> = codec(
@@ -1718,21 +1720,28 @@ export function writeDescendants(m: Encodable<IDescendants>, w: Writer): void {
   if (m.path !== undefined && m.path !== "") {
     w.string(10, m.path);
   }
+  if (m.withBound !== undefined && m.withBound !== false) {
+    w.bool(16, m.withBound);
+  }
 }
 
 export function readDescendants(r: Reader): IDescendants {
   let pathValue = "";
+  let withBoundValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         pathValue = readString(r);
         break;
+      case 16:
+        withBoundValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { path: pathValue };
+  return { path: pathValue, withBound: withBoundValue };
 }
 
 /** Replaces the data of a node. */
@@ -3802,6 +3811,11 @@ export function readPathsResult(r: Reader): IPathsResult {
 export interface ICountResult {
   /** The number of nodes. */
   readonly count: number;
+  /**
+   * With `with_bound`: how many of the node and its descendants have an access control list, a TTL
+   * or a session.
+   */
+  readonly bound: number;
 }
 /** Codec of CountResult. */
 export const CountResult: Codec<ICountResult> = codec(
@@ -3814,21 +3828,28 @@ export function writeCountResult(m: Encodable<ICountResult>, w: Writer): void {
   if (m.count !== undefined && m.count !== 0) {
     w.uint64(8, m.count);
   }
+  if (m.bound !== undefined && m.bound !== 0) {
+    w.uint64(16, m.bound);
+  }
 }
 
 export function readCountResult(r: Reader): ICountResult {
   let countValue = 0;
+  let boundValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 8:
         countValue = readUint64(r);
         break;
+      case 16:
+        boundValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { count: countValue };
+  return { count: countValue, bound: boundValue };
 }
 
 /** Result of Exists. */

@@ -324,7 +324,10 @@ function fillPathsResult(m: Encodable<IPathsResult>): IPathsResult {
 }
 
 function fillCountResult(m: Encodable<ICountResult>): ICountResult {
-  return { count: m.count === undefined ? 0 : integerWithin(m.count, 0, Infinity) };
+  return {
+    count: m.count === undefined ? 0 : integerWithin(m.count, 0, Infinity),
+    bound: m.bound === undefined ? 0 : integerWithin(m.bound, 0, Infinity),
+  };
 }
 
 function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
@@ -478,7 +481,7 @@ function fillEphemerals(m: Encodable<IEphemerals>): IEphemerals {
 }
 
 function fillDescendants(m: Encodable<IDescendants>): IDescendants {
-  return { path: m.path ?? "" };
+  return { path: m.path ?? "", withBound: m.withBound ?? false };
 }
 
 function fillDigestZone(m: Encodable<IDigestZone>): IDigestZone {

@@ -1741,7 +1741,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             },
             GetAccess: { fields: { path: { type: "string", id: 1 } } },
             Ephemerals: { fields: { prefix: { type: "string", id: 1 } } },
-            Descendants: { fields: { path: { type: "string", id: 1 } } },
+            Descendants: {
+              fields: {
+                path: { type: "string", id: 1 },
+                withBound: { type: "bool", id: 2, protoName: "with_bound" },
+              },
+            },
             SetData: {
               fields: {
                 path: { type: "string", id: 1 },
@@ -1980,7 +1985,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             PathsResult: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
-            CountResult: { fields: { count: { type: "uint64", id: 1 } } },
+            CountResult: {
+              fields: { count: { type: "uint64", id: 1 }, bound: { type: "uint64", id: 2 } },
+            },
             ExistsResult: { fields: { stat: { type: "Stat", id: 1 } } },
             ChildrenResult: {
               fields: {

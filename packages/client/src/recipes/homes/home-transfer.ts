@@ -1,6 +1,9 @@
+import { MeridianError } from "@meridian/wire";
+import type { Stat } from "../../operations/receipt.ts";
+import { draftRequest } from "../../operations/request.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
-import type { RecipeClient } from "../recipe-context.ts";
+import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { hasCode } from "../waiting/retry.ts";
 import type { Whereabouts } from "./home-entry.ts";
 
@@ -12,18 +15,48 @@ const portionMax = 100;
 const portionBytesMax = 512 * 1024;
 
 /**
+ * Refuses an entity that a copy of its values would rob of a protection or a lifetime.
+ * @throws {MeridianError} RESIDENCY_DENIED or BAD_ARGUMENTS.
+ */
+export async function checkMovable(
+  { router }: RecipeContext,
+  { data: path }: Whereabouts,
+  to: Whereabouts,
+  options: OperationOptions,
+): Promise<void> {
+  const [old, now] = [router.policyOf(path), router.policyOf(to.data)];
+  if (old.residency !== undefined && now.residency === undefined) {
+    const message = `${old.prefix} has a residency, and ${now.prefix} has none: give it one first`;
+    throw new MeridianError("RESIDENCY_DENIED", message);
+  }
+  const draft = () => ({ ...draftRequest(), descendants: { path, withBound: true } });
+  const reading = { ...options, path, consistency: "strict", maxStalenessMs: undefined } as const;
+  const bound = await router.read({ ...reading, draft }).then(
+    ({ response }) => response.count?.bound ?? 0,
+    // Another client has finished the move.
+    (error: unknown) => (hasCode(error, "NO_NODE") ? 0 : Promise.reject(error)),
+  );
+  if (bound === 0) return;
+  const found = `${path} has nodes with an ACL, a TTL or a session (${bound})`;
+  throw new MeridianError("BAD_ARGUMENTS", `${found}, which a move would lose: remove them first`);
+}
+
+/**
  * Copies an entity that is closed for writes to its new home, and opens it for writes there.
  * Several clients may do this concurrently, and each may stop at any point, because they only
  * create nodes, and only until the copy is opened.
  */
 export async function transfer(
-  client: RecipeClient,
+  context: RecipeContext,
   from: Whereabouts,
   to: Whereabouts,
   options: OperationOptions,
 ): Promise<void> {
+  const { client } = context;
   const { exists } = await client.exists(to.open, { ...options, consistency: "strict" });
   if (exists) return;
+  // A client that writes the paths directly does not heed the closing.
+  await checkMovable(context, from, to, options);
   await make(client, [{ kind: "create", path: to.filling, parents: true }], options);
   let portion: MultiOperation[] = [];
   let bytes = 0;
@@ -34,8 +67,12 @@ export async function transfer(
     const check = { kind: "check", path: to.filling } as const;
     return await make(client, [check, ...parts], options);
   };
-  for await (const { path, data } of nodesOf(client, from.data, "", options)) {
-    portion.push({ kind: "create", path: `${to.data}${path}`, data });
+  for await (const { path, data, stat } of nodesOf(client, from.data, "", options)) {
+    if (data.byteLength < (stat?.dataLength ?? 0))
+      throw new MeridianError("PERMISSION_DENIED", `the mover may not read ${from.data}${path}`);
+    // `cversion` counts each deleted child twice. The others use their numbers up again.
+    const sequenceStart = stat && Math.max(0, Math.ceil((stat.cversion - stat.numChildren) / 2));
+    portion.push({ kind: "create", path: `${to.data}${path}`, data, sequenceStart });
     bytes += data.byteLength + path.length;
     const isFull = portion.length === portionMax || bytes > portionBytesMax;
     // Another client may already have opened the copy.
@@ -63,6 +100,17 @@ async function make(
     return true;
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return false;
+    // Members of earlier releases cannot skip sequence numbers.
+    if (
+      hasCode(error, "UNSUPPORTED") &&
+      parts.some((it) => "sequenceStart" in it && it.sequenceStart)
+    ) {
+      return await make(
+        client,
+        parts.map((it) => ({ ...it, sequenceStart: 0 })),
+        options,
+      );
+    }
     if (!hasCode(error, "NODE_EXISTS")) throw error;
   }
   const [first, ...others] = parts;
@@ -95,14 +143,20 @@ async function* nodesOf(
   root: string,
   path: string,
   options: OperationOptions,
-): AsyncGenerator<{ readonly path: string; readonly data: Uint8Array }, void> {
+): AsyncGenerator<
+  { readonly path: string; readonly data: Uint8Array; readonly stat: Stat | undefined },
+  void
+> {
   const strict = { ...options, consistency: "strict" } as const;
-  if (path === "") yield { path, data: (await client.get(root, strict)).data };
+  if (path === "") {
+    const { data, stat } = await client.get(root, strict);
+    yield { path, data, stat };
+  }
   const how = { ...strict, withData: true, withStats: true };
   const { children } = await client.children(`${root}${path}`, how);
   for (const { name, data = new Uint8Array(0), stat } of children) {
     const below = `${path}/${name}`;
-    yield { path: below, data };
+    yield { path: below, data, stat };
     if ((stat?.numChildren ?? 0) > 0) yield* nodesOf(client, root, below, options);
   }
 }

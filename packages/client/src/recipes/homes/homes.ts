@@ -6,7 +6,7 @@ import type { RecipeContext } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { hasCode } from "../waiting/retry.ts";
 import { type HomeEntry, type Lookup, parseEntry, type Place, whereabouts } from "./home-entry.ts";
-import { transfer } from "./home-transfer.ts";
+import { checkMovable, transfer } from "./home-transfer.ts";
 import { type HomeDirectory, HomedEntity } from "./homed-entity.ts";
 
 /** Options for creating an entity. */
@@ -138,12 +138,14 @@ export class Homes implements HomeDirectory {
    * Moves an entity with its data. Writes block during the move. An interrupted move is completed
    * by the next call, or by the next client that writes to the entity.
    * @throws {MeridianError} NO_NODE if the entity does not exist; BAD_ARGUMENTS for an unknown
-   * region.
+   * region, or for nodes with an ACL, a TTL or a session; RESIDENCY_DENIED if the new home would
+   * lift a residency.
    */
   async move(id: string, region: string, options: OperationOptions = {}): Promise<void> {
     this.#checkRegion(region);
     const { client } = this.#context;
     const path = `${this.path}/${this.at(id).id}`;
+    const at = (place: Place) => whereabouts(this.path, id, place);
     for (;;) {
       const { text, stat } = await client.get(path, { ...options, consistency: "strict" });
       const entry = parseEntry(path, text);
@@ -152,6 +154,7 @@ export class Homes implements HomeDirectory {
       if (next === undefined && entry.home === region) return;
       const after: HomeEntry = next ?? { ...entry, next: this.#newPlace(region) };
       if (next !== undefined) await this.#fill(id, entry, next, options);
+      else await checkMovable(this.#context, at(entry), at(after.next ?? entry), options);
       try {
         await client.set(path, JSON.stringify(after), { ...options, version: stat.version });
       } catch (error) {
@@ -199,7 +202,7 @@ export class Homes implements HomeDirectory {
     } catch (error) {
       if (!hasCode(error, "NO_NODE")) throw error;
     }
-    await transfer(client, old, whereabouts(this.path, id, to), options);
+    await transfer(this.#context, old, whereabouts(this.path, id, to), options);
   }
 
   /** Deletes an obsolete copy. A failure is harmless. */
