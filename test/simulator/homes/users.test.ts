@@ -154,3 +154,22 @@ test("a user's sequence numbers and residency outlast a move", async () => {
   await stage.done(users.move("ada", "apac"));
   expect(await numbered()).toMatch(/^\/regions\/apac\/.*s-0000000002$/);
 });
+
+test("a user whose new home refuses the copy returns, and can be written", async () => {
+  const stage = await stageOf(26);
+  const { client } = stage.client("us-west");
+  const users = client.homes("/users");
+  const ada = await stage.done(users.create("ada"));
+  for (let count = 0; count < 10; count += 1) await stage.done(ada.create(`n${count}`, "kept"));
+  const quotas = JSON.stringify([{ path: "/regions/apac", nodesMax: 8 }]);
+  await stage.done(client.create("/meridian/quotas", quotas));
+  await stage.scene.run(1_000);
+  const move = stage.done(users.move("ada", "apac"));
+  await expect(move).rejects.toMatchObject({ code: "QUOTA_EXCEEDED" });
+  expect(await stage.done(users.show("ada"))).toMatchObject({
+    home: "us-west",
+    movingTo: undefined,
+  });
+  await stage.done(ada.set("n0", "later"));
+  expect((await stage.done(ada.get("n9"))).text).toBe("kept");
+});

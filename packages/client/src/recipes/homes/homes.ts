@@ -146,25 +146,45 @@ export class Homes implements HomeDirectory {
     const { client } = this.#context;
     const path = `${this.path}/${this.at(id).id}`;
     const at = (place: Place) => whereabouts(this.path, id, place);
+    let refusal: Error | undefined;
     for (;;) {
       const { text, stat } = await client.get(path, { ...options, consistency: "strict" });
       const entry = parseEntry(path, text);
       const { next } = entry;
       this.#remember(id, entry);
       if (next === undefined && entry.home === region) return;
-      const after: HomeEntry = next ?? { ...entry, next: this.#newPlace(region) };
-      if (next !== undefined) await this.#fill(id, entry, next, options);
-      else await checkMovable(this.#context, at(entry), at(after.next ?? entry), options);
-      try {
-        await client.set(path, JSON.stringify(after), { ...options, version: stat.version });
-      } catch (error) {
-        // Another client is also moving the entity, or this write's response was lost.
-        if (!hasCode(error, "BAD_VERSION", "UNKNOWN")) throw error;
-        if (hasCode(error, "UNKNOWN") && needsAcks(this.#context, path)) throw error;
+      const replace = (after: HomeEntry) => this.#replace(path, after, stat.version, options);
+      if (next === undefined) {
+        if (refusal !== undefined) throw refusal;
+        const place = this.#newPlace(region);
+        await checkMovable(this.#context, at(entry), at(place), options);
+        await replace({ ...entry, next: place });
         continue;
       }
-      // The old data must be deleted even if the caller cancels.
-      if (next !== undefined) await this.#clear(id, entry);
+      const failure = await this.#fill(id, entry, next, options);
+      refusal ??= failure;
+      // Another mover may close the old copy at any time, so the way back is a move too.
+      const after = failure ? { ...entry, next: this.#newPlace(entry.home) } : next;
+      // The obsolete copy must be deleted even if the caller cancels.
+      if (await replace(after)) await this.#clear(id, failure ? next : entry);
+    }
+  }
+
+  /** Writes a directory entry. Returns false if it must be read again. */
+  async #replace(
+    path: string,
+    entry: HomeEntry,
+    version: number,
+    options: OperationOptions,
+  ): Promise<boolean> {
+    try {
+      await this.#context.client.set(path, JSON.stringify(entry), { ...options, version });
+      return true;
+    } catch (error) {
+      // Another client is also moving the entity, or this write's response was lost.
+      if (!hasCode(error, "BAD_VERSION", "UNKNOWN")) throw error;
+      if (hasCode(error, "UNKNOWN") && needsAcks(this.#context, path)) throw error;
+      return false;
     }
   }
 
@@ -193,8 +213,16 @@ export class Homes implements HomeDirectory {
     return { id, home: entry.home, movingTo: entry.next?.home, path: data };
   }
 
-  /** Closes the entity for writes at its old home, and copies it to the new home. */
-  async #fill(id: string, from: Place, to: Place, options: OperationOptions): Promise<void> {
+  /**
+   * Closes the entity for writes at its old home, and copies it to the new home. Returns the error
+   * with which another region has refused the copy.
+   */
+  async #fill(
+    id: string,
+    from: Place,
+    to: Place,
+    options: OperationOptions,
+  ): Promise<Error | undefined> {
     const { client } = this.#context;
     const old = whereabouts(this.path, id, from);
     try {
@@ -202,7 +230,14 @@ export class Homes implements HomeDirectory {
     } catch (error) {
       if (!hasCode(error, "NO_NODE")) throw error;
     }
-    await transfer(this.#context, old, whereabouts(this.path, id, to), options);
+    try {
+      await transfer(this.#context, old, whereabouts(this.path, id, to), options);
+      return undefined;
+    } catch (error) {
+      const isRefused = hasCode(error, "QUOTA_EXCEEDED", "PERMISSION_DENIED", "RESIDENCY_DENIED");
+      if (!isRefused || to.home === from.home) throw error;
+      return error as MeridianError;
+    }
   }
 
   /** Deletes an obsolete copy. A failure is harmless. */
