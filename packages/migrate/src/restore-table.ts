@@ -49,11 +49,12 @@ export async function restoreTable(
   };
 }
 
-/** Returns the present zone in place of a saved one, if only the saved one merges writes. */
+/** Returns the present zone in place of a saved one that orders its writes less widely. */
 function keepingOrder(saved: ZoneSettings, present: Zones): ZoneSettings {
   const merges = (it: ZoneSettings) =>
     it.consistency === "eventual" || it.degraded === "provisional";
   const own = present.find(({ prefix }) => prefix === saved.prefix);
+  if (own?.consistency === "strict" && saved.consistency === "regional") return own;
   return own !== undefined && merges(saved) && !merges(own) ? own : saved;
 }
 

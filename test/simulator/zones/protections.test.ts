@@ -84,18 +84,19 @@ test("a node with a session or a TTL does not become a root", async () => {
   }
 });
 
-test.each([{ consistency: "eventual" }, { consistency: "strict", degraded: "provisional" }])(
-  "a restore does not let a zone merge writes again: %j",
-  async (zone) => {
-    const { client, done } = await staged(zone);
-    const { text } = await done(client.get(zonesPath));
-    const table = { path: zonesPath, data: btoa(text) };
-    const ordered = { consistency: "strict", degraded: "refuse" } as const;
-    await done(client.zones.put("/z", ordered));
-    await done(restoreBackup(client, { nodes: [table], table }, () => {}, 1));
-    expect(await done(client.zones.show("/z"))).toMatchObject(ordered);
-  },
-);
+test.each([
+  { consistency: "eventual" },
+  { consistency: "strict", degraded: "provisional" },
+  homeIn(a),
+])("a restore leaves a zone strict that was %j", async (zone) => {
+  const { client, done } = await staged(zone);
+  const { text } = await done(client.get(zonesPath));
+  const table = { path: zonesPath, data: btoa(text) };
+  const ordered = { consistency: "strict", degraded: "refuse" } as const;
+  await done(client.zones.put("/z", ordered));
+  await done(restoreBackup(client, { nodes: [table], table }, () => {}, 1));
+  expect(await done(client.zones.show("/z"))).toMatchObject(ordered);
+});
 
 test.each([
   ["set", '["a"]'],
