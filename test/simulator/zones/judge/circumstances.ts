@@ -60,13 +60,12 @@ export class Circumstances {
     return this.takeovers.some((it) => overlap(it, call) && (call.cluster ?? it.lost) === it.lost);
   }
 
-  /** Whether a home from which the plot was taken loses another zone. A token names no zone. */
+  /**
+   * Whether a fault may hide that a home from which the plot was taken is back. A token names no
+   * zone, so its position there then counts as lost.
+   */
   isLostAgain(call: Call): boolean {
-    const homes = this.takeovers.filter(({ toMs }) => toMs < call.fromMs).map(({ lost }) => lost);
-    const during = this.#rounds.filter(({ fault }) => fault !== undefined && overlap(fault, call));
-    return during
-      .flatMap(({ changes }) => changes)
-      .some((it) => it.way === "takeover" && homes.includes(it.lost));
+    return this.takeovers.some(({ toMs }) => toMs < call.fromMs) && this.hasFault(call);
   }
 
   /** Whether a fault may have sent a write to a region that merges it later. */
