@@ -308,3 +308,23 @@ test("a watch follows a zone that moves between groups and is removed at once", 
   // The first event brings the root's last state to a cluster that did not store it.
   expect(events).toEqual(["changed /global/z", "changed /global/z"]);
 });
+
+test("a client finds its own write when a zone has just become eventual", async () => {
+  const { done, run, link, at } = await staged(homeIn(b));
+  const client = at(a);
+  link(a, "global", { delayMs: 50 });
+  link(a, b, { delayMs: 400 });
+  await done(at(c).zones.put("/z", { consistency: "eventual" }));
+  const { receipt } = await done(client.create("/z/n"));
+  expect(receipt.servedBy.region).toBe(b);
+  await run(150);
+  await done(client.delete("/z/n"));
+});
+
+test("a write goes to the owner if its region has not heard of provisional writes", async () => {
+  const { done, run, link, at } = await staged(homeIn("global"));
+  link(b, "global", { cut: true });
+  await run(8_000);
+  await done(at(b).zones.put("/z", { degraded: "provisional" }));
+  expect((await done(at(b).create("/z/n"))).receipt.position.cluster).toBe("global");
+});

@@ -188,3 +188,53 @@ test("a watch ends at once if every region has copied one of its zones since", a
   await run(2_000);
   expect(events).toEqual(["COMPACTED"]);
 });
+
+test("a watch finds the one region that has the history of a widened zone", async () => {
+  for (const holder of [b, c]) {
+    const { client, done, run, at } = await staged({
+      consistency: "eventual",
+      residency: [holder],
+    });
+    const earlier = client.watch("/z", { recursive: true });
+    await run(2_000);
+    earlier.close();
+    await done(at(holder).create("/z/n"));
+    await done(client.zones.put("/z", { residency: "all" }));
+    await run(1_000);
+    const events = eventsOf(client.watch("/z", { recursive: true, from: earlier.token }));
+    await run(5_000);
+    expect(events).toEqual(["created /z/n"]);
+  }
+});
+
+test("a token outlasts any number of another zone's moves", async () => {
+  const { client, done, run, at } = await staged();
+  const path = `/regions/${a}/n`;
+  for (let count = 0; count < 600; count += 1) await done(at(c).set(`/regions/${c}`, ""));
+  await done(client.create(path));
+  const earlier = at(b).watch(path);
+  await run(2_000);
+  earlier.close();
+  await done(client.set(path, "missed"));
+  for (let count = 0; count < 18; count += 1) {
+    for (const home of [b, a]) await done(client.zones.move("/z", home));
+  }
+  const events = eventsOf(at(b).watch(path, { from: earlier.token }));
+  await run(2_000);
+  expect(events).toEqual([`changed ${path}`]);
+});
+
+test("a region with a late table does not pass the writes that are withheld from it", async () => {
+  const { client, done, run, link, at } = await staged();
+  const events = eventsOf(at(b).watch("/z", { recursive: true }));
+  await run(1_000);
+  link(b, "global", { cut: true });
+  await done(client.zones.put("/z", { residency: [a] }));
+  await run(500);
+  await done(client.create("/z/n"));
+  await done(client.set(`/regions/${a}`, "later"));
+  await run(6_000);
+  link(b, "global", { cut: false });
+  await run(12_000);
+  expect(events).toEqual(["created /z/n"]);
+});

@@ -6,7 +6,7 @@ import { passedOn } from "./route-errors.ts";
 import { originsOf, ownerOf, writeClusters } from "./route.ts";
 import type { OperationOptions, Pinned, RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
-import type { ZonePolicy } from "./zone-table.ts";
+import type { ZonePolicy, ZoneTable } from "./zone-table.ts";
 
 /** A write to an eventual zone. */
 export interface EventualWrite {
@@ -43,12 +43,21 @@ export class Failover {
   readonly #latest = new Map<string, string>();
   /** Cancels the pending check of each cluster that has open requests. */
   readonly #watched = new Map<string, () => void>();
+  /** The zones that have become eventual and are not written since, each with its last owner. */
+  readonly #lastOwners = new Map<string, string>();
+  #zones: ZoneTable;
   readonly #unlisten: readonly (() => void)[];
 
   constructor(context: RouterContext) {
     this.#context = context;
     const recall = (): void => this.#recall();
-    this.#unlisten = [context.health.listen(recall), context.listen(recall)];
+    const noteZones = (): void => this.#noteZones();
+    this.#unlisten = [
+      context.health.listen(recall),
+      context.listen(recall),
+      context.listen(noteZones),
+    ];
+    this.#zones = context.directory().zones;
   }
 
   /** The cluster that takes a write now: the first that may and is not lost, or else the owner. */
@@ -67,6 +76,7 @@ export class Failover {
 
   /** Whether a write can be sent at once. Otherwise it must go alone, after `prepare`. */
   isReady(policy: ZonePolicy, write: EventualWrite, cluster: string): boolean {
+    if (this.#lastOwners.has(policy.prefix)) return false;
     const latest = this.#latest.get(policy.prefix);
     if (latest === undefined) this.#latest.set(policy.prefix, cluster);
     else if (latest !== cluster) return false;
@@ -91,6 +101,7 @@ export class Failover {
       const message = `${write.path} is now written in ${cluster}: read its version there`;
       throw new MeridianError("STALE", message);
     }
+    if (this.#lastOwners.has(policy.prefix)) await this.#followLastOwner(policy, write, cluster);
     const latest = this.#latest.get(policy.prefix) ?? cluster;
     const canStay = this.#clustersOf(policy, write.request).includes(latest);
     // A region that returns must first have the client's writes, or it would merge the next ones
@@ -158,6 +169,30 @@ export class Failover {
   /** Stops watching. */
   close(): void {
     for (const stop of [...this.#unlisten, ...this.#watched.values()]) stop();
+  }
+
+  #noteZones(): void {
+    const directory = this.#context.directory();
+    const [old, { zones, regions }] = [this.#zones, directory];
+    if (old === zones) return;
+    this.#zones = zones;
+    const eventual = zones.zonesBelow("/", regions).filter((it) => it.consistency === "eventual");
+    const known = new Map(this.#lastOwners);
+    this.#lastOwners.clear();
+    for (const { prefix } of eventual) {
+      const before = old.policyOf(prefix);
+      const isNew = before.consistency !== "eventual";
+      const owner = isNew ? ownerOf(before, directory) : known.get(prefix);
+      if (owner !== undefined) this.#lastOwners.set(prefix, owner);
+    }
+  }
+
+  /** Lets a region receive what the client wrote at a zone's last owner, unless that is lost. */
+  async #followLastOwner(policy: ZonePolicy, write: EventualWrite, cluster: string): Promise<void> {
+    const origins = [this.#lastOwners.get(policy.prefix) ?? cluster, ...this.liveOrigins(policy)];
+    if (this.#lacks(cluster, this.#context.token.of(origins)))
+      await this.#catchUp(write, cluster, origins, returnMs);
+    this.#lastOwners.delete(policy.prefix);
   }
 
   /** The clusters that may take every part of a write. */

@@ -456,9 +456,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#isOver) return;
     this.#pipeline = undefined;
     this.#cancelReturn();
-    if (error.hint === copiedHint) {
-      this.#tooNew = [...new Set([...this.#tooNew, nameOf(this.#steps[this.#step]?.destination)])];
-      if (this.#isNewEverywhere) return void this.#context.learnZones().then(() => this.#giveUp());
+    const here = nameOf(this.#steps[this.#step]?.destination);
+    if (error.hint === copiedHint && !this.#tooNew.includes(here)) {
+      this.#noteTooNew(here);
+      return void this.#context.learnZones().then(() => this.#tryOthers());
     }
     const isTransient = transient.has(errorAt(this.#steps[this.#step], error).code);
     if (!isTransient && !this.#seeksHistory(error)) {
@@ -474,17 +475,25 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     this.#cancelRetry = runtime.after(delayMs, () => this.#subscribe());
   }
 
-  /** Whether no destination is left that may have the history. An edge copies its region. */
-  get #isNewEverywhere(): boolean {
-    return this.#steps.every(({ destination }) => {
-      return destination.kind === "edges" || this.#tooNew.includes(nameOf(destination));
+  /** Rules the present destination out. The nearest other region cannot speak for the rest. */
+  #noteTooNew(here: string | undefined): void {
+    if (here !== "elsewhere") this.#tooNew = [...this.#tooNew, here];
+    const { regions, region: own } = this.#directory;
+    this.#steps = this.#steps.flatMap((step) => {
+      if (step.destination.kind !== "elsewhere") return step;
+      const others = regions.filter((it) => it !== own);
+      return others.map((cluster) => ({ ...step, destination: { kind: "cluster", cluster } }));
     });
   }
 
-  /** Ends the watch, unless the present zones give it a destination that it has not tried. */
-  #giveUp(): void {
+  /** Turns to a destination that may have the history, or ends. An edge copies its region. */
+  #tryOthers(): void {
     if (this.#isOver || !this.#renewSteps()) return;
-    if (!this.#isNewEverywhere) return this.#subscribe();
+    const next = this.#steps.findIndex(({ destination }) => {
+      return destination.kind !== "edges" && !this.#tooNew.includes(nameOf(destination));
+    });
+    this.#step = next - 1;
+    if (next !== -1) return this.#subscribe();
     const why = `every region has copied a zone of ${this.path} since the watch's position`;
     this.#end(
       new MeridianError("COMPACTED", `${why}: read the data again, then start a new watch`),

@@ -14,7 +14,8 @@ import type { Replica } from "../replica.ts";
  * wait therefore also ends once this region's table proves to be at least as new as the writer's.
  *
  * If the zone has also returned to A, nothing in A's writes shows that, and A's position would pass
- * over those of B. So A names a table that its stream waits for.
+ * over those of B. So A names a table that its stream waits for. It does the same when a new
+ * residency makes it withhold writes.
  */
 export class EarlyWrites {
   readonly #origin: string;

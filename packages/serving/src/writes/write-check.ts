@@ -87,7 +87,10 @@ function takesProvisional(
   [first = path]: readonly string[],
 ): boolean {
   const { tree } = member;
-  const [group, same] = [groupOf(tree.ownership(path).zone), groupOf(tree.ownership(first).zone)];
+  const { zone } = tree.ownership(path);
+  // The client's table may be newer, and the client may still reach the owner.
+  if (zone.degraded !== "provisional") return false;
+  const [group, same] = [groupOf(zone), groupOf(tree.ownership(first).zone)];
   return group === same && tree.holding.has(path) && member.isCutOff?.(group) === true;
 }
 

@@ -3,6 +3,7 @@ import {
   isWithin,
   type Ownership,
   type Placement,
+  zonesPath,
   type ZoneTable,
 } from "@meridian/zones";
 import type { Position } from "../change.ts";
@@ -69,6 +70,11 @@ export class Handovers {
   #replaced: Replaced[] = [];
   /** The positions before which the owners are not known. */
   #start: readonly Position[] = [];
+  /** The positions since which placements have recorded every change, and the epoch at them. */
+  #placed: { readonly since: readonly Position[]; readonly epoch: number } = {
+    since: [],
+    epoch: 0,
+  };
   /** On an edge, the clusters that its region may be copying anew. Its own cursors never rewind. */
   readonly #awaited = new Set<string>();
   /** When this tree last ceased to store a zone, by the zone's root. */
@@ -85,6 +91,7 @@ export class Handovers {
     this.#replaced = [];
     this.#dropped.clear();
     this.#start = positions;
+    this.#placed = { since: positions, epoch: this.#tree.zones.placements.epoch };
   }
 
   /** Records that the tree has replaced a table at these positions. */
@@ -92,7 +99,7 @@ export class Handovers {
     if (changedPrefixes(zones, this.#tree.zones).length === 0) return;
     this.#replaced.unshift({ zones, positions });
     const [dropped] = this.#replaced.splice(replacedMax);
-    if (dropped !== undefined) this.#start = dropped.positions;
+    if (dropped !== undefined) this.#forget(dropped);
     const isListed = ({ path }: Unseen): boolean => zones.ownership(path).zone.prefix === path;
     for (const { prefix: path, home, moved } of zones.zones) {
       const hasLeft = moved !== undefined && this.#tree.zones.ownership(path).cluster !== home;
@@ -106,6 +113,19 @@ export class Handovers {
       if (moved === undefined || home === this.#tree.cluster) continue;
       if (zones.ownership(prefix).cluster !== home) this.#awaited.add(home);
     }
+  }
+
+  #forget({ zones, positions }: Replaced): void {
+    this.#start = positions;
+    const next = this.#oldest;
+    const [was, is] = [zones, next].map((it) => it.ownership(zonesPath).cluster);
+    const { epoch } = next.placements;
+    // After a restore, or with another keeper of the table, the epochs are of another history.
+    if (epoch <= zones.placements.epoch || was !== is) this.#placed = { since: positions, epoch };
+  }
+
+  get #oldest(): ZoneTable {
+    return this.#replaced.at(-1)?.zones ?? this.#tree.zones;
   }
 
   /** Records that the tree has ceased to store a zone at a local index. */
@@ -160,11 +180,10 @@ export class Handovers {
       now = old;
     }
     if (now.cluster === undefined) return;
-    yield {
-      from: undefined,
-      at: notBeforeMove(positionIn(this.#start, now.cluster), now),
-      followed: 0,
-    };
+    // The forgotten tables may have changed only other zones.
+    const isUnchanged = (this.#oldest.placementAt(path)?.epoch ?? 0) <= this.#placed.epoch;
+    const at = positionIn(isUnchanged ? this.#placed.since : this.#start, now.cluster);
+    yield { from: undefined, at: notBeforeMove(at, now), followed: 0 };
   }
 
   /** The last owner of an eventual path, and the tree's positions when it ceased to be that. */

@@ -790,7 +790,7 @@ export interface IBookmark {
   readonly recentChanges: IRecentChanges | undefined;
   /**
    * For a cluster: the epoch of a zone table that it needs before it passes `position`, because a
-   * range has since returned to the producer.
+   * range has since returned to the producer, or is withheld from a region.
    */
   readonly neededEpoch: number;
 }

@@ -1,6 +1,7 @@
 import { fenceOf, tokenAt } from "../home-move.ts";
 import { covers, overlap } from "../matcher.ts";
 import type { ChangedRange } from "../planner.ts";
+import { mayHold } from "../residency.ts";
 import { isRuledAlike, ZoneTable } from "../zone-table.ts";
 import type { Zone } from "../zone.ts";
 import type { Closure, LogPosition, Placement, Placements, RootState } from "./placement.ts";
@@ -28,7 +29,7 @@ export function nextPlacements(
   const epoch = old.placements.epoch + 1;
   const records = new Map(old.placements.ranges.map((it) => [it.prefix, it]));
   const paths = new Set(ranges.map(({ path }) => path));
-  let { returns } = old.placements;
+  const needed = { ...old.placements.returns };
   for (const range of ranges) {
     const { path, before, after } = range;
     const inner = old.placementsIn(path).filter(({ prefix }) => {
@@ -43,6 +44,7 @@ export function nextPlacements(
     const own = { ...inherited(old, path), epoch };
     if (before.cluster === after.cluster) {
       for (const it of [own, ...inner]) records.set(it.prefix, changed(it));
+      for (const writer of withholders(range)) needed[writer] = epoch;
       continue;
     }
     for (const { prefix } of inner) records.delete(prefix);
@@ -50,10 +52,19 @@ export function nextPlacements(
     records.set(path, changed(acquired(past, range, releases.get(path))));
     const formers = [before.zone.moved?.from, ...(past.released ?? []).map((it) => it.cluster)];
     if (after.cluster !== undefined && formers.includes(after.cluster))
-      returns = { ...returns, [after.cluster]: epoch - 1 };
+      needed[after.cluster] = Math.max(needed[after.cluster] ?? 0, epoch - 1);
   }
   const closed = old.placements.closed.filter((it) => !isConcerned(old, it, ranges));
+  const returns = Object.keys(needed).length > 0 ? needed : undefined;
   return bounded(now, { epoch, ranges: [...records.values()], closed, returns });
+}
+
+/**
+ * The writers that begin to withhold a range from a region. Under the old table, that region would
+ * pass their positions, and so take its copy for current.
+ */
+function withholders({ writers, losing, after }: ChangedRange): readonly string[] {
+  return losing.some((region) => !mayHold(after, region)) ? writers : [];
 }
 
 /** The offset that an entry newly asks for, as a restore's does; 0 if it asks for none. */

@@ -67,7 +67,10 @@ export interface Placements {
   readonly epoch: number;
   readonly ranges: readonly Placement[];
   readonly closed: readonly Closure[];
-  /** For each cluster to which a range has returned, the epoch of the last table before that. */
+  /**
+   * For a cluster, the epoch of a table that its mirrors need: the last one before a range returned
+   * to it, or one that withholds a range of it from a region.
+   */
   readonly returns?: Readonly<Record<string, number>> | undefined;
 }
 
