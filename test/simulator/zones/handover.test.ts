@@ -328,3 +328,18 @@ test("a write goes to the owner if its region has not heard of provisional write
   await done(at(b).zones.put("/z", { degraded: "provisional" }));
   expect((await done(at(b).create("/z/n"))).receipt.position.cluster).toBe("global");
 });
+
+test("a counter returns its value while the caller's region gains its zone", async () => {
+  const { client, done, run, link, at } = await staged({ consistency: "eventual", residency: [b] });
+  const counter = client.counter("/z/n");
+  await done(counter.add(1));
+  link(a, b, { delayMs: 500 });
+  const widened = at(c).zones.put("/z", { residency: "all" });
+  const sums: Promise<number>[] = [];
+  for (let count = 0; count < 40; count += 1) {
+    sums.push(client.counter("/z/n").add(1));
+    await run(1);
+  }
+  await done(widened);
+  expect(Math.max(...(await done(Promise.all(sums))))).toBe(41);
+});

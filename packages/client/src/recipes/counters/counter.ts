@@ -88,7 +88,11 @@ export class Counter extends Recipe<WriterContext> {
     if (!this.#isShared) return after ?? 0;
     try {
       const pinned = this.context.router.pinOf(this.path);
-      return await this.#sum({ ...next(), consistency: "regional", pinned });
+      return await this.#sum({ ...next(), consistency: "regional", pinned }).catch((error) => {
+        // The region has just gained or lost the zone. The token makes another show the update.
+        if (!hasCode(error, "STALE", "MOVED")) throw error;
+        return this.#sum({ ...next(), consistency: "regional" });
+      });
     } catch (cause) {
       const message = `${amount} was added to ${this.path}, but the new value cannot be read`;
       throw new MeridianError("UNKNOWN", message, { cause });
