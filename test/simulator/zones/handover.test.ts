@@ -343,3 +343,24 @@ test("a counter returns its value while the caller's region gains its zone", asy
   await done(widened);
   expect(Math.max(...(await done(Promise.all(sums))))).toBe(41);
 });
+
+test("a move ends no session whose node, created in doubt, has been deleted", async () => {
+  const { client, done, run, link } = await staged({ ...homeIn(a), acks: "all" });
+  const states: string[] = [];
+  client.onSession(({ state }) => states.push(state));
+  await done(
+    client
+      .lock("/z")
+      .acquire()
+      .then((held) => held.release()),
+  );
+  link(a, c, { cut: true });
+  const created = done(client.create("/z/n", "", { ephemeral: true }));
+  await expect(created).rejects.toMatchObject({ code: "UNKNOWN" });
+  link(a, c, { cut: false });
+  await run(10_000);
+  await done(client.delete("/z/n"));
+  await done(client.zones.move("/z", b));
+  await run(5_000);
+  expect(states).not.toContain("expired");
+});

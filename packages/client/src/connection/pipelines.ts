@@ -55,10 +55,7 @@ export class Pipelines {
       isWatching: () => this.#isWatching(),
       whyPaused: (path) => this.whyPaused(path),
       isVacated: (session) => this.#isVacated(cluster, session, moved !== undefined),
-      onDeleted: (path) => {
-        for (const { openSession } of [...this.sessions(), ...this.#moved.all()])
-          openSession?.owned.delete(path);
-      },
+      onDeleted: (path) => this.noteAbsent(path),
       // A write's response may arrive after the zone table that moves its zone.
       onEphemerals: (directories) => {
         const homes = directories.map((directory) => this.#homeOf(directory));
@@ -66,6 +63,12 @@ export class Pipelines {
           this.#followZones();
       },
     });
+  }
+
+  /** Records that no session has a node at a path, or a sequential one that begins so. */
+  noteAbsent(path: string): void {
+    for (const { openSession } of [...this.sessions(), ...this.#moved.all()])
+      openSession?.owned.delete(path);
   }
 
   /** Whether a session has followed a zone, and lives on elsewhere for each node that it owns. */

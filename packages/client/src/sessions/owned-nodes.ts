@@ -11,17 +11,20 @@ export class OwnedNodes {
 
   /** Records the answer to a write that creates ephemeral nodes. */
   add(request: IRequest, response: IResponse, error: MeridianError | undefined): void {
-    if (error?.code === "UNKNOWN") this.#paths = undefined;
-    if (error !== undefined) return;
+    if (error !== undefined && error.code !== "UNKNOWN") return;
     const results = response.multi?.parts ?? [response];
     for (const [at, { create }] of (request.multi?.operations ?? [request]).entries()) {
-      if (create !== undefined && isEphemeral(create.mode)) this.#note(results[at]?.node?.path);
+      if (create === undefined || !isEphemeral(create.mode)) continue;
+      // Without an outcome, a sequential node is known only by its name before the number.
+      this.#note(error === undefined ? results[at]?.node?.path : create.path);
     }
   }
 
   /** Records that a node was deleted. */
   delete(path: string): void {
-    this.#paths?.delete(path);
+    if (!this.#paths?.size) return;
+    this.#paths.delete(path);
+    this.#paths.delete(path.replace(/\d{10}$/, ""));
   }
 
   /** Whether every node is known to pass a test. */

@@ -144,6 +144,7 @@ export class Contender {
         throw error;
       });
       if (found !== undefined) return this.#own(found);
+      this.#context.pipelines.noteAbsent(`${this.#queue}/${mark}`);
     }
   }
 
