@@ -238,3 +238,20 @@ test("a region with a late table does not pass the writes that are withheld from
   await run(12_000);
   expect(events).toEqual(["created /z/n"]);
 });
+
+test("a watch leaves its group for a region that once did not mirror the zone", async () => {
+  const zone = { ...homeIn("red"), replicate: "all" } as const;
+  const { client, done, run } = await staged(zone, { groups: [groupIn("red", [b])] });
+  await done(client.zones.put("/z/in", {}));
+  await done(client.create("/z/in/early"));
+  for (const replicate of ["none", "all"] as const) {
+    await done(client.zones.put("/z/in", { replicate }));
+    await run(1_000);
+  }
+  const events = eventsOf(client.watch("/z", { recursive: true, consistency: "strict" }));
+  await run(3_000);
+  await done(client.zones.move("/z/in", "global"));
+  await done(client.create("/z/in/n"));
+  await run(6_000);
+  expect(events).toEqual(["created /z/in/n"]);
+});

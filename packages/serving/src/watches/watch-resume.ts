@@ -223,7 +223,9 @@ function skipsAbsence(
     tree.handovers.of(path).next().value ?? tree.handovers.sharingOf(path) ?? {};
   const isHandedOver = zones.placementAt(path)?.roots !== undefined && seen.has(former);
   const isMoved = isHandedOver || zones.ownership(path).zone.moved !== undefined;
-  const from = isMoved ? start : (seen.get(tree.cluster)?.index ?? 0);
+  // Under placements, so does the copy with which a mirror has regained a zone.
+  const unseen = zones.placements.epoch > 0 ? start : 0;
+  const from = isMoved ? start : (seen.get(tree.cluster)?.index ?? unseen);
   return tree.handovers.wasDropped(path, from, isRecursive(kind));
 }
 
