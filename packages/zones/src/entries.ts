@@ -29,7 +29,8 @@ export function settingsAt<Entry extends Prefixed>(
  * begins at `/users` or `/users/apac/ada`.
  */
 export function zoneAt(zones: readonly ZoneEntry[], path: string): ZoneEntry | undefined {
-  const zone = settingsAt(zones, path);
+  const written = settingsAt(zones, path);
+  const zone = written && withoutAsync(written);
   if (zone === undefined || zone.prefix === path) return zone;
   const isRoot = componentsOf(path) === componentsOf(zone.prefix) && !path.includes("//");
   return isRoot && zone.prefix !== "/" ? { ...zone, prefix: path } : undefined;
@@ -53,8 +54,14 @@ export function zonesRejoined(
   return zonesWith(others, above.prefix, { ...above, fence });
 }
 
+/** An entry may spell out the default of `acks`, which must not pass for a request of them. */
+function withoutAsync(entry: ZoneEntry): ZoneEntry {
+  const { acks, ...others } = entry;
+  return String(acks) === "async" ? others : entry;
+}
+
 function policyOf(zone: ZoneEntry): string {
-  return JSON.stringify({ ...zone, moved: undefined, fence: undefined });
+  return JSON.stringify({ ...withoutAsync(zone), moved: undefined, fence: undefined });
 }
 
 /** Returns the table with a prefix's entry replaced, or removed if `after` is undefined. */

@@ -251,3 +251,9 @@ test("a zone keeps its siblings until they are resolved", async () => {
   await run(1_000);
   await choose();
 });
+
+test("a move adds no mirror to a zone whose entry spells out that it has no acks", async () => {
+  const { client, done } = await staged({ ...homeIn(a), acks: "async", replicate: [b] });
+  await done(client.zones.move("/z", b));
+  expect(await done(client.zones.show("/z"))).toMatchObject({ replicate: [b] });
+});
