@@ -87,12 +87,7 @@ export class Counter extends Recipe<WriterContext> {
     const { after } = await this.#take((value) => value + amount, options);
     if (!this.#isShared) return after ?? 0;
     try {
-      const pinned = this.context.router.pinOf(this.path);
-      return await this.#sum({ ...next(), consistency: "regional", pinned }).catch((error) => {
-        // The region has just gained or lost the zone. The token makes another show the update.
-        if (!hasCode(error, "STALE", "MOVED")) throw error;
-        return this.#sum({ ...next(), consistency: "regional" });
-      });
+      return await this.#sumAfterUpdate(next);
     } catch (cause) {
       const message = `${amount} was added to ${this.path}, but the new value cannot be read`;
       throw new MeridianError("UNKNOWN", message, { cause });
@@ -173,6 +168,17 @@ export class Counter extends Recipe<WriterContext> {
     const { signal, deadlineMs = deadlineFactor * usualMs } = options;
     using limit = new WaitLimit(runtime, path, { signal, deadlineMs });
     return await line.take(step, limit.signal);
+  }
+
+  async #sumAfterUpdate(bounds: () => ReadOptions): Promise<number> {
+    try {
+      const pinned = this.context.router.pinOf(this.path);
+      return await this.#sum({ ...bounds(), consistency: "regional", pinned });
+    } catch (error) {
+      // The region has just gained or lost the zone. The token makes another show the update.
+      if (!hasCode(error, "STALE", "MOVED")) throw error;
+      return await this.#sum({ ...bounds(), consistency: "regional" });
+    }
   }
 
   async #sum(options: ReadOptions & Pinned): Promise<number> {
