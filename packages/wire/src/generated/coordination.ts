@@ -3816,6 +3816,8 @@ export interface ICountResult {
    * or a session.
    */
   readonly bound: number;
+  /** Whether `bound` was counted. Servers of earlier releases ignore `with_bound`. */
+  readonly hasBound: boolean;
 }
 /** Codec of CountResult. */
 export const CountResult: Codec<ICountResult> = codec(
@@ -3831,11 +3833,15 @@ export function writeCountResult(m: Encodable<ICountResult>, w: Writer): void {
   if (m.bound !== undefined && m.bound !== 0) {
     w.uint64(16, m.bound);
   }
+  if (m.hasBound !== undefined && m.hasBound !== false) {
+    w.bool(24, m.hasBound);
+  }
 }
 
 export function readCountResult(r: Reader): ICountResult {
   let countValue = 0;
   let boundValue = 0;
+  let hasBoundValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3845,11 +3851,14 @@ export function readCountResult(r: Reader): ICountResult {
       case 16:
         boundValue = readUint64(r);
         break;
+      case 24:
+        hasBoundValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { count: countValue, bound: boundValue };
+  return { count: countValue, bound: boundValue, hasBound: hasBoundValue };
 }
 
 /** Result of Exists. */

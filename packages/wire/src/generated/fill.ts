@@ -327,6 +327,7 @@ function fillCountResult(m: Encodable<ICountResult>): ICountResult {
   return {
     count: m.count === undefined ? 0 : integerWithin(m.count, 0, Infinity),
     bound: m.bound === undefined ? 0 : integerWithin(m.bound, 0, Infinity),
+    hasBound: m.hasBound ?? false,
   };
 }
 

@@ -1986,7 +1986,11 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             },
             PathsResult: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
             CountResult: {
-              fields: { count: { type: "uint64", id: 1 }, bound: { type: "uint64", id: 2 } },
+              fields: {
+                count: { type: "uint64", id: 1 },
+                bound: { type: "uint64", id: 2 },
+                hasBound: { type: "bool", id: 3, protoName: "has_bound" },
+              },
             },
             ExistsResult: { fields: { stat: { type: "Stat", id: 1 } } },
             ChildrenResult: {

@@ -15,14 +15,16 @@ const portionMax = 100;
 const portionBytesMax = 512 * 1024;
 
 /**
- * Refuses an entity that a copy of its values would rob of a protection or a lifetime.
- * @throws {MeridianError} RESIDENCY_DENIED or BAD_ARGUMENTS.
+ * Refuses an entity that a copy of its values would rob of a protection or a lifetime. A
+ * server of an earlier release cannot tell, so no move begins there, but one that `isBegun` ends.
+ * @throws {MeridianError} RESIDENCY_DENIED, BAD_ARGUMENTS or UNSUPPORTED.
  */
 export async function checkMovable(
   { router }: RecipeContext,
   { data: path }: Whereabouts,
   to: Whereabouts,
   options: OperationOptions,
+  isBegun: boolean = false,
 ): Promise<void> {
   const [old, now] = [router.policyOf(path), router.policyOf(to.data)];
   if (old.residency !== undefined && now.residency === undefined) {
@@ -31,11 +33,16 @@ export async function checkMovable(
   }
   const draft = () => ({ ...draftRequest(), descendants: { path, withBound: true } });
   const reading = { ...options, path, consistency: "strict", maxStalenessMs: undefined } as const;
-  const bound = await router.read({ ...reading, draft }).then(
-    ({ response }) => response.count?.bound ?? 0,
+  const count = await router.read({ ...reading, draft }).then(
+    ({ response }) => response.count,
     // Another client has finished the move.
-    (error: unknown) => (hasCode(error, "NO_NODE") ? 0 : Promise.reject(error)),
+    (error: unknown) => (hasCode(error, "NO_NODE") ? undefined : Promise.reject(error)),
   );
+  if (count?.hasBound === false && !isBegun) {
+    const message = `the server of ${path} cannot tell what a move would lose: upgrade it first`;
+    throw new MeridianError("UNSUPPORTED", message);
+  }
+  const { bound = 0 } = count ?? {};
   if (bound === 0) return;
   const found = `${path} has nodes with an ACL, a TTL or a session (${bound})`;
   throw new MeridianError("BAD_ARGUMENTS", `${found}, which a move would lose: remove them first`);
@@ -56,7 +63,7 @@ export async function transfer(
   const { exists } = await client.exists(to.open, { ...options, consistency: "strict" });
   if (exists) return;
   // A client that writes the paths directly does not heed the closing.
-  await checkMovable(context, from, to, options);
+  await checkMovable(context, from, to, options, true);
   await make(client, [{ kind: "create", path: to.filling, parents: true }], options);
   let portion: MultiOperation[] = [];
   let bytes = 0;

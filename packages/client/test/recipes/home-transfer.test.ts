@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import type { RecipeContext } from "../../src/recipes/recipe-context.ts";
+import { whereabouts } from "../../src/recipes/homes/home-entry.ts";
+import { checkMovable } from "../../src/recipes/homes/home-transfer.ts";
+
+const from = whereabouts("/users", "ada", { home: "eu-west", key: "a" });
+const to = whereabouts("/users", "ada", { home: "apac", key: "b" });
+
+function answering(count: object): RecipeContext {
+  const router = { policyOf: () => ({}), read: () => Promise.resolve({ response: { count } }) };
+  return { router } as unknown as RecipeContext;
+}
+
+test("no move begins at a server that cannot count what it would lose, but one ends", async () => {
+  const older = answering({ count: 3, bound: 0, hasBound: false });
+  await expect(checkMovable(older, from, to, {})).rejects.toMatchObject({ code: "UNSUPPORTED" });
+  await expect(checkMovable(older, from, to, {}, true)).resolves.toBeUndefined();
+  const current = answering({ count: 3, bound: 0, hasBound: true });
+  await expect(checkMovable(current, from, to, {})).resolves.toBeUndefined();
+});
