@@ -1,3 +1,4 @@
+import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
 import type { RecipeContext } from "../../src/recipes/recipe-context.ts";
 import { whereabouts } from "../../src/recipes/homes/home-entry.ts";
@@ -6,9 +7,10 @@ import { checkMovable } from "../../src/recipes/homes/home-transfer.ts";
 const from = whereabouts("/users", "ada", { home: "eu-west", key: "a" });
 const to = whereabouts("/users", "ada", { home: "apac", key: "b" });
 
-function answering(count: object): RecipeContext {
+function answering(count: object, code: "NO_NODE" | "UNSUPPORTED" = "NO_NODE"): RecipeContext {
+  const client = { multi: () => Promise.reject(new MeridianError(code, "refused")) };
   const router = { policyOf: () => ({}), read: () => Promise.resolve({ response: { count } }) };
-  return { router } as unknown as RecipeContext;
+  return { router, client } as unknown as RecipeContext;
 }
 
 test("no move begins at a server that cannot count what it would lose, but one ends", async () => {
@@ -17,4 +19,11 @@ test("no move begins at a server that cannot count what it would lose, but one e
   await expect(checkMovable(older, from, to, {}, true)).resolves.toBeUndefined();
   const current = answering({ count: 3, bound: 0, hasBound: true });
   await expect(checkMovable(current, from, to, {})).resolves.toBeUndefined();
+});
+
+test("no move begins while sequence numbers would repeat at the new home", async () => {
+  const upgrading = answering({ count: 3, bound: 0, hasBound: true }, "UNSUPPORTED");
+  const refusal = { code: "UNSUPPORTED" };
+  await expect(checkMovable(upgrading, from, to, {})).rejects.toMatchObject(refusal);
+  await expect(checkMovable(upgrading, from, to, {}, true)).resolves.toBeUndefined();
 });

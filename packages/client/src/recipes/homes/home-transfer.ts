@@ -20,7 +20,7 @@ const portionBytesMax = 512 * 1024;
  * @throws {MeridianError} RESIDENCY_DENIED, BAD_ARGUMENTS or UNSUPPORTED.
  */
 export async function checkMovable(
-  { router }: RecipeContext,
+  { router, client }: RecipeContext,
   { data: path }: Whereabouts,
   to: Whereabouts,
   options: OperationOptions,
@@ -43,9 +43,28 @@ export async function checkMovable(
     throw new MeridianError("UNSUPPORTED", message);
   }
   const { bound = 0 } = count ?? {};
-  if (bound === 0) return;
-  const found = `${path} has nodes with an ACL, a TTL or a session (${bound})`;
-  throw new MeridianError("BAD_ARGUMENTS", `${found}, which a move would lose: remove them first`);
+  if (bound > 0) {
+    const found = `${path} has nodes with an ACL, a TTL or a session (${bound})`;
+    const message = `${found}, which a move would lose: remove them first`;
+    throw new MeridianError("BAD_ARGUMENTS", message);
+  }
+  if (!isBegun) await checkSequencesGoOn(client, to, options);
+}
+
+/** Refuses a new home at which sequence numbers would begin again, as before `fleet finalize`. */
+async function checkSequencesGoOn(
+  client: RecipeClient,
+  { filling: path }: Whereabouts,
+  options: OperationOptions,
+): Promise<void> {
+  // No node satisfies both operations, so this writes nothing.
+  const trial: readonly MultiOperation[] = [
+    { kind: "check", path },
+    { kind: "create", path, sequenceStart: 1 },
+  ];
+  await client.multi(trial, options).catch((error: unknown) => {
+    if (!hasCode(error, "NO_NODE")) throw error;
+  });
 }
 
 /**
@@ -107,7 +126,7 @@ async function make(
     return true;
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return false;
-    // Members of earlier releases cannot skip sequence numbers.
+    // An earlier release began this move, and its members cannot skip sequence numbers.
     if (
       hasCode(error, "UNSUPPORTED") &&
       parts.some((it) => "sequenceStart" in it && it.sequenceStart)

@@ -139,7 +139,7 @@ export class Homes implements HomeDirectory {
    * by the next call, or by the next client that writes to the entity.
    * @throws {MeridianError} NO_NODE if the entity does not exist; BAD_ARGUMENTS for an unknown
    * region, or for nodes with an ACL, a TTL or a session; RESIDENCY_DENIED if the new home would
-   * lift a residency.
+   * lift a residency; UNSUPPORTED during an upgrade that is not finalized.
    */
   async move(id: string, region: string, options: OperationOptions = {}): Promise<void> {
     this.#checkRegion(region);
