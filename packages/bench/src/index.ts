@@ -19,3 +19,4 @@ export { runLoad, type LoadProgress, type LoadRunResult } from "./run/load-run.t
 export { type Mix, parseMix } from "./run/mix.ts";
 export { startersOf } from "./starters.ts";
 export type { Starter, SystemName } from "./system.ts";
+export { builtRouter, PacketNetwork, whyNoPacketNetwork } from "./wan/packet-network.ts";

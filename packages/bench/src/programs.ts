@@ -10,6 +10,10 @@ export const programs = {
   sessionHolder: "dist/trials/session-holder.js",
   floorServer: "dist/floor/server.js",
   floorLoader: "dist/floor/loader.js",
+  wanModule: "src/wan/go.mod",
+  wanMain: "src/wan/main.go",
+  wanLink: "src/wan/link.go",
+  wanSite: "src/wan/site.go",
 } as const;
 
 /** Returns a program's path: in this package, or beside the bundle of a packed command. */

@@ -1,0 +1,5 @@
+module meridian.bench/wan
+
+go 1.26.0
+
+tool meridian.bench/wan
