@@ -9,9 +9,28 @@ export {
 } from "./peers/zookeeper-programs.ts";
 export { configText } from "./peers/zookeeper-settings.ts";
 export { programs } from "./programs.ts";
+export { compareRegions, missingForRegions } from "./regions/comparison.ts";
+export { type Column, columns as regionColumns } from "./regions/deployment.ts";
+export {
+  regionCaveatsOf,
+  regionCellsOf,
+  regionMarkdownOf,
+  regionMarkers,
+  type RegionReport,
+} from "./regions/report.ts";
+export { regionRows } from "./regions/rows.ts";
 export { caveatsOf } from "./report/caveats.ts";
 export { cellsOf, columnsOf, figure } from "./report/figure.ts";
-export { beginMarker, embed, endMarker, hasMarkers, markdownOf } from "./report/markdown.ts";
+export {
+  beginMarker,
+  embed,
+  endMarker,
+  hasMarkers,
+  isMarked,
+  type Markers,
+  markdownOf,
+  replaceMarked,
+} from "./report/markdown.ts";
 export { reportOf, type Report } from "./report/report.ts";
 export type { Row } from "./row.ts";
 export { rows } from "./rows.ts";

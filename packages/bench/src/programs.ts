@@ -10,6 +10,7 @@ export const programs = {
   sessionHolder: "dist/trials/session-holder.js",
   floorServer: "dist/floor/server.js",
   floorLoader: "dist/floor/loader.js",
+  regionsLoader: "dist/regions/loader.js",
   wanModule: "src/wan/go.mod",
   wanMain: "src/wan/main.go",
   wanLink: "src/wan/link.go",

@@ -40,3 +40,8 @@ export async function until<T>(
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   await sleep(Math.max(0, ms), undefined, { signal });
 }
+
+/** Reads the machine's monotonic clock, which all its processes share. */
+export function machineMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
+}

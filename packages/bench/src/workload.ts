@@ -53,6 +53,8 @@ export interface LoadResult {
   readonly processorMs: number;
   /** Longest time without a successful response on any connection. */
   readonly longestGapMs: number;
+  /** When events happened, on the machine's monotonic clock, if two processes share the work. */
+  readonly timesMs?: readonly number[];
 }
 
 /** Percentiles of latencies, in microseconds. */

@@ -69,7 +69,8 @@ export async function createKeys(clients: readonly Meridian[], plan: MeridianPla
   });
 }
 
-function unlessExists(error: MeridianError): void {
+/** Rethrows every error but NODE_EXISTS. */
+export function unlessExists(error: MeridianError): void {
   if (error.code !== "NODE_EXISTS") throw error;
 }
 

@@ -35,7 +35,7 @@ export function fanOut(
 }
 
 /** Starts a watch. Resolves when the server confirms it. */
-function watch(client: EtcdClient, request: Buffer, onEvent: () => void): Promise<void> {
+export function watch(client: EtcdClient, request: Buffer, onEvent: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const send = client.stream(methods.watch, (message) => {
       const { isCreated, isCanceled, events } = watchNewsOf(message);

@@ -11,6 +11,7 @@ export const methods = {
   unlock: "/v3lockpb.Lock/Unlock",
   status: "/etcdserverpb.Maintenance/Status",
   hash: "/etcdserverpb.Maintenance/Hash",
+  moveLeader: "/etcdserverpb.Maintenance/MoveLeader",
 } as const;
 
 /** The subset of etcd's message fields that the benchmark sends or reads. */
@@ -30,6 +31,7 @@ const { root } = protobuf.parse(
   message Lock { bytes name = 1; int64 lease = 2; }
   message Locked { bytes key = 2; }
   message Unlock { bytes key = 1; }
+  message Move { uint64 target = 1; }
   message Status { Header header = 1; string version = 2; uint64 leader = 4; }
   `,
 );
@@ -120,6 +122,12 @@ export function statusOf(message: Buffer): EtcdStatus {
   }>("Status", message);
   const isLed = String(leader) !== "0";
   return { version, leads: isLed && String(leader) === String(header?.memberId), isLed };
+}
+
+/** Encodes a `MoveLeaderRequest` in favour of the server that sent a `StatusResponse`. */
+export function moveLeaderRequest(status: Buffer): Buffer {
+  const { header } = decode<{ header: { memberId: unknown } }>("Status", status);
+  return encode("Move", { target: header.memberId });
 }
 
 function encode(type: string, message: object): Buffer {

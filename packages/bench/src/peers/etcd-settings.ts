@@ -16,24 +16,34 @@ export function etcdPorts(basePort: number, place: number): EtcdPorts {
   return { client, peer: client + 1 };
 }
 
-/** Returns the arguments of one of `servers` voters. All other settings keep their defaults. */
+/**
+ * Returns the arguments of one of `servers` voters, which are on loopback unless `hosts` has their
+ * IP addresses. All other settings keep their defaults.
+ */
 export function etcdArguments(
-  options: { readonly basePort: number; readonly place: number; readonly servers: number },
+  options: {
+    readonly basePort: number;
+    readonly place: number;
+    readonly servers: number;
+    readonly hosts?: readonly string[];
+  },
   data: string,
 ): readonly string[] {
-  const { basePort, place, servers } = options;
+  const { basePort, place, servers, hosts } = options;
+  const urlOf = (index: number, port: number): string =>
+    `http://${hosts?.[index] ?? "127.0.0.1"}:${port}`;
   const nameOf = (index: number): string => `etcd-${index + 1}`;
   const { client, peer } = etcdPorts(basePort, place);
   const members = Array.from({ length: servers }, (_, index) => {
-    return `${nameOf(index)}=http://127.0.0.1:${etcdPorts(basePort, index).peer}`;
+    return `${nameOf(index)}=${urlOf(index, etcdPorts(basePort, index).peer)}`;
   });
   const settings = {
     name: nameOf(place),
     "data-dir": data,
-    "listen-client-urls": `http://127.0.0.1:${client}`,
-    "advertise-client-urls": `http://127.0.0.1:${client}`,
-    "listen-peer-urls": `http://127.0.0.1:${peer}`,
-    "initial-advertise-peer-urls": `http://127.0.0.1:${peer}`,
+    "listen-client-urls": urlOf(place, client),
+    "advertise-client-urls": urlOf(place, client),
+    "listen-peer-urls": urlOf(place, peer),
+    "initial-advertise-peer-urls": urlOf(place, peer),
     "initial-cluster": members.join(","),
     "initial-cluster-token": `meridian-bench-${basePort}`,
     "quota-backend-bytes": String(quotaBytes),

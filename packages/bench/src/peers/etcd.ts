@@ -87,7 +87,7 @@ class EtcdSystem implements System {
     const request = putRequest("/writable", Buffer.alloc(1));
     await until({ what: "etcd accepts a write", deadlineMs: readyMs, signal }, async () => {
       for (const { address } of running) {
-        if ((await ask(address, methods.put, request)) !== undefined) return true;
+        if ((await askEtcd(address, methods.put, request)) !== undefined) return true;
       }
       return undefined;
     });
@@ -114,19 +114,23 @@ class EtcdSystem implements System {
   async #settle(): Promise<void> {
     for (const { address } of this.servers) {
       for (let commit = 0; commit < commitsToForget; commit += 1) {
-        await ask(address, methods.hash, nothing);
+        await askEtcd(address, methods.hash, nothing);
       }
     }
   }
 }
 
 async function statusAt(address: string): Promise<EtcdStatus | undefined> {
-  const answer = await ask(address, methods.status, nothing);
+  const answer = await askEtcd(address, methods.status, nothing);
   return answer === undefined ? undefined : statusOf(answer);
 }
 
 /** Calls a method on a new connection. Returns undefined if it is refused, lost or times out. */
-async function ask(address: string, method: string, message: Buffer): Promise<Buffer | undefined> {
+export async function askEtcd(
+  address: string,
+  method: string,
+  message: Buffer,
+): Promise<Buffer | undefined> {
   try {
     const connection = await GrpcConnection.connect(address);
     // Closing the connection fails the pending call.

@@ -7,22 +7,35 @@ const timeoutMs = 30_000;
 const pingMs = 10_000;
 
 /** Protocol constants: `ZooDefs.OpCode`, and the `xid` values of unsolicited messages. */
-const codes = { setData: 5, ping: 11, addWatch: 106 } as const;
+const codes = {
+  create: 1,
+  delete: 2,
+  getData: 4,
+  setData: 5,
+  getChildren: 8,
+  ping: 11,
+  addWatch: 106,
+} as const;
 const eventXid = -1;
 const pingXid = -2;
 /** `AddWatchMode.PERSISTENT`: a persistent, non-recursive watch. */
 const persistent = 0;
 const anyVersion = -1;
+/** Flags of `CreateMode`. */
+const modes = { persistent: 0, "ephemeral-sequential": 3 } as const;
+const allPermissions = 31;
+const nodeExists = -110;
+const noWatch = Buffer.alloc(1);
 
 /**
  * A ZooKeeper session on a raw connection, which implements just enough of the protocol for
- * watches. The Java client needs two threads per session, which does not scale to ten thousand
- * sessions.
+ * reads, writes, locks and watches. The Java client needs two threads per session, which does not
+ * scale to ten thousand sessions. Requests reject if the server refuses or the connection ends.
  */
 export class ZookeeperSession {
   readonly #socket: Socket;
   readonly #onEvent: () => void;
-  readonly #onAnswer = new Map<number, (code: number) => void>();
+  readonly #onAnswer = new Map<number, (reply: Buffer | undefined) => void>();
   readonly #pinging: NodeJS.Timeout;
   #rest: Buffer = Buffer.alloc(0);
   #onOpen: (() => void) | undefined;
@@ -35,7 +48,10 @@ export class ZookeeperSession {
     socket.setNoDelay(true);
     socket.on("data", (bytes: Buffer) => this.#onData(bytes));
     this.#pinging = setInterval(() => this.#send(request(pingXid, codes.ping)), pingMs);
-    socket.once("close", () => clearInterval(this.#pinging));
+    socket.once("close", () => {
+      clearInterval(this.#pinging);
+      for (const answered of this.#onAnswer.values()) answered(undefined);
+    });
     this.#send(helloMessage());
   }
 
@@ -45,6 +61,7 @@ export class ZookeeperSession {
     return new Promise((resolve, reject) => {
       const socket = connect({ host, port: Number(port) });
       socket.once("error", reject);
+      socket.once("close", () => reject(new Error(`${address} closed the connection`)));
       socket.once("connect", () => {
         const session = new ZookeeperSession(socket, onEvent, () => resolve(session));
         socket.once("close", onLost);
@@ -52,24 +69,52 @@ export class ZookeeperSession {
     });
   }
 
-  /** Watches a node's data until the session ends. Rejects if the server refuses. */
-  watch(path: string): Promise<void> {
-    return this.#ask(codes.addWatch, bufferOf(path), int32(persistent));
+  /** Watches a node's data until the session ends. */
+  async watch(path: string): Promise<void> {
+    await this.#ask(codes.addWatch, [bufferOf(path), int32(persistent)]);
   }
 
-  /** Replaces a node's data. Rejects if the server refuses. */
-  setData(path: string, data: Buffer): Promise<void> {
-    return this.#ask(codes.setData, bufferOf(path), bufferOf(data), int32(anyVersion));
+  /** Creates a node that is open to all, unless it exists. Returns its path. */
+  async create(path: string, data: Buffer, mode: keyof typeof modes): Promise<string> {
+    const acl = [int32(1), int32(allPermissions), bufferOf("world"), bufferOf("anyone")];
+    const fields = [bufferOf(path), bufferOf(data), ...acl, int32(modes[mode])];
+    const body = await this.#ask(codes.create, fields, nodeExists);
+    return body.length === 0 ? path : body.toString("utf8", lengthBytes);
   }
 
-  #ask(code: number, ...fields: readonly Buffer[]): Promise<void> {
+  /** Deletes a node. */
+  async delete(path: string): Promise<void> {
+    await this.#ask(codes.delete, [bufferOf(path), int32(anyVersion)]);
+  }
+
+  /** Reads a node's data, and discards it. */
+  async getData(path: string): Promise<void> {
+    await this.#ask(codes.getData, [bufferOf(path), noWatch]);
+  }
+
+  /** Replaces a node's data. */
+  async setData(path: string, data: Buffer): Promise<void> {
+    await this.#ask(codes.setData, [bufferOf(path), bufferOf(data), int32(anyVersion)]);
+  }
+
+  /** Lists a node's children, and returns their number. */
+  async countChildren(path: string): Promise<number> {
+    return (await this.#ask(codes.getChildren, [bufferOf(path), noWatch])).readInt32BE(0);
+  }
+
+  /** Resolves with the body of the reply, if that has no error or the tolerated one. */
+  #ask(code: number, fields: readonly Buffer[], tolerated = 0): Promise<Buffer> {
     this.#xid += 1;
     const xid = this.#xid;
     return new Promise((resolve, reject) => {
-      this.#onAnswer.set(xid, (error) => {
-        if (error === 0) resolve();
+      const answered = (reply: Buffer | undefined): void => {
+        const error = reply?.readInt32BE(headerBytes - lengthBytes);
+        if (reply === undefined) reject(new Error("the ZooKeeper connection was lost"));
+        else if (error === 0 || error === tolerated) resolve(reply.subarray(headerBytes));
         else reject(new Error(`ZooKeeper rejected request ${code} with error ${error}`));
-      });
+      };
+      if (this.#socket.destroyed) answered(undefined);
+      else this.#onAnswer.set(xid, answered);
       this.#send(request(xid, code, ...fields));
     });
   }
@@ -100,7 +145,7 @@ export class ZookeeperSession {
     if (xid === eventXid) this.#onEvent();
     const answered = this.#onAnswer.get(xid);
     this.#onAnswer.delete(xid);
-    answered?.(message.readInt32BE(headerBytes - lengthBytes));
+    answered?.(message);
   }
 }
 

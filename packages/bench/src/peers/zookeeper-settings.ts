@@ -20,11 +20,13 @@ export function portsOf(basePort: number, place: number): ZookeeperPorts {
 }
 
 /**
- * Returns the configuration file of one of `servers` voters. Other settings keep their defaults.
+ * Returns the configuration file of one of `servers` voters on loopback. Settings that
+ * `overrides` does not name keep their defaults.
  */
 export function zookeeperConfig(
   options: { readonly basePort: number; readonly place: number; readonly servers: number },
   data: string,
+  overrides: Readonly<Record<string, string | number>> = {},
 ): string {
   const { basePort, place, servers } = options;
   const members = Array.from({ length: servers }, (_, index) => {
@@ -44,6 +46,7 @@ export function zookeeperConfig(
     // The admin server would need a port of its own.
     "admin.enableServer": false,
     ...Object.fromEntries(members),
+    ...overrides,
   };
   return configText(settings);
 }

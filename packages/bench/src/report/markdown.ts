@@ -46,18 +46,28 @@ export function hasMarkers(text: string): boolean {
 /** Replaces the tables between the markers in a Markdown text. Returns undefined if it has none. */
 export function embed(text: string, report: Report): string | undefined {
   if (!hasMarkers(text)) return undefined;
-  const newline = text.includes("\r\n") ? "\r\n" : "\n";
-  let page = text;
-  for (const { begin, end, render } of places.filter((place) => isMarked(text, place))) {
-    const before = page.slice(0, page.indexOf(begin) + begin.length);
-    const table = `\n\n${render(report)}\n`.replaceAll("\n", newline);
-    page = `${before}${table}${page.slice(page.indexOf(end))}`;
-  }
-  return page;
+  return places
+    .filter((place) => isMarked(text, place))
+    .reduce((page, place) => replaceMarked(page, place, place.render(report)), text);
 }
 
-function isMarked(text: string, { begin, end }: { begin: string; end: string }): boolean {
+/** The lines between which a Markdown file holds a generated table. */
+export interface Markers {
+  readonly begin: string;
+  readonly end: string;
+}
+
+/** Whether a Markdown text has both markers, in order. */
+export function isMarked(text: string, { begin, end }: Markers): boolean {
   return text.includes(begin) && text.indexOf(begin) < text.indexOf(end);
+}
+
+/** Replaces what lies between two markers, which the text must have. Keeps its line endings. */
+export function replaceMarked(text: string, { begin, end }: Markers, markdown: string): string {
+  const newline = text.includes("\r\n") ? "\r\n" : "\n";
+  const before = text.slice(0, text.indexOf(begin) + begin.length);
+  const table = `\n\n${markdown}\n`.replaceAll("\n", newline);
+  return `${before}${table}${text.slice(text.indexOf(end))}`;
 }
 
 /** Renders the summary table, which omits the floor and the goals. */
@@ -77,7 +87,13 @@ function labelOf({ title, unit }: ReportRow): string {
 }
 
 /** Describes in one paragraph how and where the figures were measured. */
-function originOf({ machine, date, rounds, seconds, versions }: Report): string {
+export function originOf({
+  machine,
+  date,
+  rounds,
+  seconds,
+  versions,
+}: Pick<Report, "machine" | "date" | "rounds" | "seconds" | "versions">): string {
   const { processor, cores, memoryBytes, system } = machine;
   const systems = Object.entries(versions)
     .filter(([name]) => name !== "floor")
@@ -92,7 +108,7 @@ function originOf({ machine, date, rounds, seconds, versions }: Report): string 
 }
 
 /** Wraps text at spaces to at most `columnsMax` columns. */
-function wrapped(parts: readonly string[]): string {
+export function wrapped(parts: readonly string[]): string {
   const lines: string[] = [];
   for (const word of parts.join(" ").split(" ")) {
     const line = lines.at(-1);
@@ -103,7 +119,7 @@ function wrapped(parts: readonly string[]): string {
 }
 
 /** Renders a table, padding each column to its widest cell as formatters do. */
-function tableOf(rows: readonly (readonly string[])[]): string {
+export function tableOf(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(3, ...rows.map((cells) => cells[column]?.length ?? 0)),
   );

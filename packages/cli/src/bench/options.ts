@@ -22,6 +22,8 @@ export interface RunOptions extends PlatformChoice {
 /** Options for `bench compare`. */
 export interface CompareOptions {
   readonly peers: string;
+  readonly regions?: true;
+  readonly systems?: string | undefined;
   readonly only?: string | undefined;
   readonly seconds: number;
   readonly warmUp: number;

@@ -1,4 +1,4 @@
-import type { Report } from "@meridian/bench";
+import { regionColumns, type RegionReport, type Report } from "@meridian/bench";
 import { readText } from "@meridian/input";
 import { readDocument } from "@meridian/input/document";
 import * as z from "zod";
@@ -28,7 +28,7 @@ const row = z.looseObject({
 
 const figures = z.looseObject({ rows: z.array(row), overrides: z.array(z.string()).optional() });
 
-const figuresWithOrigin = figures.extend({
+const origin = {
   machine: z.looseObject({
     processor: z.string(),
     cores: z.number(),
@@ -39,6 +39,23 @@ const figuresWithOrigin = figures.extend({
   rounds: z.number(),
   seconds: z.number(),
   versions: z.record(z.string(), z.string()),
+};
+
+const figuresWithOrigin = figures.extend(origin);
+
+const cell = z.union([
+  z.looseObject({ value: z.number() }),
+  z.looseObject({ failure: z.string() }),
+]);
+
+const regionFigures = z.looseObject({
+  ...origin,
+  columns: z.array(z.enum(regionColumns)),
+  rows: z.array(
+    row
+      .pick({ name: true, title: true, unit: true })
+      .extend({ from: z.string(), distanceMs: figure, cells: z.record(z.string(), cell) }),
+  ),
 });
 
 /**
@@ -49,4 +66,12 @@ const figuresWithOrigin = figures.extend({
 export function readReport(file: string, withOrigin: boolean): Report {
   const schema = withOrigin ? figuresWithOrigin : figures;
   return readDocument<unknown>(file, readText(file), schema) as Report;
+}
+
+/**
+ * Reads the output of `bench compare --regions -o json`.
+ * @throws {ConfigError} with the position of any missing field.
+ */
+export function readRegionReport(file: string): RegionReport {
+  return readDocument<unknown>(file, readText(file), regionFigures) as RegionReport;
 }

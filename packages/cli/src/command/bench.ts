@@ -91,6 +91,18 @@ function addCompare(bench: Command): void {
     .option("--peers <names>", "systems to compare with; empty for none", "etcd,zookeeper,floor")
     .option("--only <names>", "rows to measure, by name or name prefix")
     .addOption(new Option("--quick", "measure the main rows in three rounds").implies(quick))
+    .addOption(
+      new Option(
+        "--regions",
+        "compare across four emulated regions; implies --seconds 3 --warm-up 1",
+      )
+        .implies({ seconds: 3, warmUp: 1 })
+        .conflicts(["peers", "quick", "rounds", "basePort"]),
+    )
+    .option(
+      "--systems <names>",
+      "with --regions: any of zookeeper-door, zookeeper, etcd-door, etcd, sdk",
+    )
     .option("--seconds <n>", "duration of each turn", wholeNumber(1, secondsMax), 1)
     .option(
       "--warm-up <n>",
@@ -117,14 +129,20 @@ is better. In parentheses are the servers' processor time per operation, and the
 The floor is a bare Node program that replicates writes over HTTP/2 to a quorum of disks.
 An interrupted run prints the figures so far.
 
+With --regions, one system at a time runs in network namespaces, between which packets are delayed.
+This takes about seven minutes, and needs Linux, root, Go and the selected systems.
+
 Examples:
   $ meridian bench compare --quick
   $ meridian bench compare -o json > result.json
   $ meridian bench compare --from result.json -o markdown
-  $ meridian bench compare --only write,latency --peers zookeeper --seconds 10`,
+  $ meridian bench compare --only write,latency --peers zookeeper --seconds 10
+  $ meridian bench compare --regions --only write,lock --systems etcd-door,etcd`,
     )
     .action(async (options: CompareOptions) => {
-      const { compare } = await import("../bench/compare.ts");
+      const { compare } = await (options.regions === true
+        ? import("../bench/regions.ts")
+        : import("../bench/compare.ts"));
       process.exitCode = await compare(options);
     });
 }

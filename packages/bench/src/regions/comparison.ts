@@ -1,0 +1,142 @@
+import { machine } from "../comparison/machine.ts";
+import { etcdProgram, findEtcd } from "../peers/etcd-program.ts";
+import { findZookeeper } from "../peers/zookeeper-programs.ts";
+import { type Installation, type PeerName, peerNames } from "../system.ts";
+import { PacketNetwork, whyNoPacketNetwork } from "../wan/packet-network.ts";
+import type { Column, Deployment, Ground } from "./deployment.ts";
+import { sites } from "./geography.ts";
+import { type Durations, failureOf, measureRow, rehearse } from "./measurement.ts";
+import { meridianDeployment } from "./meridian-deployment.ts";
+import { etcdDeployment, zookeeperDeployment } from "./peer-deployments.ts";
+import { type Cell, cellText, type RegionReport } from "./report.ts";
+import type { RegionRow } from "./rows.ts";
+import { Testbed, type TestbedOptions } from "./testbed.ts";
+
+/** Options for `compareRegions`. */
+export interface RegionOptions extends TestbedOptions, Durations {
+  readonly rows: readonly RegionRow[];
+  readonly columns: readonly Column[];
+  /** Meridian's version. */
+  readonly version: string;
+  /** Receives lines of progress. */
+  readonly say: (line: string) => void;
+}
+
+/** Every server and every loader listens for the exit of this process. */
+const exitListenersMax = 50;
+
+/** A deployment, and the part of the table that it fills. */
+interface Part {
+  readonly title: string;
+  readonly deploy: (ground: Ground) => Deployment;
+  readonly columns: readonly Column[];
+  readonly rows: readonly RegionRow[];
+}
+
+/**
+ * Measures the rows on one deployment after another. A measurement that fails becomes a cell with
+ * its cause. If the signal is aborted, the report has the cells so far.
+ */
+export async function compareRegions(options: RegionOptions): Promise<RegionReport> {
+  const { columns, seconds, signal, say } = options;
+  const versions: Record<string, string> = {
+    node: process.versions.node,
+    meridian: options.version,
+  };
+  for (const [peer, found] of peersOf(columns)) if (found.installed) versions[peer] = found.version;
+  const origin = {
+    machine: machine(),
+    date: new Date().toISOString(),
+    rounds: 1,
+    seconds,
+    versions,
+  };
+  const rows = options.rows.map(({ name, title, from, statistic, distanceMs }) => {
+    const cells: Partial<Record<Column, Cell>> = {};
+    return { name, title, from, unit: statistic === "rate" ? "op/s" : "ms", distanceMs, cells };
+  });
+  process.setMaxListeners(Math.max(process.getMaxListeners(), exitListenersMax));
+  const parts = partsOf(options);
+  const total = parts.reduce((sum, part) => sum + part.rows.length * part.columns.length, 0);
+  let done = 0;
+  const record = ({ name }: RegionRow, column: Column, cell: Cell): void => {
+    const row = rows.find((each) => each.name === name);
+    // An interruption ends the processes, which is no failure of theirs.
+    if (row === undefined || column in row.cells || signal.aborted) return;
+    row.cells[column] = cell;
+    done += 1;
+    const detail = "failure" in cell ? `(${cell.failure})` : row.unit;
+    say(`${done}/${total} ${name}, ${column}: ${cellText(cell)} ${detail}`);
+  };
+  for (const part of parts) {
+    if (signal.aborted) break;
+    await measurePart(part, options, record).catch((error: unknown) => {
+      for (const row of part.rows)
+        for (const column of part.columns) record(row, column, failureOf(error));
+    });
+  }
+  return { ...origin, columns, rows, ...(signal.aborted && { interrupted: true }) };
+}
+
+/** Lists what this machine lacks to measure the columns, each with its remedy. */
+export function missingForRegions(columns: readonly Column[]): readonly string[] {
+  const network = whyNoPacketNetwork();
+  const peers = peersOf(columns).flatMap(([peer, found]) =>
+    found.installed ? [] : `${found.reason}, or leave ${peer} out of --systems`,
+  );
+  return network === undefined ? peers : [`--regions ${network}`, ...peers];
+}
+
+function peersOf(columns: readonly Column[]): readonly (readonly [PeerName, Installation])[] {
+  const chosen = peerNames.filter((peer) => columns.includes(peer));
+  return chosen.map((peer) => [peer, peer === "etcd" ? findEtcd(etcdProgram()) : findZookeeper()]);
+}
+
+function partsOf({ rows, columns }: RegionOptions): readonly Part[] {
+  const part = (
+    title: string,
+    deploy: Part["deploy"],
+    own: readonly Column[],
+    isInGroup = false,
+  ): Part => ({
+    title,
+    deploy,
+    columns: columns.filter((column) => own.includes(column)),
+    rows: rows.filter((row) => row.isInGroup === isInGroup),
+  });
+  const meridian: readonly Column[] = ["zookeeper-door", "etcd-door", "sdk"];
+  return [
+    part("Meridian", (ground) => meridianDeployment(ground, false), meridian),
+    part("ZooKeeper", zookeeperDeployment, ["zookeeper"]),
+    part("etcd", etcdDeployment, ["etcd"]),
+    part("Meridian with a group", (ground) => meridianDeployment(ground, true), meridian, true),
+  ].filter((each) => each.columns.length > 0 && each.rows.length > 0);
+}
+
+/** Each part has a network of its own, so no cut and no remembered TCP window outlasts it. */
+async function measurePart(
+  { title, deploy, columns, rows }: Part,
+  options: RegionOptions,
+  record: (row: RegionRow, column: Column, cell: Cell) => void,
+): Promise<void> {
+  const { signal, say } = options;
+  say(`starting ${title}`);
+  await using network = await PacketNetwork.start(sites);
+  await using testbed = new Testbed(network, deploy, options);
+  await testbed.start();
+  const ready: Column[] = [];
+  for (const column of columns) {
+    signal.throwIfAborted();
+    say(`warming up ${column}`);
+    try {
+      await rehearse(testbed, rows, column, 2 * options.warmUpSeconds);
+      ready.push(column);
+    } catch (error) {
+      for (const row of rows) record(row, column, failureOf(error));
+    }
+  }
+  for (const row of rows) {
+    signal.throwIfAborted();
+    await measureRow(testbed, row, ready, options, (column, cell) => record(row, column, cell));
+  }
+}

@@ -1,0 +1,37 @@
+import type { Protocol, Target } from "./callers.ts";
+import type { Site } from "./geography.ts";
+
+/** The systems of the table, in its order. */
+export const columns = ["zookeeper-door", "zookeeper", "etcd-door", "etcd", "sdk"] as const;
+
+/** A system of the table: a server, and the protocol in which it is called. */
+export type Column = (typeof columns)[number];
+
+/** What a deployment needs to know of its surroundings. */
+export interface Ground {
+  /** An empty directory for configuration and data. */
+  readonly directory: string;
+  /** Path of the `meridian` command. */
+  readonly program: string;
+  /** Returns a site's IP address. */
+  readonly hostOf: (site: Site) => string;
+}
+
+/** A server process in a site. */
+interface Server {
+  readonly name: string;
+  readonly site: Site;
+  readonly command: readonly string[];
+  /** Whether it starts only once the leader is elected. */
+  readonly isLate?: boolean;
+}
+
+/** The servers of one system across the sites. Its configuration files are written. */
+export interface Deployment {
+  readonly servers: readonly Server[];
+  /** The protocol and addresses of the voters. The first is meant to lead. */
+  readonly protocol: Protocol;
+  readonly voters: readonly string[];
+  /** Returns where the clients of a column connect from a site. */
+  targetOf(column: Column, site: Site): Target;
+}

@@ -1,0 +1,151 @@
+/** The client of one system in one site. It keeps its connection from one plan to the next. */
+import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import type { Send } from "../load/closed-loop.ts";
+import { drive, type Load } from "../load/drive.ts";
+import { type Marks, servePlans } from "../load/serve.ts";
+import { Tally } from "../load/tally.ts";
+import { standardValueBytes } from "../row.ts";
+import { machineMs, until } from "../waiting.ts";
+import type { LoadResult } from "../workload.ts";
+import { type Caller, openers, type Protocol, type Target } from "./callers.ts";
+import { leads } from "./leaders.ts";
+import type { Operation } from "./rows.ts";
+
+/** What a loader does with its connection. */
+export type Task =
+  | { readonly kind: "load"; readonly operation: Operation; readonly load: Load }
+  /** Changes the watched key `count` times, and reports when it sent each write. */
+  | { readonly kind: "change"; readonly count: number }
+  /** Reports when each of `count` events arrived. The watch is ready at `onMeasuring`. */
+  | { readonly kind: "watch"; readonly count: number }
+  /** Begins one write after another, and reports when the first was acknowledged. */
+  | { readonly kind: "recover" };
+
+/** One line of a loader's input: a task, or the wait until the first of `voters` leads. */
+export type Plan =
+  | (Task & { readonly target: Target })
+  | { readonly kind: "lead"; readonly protocol: Protocol; readonly voters: readonly string[] };
+
+const keys = 500;
+const largeBytes = 500_000;
+/** Time between two changes of a watched key, and between two attempts during an outage. */
+const periodMs = 50;
+const patience = { deadlineMs: 45_000, periodMs: 250, signal: new AbortController().signal };
+
+let connected: Caller | undefined;
+
+servePlans(async (plan: Plan, marks) => {
+  if (plan.kind === "lead") {
+    const { protocol, voters } = plan;
+    await eventually(
+      `${voters[0]} leads`,
+      async () => (await leads[protocol](voters)) || undefined,
+    );
+    return timed([]);
+  }
+  const { parent } = plan.target;
+  const caller = (connected ??= await open(plan.target));
+  switch (plan.kind) {
+    case "load":
+      return await repeat(operationsOf(caller, parent)[plan.operation], plan.load, marks);
+    case "change":
+      return timed(await change(caller, `${parent}/watched`, plan.count));
+    case "watch":
+      return timed(await watch(caller, `${parent}/watched`, plan.count, marks));
+    case "recover":
+      return timed([await recover(caller, `${parent}/0`)]);
+  }
+});
+
+/** Connects once the server is ready, and creates the keys. */
+async function open(target: Target): Promise<Caller> {
+  const { protocol, address, parent } = target;
+  const caller = await eventually(`${address} accepts a client`, () => openers[protocol](target));
+  await eventually(`${address} accepts a write`, () =>
+    caller.create(parent, value()).then(() => true),
+  );
+  const names = ["large", "lock", "watched", ...Array(keys).keys()];
+  await Promise.all(names.map((name) => caller.create(`${parent}/${name}`, value())));
+  return caller;
+}
+
+function operationsOf(
+  caller: Caller,
+  parent: string,
+): Record<Operation, (n: number) => Promise<unknown>> {
+  return {
+    write: (n) => caller.write(`${parent}/${n % keys}`, value()),
+    "large-write": () => caller.write(`${parent}/large`, value(largeBytes)),
+    read: (n) => caller.read(`${parent}/${n % keys}`, false),
+    "stale-read": (n) => caller.read(`${parent}/${n % keys}`, true),
+    lock: () => caller.lock(`${parent}/lock`),
+  };
+}
+
+/** Runs a closed loop. Rejects at the first failure, also during the warm-up. */
+function repeat(
+  operate: (n: number) => Promise<unknown>,
+  load: Load,
+  marks: Marks,
+): Promise<LoadResult> {
+  return new Promise((resolve, reject) => {
+    const send: Send = async (n, _, done) => {
+      try {
+        await operate(n);
+        done(undefined);
+      } catch (error) {
+        reject(error);
+      }
+    };
+    drive([send], load, marks).then(resolve, reject);
+  });
+}
+
+async function change(caller: Caller, path: string, count: number): Promise<number[]> {
+  const timesMs: number[] = [];
+  while (timesMs.length < count) {
+    await sleep(periodMs);
+    timesMs.push(machineMs());
+    await caller.write(path, value());
+  }
+  return timesMs;
+}
+
+async function watch(caller: Caller, path: string, count: number, marks: Marks): Promise<number[]> {
+  const timesMs: number[] = [];
+  await caller.watch(path, () => timesMs.push(machineMs()));
+  marks.onMeasuring();
+  while (timesMs.length < count) await sleep(periodMs);
+  return timesMs;
+}
+
+/** Attempts overlap, because etcd holds a write that went to the lost leader for seven seconds. */
+async function recover(caller: Caller, path: string): Promise<number> {
+  let acknowledgedMs: number | undefined;
+  const attempt = (): number | undefined => {
+    caller.write(path, value()).then(
+      () => (acknowledgedMs ??= machineMs()),
+      () => {},
+    );
+    return acknowledgedMs;
+  };
+  return await until({ ...patience, periodMs, what: "a write is acknowledged" }, attempt);
+}
+
+/** Polls as `until` does. The loader reports only a message, so that includes the last failure. */
+function eventually<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+  return until({ ...patience, what }, look).catch(({ message, cause }: Error) => {
+    throw new Error(cause instanceof Error ? `${message}: ${cause.message}` : message);
+  });
+}
+
+/** Values are random, so that compression cannot shorten their transfer. */
+function value(bytes: number = standardValueBytes): Buffer {
+  return randomBytes(bytes);
+}
+
+function timed(timesMs: readonly number[]): LoadResult {
+  return { ...new Tally().result(), timesMs };
+}

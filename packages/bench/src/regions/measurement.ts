@@ -1,0 +1,107 @@
+import type { Load } from "../load/drive.ts";
+import { median } from "../median.ts";
+import { machineMs } from "../waiting.ts";
+import type { LoadResult } from "../workload.ts";
+import type { Column } from "./deployment.ts";
+import { type Site, worldVoters } from "./geography.ts";
+import type { Cell } from "./report.ts";
+import type { RegionRow } from "./rows.ts";
+import type { Testbed } from "./testbed.ts";
+
+/** The durations of a row that is not stretched. */
+export type Durations = Pick<Load, "seconds" | "warmUpSeconds">;
+
+const [leaderSite] = worldVoters;
+const watchedChanges = 30;
+
+/** Measures a row for each column in turn, and passes on each figure or failure. */
+export async function measureRow(
+  testbed: Testbed,
+  row: RegionRow,
+  columns: readonly Column[],
+  durations: Durations,
+  onCell: (column: Column, cell: Cell) => void,
+): Promise<void> {
+  const { kind, from, outstanding, stretch } = row;
+  await testbed.shape(row.lossPercent);
+  if (kind === "region-loss") return await loseRegion(testbed, row, columns, onCell);
+  const { seconds, warmUpSeconds } = durations;
+  const load = { outstanding, seconds: stretch * seconds, warmUpSeconds: stretch * warmUpSeconds };
+  const measure = async (column: Column): Promise<Cell> => {
+    await testbed.untilLed();
+    if (kind === "watch") return await watch(testbed, column, from);
+    const result = await testbed.run(column, from, { kind: "load", operation: kind, load });
+    return cellOf(result, row.statistic);
+  };
+  for (const column of columns) onCell(column, await measure(column).catch(failureOf));
+}
+
+/** Opens the connections that a row needs, and lets servers and clients compile their code. */
+export async function rehearse(
+  testbed: Testbed,
+  rows: readonly RegionRow[],
+  column: Column,
+  seconds: number,
+): Promise<void> {
+  const sites = new Set(
+    rows.flatMap(({ from, kind }) => (kind === "watch" ? [from, leaderSite] : from)),
+  );
+  const load = { outstanding: 50, warmUpSeconds: 0, seconds };
+  await all(
+    [...sites].map((site) => testbed.run(column, site, { kind: "load", operation: "write", load })),
+  );
+}
+
+/** Reduces the result of a load to a row's figure. */
+export function cellOf(
+  { operations, seconds, latencyUs }: LoadResult,
+  statistic: RegionRow["statistic"],
+): Cell {
+  if (operations === 0) return { failure: "no operation completed in time; raise --seconds" };
+  const value = statistic === "rate" ? operations / seconds : latencyUs[statistic] / 1_000;
+  return { value, samples: operations };
+}
+
+/** Returns the cell of a measurement that threw. */
+export function failureOf(error: unknown): Cell {
+  const message = error instanceof Error ? error.message : String(error);
+  return { failure: message.replace("\n", ": ").replaceAll(/\s+/g, " ").trim() };
+}
+
+/** Measures the time from sending a write in the leader's site to its event in another. */
+async function watch(testbed: Testbed, column: Column, from: Site): Promise<Cell> {
+  const count = watchedChanges;
+  let onReady = (): void => {};
+  const ready = new Promise<void>((resolve) => (onReady = resolve));
+  const watching = testbed.run(column, from, { kind: "watch", count }, onReady);
+  await Promise.race([ready, watching]);
+  const changing = testbed.run(column, leaderSite, { kind: "change", count });
+  const [sent, seen = []] = (await all([changing, watching])).map(({ timesMs }) => timesMs);
+  const value = median(seen.map((atMs, index) => atMs - (sent?.[index] ?? 0)));
+  if (value === null || seen.length !== count)
+    return { failure: `${count} writes made ${seen.length} events` };
+  return { value, samples: count };
+}
+
+/** A region is lost only once, so all columns of a deployment wait for the same election. */
+async function loseRegion(
+  testbed: Testbed,
+  { from }: RegionRow,
+  columns: readonly Column[],
+  onCell: (column: Column, cell: Cell) => void,
+): Promise<void> {
+  await testbed.untilLed();
+  await testbed.isolate(leaderSite);
+  const lostMs = machineMs();
+  const pauseOf = async (column: Column): Promise<Cell> => {
+    const { timesMs = [] } = await testbed.run(column, from, { kind: "recover" });
+    return { value: Math.min(...timesMs) - lostMs, samples: 1 };
+  };
+  await all(columns.map(async (column) => onCell(column, await pauseOf(column).catch(failureOf))));
+}
+
+/** Waits for every task even if one fails, because a loader must not get two tasks at a time. */
+async function all<T>(tasks: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(tasks);
+  return await Promise.all(tasks);
+}

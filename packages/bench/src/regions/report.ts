@@ -1,0 +1,81 @@
+import { figure } from "../report/figure.ts";
+import { type Markers, originOf, tableOf, wrapped } from "../report/markdown.ts";
+import type { Report } from "../report/report.ts";
+import type { Column } from "./deployment.ts";
+import type { RegionRow } from "./rows.ts";
+
+/** A figure with the number of operations behind it, or the reason why there is none. */
+export type Cell =
+  | { readonly value: number; readonly samples: number }
+  | { readonly failure: string };
+
+/** The JSON form of a row. A system that was not measured has no cell. */
+export interface RegionReportRow extends Pick<RegionRow, "name" | "title" | "from" | "distanceMs"> {
+  readonly unit: string;
+  readonly cells: Readonly<Partial<Record<Column, Cell>>>;
+}
+
+/** The JSON form of a comparison across regions. */
+export interface RegionReport extends Pick<
+  Report,
+  "machine" | "date" | "rounds" | "seconds" | "versions" | "interrupted"
+> {
+  readonly columns: readonly Column[];
+  readonly rows: readonly RegionReportRow[];
+}
+
+/** The lines between which a Markdown file holds the table. */
+export const regionMarkers: Markers = {
+  begin: "<!-- bench regions: begin -->",
+  end: "<!-- bench regions: end -->",
+};
+
+const titles: Readonly<Record<Column, string>> = {
+  "zookeeper-door": "ZooKeeper door",
+  zookeeper: "ZooKeeper",
+  "etcd-door": "etcd door",
+  etcd: "etcd",
+  sdk: "SDK",
+};
+
+/** Formats a cell: its figure, "failed", or a dash if it was not measured. */
+export function cellText(cell: Cell | undefined): string {
+  return cell !== undefined && "failure" in cell ? "failed" : figure(cell?.value ?? null);
+}
+
+/** Returns the cells of a row: one for each column, then the distance alone. */
+export function regionCellsOf(
+  { cells, distanceMs }: RegionReportRow,
+  columns: readonly Column[],
+): readonly string[] {
+  return [...columns.map((column) => cellText(cells[column])), figure(distanceMs)];
+}
+
+/** Returns a line for an interruption, and one for each cause of failure with the rows it hit. */
+export function regionCaveatsOf({ rows, columns, interrupted }: RegionReport): readonly string[] {
+  const failures = columns.flatMap((column) => {
+    const namesByCause = new Map<string, readonly string[]>();
+    for (const { name, cells } of rows) {
+      const cell = cells[column];
+      if (cell === undefined || !("failure" in cell)) continue;
+      namesByCause.set(cell.failure, [...(namesByCause.get(cell.failure) ?? []), name]);
+    }
+    return [...namesByCause].map(
+      ([cause, names]) => `${titles[column]} failed in ${names.join(", ")}: ${cause}`,
+    );
+  });
+  return [...(interrupted === true ? ["The run was interrupted."] : []), ...failures];
+}
+
+/** Renders a report as Markdown: the table, its failures, and the machine, versions and date. */
+export function regionMarkdownOf(report: RegionReport): string {
+  const { columns, rows } = report;
+  const head = ["", "from", ...columns.map((column) => titles[column]), "distance alone"];
+  const lines = rows.map((row) => [
+    `${row.title} (${row.unit})`,
+    row.from,
+    ...regionCellsOf(row, columns),
+  ]);
+  const caveats = regionCaveatsOf(report).map((line) => wrapped([line]));
+  return `${[tableOf([head, ...lines]), ...caveats, originOf(report)].join("\n\n")}\n`;
+}

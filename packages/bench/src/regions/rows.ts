@@ -1,0 +1,69 @@
+import { groupVoters, roundTripMs, type Site, worldVoters, writeDistanceMs } from "./geography.ts";
+
+/** An operation that callers repeat. */
+export type Operation = "write" | "large-write" | "read" | "stale-read" | "lock";
+
+/** One row of the comparison across regions. */
+export interface RegionRow {
+  readonly name: string;
+  readonly title: string;
+  /** The site of the client. */
+  readonly from: Site;
+  readonly kind: Operation | "watch" | "region-loss";
+  /** The figure is the median latency, the 99th percentile, or operations a second. */
+  readonly statistic: "p50" | "p99" | "rate";
+  /** Number of operations in flight, all on one connection. */
+  readonly outstanding: number;
+  /** Multiplies the warm-up and the duration, for rows whose samples are rare. */
+  readonly stretch: number;
+  /** Share of packets that every link drops in each direction. */
+  readonly lossPercent: number;
+  /** Whether the root is in a group that leads from asia. Only Meridian has groups. */
+  readonly isInGroup: boolean;
+  /** The time that packets need on the shortest path, or null if the row has no such bound. */
+  readonly distanceMs: number | null;
+}
+
+const callers: readonly Site[] = ["east", "europe", "asia"];
+const farWriteMs = writeDistanceMs("asia", worldVoters);
+const writers = { statistic: "rate", outstanding: 500 } as const;
+
+/**
+ * All rows, in the order of measurement. Loss shrinks TCP's windows for some time, and a lost
+ * region does not return, so those rows are the last on their cluster.
+ */
+export const regionRows: readonly RegionRow[] = [
+  ...callers.map((from) =>
+    row("write", "write", { from, distanceMs: writeDistanceMs(from, worldVoters) }),
+  ),
+  ...callers.map((from) => row("read", "read", { from, kind: "read" })),
+  row("stale-read", "read that may be stale", { kind: "stale-read" }),
+  row("lock", "lock and unlock", { kind: "lock", distanceMs: 2 * farWriteMs }),
+  row("large", "write of 500 KB", { kind: "large-write", stretch: 2, distanceMs: farWriteMs }),
+  row("writers", "500 writers on one connection", writers),
+  row("watch", "write in east → watch event", {
+    kind: "watch",
+    distanceMs: writeDistanceMs("east", worldVoters) + roundTripMs("east", "asia") / 2,
+  }),
+  row("lossy-write", "1 % loss: 10 writers, p99", {
+    statistic: "p99",
+    outstanding: 10,
+    stretch: 2,
+    lossPercent: 1,
+    distanceMs: farWriteMs,
+  }),
+  row("lossy-writers", "1 % loss: 500 writers", { ...writers, lossPercent: 1 }),
+  row("region-loss", "east is lost → next write", { from: "europe", kind: "region-loss" }),
+  row("group-write", "root in a group: write", {
+    isInGroup: true,
+    distanceMs: writeDistanceMs("asia", groupVoters),
+  }),
+  row("group-read", "root in a group: read", { isInGroup: true, kind: "read" }),
+];
+
+function row(stem: string, title: string, traits: Partial<RegionRow>): RegionRow {
+  const { from = "asia" } = traits;
+  const load = { kind: "write", statistic: "p50", outstanding: 1, stretch: 1 } as const;
+  const ground = { lossPercent: 0, isInGroup: false, distanceMs: null };
+  return { name: `${stem}-${from}`, title, from, ...load, ...ground, ...traits };
+}
