@@ -5,3 +5,4 @@ export type { Visitor } from "./node/access.ts";
 export type { PlatformView } from "./node/clusters.ts";
 export { OwnNode } from "./node/own-node.ts";
 export { ZookeeperDoor, type ZookeeperDoorOptions } from "./zookeeper/door.ts";
+export { mirrorTest } from "./node/mirror-test.ts";

@@ -28,6 +28,7 @@ import {
   notAdmitted,
   type OfferedWrite,
   type OperationMeter,
+  mayPass,
   OtherClusters,
   type Place,
   PlatformWork,
@@ -112,6 +113,8 @@ export interface GroupMemberOptions {
   readonly record?: RecordAct | undefined;
   /** Returns the shared connection to an address. If unset, no other cluster is ever called. */
   readonly operate?: (address: string) => Channel;
+  /** Whether the channels of `operate` can take detours. */
+  readonly hasDetours?: boolean;
   readonly limits: MemberLimits;
   readonly tier?: MemberTier;
   /**
@@ -243,7 +246,9 @@ export class GroupMember implements ServingNode {
     this.leaderHeard = new RecentLeader(this.replica, options);
     const { operate } = options;
     const topology = (): readonly TopologyNode[] => this.topology;
-    this.others = new OtherClusters({ ...place, clock, topology, channelTo: operate });
+    const passes = (to: string, via: string) => !!options.hasDetours && mayPass(this.tree, to, via);
+    const ways = { clock, topology, channelTo: operate, mayPass: passes };
+    this.others = new OtherClusters({ ...place, ...ways });
     const parts = { ...options, member: this, topology, others: this.others };
     this.tableWriter = new TableWriter({ ...parts, writes: this.sessions.pipeline.writes });
     this.work = operate && new PlatformWork({ ...parts, pipeline: this.sessions.pipeline });

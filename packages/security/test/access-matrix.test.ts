@@ -106,6 +106,18 @@ const rows: Readonly<Record<string, Row>> = {
   },
   ...rowsOf("Peer", [], ["Connect", "Pulse", "InstallSnapshot", "Meet", "Refound", "Relay"]),
   ...rowsOf("Peer", [], ["Forward", "ForwardWatch"]),
+  "Detour/Call": { request: detour("Admin/Status"), may: members },
+  "Detour/Call to a method of operators": { request: detour("Admin/Sessions"), may: [] },
+  "Detour/Call to a method of nodes": { request: detour("Peer/Forward"), may: [] },
+  "Detour/Call for another caller": {
+    request: detour("Admin/Status", { identities: ["super:node"] }),
+    may: [],
+  },
+  "Detour/Open": { request: detour("Peer/Connect"), may: [] },
+  "Detour/Open for another caller": {
+    request: detour("Coordination/Session", { identities: ["super:node"] }),
+    may: [],
+  },
   "Recipes/OpenSession": { request: { path }, may: members },
   "Recipes/KeepAlive": { request: { session: plainSession }, may: members },
   "Recipes/CloseSession": { request: { session: plainSession }, may: members },
@@ -161,6 +173,10 @@ const rows: Readonly<Record<string, Row>> = {
 /** Builds rows for calls that need no request and allow the same callers. */
 function rowsOf(service: string, may: readonly Caller[], names: readonly string[]): typeof rows {
   return Object.fromEntries(names.map((name) => [`${service}/${name}`, { may }]));
+}
+
+function detour(method: string, caller?: object): object {
+  return { opening: { cluster: "global", path: `/meridian.v1.${method}`, caller } };
 }
 
 /** Wraps a request for a session stream, in a new session. */
@@ -227,7 +243,9 @@ beforeAll(async () => {
   const relay = () => ({ onFrame: () => {}, onClose: () => {} });
   const forwarded = { execute: () => ({ response: {} }), watch: relay };
   const coordination = services.coordination && { ...services.coordination, forwarded };
-  server = await serve({ ...services, coordination, relay, listen: "127.0.0.1:0", tls });
+  const through = () => Promise.reject(new Error("every row ends at this node"));
+  const detours = { cluster: "global", mayPass: () => true, through };
+  server = await serve({ ...services, coordination, relay, detours, listen: "127.0.0.1:0", tls });
   for (const [caller, identity] of Object.entries(callers)) {
     const pair = identity === undefined ? undefined : await issue(identity);
     const options = { ca: authority.certificate, cert: pair?.certificate, key: pair?.key };

@@ -9,6 +9,7 @@ export {
   type FollowOptions,
   type LinkTraffic,
   type OpenFollow,
+  type ProducerChoice,
 } from "./changes/change-follower.ts";
 export { silentMs } from "./platform/member-health.ts";
 export { SteadyClock } from "./steady-clock.ts";
@@ -63,7 +64,7 @@ export { planRead } from "./reads/read-plan.ts";
 export type { Route, Routed, UnaryOperation } from "./calls/unary-calls.ts";
 export type { LoneWatch } from "./watches/standalone-watch.ts";
 export { type Alarm, type AlarmKind, alarmKinds, alarmOf } from "./alarm.ts";
-export { notAdmitted } from "./redirect.ts";
+export { noLeader, notAdmitted } from "./redirect.ts";
 export { admissionLimits } from "./admission/admission-limits.ts";
 export {
   type SessionName,
@@ -74,3 +75,4 @@ export {
 export { notASession, refuseEventual } from "./calls/plain-sessions.ts";
 export { isRecursive } from "./watches/watch-events.ts";
 export { refuseUnheard } from "./watches/unheard-watch.ts";
+export { mayPass } from "./platform/passage.ts";

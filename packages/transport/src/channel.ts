@@ -49,7 +49,8 @@ import type {
   ITransferLeadershipRequest,
   ITransferLeadershipResponse,
 } from "@meridian/wire";
-import type { FrameHandler, FrameStream } from "./streams/stream.ts";
+import type { ChannelConnector } from "./channel-connector.ts";
+import type { Caller, FrameHandler, FrameStream } from "./streams/stream.ts";
 
 /** A call's deadline and cancellation signal. */
 export interface CallOptions {
@@ -74,6 +75,8 @@ export interface Channel {
   /** Passes a client's call on. A refusal of the operation is an error in the response. */
   forward(call: Encodable<IForwardedCall>, options?: CallOptions): Promise<IExecuteResponse>;
   forwardWatch(handler: FrameHandler<IWatchResponse>): FrameStream<Encodable<IForwardedCall>>;
+  /** Passes a caller's encoded calls and streams on to this node, a member of `cluster`. */
+  passOn(cluster: string, caller: Caller): Pick<ChannelConnector, "call" | "open">;
   status(options?: CallOptions): Promise<IStatusResponse>;
   topology(options?: CallOptions): Promise<ITopologyResponse>;
   quotas(options?: CallOptions): Promise<IQuotasResponse>;

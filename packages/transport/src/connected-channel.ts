@@ -12,6 +12,8 @@ import {
 import type { ByteStream } from "./streams/byte-stream.ts";
 import type { CallOptions, Channel, PlatformCalls } from "./channel.ts";
 import type { ChannelConnector } from "./channel-connector.ts";
+import { DetourConnector } from "./detours/detour-connector.ts";
+import { RefusedConnector } from "./refused-connector.ts";
 import { FramedStream, tooLarge } from "./streams/framed-stream.ts";
 import type { FrameHandler } from "./streams/stream.ts";
 
@@ -46,6 +48,11 @@ export class ConnectedChannel implements Channel {
 
   forwardWatch: Channel["forwardWatch"] = (handler) =>
     this.#open(PeerService.forwardWatch, handler);
+
+  passOn: Channel["passOn"] = (cluster, caller) => {
+    const connector = this.#closed ? new RefusedConnector(closed()) : this.#connector;
+    return new DetourConnector(connector, cluster, caller);
+  };
 
   status: Channel["status"] = (options) => this.#call(AdminService.status, {}, options);
 

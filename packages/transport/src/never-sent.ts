@@ -11,6 +11,7 @@ const beginnings: readonly string[] = [
   "Name resolution failed",
   "Failed to parse DNS address",
   "no server at ",
+  "no detour: ",
 ];
 
 /**

@@ -72,6 +72,7 @@ import type {
   Method,
   RecipesService,
 } from "@meridian/wire";
+import type { Detours } from "./detours/detours.ts";
 import type { AdmissionControl } from "./flow.ts";
 import type { PeerHandler } from "./peers/peer.ts";
 import type { Acceptor, Caller, FrameStream } from "./streams/stream.ts";
@@ -306,6 +307,7 @@ export interface Services {
   readonly peers?: ReadonlyMap<string, PeerMember>;
   /** Accepts connections relayed by the doors of other nodes. It is part of the Peer service. */
   readonly relay?: Acceptor<IRelayFrame, Encodable<IRelayFrame>>;
+  readonly detours?: Detours;
   readonly admin?: AdminHandlers;
   readonly platform?: PlatformHandlers;
 }

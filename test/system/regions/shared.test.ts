@@ -7,6 +7,7 @@ const topics: Readonly<Record<string, () => Promise<unknown>>> = {
   "reads and writes": () => import("./shared/reads-and-writes.ts"),
   conflicts: () => import("./shared/conflicts.ts"),
   partition: () => import("./shared/partition.ts"),
+  "partial cut": () => import("./shared/partial-cut.ts"),
   "region loss": () => import("./shared/region-loss.ts"),
   "home move": () => import("./shared/home-move.ts"),
   "doors of moved homes": () => import("./shared/home-move-doors.ts"),

@@ -246,7 +246,25 @@ export class Connector {
     if (!followsLeader || leader === place.node) return;
     // An idle client gains nothing at the leader, and each move costs a stream and a log entry.
     const stays = events.restMs() > 0 || (place.node === this.#assigned && !events.hasWritten());
-    if (stays || !this.#moveTo(leader)) this.#considerLeaderLater(stream);
+    const isDoubted = this.#picker.hasFailed(leader) || place.role === "detour";
+    if (!stays && isDoubted) this.#probeLeader(stream);
+    if (stays || isDoubted || !this.#moveTo(leader)) this.#considerLeaderLater(stream);
+  }
+
+  /** Leaves a working stream only for a leader that answers. Its link may still be cut. */
+  #probeLeader(stream: NodeStream): void {
+    const { pool, runtime } = this.#options;
+    const place = this.#options.candidates().find(({ node }) => node === stream.leader);
+    if (place === undefined || this.#picker.isCooling(place.node, runtime.nowMs())) return;
+    pool
+      .to(place.address)
+      .channel.topology({ deadlineMs: freshMs })
+      .then(
+        () =>
+          this.#stream === stream && !this.#isMoving && !this.#isClosed && this.#moveTo(place.node),
+        // The leader is asked again later.
+        () => undefined,
+      );
   }
 
   /** The random delay keeps the clients of a node from reaching a new leader all at once. */
@@ -299,7 +317,7 @@ export class Connector {
     const { runtime, pool, events } = this.#options;
     const wasWelcome = stream.welcome !== undefined;
     this.#drop();
-    if (stream.hasStalled) this.#hasStalled = true;
+    if (stream.hasStalled) [this.#hasStalled, this.#picker.stalledAtMs] = [true, runtime.nowMs()];
     this.#picker.failed(stream.place, runtime.nowMs(), error);
     if (error.code !== "MOVED" && error.hint !== "") this.#picker.prefer(error.hint);
     // A leaderless node ignores sessions but serves other streams, so its connection is healthy. In

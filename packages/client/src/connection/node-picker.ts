@@ -4,6 +4,8 @@ import { Refusals } from "./refusals.ts";
 
 /** How long a failed node is avoided, provided that other nodes are available. */
 const coolingMs = 5_000;
+/** Time within which all regions of a cluster must have failed for a detour to come first. */
+const cutMs = 15_000;
 
 /**
  * Chooses the node to try next. It avoids a failed node for a while, and the rest of its region as
@@ -12,6 +14,8 @@ const coolingMs = 5_000;
 export class NodePicker {
   /** The nodes that have refused the client's credentials since one last accepted them. */
   readonly refusals: Refusals = new Refusals();
+  /** When a node last failed by staying silent, as one behind a cut link does. */
+  stalledAtMs: number = -Infinity;
   readonly #failedAtMs = new Map<string, number>();
   readonly #regionFailedAtMs = new Map<string, number>();
   #preferred: string | undefined;
@@ -36,6 +40,11 @@ export class NodePicker {
     this.#regionFailedAtMs.delete(place.region);
   }
 
+  /** Whether the node has not responded since it last failed. */
+  hasFailed(node: string): boolean {
+    return this.#failedAtMs.has(node);
+  }
+
   /** Whether the node failed recently. */
   isCooling(node: string, nowMs: number): boolean {
     return nowMs - (this.#failedAtMs.get(node) ?? -Infinity) < coolingMs;
@@ -47,10 +56,16 @@ export class NodePicker {
     const candidates = untried.length > 0 ? untried : all;
     const preferred = candidates.find(({ node }) => node === this.#preferred);
     if (preferred !== undefined && !this.isCooling(preferred.node, nowMs)) return preferred;
+    const isRecent = (atMs: number = -Infinity): boolean => nowMs - atMs < cutMs;
+    const isCut =
+      isRecent(this.stalledAtMs) &&
+      all.every(
+        ({ role, region }) => role === "detour" || isRecent(this.#regionFailedAtMs.get(region)),
+      );
     let best: Place | undefined;
     let bestRank = Infinity;
     for (const place of candidates) {
-      const rank = this.#rank(place, nowMs);
+      const rank = this.#rank(place, nowMs, isCut);
       if (rank < bestRank) [best, bestRank] = [place, rank];
     }
     return best;
@@ -60,9 +75,10 @@ export class NodePicker {
    * Ranks a node; lower is better. 0 means no failure, and 1 that another node in its region
    * failed. 2 or more means that the node itself failed, with the most recent failure ranked last.
    */
-  #rank(place: Place, nowMs: number): number {
+  #rank(place: Place, nowMs: number, isCut: boolean): number {
     const failedAtMs = this.#failedAtMs.get(place.node) ?? -Infinity;
     if (nowMs - failedAtMs < coolingMs) return 2 + 1 / (1 + nowMs - failedAtMs);
+    if (place.role === "detour") return isCut ? -1 : 1.5;
     const regionAtMs = this.#regionFailedAtMs.get(place.region) ?? -Infinity;
     return nowMs - regionAtMs < coolingMs ? 1 : 0;
   }

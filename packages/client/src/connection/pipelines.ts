@@ -51,7 +51,7 @@ export class Pipelines {
       ...(moved && { moved }),
       followsLeader: true,
       unavailable: this.#directory().outageOf(cluster),
-      candidates: () => this.#directory().candidates({ kind: "cluster", cluster }, "write"),
+      candidates: () => this.#directory().ways({ kind: "cluster", cluster }, "write"),
       isWatching: () => this.#isWatching(),
       whyPaused: (path) => this.whyPaused(path),
       isVacated: (session) => this.#isVacated(cluster, session, moved !== undefined),
@@ -153,7 +153,7 @@ export class Pipelines {
         // In a distant cluster, going through a follower would only add an extra hop to the leader.
         followsLeader: cluster !== "" && cluster !== this.#directory().region,
         unavailable: this.#directory().outageOf(cluster),
-        candidates: () => this.#directory().candidates(destination),
+        candidates: () => this.#directory().ways(destination),
         whyPaused: (path) => this.whyPaused(path),
         isWatching: () => this.#isWatching(),
       });

@@ -1,3 +1,4 @@
+import { detourAddress } from "@meridian/transport";
 import { type Encodable, type ITopologyResponse, Tier } from "@meridian/wire";
 import { type Destination, GLOBAL, type Vantage } from "./route.ts";
 import type { Sites } from "../zones/zone-residency.ts";
@@ -38,6 +39,7 @@ export class Directory implements Vantage {
   readonly callerRegion: string;
   readonly #places = new Map<string, Place>();
   readonly #edges: readonly Place[];
+  readonly #detours: TopologySnapshot["detours"];
 
   /**
    * `order` returns a random number in [0, 1) per call. It shuffles equivalent nodes, so that
@@ -68,6 +70,7 @@ export class Directory implements Vantage {
     this.regions = [...regions].filter((region) => !this.groups.includes(region) && region !== "");
     this.region = this.#nearestRegion();
     this.sites = { ...sitesOf(topology, this.regions), groups: this.groups };
+    this.#detours = topology.detours;
     this.#edges = this.#nearestFirst(edges);
   }
 
@@ -87,6 +90,28 @@ export class Directory implements Vantage {
       case "cluster":
         return this.#members((cluster) => cluster === destination.cluster, purpose);
     }
+  }
+
+  /** The candidates and, for a distant cluster, one detour through each permitted region. */
+  ways(destination: Destination, purpose: "read" | "write" = "read"): readonly Place[] {
+    const direct = this.candidates(destination, purpose);
+    const cluster = destination.kind === "cluster" ? destination.cluster : this.region;
+    if (cluster === this.region || direct.length === 0) return direct;
+    const { regions = [] } = this.#detours?.find((it) => it.cluster === cluster) ?? {};
+    const others = [...this.#places.values()].filter((it) => it.cluster !== cluster);
+    const detours = regions.flatMap((region) => {
+      const via = others.find((it) => it.region === region && region !== this.callerRegion);
+      if (via === undefined) return [];
+      const address = detourAddress(via.address, cluster);
+      return {
+        node: `${cluster} by way of ${via.node}`,
+        region: "",
+        cluster,
+        role: "detour",
+        address,
+      };
+    });
+    return [...direct, ...detours];
   }
 
   /** Whether a cluster of this name exists: a group or a regional one. */

@@ -252,6 +252,7 @@ export class TopologySource {
       regions: topology.regions,
       zones: zones.zones,
       zonesVersion: zones.zonesVersion,
+      detours: zones.detours,
     };
     const { runtime } = this.#options;
     this.#directory = new Directory(this.#snapshot, this.region, () => runtime.random());

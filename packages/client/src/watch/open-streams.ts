@@ -91,7 +91,7 @@ export class Streams {
       open: this.#open,
       region: topology.region,
       cluster: cluster ?? this.#clusterOf(prefixes),
-      candidates: (name) => topology.directory.candidates({ kind: "cluster", cluster: name }),
+      candidates: (name) => topology.directory.ways({ kind: "cluster", cluster: name }),
       refreshTopology: () => void topology.refresh(),
     };
     return new Changes(context, prefixes, options);

@@ -1,6 +1,7 @@
-import { InputBudget, openChannel } from "@meridian/transport";
+import { InputBudget } from "@meridian/transport";
+import { type ForwardingOptions, ForwardingService } from "./forwarding/forwarding-service.ts";
 import { RegionalRevisions } from "./relay/regional-revisions.ts";
-import { Relay, type RelayOptions } from "./relay/relay.ts";
+import { Relay } from "./relay/relay.ts";
 import { Port, type PortSecurity } from "./server/port.ts";
 import type { Connection } from "./server/protocols.ts";
 import { type ClientUse, type EtcdNode, EtcdService, type EtcdSettings } from "./service.ts";
@@ -22,16 +23,15 @@ export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "r
    * The budget for incomplete requests, shared with other servers. Defaults to a per-door budget.
    */
   readonly input?: InputBudget | undefined;
-  /** Called with the reason when connections cannot be relayed to the global tier. */
-  readonly onRelayFailure?: RelayOptions["onFailure"] | undefined;
+  /** Opens the connections to the group that owns a strict root. */
+  readonly lineTo: ForwardingOptions["lineTo"];
+  /** Called with the reason when no member of that group takes the door's calls. */
+  readonly onRelayFailure?: ForwardingOptions["onFailure"];
 }
-
-/** With these settings, a relay detects a dead member within six seconds. */
-const relayKeepalive = { keepaliveMs: 3_000, keepaliveTimeoutMs: 3_000 };
 
 /**
  * Serves unmodified etcd v3 clients on a node. If the root is in a strict zone and the node is
- * regional, the door relays connections to the global tier, because revisions and leases must be
+ * regional, the door forwards calls to the zone's group, because revisions and leases must be
  * the same in all regions.
  */
 export class EtcdDoor {
@@ -41,7 +41,7 @@ export class EtcdDoor {
   readonly #port: Port;
   readonly #regional: RegionalRevisions;
   /** The service or relay that handles connections. Set once the door is listening. */
-  #way: EtcdService | Relay | undefined;
+  #way: EtcdService | ForwardingService | Relay | undefined;
   /** The removed members that have already been reported to `#way`. */
   #departed: readonly string[] | undefined;
   #address = "";
@@ -75,7 +75,7 @@ export class EtcdDoor {
 
   /** The connected clients. Requests and watches of relayed clients are not visible to the door. */
   clients(): readonly (ClientUse & { readonly address: string; readonly connectedMs: number })[] {
-    const uses = this.#way instanceof EtcdService ? this.#way.uses() : undefined;
+    const uses = this.#way instanceof Relay ? undefined : this.#way?.uses();
     return this.#port.clients().map((client) => {
       return { ...client, requests: 0, watches: 0, ...uses?.get(client.address) };
     });
@@ -102,27 +102,25 @@ export class EtcdDoor {
     this.#way?.unregister(departed);
   }
 
-  /** Serves locally or relays, depending on the root's zone. Switching disconnects clients. */
+  /** Serves locally or at a group, depending on the root's zone. Switching disconnects clients. */
   #chooseWay(): void {
-    const { node, root, security, onRelayFailure: onFailure } = this.#options;
+    const { node, root, security, lineTo, onRelayFailure: onFailure } = this.#options;
     const { tree, place } = node;
     const store = tree.holding.storeOf(root) ?? place.cluster;
     const isStrict = store !== place.cluster && tree.cluster !== "" && tree.isGroup(store);
     const isRelayed = isStrict && !this.#regional.areInUse;
     if (isStrict && !isRelayed) this.#regional.handOver();
-    const isChosen = this.#way !== undefined && this.#way instanceof Relay === isRelayed;
-    if (isChosen || this.#closed !== undefined) return;
+    const Far = node.lacking.has("handovers") ? Relay : ForwardingService;
+    if (this.#way instanceof (isRelayed ? Far : EtcdService) || this.#closed !== undefined) return;
     this.#way?.close();
     this.#port.disconnect();
     this.#departed = undefined;
     const tls = security?.tls;
     const url = `${tls === undefined ? "http" : "https"}://${this.#address}`;
     if (isRelayed) {
-      const far = { isFar: true, platformId: () => node.platform, tls, ...relayKeepalive };
-      const connect = (to: string) => openChannel(to, far);
       const events = { onFailure, onUnsupported: () => this.#regional.keep() };
       const group = (): string => node.tree.holding.storeOf(root) ?? store;
-      this.#way = new Relay({ ...this.#node, ...this.#settings, url, group, connect, ...events });
+      this.#way = new Far({ ...this.#node, ...this.#settings, url, group, lineTo, ...events });
     } else {
       this.#way = new EtcdService(this.#node, this.#settings);
       this.#way.register(place.node, url);

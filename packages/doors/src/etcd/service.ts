@@ -4,6 +4,8 @@ import { LeaderStreams } from "./calls/leader-streams.ts";
 import { Members } from "./cluster/members.ts";
 import { handlersOf } from "./handlers.ts";
 import { unreadable, refusal } from "./protocol/status.ts";
+import type { Handlers } from "./server/call.ts";
+import type { Pages } from "./server/gateway.ts";
 import { pagesOf } from "./server/pages.ts";
 import { type Connection, Protocols } from "./server/protocols.ts";
 import { Store } from "./store/store.ts";
@@ -35,8 +37,13 @@ export interface ClientUse {
   readonly watches: number;
 }
 
+/** How long a member that lags is waited for. etcd permits stale answers from it. */
+const reachMs = 1_000;
+
 /** Implements etcd's services for the keys below one root. Connections may come from any door. */
 export class EtcdService {
+  readonly handlers: Handlers;
+  readonly pages: Pages;
   readonly #store: Store;
   readonly #hub: WatchHub;
   readonly #members: Members;
@@ -74,10 +81,26 @@ export class EtcdService {
     const handlers = handlersOf({ store, hub, members, leaderStreams, random, wallMs, onCall });
     const pages = pagesOf(store, () => this.#connections);
     this.#protocols = new Protocols(handlers, pages, { input, admission: pipeline.admission });
+    [this.handlers, this.pages] = [handlers, pages];
     this.#store = store;
     this.#hub = hub;
     this.#members = members;
     this.#progress = setInterval(() => hub.progress(), progressMs).unref();
+  }
+
+  /** The revision that clients see. */
+  get revision(): number {
+    return this.#store.revisions.shown(this.#store.revision);
+  }
+
+  /** Number of open watches. */
+  get watchCount(): number {
+    return [...this.#hub.watchCounts().values()].reduce((sum, count) => sum + count, 0);
+  }
+
+  /** Waits a moment for this member to reach a revision that another has shown. */
+  reach(revision: number): Promise<void> {
+    return this.#store.conditions.within(() => this.revision >= revision, reachMs);
   }
 
   /** Registers a node's door in the member list, as soon as the cluster accepts writes. */

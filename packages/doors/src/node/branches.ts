@@ -67,6 +67,8 @@ export class Branches {
   /** When the latest ping to the home cluster was sent, and whether it is still unanswered. */
   #askedAtMs = performance.now();
   #isAsking = false;
+  /** Whether the client gets responses from a mirror, which say nothing of its session. */
+  #isReadingElsewhere = false;
   #isOver = false;
 
   constructor(options: BranchOptions) {
@@ -140,6 +142,12 @@ export class Branches {
     });
   }
 
+  /** Watches the home cluster from now on, as if there were branches. */
+  onMirror(): void {
+    this.#isReadingElsewhere = true;
+    this.#startChecks();
+  }
+
   /** Handles client activity, since a busy client may not send pings. */
   onActive(): void {
     const isDue = performance.now() - this.#askedAtMs > this.#options.hello.timeoutMs / 4;
@@ -189,8 +197,13 @@ export class Branches {
     const unconfirmed = { confirmedAtMs: Infinity, isPinged: false };
     const branch: Branch = { stream, isVital, note: "none", ...unconfirmed };
     this.#byCluster.set(cluster, branch);
-    this.#timer ??= setInterval(() => this.#check(), hello.timeoutMs / pingsPerTimeout);
+    this.#startChecks();
     return branch;
+  }
+
+  #startChecks(): void {
+    const periodMs = this.#options.hello.timeoutMs / pingsPerTimeout;
+    if (!this.#isOver) this.#timer ??= setInterval(() => this.#check(), periodMs);
   }
 
   /** Registers a branch with the home cluster once the branch is open. */
@@ -221,7 +234,7 @@ export class Branches {
       if (branch.confirmedAtMs < oldestMs) this.#lose(cluster, branch, silence(cluster));
       else if (isOpen && !branch.isPinged) this.#ping(branch, nowMs);
     }
-    if (this.#byCluster.size > 0) return;
+    if (this.#byCluster.size > 0 || this.#isReadingElsewhere) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
   }

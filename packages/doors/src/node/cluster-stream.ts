@@ -1,4 +1,4 @@
-import { isWrite } from "@meridian/transport";
+import { isWrite, largeMessageBytes } from "@meridian/transport";
 import type { Jumps } from "@meridian/tree";
 import {
   type Encodable,
@@ -42,11 +42,17 @@ export interface StreamOptions {
   readonly hello: Encodable<IHello>;
   /** Returns ids that are unique within the client's connection. */
   readonly nextId: () => number;
+  /** Whether another member may take the stream over. Its watches would be lost. */
+  readonly mayResume?: (() => boolean) | undefined;
+  /** Whether the stream begins on a connection of its own. See `Way`. */
+  readonly isAlone?: boolean;
 }
 
 interface Open {
   readonly request: Encodable<IRequest>;
   readonly settle: Settle;
+  /** The sequence number of the latest write up to this request. */
+  readonly writesBefore: number;
   isAnswered: boolean;
 }
 
@@ -57,11 +63,16 @@ interface Open {
  */
 const sequenceGap = 2 ** 20;
 const retryMs = 50;
+/** Time between two rounds over the members, while a session waits for a new leader. */
+const resumeMs = 100;
+/** Mean delay before a session follows a new leader. Each move costs a log entry. */
+const followMs = 3_000;
 const silent = new MeridianError("NOT_LEADER", "no member of the cluster is responding");
 
 /**
  * A session's stream to one cluster. It numbers requests, batches each turn's requests into one
  * frame, and matches responses to requests. Requests rejected due to overload are retried in order.
+ * Where permitted, it goes on at another member: the log recognizes the writes that it sends again.
  */
 export class ClusterStream {
   /** The cluster's welcome message; undefined until the session is open. */
@@ -78,6 +89,8 @@ export class ClusterStream {
   #stay: (() => void) | undefined;
   /** Handles the end of the stream to the current member. */
   #lose: (reason: IError | undefined) => void = () => undefined;
+  /** Closes the stream to the current member, and ignores it from then on. */
+  #detach: () => void = () => undefined;
   /** Why the latest member did not open the session. */
   #refusal: IError | undefined = silent.toWire();
   readonly #open = new Map<number, Open>();
@@ -92,17 +105,21 @@ export class ClusterStream {
   /** How many of the visitor's identities have been sent to the node. */
   #identities = 0;
   #lastSequence = 0;
+  /** Whether a member has the stream now. */
+  #isAttached = false;
+  #isAlone: boolean;
+  /** Whether the session is being ended. */
+  #isBound = false;
+  /** Whether a long response has arrived in part. */
+  #isInParts = false;
+  #follow: NodeJS.Timeout | undefined;
   #isOver = false;
 
   constructor(options: StreamOptions, events: StreamEvents) {
     this.#options = options;
     this.#events = events;
-    options
-      .way((node, signal) => this.#greet(node, signal))
-      .catch((error: unknown) => {
-        if (error instanceof MeridianError) this.#end(this.#refusal);
-        else this.#fail(error);
-      });
+    this.#isAlone = options.isAlone ?? false;
+    this.#attach(options.hello, 0);
   }
 
   /** Queues a request and takes ownership of it. `flush` sends it. */
@@ -119,7 +136,12 @@ export class ClusterStream {
     const { identities = [] } = this.#options.visitor;
     const visitor = identities.length === this.#identities ? undefined : { identities };
     if (this.#unsent.length === 0 && visitor === undefined) return;
-    if (this.#isOver || this.welcome === undefined) return;
+    if (this.#isOver || !this.#isAttached) return;
+    const isHeavy = !this.#isAlone && this.#options.mayResume && isLarge(this.#unsent);
+    if (isHeavy && this.#mayResume) {
+      this.#isAlone = true;
+      return this.#resume();
+    }
     const requests = this.#unsent;
     this.#unsent = [];
     this.#identities = identities.length;
@@ -134,8 +156,9 @@ export class ClusterStream {
 
   /** Ends the session, not just the stream. `ended` is called afterwards. */
   goodbye(): void {
+    this.#isBound = true;
     this.flush();
-    this.#stream?.send({ goodbye: true });
+    if (this.#isAttached) this.#stream?.send({ goodbye: true });
   }
 
   /** Ends the session, and calls `done` on completion or timeout. No further events follow. */
@@ -156,24 +179,63 @@ export class ClusterStream {
     this.#isOver = true;
     this.#stay?.();
     clearTimeout(this.#retry);
+    clearTimeout(this.#follow);
     clearTimeout(this.#responseTimer);
     this.#stream?.close();
   }
 
+  /** Offers a hello to the members, round after round until `untilMs`. */
+  #attach(hello: Encodable<IHello>, untilMs: number): void {
+    if (this.#isOver) return;
+    this.#options
+      .way((node, signal) => this.#greet(node, hello, signal), this.#isAlone)
+      .catch((error: unknown) => {
+        if (!(error instanceof MeridianError)) this.#fail(error);
+        else if (performance.now() >= untilMs) this.#end(this.#refusal);
+        else setTimeout(() => this.#attach(hello, untilMs), resumeMs).unref();
+      });
+  }
+
+  /** A read that is sent again must not see a later write of the session. */
+  get #mayResume(): boolean {
+    if (this.#isBound || this.#isInParts || this.#older !== undefined) return false;
+    const read = [...this.#open.values()].find(({ request }) => !request.sequence && !request.ping);
+    const isOvertaken = read !== undefined && read.writesBefore < this.#lastSequence;
+    return !isOvertaken && this.#options.mayResume?.() === true;
+  }
+
+  /**
+   * Leaves the member for the best one. The stream keeps its number, so a later connection of the
+   * client keeps the session.
+   */
+  #resume(): void {
+    const { attachment, timeoutMs = 0 } = this.welcome ?? {};
+    this.#isAttached = false;
+    this.#detach();
+    this.#refused = [];
+    this.#unsent = [...this.#open.values()].map(({ request }) => request);
+    const hello = { ...this.#options.hello, create: false, takesOver: false, attachment };
+    this.#attach(hello, performance.now() + timeoutMs / 3);
+  }
+
   /** Sends the hello to a member. Rejects if another member may give a better answer. */
-  #greet(node: SessionNode, signal: AbortSignal | undefined): Promise<void> {
-    const { visitor, hello } = this.#options;
+  #greet(node: SessionNode, hello: Encodable<IHello>, signal?: AbortSignal): Promise<void> {
+    const { visitor } = this.#options;
     return new Promise((stay, pass) => {
       if (this.#isOver) return stay();
       let isPassed = false;
       const isCurrent = (): boolean => !isPassed && !this.#isOver;
       const lose = (reason: IError | undefined): void => {
         if (!isCurrent()) return;
-        if (this.welcome !== undefined || isFinal(reason)) return this.#end(reason);
-        isPassed = true;
+        if (isFinal(reason)) return this.#end(reason);
         this.#refusal = reason;
-        this.#stream?.close();
+        if (this.#isAttached) return this.#mayResume ? this.#resume() : this.#end(reason);
+        this.#detach();
         pass(silent);
+      };
+      this.#detach = () => {
+        isPassed = true;
+        this.#stream?.close();
       };
       [this.#stay, this.#lose] = [stay, lose];
       signal?.addEventListener("abort", () => lose(silent.toWire()));
@@ -201,6 +263,7 @@ export class ClusterStream {
     const open = {
       request: Object.assign({}, request, { id, sequence }),
       settle,
+      writesBefore: this.#lastSequence,
       isAnswered: false,
     };
     this.#open.set(id, open);
@@ -221,7 +284,9 @@ export class ClusterStream {
     this.#events.failed(error);
   }
 
-  #onFrame({ welcome, responses, events, farewell, endIndex, jumps }: IServerFrame): void {
+  #onFrame({ welcome, responses, events, farewell, endIndex, jumps, leader }: IServerFrame): void {
+    const stream = this.#stream;
+    if (leader !== "") this.#followLater(leader);
     if (jumps.length > 0) this.jumps = jumps;
     if (welcome !== undefined) this.#onWelcome(welcome);
     let next = 0;
@@ -237,7 +302,7 @@ export class ClusterStream {
     }
     if (between.length > 0) this.#tell(between);
     for (; next < responses.length; next += 1) this.#answer(responses[next]);
-    if (farewell === undefined) return;
+    if (farewell === undefined || this.#stream !== stream) return;
     this.endIndex = endIndex;
     this.#lose(farewell);
   }
@@ -245,8 +310,11 @@ export class ClusterStream {
   #onWelcome(welcome: IWelcome): void {
     clearTimeout(this.#responseTimer);
     this.#stay?.();
+    const isResumed = this.welcome !== undefined;
+    this.#isAttached = true;
     this.welcome = welcome;
     this.jumps = welcome.jumps;
+    if (isResumed) return this.#isBound ? this.goodbye() : this.flush();
     this.#lastSequence = welcome.appliedSequence + sequenceGap;
     if (!welcome.hasWholeReads) {
       this.#older = new OlderNode((request, settle) => {
@@ -257,19 +325,28 @@ export class ClusterStream {
     this.#events.welcome(welcome);
   }
 
+  #followLater(leader: string): void {
+    clearTimeout(this.#follow);
+    if (this.#options.mayResume === undefined || leader === this.welcome?.node) return;
+    const follow = (): void => void (this.#isAttached && this.#mayResume && this.#resume());
+    this.#follow = setTimeout(follow, followMs * (0.5 + Math.random()));
+  }
+
   #tell(events: readonly IWatchEvents[]): void {
     this.#older?.note(events);
     if (!this.#isOver) this.#events.events(events);
   }
 
   #answer(response: IResponse | undefined): void {
-    const open = response && this.#open.get(response.id);
-    if (open === undefined || response === undefined || this.#isOver) return;
+    if (response === undefined || this.#isOver || !this.#isAttached) return;
+    const open = this.#open.get(response.id);
+    if (open === undefined) return;
     const { error, children } = response;
     if (nameOf(error) === "OVERLOADED" && error?.hint !== "watchesMax") {
       return this.#again(open.request, error?.retryAfterMs ?? 0);
     }
-    if (children?.more !== true || this.#older !== undefined) this.#open.delete(response.id);
+    this.#isInParts = children?.more === true;
+    if (!this.#isInParts || this.#older !== undefined) this.#open.delete(response.id);
     open.isAnswered = true;
     // Do not retain the data of an idle client's last write in memory.
     while (this.#writes[0]?.isAnswered === true) this.#writes.shift();
@@ -294,6 +371,12 @@ export class ClusterStream {
     this.close();
     this.#events.ended(reason);
   }
+}
+
+function isLarge(requests: readonly Encodable<IRequest>[]): boolean {
+  const parts = requests.flatMap((request) => request.multi?.operations ?? [request]);
+  const sizes = parts.map(({ set, create }) => (set ?? create)?.data?.byteLength ?? 0);
+  return sizes.reduce((sum, bytes) => sum + bytes, 0) >= largeMessageBytes;
 }
 
 /** Whether an error means that the session has ended, or never belonged to this client. */

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { OtherClusters } from "@meridian/serving";
+import { type Attempt, crash, type OtherClusters } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
 import { guestMarks } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
@@ -23,18 +23,27 @@ export interface PlatformView {
   has(path: string): boolean;
   /** The log index at which a path moved to its current home; 0 if its zone has never moved. */
   arrivalOf(path: string): number;
+  /** See `mirrorTest`. */
+  isMirrored(home: string): boolean;
   readonly others: Pick<OtherClusters, "call">;
+  /** Takes room for a stream on a connection. In the lane "alone", it shares that with no other. */
+  lineTo(
+    address: string,
+    lane: string,
+  ): { readonly channel: Pick<Channel, "session">; release(): void };
 }
 
 /** A node that hosts sessions. */
 export type SessionNode = Pick<NodeAccess, "session">;
 
 /**
- * Offers the members of a cluster to `open`, nearest healthy first, until it resolves. `open`
- * rejects with NOT_LEADER to get the next one; `signal` aborts if its member has turned silent.
+ * Offers the members of a cluster to `open`, best first, until it resolves. `open` rejects with
+ * NOT_LEADER to get the next one; `signal` aborts if its member has turned silent. With `isAlone`,
+ * the stream gets a connection of its own, so that no other session waits behind its values.
  */
 export type Way = (
   open: (node: SessionNode, signal?: AbortSignal) => Promise<void>,
+  isAlone: boolean,
 ) => Promise<void>;
 
 const alone: PlatformView = {
@@ -46,6 +55,8 @@ const alone: PlatformView = {
   zones: () => undefined,
   has: () => true,
   arrivalOf: () => 0,
+  isMirrored: () => false,
+  lineTo: () => crash("a lone node knows no address"),
   others: {
     call: () => Promise.reject(new MeridianError("NOT_LEADER", "no other cluster is known")),
   },
@@ -117,33 +128,48 @@ export class Clusters {
     return this.#platform.arrivalOf(path);
   }
 
+  /** See `PlatformView.isMirrored`. */
+  isMirrored(home: string): boolean {
+    return this.#platform.isMirrored(home);
+  }
+
   /** The way to a cluster. For the door's own cluster, it leads straight to the door's node. */
   wayTo(cluster: string): Way {
-    const { others, region } = this.#platform;
-    return cluster === this.own ? (open) => open(this.#own) : wayTo(others, cluster, region);
+    return cluster === this.own ? (open) => open(this.#own) : wayTo(this.#platform, cluster);
   }
 }
 
-/** The way to another cluster, for a door in `region`. */
-export function wayTo(others: PlatformView["others"], cluster: string, region: string): Way {
+/** The way to another cluster. Without `lineTo`, streams share the node's own connections. */
+export function wayTo(
+  from: Pick<PlatformView, "others" | "region"> & Partial<Pick<PlatformView, "lineTo">>,
+  cluster: string,
+): Way {
   // A hello can be repeated, and each stream bounds its own wait.
   const options = { deadlineAtMs: Infinity, isRepeatable: true };
-  return (open) => {
-    return others.call(
-      cluster,
-      (to, { signal }) => open(visited(to.channel, region), signal),
-      options,
-    );
+  return (open, isAlone) => {
+    const attempt: Attempt<void> = ({ address, channel }, { signal }) => {
+      const shared = { channel, release: () => undefined };
+      const line = () => from.lineTo?.(address, isAlone ? "alone" : "sessions") ?? shared;
+      return open(visited(line, from.region), signal);
+    };
+    return from.others.call(cluster, attempt, options);
   };
 }
 
 /**
  * Wraps a remote member so that sessions have the client's permissions, not the node's full access.
  */
-function visited(member: Pick<Channel, "session">, region: string): SessionNode {
+function visited(lineTo: () => ReturnType<PlatformView["lineTo"]>, region: string): SessionNode {
   return {
     session(handler, { identities = [] }) {
-      const stream = member.session(handler);
+      const line = lineTo();
+      const stream = line.channel.session({
+        onFrame: (frame) => handler.onFrame(frame),
+        onClose(error) {
+          line.release();
+          handler.onClose(error);
+        },
+      });
       return {
         get bufferedBytes() {
           return stream.bufferedBytes;

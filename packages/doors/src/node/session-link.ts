@@ -13,6 +13,7 @@ import { nameOf, type Settle, type Visitor } from "./access.ts";
 import { Branches, type BranchLoss, type Opening } from "./branches.ts";
 import { ClusterStream, isFinal, isRefused, type StreamEvents } from "./cluster-stream.ts";
 import type { Clusters } from "./clusters.ts";
+import { MirrorRouter } from "./mirror-router.ts";
 import { RequestRouter } from "./request-router.ts";
 
 /** State shared by all sessions of a door. */
@@ -29,6 +30,10 @@ const responseTimeoutMaxMs = 3_000;
  * unresponsive.
  */
 const readerTimeoutMs = 10_000;
+const mirrorLost = new MeridianError(
+  "STALE",
+  "the region's mirror no longer serves the watches",
+).toWire();
 
 /**
  * A client's session across clusters: one session in its home cluster, and a branch in each other
@@ -43,6 +48,8 @@ export class SessionLink {
   readonly #stream: ClusterStream;
   /** The branches and the router; undefined until the home cluster has responded. */
   #open: { readonly branches: Branches; readonly router: RequestRouter } | undefined;
+  /** The first stop of all requests, if the session's home is another cluster. */
+  #mirror: MirrorRouter | undefined;
   /** Work that is waiting for the branches to open. */
   readonly #awaitingWhole: (() => void)[] = [];
   #isWelcomed = false;
@@ -87,33 +94,35 @@ export class SessionLink {
   /** Queues a request; `flush` sends it. Call this only after the welcome. */
   submit(request: Encodable<IRequest>, settle: Settle): void {
     if (this.#open === undefined || this.#isOver) return;
-    const { branches, router } = this.#open;
+    const { branches } = this.#open;
+    const router = this.#mirror ?? this.#open.router;
     if (request.ephemerals !== undefined) {
       router.submit(request, (own) => this.#whenWhole(() => this.#gather(request, own, settle)));
     } else if (request.ping !== undefined) branches.ping(settle);
     else if (request.unwatch === undefined) router.submit(request, settle);
-    else for (const stream of [this.#stream, ...branches.streams()]) stream.submit(request, settle);
+    else for (const stream of this.#streams()) stream.submit(request, settle);
   }
 
   /** Sends the submitted requests. `isActive` means that the client has sent something. */
   flush(isActive: boolean = false): void {
     if (isActive) this.#open?.branches.onActive();
-    this.#open?.router.flush();
+    (this.#mirror ?? this.#open?.router)?.flush();
   }
 
   /**
-   * Handles a zone change, which may have moved the session's ephemeral nodes to another cluster.
+   * Handles a change of the zones or the mirror. The session's ephemeral nodes may have moved to
+   * another cluster.
    */
   onZonesChanged(): void {
     if (this.#isOver) return;
+    this.#mirror?.check();
     this.#open?.branches.ping(() => undefined);
     this.#stream.flush();
   }
 
   /** Reports that the client has read everything that was sent to it. */
   drained(): void {
-    this.#stream.drained();
-    for (const stream of this.#open?.branches.streams() ?? []) stream.drained();
+    for (const stream of this.#streams()) stream.drained();
   }
 
   /** Ends the session in all clusters, the home cluster last. `ended` is called afterwards. */
@@ -125,9 +134,15 @@ export class SessionLink {
   close(): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#mirror?.close();
     this.#open?.router.close();
     this.#open?.branches.close();
     this.#stream.close();
+  }
+
+  #streams(): readonly ClusterStream[] {
+    const mirror = this.#mirror?.stream;
+    return [this.#stream, ...(mirror ? [mirror] : []), ...(this.#open?.branches.streams() ?? [])];
   }
 
   #connect(cluster: string, hello: Encodable<IHello>, opening: Opening): ClusterStream {
@@ -136,10 +151,23 @@ export class SessionLink {
       Math.max((hello.timeoutMs ?? 0) / 6, responseTimeoutMinMs),
       responseTimeoutMaxMs,
     );
+    const isOwn = cluster === clusters.own;
     const responseTimeoutMs =
-      cluster === clusters.own && cluster === this.#home ? undefined : shareMs;
+      isOwn && (cluster === this.#home || !hello.sessionId) ? undefined : shareMs;
+    const isFarHome = !isOwn && cluster === this.#home;
+    const mayResume = isFarHome ? () => this.#mirror?.watchesAtHome === false : undefined;
+    // Without a mirror, the values that the client reads come from afar too.
+    const isAlone = isFarHome && !clusters.isMirrored(cluster);
     const [way, nextId] = [clusters.wayTo(cluster), () => this.nextId()];
-    const options = { way, responseTimeoutMs, visitor: this.#visitor, hello, nextId };
+    const options = {
+      way,
+      responseTimeoutMs,
+      visitor: this.#visitor,
+      hello,
+      nextId,
+      mayResume,
+      isAlone,
+    };
     return new ClusterStream(options, { ...this.#events, ...opening });
   }
 
@@ -156,10 +184,21 @@ export class SessionLink {
     });
     const { clusters } = this.#ways;
     const retrying = (): void => this.#events.retrying?.();
-    this.#open = {
-      branches,
-      router: new RequestRouter({ ...shared, clusters, branches, retrying }),
-    };
+    const router = new RequestRouter({ ...shared, clusters, branches, retrying });
+    this.#open = { branches, router };
+    if (this.#home !== clusters.own && welcome.sessionId !== 0) {
+      this.#mirror = new MirrorRouter({
+        welcome,
+        home: router,
+        root: clusters.root,
+        isMirrored: () => clusters.isMirrored(this.#home),
+        connect: (opening) => {
+          branches.onMirror();
+          return this.#connect(clusters.own, { sessionId: 0, knowsGroups: true }, opening);
+        },
+        onLost: () => this.#end(mirrorLost),
+      });
+    }
     branches.learn(welcome.branches);
     this.#goOn();
   }
@@ -238,6 +277,7 @@ export class SessionLink {
   #expire(cluster: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#mirror?.close();
     this.#open?.router.close();
     this.#open?.branches.leave(() => undefined);
     this.#stream.leave(() => undefined);

@@ -93,6 +93,7 @@ export class ZookeeperDoor {
   readonly #input: InputBudget;
   readonly #connections = new Set<ZookeeperConnection>();
   #zones: unknown;
+  #isMirrored = false;
   readonly #zoneCheck = setInterval(() => this.#checkZones(), zoneCheckMs).unref();
 
   private constructor(options: ZookeeperDoorOptions) {
@@ -158,8 +159,10 @@ export class ZookeeperDoor {
    */
   #checkZones(): void {
     const zones = this.#options.platform?.zones();
-    if (zones === this.#zones) return;
-    this.#zones = zones;
+    const { clusters } = this.#ways;
+    const isMirrored = clusters.isMirrored(clusters.home);
+    if (zones === this.#zones && isMirrored === this.#isMirrored) return;
+    [this.#zones, this.#isMirrored] = [zones, isMirrored];
     for (const { session } of this.#connections) session?.onZonesChanged();
   }
 

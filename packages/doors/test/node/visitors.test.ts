@@ -14,16 +14,12 @@ test("a client at a node of another cluster has its own rights there, and a regi
   };
   const member = { channel: { session: () => stream } } as never;
   const others: PlatformView["others"] = { call: (_, attempt) => attempt(member, {} as never) };
-  await wayTo(
-    others,
-    "global",
-    "eu",
-  )((node) => {
+  await wayTo({ others, region: "eu" }, "global")((node) => {
     const session = node.session(handler, { address: "10.0.0.1:1", identities: ["ip:10.0.0.1"] });
     session.send({ hello: { sessionId: 7 } });
     session.send({ acknowledged: 1 });
     return Promise.resolve();
-  });
+  }, false);
   expect(sent).toEqual([
     { hello: { sessionId: 7, region: "eu", visitor: { identities: ["ip:10.0.0.1"] } } },
     { acknowledged: 1 },

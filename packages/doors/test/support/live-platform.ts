@@ -2,10 +2,12 @@ import { setTimeout as pause } from "node:timers/promises";
 import { RegionalMember } from "@meridian/region";
 import { GroupMember } from "@meridian/replica";
 import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
+import { crash } from "@meridian/serving";
 import { mayHold, type Tree, zonesPath } from "@meridian/tree";
 import { expect, onTestFinished } from "vitest";
 import { EtcdDoor } from "../../src/etcd/door.ts";
 import type { PlatformView } from "../../src/node/clusters.ts";
+import { mirrorTest } from "../../src/node/mirror-test.ts";
 import { OwnNode } from "../../src/node/own-node.ts";
 import { ZookeeperDoor } from "../../src/zookeeper/door.ts";
 import { nodeOf } from "../etcd/support/door-node.ts";
@@ -84,7 +86,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       const member = group(cluster).members[place]!;
       const door = await ZookeeperDoor.open({
         node: new OwnNode(member.sessions.handlers(), member.place.region),
-        platform: viewOf(member, groups),
+        platform: viewOf(member, groups, root, scene),
         admission: member.sessions.pipeline.admission,
         host: "127.0.0.1",
         port: 0,
@@ -116,6 +118,7 @@ function openEtcdDoor(groups: Map<string, Group>, cluster: string, root: string)
   return EtcdDoor.open({
     ...nodeOf(member),
     root,
+    lineTo: () => crash("no test forwards calls over this network"),
     host: "127.0.0.1",
     port: 0,
     random: Math.random,
@@ -144,7 +147,12 @@ function region(scene: Scene): Partial<GroupOptions> {
   };
 }
 
-function viewOf(member: GroupMember, groups: Map<string, Group>): PlatformView {
+function viewOf(
+  member: GroupMember,
+  groups: Map<string, Group>,
+  root: string,
+  scene: Scene,
+): PlatformView {
   const { cluster, region: own } = member.place;
   return {
     cluster,
@@ -156,6 +164,11 @@ function viewOf(member: GroupMember, groups: Map<string, Group>): PlatformView {
     zones: () => member.tree.zonesInForce,
     has: (path) => member.tree.stat(path) !== undefined,
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
+    isMirrored: mirrorTest(member, root),
     others: member.others,
+    lineTo(address) {
+      const channel = scene.network.openChannel(member.place.node, address);
+      return { channel, release: () => channel.close() };
+    },
   };
 }

@@ -265,14 +265,15 @@ test("on a strict root, sessions and locks outlast the loss of the global leader
   expect(await client.create("/lock", ephemeral)).toBe(errorCode.nodeExists);
 });
 
-test("on a strict root, sessions go to the nearest member of the global tier", async () => {
+test("on a strict root, sessions go to the global leader, even past a nearer member", async () => {
   const platform = await livePlatform(3);
   await platform.setZones();
   const { scene, group } = platform;
   scene.link(group("us").names, group("global").names.slice(0, 2), { delayMs: 300 });
+  expect(group("global").members[0]?.leader).toBe(group("global").names[0]);
   const door = await platform.door("us", "/global");
   for (let count = 0; count < 6; count += 1) await PlainClient.at(door, 60_000);
-  expect(group("global").members.map(({ sessions }) => sessions.connections)).toEqual([0, 0, 6]);
+  expect(group("global").members.map(({ sessions }) => sessions.connections)).toEqual([6, 0, 0]);
 });
 
 test("a session in the global tier goes on with eventual writes in the next region", async () => {

@@ -5,6 +5,7 @@ import {
   type LinkTraffic,
   type Log,
   type OpenFollow,
+  type ProducerChoice,
   type TracedChange,
 } from "@meridian/serving";
 import {
@@ -37,6 +38,7 @@ export interface PullerOptions {
   /** The region of the member that pulls the changes. */
   readonly region: string;
   readonly producers: readonly OpenFollow[];
+  readonly better?: ProducerChoice;
   /**
    * Whether to begin with a copy that replaces this region's eventual zones after a long partition.
    */
@@ -168,6 +170,7 @@ export class Puller {
       ownOnly: true,
       selection: () => (this.#selection = options.replica.tree.holding.selection()),
       producers,
+      better: options.better,
       from: () => this.#begin(),
       copied: () => (this.#part === 0 ? undefined : this.#copy),
       onSeed: (seed, costBytes) => {

@@ -6,7 +6,12 @@ import { globalCluster, mayHold } from "@meridian/tree";
 import type { Log } from "../observability/log.ts";
 
 /** Returns a door's view of the platform. */
-export function platformOf(root: string, member: GroupMember, log: Log): PlatformView {
+export function platformOf(
+  root: string,
+  member: GroupMember,
+  log: Log,
+  ways: Pick<PlatformView, "lineTo" | "isMirrored">,
+): PlatformView {
   const { cluster: own, region } = member.place;
   const ownerOf = (path: string): string | undefined => {
     // Until the zone table is known, the node serves requests from its own cluster.
@@ -24,6 +29,7 @@ export function platformOf(root: string, member: GroupMember, log: Log): Platfor
     return member.others.call(cluster, told, options);
   };
   return {
+    ...ways,
     cluster: own,
     get clusters() {
       return [...new Set([own, globalCluster, ...member.topology.map(({ cluster }) => cluster)])];
@@ -39,4 +45,4 @@ export function platformOf(root: string, member: GroupMember, log: Log): Platfor
   };
 }
 
-const forwarded = "another cluster owns the root of this door: every operation is forwarded to it";
+const forwarded = "another cluster owns the root of this door: its writes are forwarded";

@@ -7,6 +7,7 @@ import { type AccessRules, shownAt } from "@meridian/tree";
 import type { Encodable, IDoorClient, IDoorStatus } from "@meridian/wire";
 
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
+import type { Channels } from "../node/channels.ts";
 import type { Log } from "../observability/log.ts";
 import { platformOf } from "./door-owner.ts";
 import type { SaslUsers } from "./sasl-users.ts";
@@ -23,6 +24,7 @@ export interface DoorNode {
   readonly onRefusal: OnRefusal;
   /** The budget for incomplete client requests, shared by all of the node's ports. */
   readonly input: InputBudget;
+  readonly lineTo: Channels["lineTo"];
   /** Returns the platform id, or "" if there is none. */
   readonly platformId: () => string;
 }
@@ -48,18 +50,23 @@ export class Doors {
    * `close`.
    */
   async open({ services, pipeline, member, ...ports }: DoorNode): Promise<void> {
-    const { input, platformId, ...security } = ports;
+    const { input, platformId, lineTo, ...security } = ports;
     const [config, log] = [this.#config, this.#log];
     const { doors, region } = config;
     const { coordination } = services;
     if (Object.keys(doors).length === 0) return;
     // Load lazily to save memory: most nodes have no doors.
-    const { EtcdDoor, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
+    const { EtcdDoor, mirrorTest, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
     if (doors.zookeeper !== undefined && coordination !== undefined) {
       const place = placeOf(doors.zookeeper, region);
       const door = await ZookeeperDoor.open({
         node: new OwnNode(coordination, region),
-        platform: member && platformOf(place.root, member, log),
+        platform:
+          member &&
+          platformOf(place.root, member, log, {
+            lineTo,
+            isMirrored: mirrorTest(member, place.root),
+          }),
         ...place,
         platformId,
         accounts: await this.#accounts(),
@@ -86,6 +93,7 @@ export class Doors {
         root,
         advertise,
         progressMs,
+        lineTo,
         onRelayFailure: (error) =>
           log.warn({ root, error: String(error) }, "no voter accepts the etcd door's connections"),
         security,

@@ -47,6 +47,8 @@ export class RelayedDoors {
           .then((host) => begin(host, frame))
           .catch((error: Error) => stream.close(error));
       },
+      onPart: (bytes) => handler?.onPart?.(bytes),
+      onDrain: () => handler?.onDrain?.(),
       onClose: (error) => {
         isOver = true;
         handler?.onClose(error);
@@ -59,8 +61,10 @@ export class RelayedDoors {
     return this.#host?.watchCount ?? 0;
   }
 
-  close(): void {
+  /** Lets the doors' open calls end, and closes their streams. */
+  async close(): Promise<void> {
     this.#isClosed = true;
+    await this.#host?.leave();
     this.#host?.close();
   }
 }

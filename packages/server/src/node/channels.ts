@@ -8,6 +8,8 @@ export const neighbours: Neighbours = new Neighbours();
 
 /** Maximum number of clients' streams on one connection. A node of format 4 accepts 1,000. */
 const lineStreamsMax = 500;
+/** Number of connections to one node beyond which the streams of the lane "alone" share them. */
+const loneLinesMax = 64;
 
 /** A node's connections to other nodes: one for each address, shared by all streams and calls. */
 export class Channels {
@@ -33,11 +35,19 @@ export class Channels {
     return channel;
   };
 
-  /** Takes room for one stream on a connection that carries only the traffic of clients. */
-  readonly lineTo = (address: string): { readonly channel: Channel; release(): void } => {
-    const lines = this.#lines.get(address) ?? [];
-    this.#lines.set(address, lines);
-    let line = lines.find(({ streams }) => streams < lineStreamsMax);
+  /**
+   * Takes room for one stream on a connection that carries only the traffic of clients. Streams of
+   * different lanes never share a connection, and those of the lane "alone" only if many.
+   */
+  readonly lineTo = (
+    address: string,
+    lane = "",
+  ): { readonly channel: Channel; release(): void } => {
+    const lines = this.#lines.get(`${lane} ${address}`) ?? [];
+    this.#lines.set(`${lane} ${address}`, lines);
+    const fewest = Math.min(...lines.map(({ streams }) => streams), lineStreamsMax - 1);
+    const shared = lines.length < loneLinesMax ? 1 : fewest + 1;
+    let line = lines.find(({ streams }) => streams < (lane === "alone" ? shared : lineStreamsMax));
     if (line === undefined) lines.push((line = { channel: this.#open(address), streams: 0 }));
     const taken = line;
     taken.streams += 1;

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { MemberData } from "@meridian/replica";
 import {
   inStep,
+  mayPass,
   OperationMeter,
   OtherClusters,
   systemClock,
@@ -25,6 +26,7 @@ import { ConnectionAlarm } from "../observability/connection-alarm.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { withUsage } from "../observability/usage.ts";
 import { withRecipes } from "../recipes/recipes.ts";
+import { withDetours } from "../router/detours.ts";
 import { withRouting } from "../router/routing.ts";
 import { Channels, neighbours } from "./channels.ts";
 import type { Disposers } from "./disposers.ts";
@@ -101,7 +103,7 @@ export async function startServer(
 
   disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
-  await doors.open({ ...ports, services, pipeline, member, platformId });
+  await doors.open({ ...ports, services, pipeline, member, platformId, lineTo: channels.lineTo });
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
@@ -158,12 +160,14 @@ function servicesOf(
   const topology = () => (member ?? tier).topology ?? [];
   const { node, region } = config;
   const edge = { clock: systemClock, node, region, topology, channelTo: channels.to };
-  const others = member?.others ?? new OtherClusters(edge);
+  const passes = (to: string, via: string) => !!tier.tree && mayPass(tier.tree, to, via);
+  const others = member?.others ?? new OtherClusters({ ...edge, mayPass: passes });
   disposers.defer(() => others.close());
   const ways = { others, topology, lineTo: channels.lineTo, clock: systemClock };
   let services = withRouting(tier.services(), (member ?? tier).sessions, ways);
   const means = { node: (member ?? tier).sessions?.member, clock: systemClock, randomBytes };
-  services = withRecipes(services, { ...means, log: context.log });
+  services = withRecipes(services, { ...means, ways, log: context.log });
+  services = withDetours(services, means.node, ways);
   services = withZones(services, { region, channelTo: channels.to });
   services = withDoors(services, doors, context.relayed);
   services = withEncryption(services, config);

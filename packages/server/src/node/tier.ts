@@ -118,6 +118,7 @@ export function startMember(config: NodeConfig, data: MemberData, context: TierC
   });
   const options: GroupMemberOptions = {
     operate,
+    hasDetours: true,
     place: { node, region, tier, cluster: name },
     incarnation: storage.identity.incarnation,
     role,

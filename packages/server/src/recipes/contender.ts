@@ -48,6 +48,11 @@ export class Contender {
     return this.#call.repeat(() => this.#step());
   }
 
+  /** Records that the owner of the lock may have given the session a place. */
+  onPassedOn(): void {
+    this.#hasWritten = true;
+  }
+
   /** Leaves the queue after `contend` has failed, unless the place may be known as held. */
   async giveUp(): Promise<void> {
     if (!this.#hasWritten) return;
@@ -61,12 +66,18 @@ export class Contender {
     });
   }
 
+  /** Whether another node has received the call. That node does the waiting. */
+  get #waitsElsewhere(): boolean {
+    return !this.#request.tryOnly && this.#call.caller.isPassedOn === true;
+  }
+
   async #step(): Promise<Encodable<ILockResponse> | undefined> {
     const { path, tryOnly } = this.#request;
     const queue = await Queue.read(this.#call, path);
     const [place, extra] = queue.placesOf(this.#session);
     await this.#follow(queue.nodesOf(this.#session));
     const blocker = queue.blockerOf(place);
+    if (blocker !== undefined && this.#waitsElsewhere) return { held: false };
     if (place === undefined) {
       if (tryOnly && blocker !== undefined) return await this.#confirmed({ held: false });
       await this.#enter(queue.newPathFor(this.#session));

@@ -28,8 +28,6 @@ const stepMs = 10_000;
 /** How long steps may keep failing before the caller is sent to another node. */
 const patienceMs = 5_000;
 const pauseMs = 200;
-/** A watch at a node that is cut off stays silent, so a waiting call also looks this often. */
-const lookMs = 10_000;
 const noOptions = CallOptions.decode(new Uint8Array(0));
 
 /**
@@ -110,7 +108,7 @@ export class RecipeCall {
     const failure = await new Promise<Error | undefined>((resolve) => {
       const wake = (): void => resolve(undefined);
       signal.addEventListener("abort", wake);
-      ends.push(this.#clock.after(lookMs, wake), () => signal.removeEventListener("abort", wake));
+      ends.push(() => signal.removeEventListener("abort", wake));
       for (const path of paths) ends.push(this.#watch(path, since, resolve));
     }).finally(() => ends.forEach((end) => end()));
     if (failure === undefined) return;

@@ -21,10 +21,13 @@ import {
   type ILockResponse,
   type IUnlockRequest,
   MeridianError,
+  RecipesService,
   SessionStep,
 } from "@meridian/wire";
+import type { RouterWays } from "../router/forwarder.ts";
 import { Contender } from "./contender.ts";
 import { add, getCounter } from "./counters.ts";
+import { OwnerCalls } from "./owner-call.ts";
 import { Queue } from "./queue.ts";
 import { hasCode, RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
@@ -33,6 +36,8 @@ import { withdraw } from "./withdrawal.ts";
 export interface RecipeMeans {
   readonly node: ServingNode | undefined;
   readonly clock: Clock;
+  /** The ways to other clusters. Without them, every step of a call is routed by itself. */
+  readonly ways?: RouterWays;
   /** Returns bytes that cannot be guessed. */
   readonly randomBytes: (count: number) => Uint8Array;
   readonly log: Pick<Log, "warn">;
@@ -59,8 +64,13 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
       return handle(call, request);
     });
   };
-  const locking = queued((call, request: ILockRequest) => lock(call, request, log));
-  const unlocking = queued((call, request: IUnlockRequest) => unlock(call, request, log));
+  const owners = means.ways && new OwnerCalls(node, means.ways);
+  const locking = queued((call, request: ILockRequest) => {
+    return lock(call, request, owners?.take(RecipesService.lock, call, request), log);
+  });
+  const unlocking = queued(async (call, request: IUnlockRequest) => {
+    return (await owners?.take(RecipesService.unlock, call, request)) ?? unlock(call, request, log);
+  });
   const recipes: RecipeHandlers = {
     openSession: served(async (call, { path, timeoutMs }) => {
       const fault = validatePath(path);
@@ -107,10 +117,14 @@ function step(
 async function lock(
   call: RecipeCall,
   request: ILockRequest,
+  atOwner: Promise<ILockResponse | undefined> | undefined,
   log: RecipeMeans["log"],
 ): Promise<Encodable<ILockResponse>> {
   const contender = new Contender(call, request, nameOf(request.session).id);
   try {
+    if (atOwner !== undefined) contender.onPassedOn();
+    const answer = await atOwner;
+    if (answer !== undefined && (answer.held || request.tryOnly)) return answer;
     return await contender.contend();
   } catch (error) {
     // After any other failure the caller gets an answer, and its retry keeps the place.

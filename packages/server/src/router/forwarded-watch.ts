@@ -37,10 +37,13 @@ const bufferedBytesMax = 8 * 1024 * 1024;
 const lookMs = 1_000;
 /** Number of looks in a row at a silent, suspected member after which the watch ends. */
 const silentLooksMax = 3;
+/** The same for a member that answers, but has no leader. An election takes less. */
+const unfitLooksMax = 10;
 
 /**
- * A watch that a member of another cluster serves. If that member is lost, the watch ends as it
- * does when its own node is lost: the caller resumes from its last token.
+ * A watch that a member of another cluster serves. If that member loses its leader and another has
+ * one, the watch goes on there. If it is lost, the watch ends as it does when its own node is lost:
+ * the caller resumes from its last token.
  */
 export class ForwardedWatch implements LoneWatch {
   readonly #route: WatchRoute;
@@ -48,6 +51,7 @@ export class ForwardedWatch implements LoneWatch {
   readonly #ways: RouterWays;
   readonly #over = new AbortController();
   #silentLooks = 0;
+  #unfitLooks = 0;
   /** The last cluster with a member whose release takes no forwarded calls. */
   #older: string | undefined;
 
@@ -144,7 +148,10 @@ export class ForwardedWatch implements LoneWatch {
           resolve();
           this.#deliver(frame);
         },
-        onPart: () => void (this.#silentLooks = 0),
+        onPart: () => {
+          this.#silentLooks = 0;
+          member.heard();
+        },
         onClose: (error) => {
           line.release();
           this.#over.signal.removeEventListener("abort", cancel);
@@ -175,8 +182,14 @@ export class ForwardedWatch implements LoneWatch {
   }
 
   #look(member: Serving): void {
-    const now = this.#ways.others.membersOf(member.cluster).find((it) => it.node === member.node);
+    const members = this.#ways.others.membersOf(member.cluster);
+    const now = members.find((it) => it.node === member.node);
+    this.#unfitLooks = now?.isFit === true ? 0 : this.#unfitLooks + 1;
     this.#silentLooks = now?.isSuspected === false ? 0 : this.#silentLooks + 1;
+    if (this.#unfitLooks > 1 && members.some(({ isFit }) => isFit)) {
+      return this.#finish(new MeridianError("MOVED", `${member.node} cannot serve the watch`));
+    }
+    if (this.#unfitLooks >= unfitLooksMax) return this.#finish(lost(member));
     if (this.#silentLooks >= silentLooksMax) this.#finish(lost(member));
   }
 

@@ -12,6 +12,7 @@ import {
 } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
 import {
+  Consistency,
   type Encodable,
   errorCodeName,
   type IForwardedCall,
@@ -23,7 +24,7 @@ import type { NodeView } from "./node-view.ts";
 
 /** A connection with room for one more stream, until it is released. */
 interface Line {
-  readonly channel: Pick<Channel, "forward" | "forwardWatch">;
+  readonly channel: Pick<Channel, "forward" | "forwardWatch" | "passOn">;
   release(): void;
 }
 
@@ -86,7 +87,11 @@ export class Forwarder {
     const call = { ...forwardedCall(principal, { ...request, traceparent }), options };
     const { isRead, isRepeatable } = sending;
     const isSilent = (): boolean => this.#isSilent(cluster);
-    const bounds = { deadlineAtMs, signal: sending.signal(), isRead, isRepeatable, isSilent };
+    const { REGIONAL, EVENTUAL } = Consistency;
+    const isLocal =
+      isRead && (request.consistency === REGIONAL || request.consistency === EVENTUAL);
+    const kind = { isRead, isRepeatable, isLocal };
+    const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
     let isOlder = false;
     const attempt = async (member: ClusterMember, limits: { readonly deadlineMs: number }) => {
       const line = this.#ways.lineTo(member.address);

@@ -5,7 +5,13 @@ import {
   PositionMap,
   watchSteps,
 } from "@meridian/client/rules";
-import { isRecursive, refuseUnheard, type SessionService } from "@meridian/serving";
+import {
+  encodeRefusal,
+  isRecursive,
+  noLeader,
+  refuseUnheard,
+  type SessionService,
+} from "@meridian/serving";
 import type {
   CoordinationHandlers,
   ForwardedHandlers,
@@ -42,7 +48,10 @@ export function routedWatch(
       (stream) => {
         const watch = { ...given, from: reached.list() };
         const clusters = clustersOf(watch, consistency, view);
-        if (clusters === undefined) return sessions.watch(watch, stream, caller, { region });
+        if (clusters === undefined) {
+          const led = consistency === Consistency.STRICT ? whileLed(stream, view) : stream;
+          return sessions.watch(watch, led, caller, { region });
+        }
         return sessions.watch(watch, stream, caller, {
           region,
           route: (principal, onEnd) => {
@@ -159,18 +168,32 @@ function whileRouted(stream: WatchStream, route: () => string, view: NodeView): 
   };
 }
 
+/** Ends a strict watch once its member has lost the leader. Progress notifications ensure this. */
+function whileLed(stream: WatchStream, { node }: NodeView): WatchStream {
+  return {
+    get bufferedBytes() {
+      return stream.bufferedBytes;
+    },
+    send(frame) {
+      if (node.serving) return stream.send(frame);
+      stream.close(MeridianError.fromWire(encodeRefusal(noLeader(node))));
+    },
+    close: (error) => stream.close(error),
+  };
+}
+
 /** Adds to each message the token from which the watch resumes after it. */
 function withTokens(stream: WatchStream, reached: PositionMap): WatchStream {
   return {
     get bufferedBytes() {
       return stream.bufferedBytes;
     },
-    send({ events: report }) {
+    send({ events: report, stalenessMs }) {
       const positions = (report?.positions ?? []) as readonly IPosition[];
       // With events, a position may move backward: see `WatchEvents.positions`.
       if ((report?.events?.length ?? 0) > 0) reached.moveTo(positions);
       else reached.addAll(positions);
-      stream.send({ events: report, token: encodeToken(reached.list()) });
+      stream.send({ events: report, token: encodeToken(reached.list()), stalenessMs });
     },
     close: (error) => stream.close(error),
   };

@@ -81,10 +81,19 @@ export class Bookmarks {
     const zonesSeen = seen.length === 0 ? 0 : 1 + tree.zones().version;
     const told = { position, neededEpoch, echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
     if (zonesSeen > 0) this.#addChanges(told);
+    if (ownOnly) this.#addLeader(told);
     // No range has ever been lacking in a tree that was never torn.
     return tree.copies.hasTorn
       ? { ...told, lacks: this.#lacks(index), isMerging: tree.ranges.isMerging() }
       : told;
+  }
+
+  /** Names a leader in another region, which has every change earlier than this node. */
+  #addLeader(bookmark: { readonly position: Position; leader?: string }): void {
+    const { leader, place, topology } = this.#member;
+    if (leader === undefined || leader === place.node) return;
+    const region = topology?.find(({ node }) => node === leader)?.region ?? place.region;
+    if (region !== place.region) bookmark.leader = leader;
   }
 
   /** Tells once for each table which ranges have changed, so that acks of other zones count. */

@@ -49,6 +49,15 @@ interface CopiedParts {
   readonly parts: number;
 }
 
+/**
+ * Returns a better producer than the present one, if it knows of one. `leader` is the leader that
+ * the present one names, "" if that is in its region, or undefined while it serves no current data.
+ */
+export type ProducerChoice = (
+  present: OpenFollow,
+  leader: string | undefined,
+) => OpenFollow | undefined;
+
 /** What to follow, and the callbacks that receive the data. */
 export interface FollowOptions {
   /** The consumer's name, as shown on the producer's status page. */
@@ -66,6 +75,8 @@ export interface FollowOptions {
   readonly selection?: () => ZoneSelection | undefined;
   /** Producers of the same cluster, nearest first. */
   readonly producers: readonly OpenFollow[];
+  /** Asked every few seconds and after a loss. Without it, the producers are tried in turn. */
+  readonly better?: ProducerChoice | undefined;
   /** Returns the position to resume from; index 0 requests a snapshot. Called on every connect. */
   readonly from: () => Position;
   /** Returns how much of a snapshot the owner has, if it has a part. Called after `from`. */
@@ -128,6 +139,8 @@ const producerAgeMaxMs = 3_000;
 const laggingAgeMaxMs = 10_000;
 /** How long the producer that keeps an unfinished snapshot is retried before another one. */
 const loyalMs = 20_000;
+/** How long `better` is not followed to a producer whose stream has failed. */
+const shunnedMs = 10_000;
 const backoffMinMs = 100;
 const backoffMaxMs = 2_000;
 /** Maximum size of a decompressed frame, the same as for an uncompressed one. */
@@ -143,6 +156,10 @@ export class ChangeFollower {
   #cancelRetry: () => void = () => {};
   #stream: FrameStream<Encodable<IFollowFrame>> | undefined;
   #attempt = 0;
+  #producer: OpenFollow | undefined;
+  readonly #failedAtMs = new WeakMap<OpenFollow, number>();
+  /** See `ProducerChoice`. */
+  #leader: string | undefined;
   #failures = 0;
   #openedAtMs = 0;
   #heardAtMs = 0;
@@ -170,7 +187,7 @@ export class ChangeFollower {
     const { clock } = options;
     // If this process was paused, read pending input before declaring a producer silent.
     this.#cancel = every(clock, askPeriodMs, () => clock.defer(() => this.#ask()));
-    this.#connect();
+    this.#connect(options.producers[0]);
   }
 
   /** Whether the stream has been opened successfully. */
@@ -218,12 +235,23 @@ export class ChangeFollower {
 
   /** Reconnects to the same producer at once, because the consumer wants other zones. */
   reopen(): void {
+    this.#switchTo(this.#producer, "the zones have changed");
+  }
+
+  #switchTo(producer: OpenFollow | undefined, reason: string): void {
     const attempt = this.#attempt;
     if (this.#stream === undefined) return;
-    this.restart("the zones have changed");
+    this.restart(reason);
     this.#cancelRetry();
     this.#attempt = attempt;
-    this.#connect();
+    this.#connect(producer);
+  }
+
+  #better(): OpenFollow | undefined {
+    const { better, clock } = this.#options;
+    const found = this.#producer && better?.(this.#producer, this.#leader);
+    const failedAtMs = (found && this.#failedAtMs.get(found)) ?? -Infinity;
+    return clock.nowMs() - failedAtMs < shunnedMs ? undefined : found;
   }
 
   #drop(reason: string): void {
@@ -245,12 +273,12 @@ export class ChangeFollower {
     stream?.close(new Error("stopped"));
   }
 
-  #connect(): void {
+  #connect(producer: OpenFollow | undefined): void {
     if (this.#stopped) return;
     invariant(this.#stream === undefined, "a follower has one change stream at a time");
-    const { producers, clock, consumer, region, ownOnly, parts, onDemand, from } = this.#options;
-    const producer = producers[this.#attempt % producers.length];
+    const { clock, consumer, region, ownOnly, parts, onDemand, from } = this.#options;
     if (producer === undefined) return;
+    this.#producer = producer;
     this.#heardAtMs = clock.nowMs();
     const handler: FrameHandler<IChangeFrame> = {
       onFrame: (frame, byteLength = 0) => {
@@ -420,9 +448,10 @@ export class ChangeFollower {
    * Abandons a producer that is cut off from its cluster. Such a producer still responds, but its
    * data grows stale.
    */
-  #leaveOutdated({ position, ages, quorumAgeMs }: IBookmark): void {
+  #leaveOutdated({ position, ages, quorumAgeMs, echoMs, leader }: IBookmark): void {
     const { producers, clock } = this.#options;
     const ageMs = ages.find(({ origin }) => origin === position?.cluster)?.ageMs ?? 0;
+    if (echoMs > 0) this.#leader = ageMs <= producerAgeMaxMs ? leader : undefined;
     const isNew = clock.nowMs() - this.#openedAtMs < producerAgeMaxMs;
     const isLagging = quorumAgeMs > 0 && quorumAgeMs <= producerAgeMaxMs;
     if (ageMs <= (isLagging ? laggingAgeMaxMs : producerAgeMaxMs) || isNew || producers.length < 2)
@@ -435,6 +464,10 @@ export class ChangeFollower {
     if (this.#stream === undefined) return;
     if (nowMs - this.#heardAtMs > silenceMaxMs)
       return this.#drop("the producer stopped responding");
+    // A copy or a backlog is not begun again for the sake of a shorter way.
+    const isBusy = this.#opened && (this.#copy !== "" || this.#frames.length > 0);
+    const better = isBusy ? undefined : this.#better();
+    if (better !== undefined) return this.#switchTo(better, "another producer is nearer");
     const sentAtMs = Math.max(1, Math.floor(nowMs));
     const reads = this.#options.parts?.report() ?? [];
     const counts = reads.map(({ path, reads: count }) => ({ path, reads: Math.ceil(count) }));
@@ -452,12 +485,18 @@ export class ChangeFollower {
     this.#stream = undefined;
     this.#frames = [];
     if (this.#stopped) return;
-    const { clock, random, log, consumer } = this.#options;
+    const { clock, random, log, consumer, producers } = this.#options;
     if (this.#opened) log.info({ consumer, reason: error?.message }, "change stream lost");
     this.#opened = false;
-    if (this.#copy === "" || clock.nowMs() - this.#copiedAtMs > loyalMs) this.#attempt += 1;
+    this.#leader = undefined;
+    const isLoyal = this.#copy !== "" && clock.nowMs() - this.#copiedAtMs <= loyalMs;
+    if (!isLoyal) this.#attempt += 1;
+    if (this.#producer !== undefined) this.#failedAtMs.set(this.#producer, clock.nowMs());
     this.#failures += 1;
     const ceilingMs = Math.min(backoffMinMs * 2 ** Math.min(this.#failures, 10), backoffMaxMs);
-    this.#cancelRetry = clock.after(ceilingMs * (0.5 + random() / 2), () => this.#connect());
+    this.#cancelRetry = clock.after(ceilingMs * (0.5 + random() / 2), () => {
+      const next = producers[this.#attempt % producers.length];
+      this.#connect(isLoyal ? this.#producer : (this.#better() ?? next));
+    });
   }
 }

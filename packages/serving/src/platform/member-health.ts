@@ -23,6 +23,8 @@ const shunnedMs = 5_000;
 export class MemberHealth {
   /** Smoothed round-trip time of the probes; undefined until one is answered. */
   roundTripMs: number | undefined;
+  /** The leader that the member named in its last answer, or "". */
+  leader = "";
   readonly #clock: Clock;
   #state: "unknown" | "answering" | "failed" = "unknown";
   #hasLeader = true;
@@ -38,6 +40,16 @@ export class MemberHealth {
   /** Whether the member has answered its last probe, and the next answer is not overdue. */
   get isAnswering(): boolean {
     return this.#state === "answering" && !this.isSuspected;
+  }
+
+  /** Whether no probe has ended since the probes began. */
+  get isNew(): boolean {
+    return this.#state === "unknown";
+  }
+
+  /** Whether the member is silent or has no leader. Neither holds before its first probe ends. */
+  get isUnfit(): boolean {
+    return this.isSuspected || !this.#hasLeader;
   }
 
   get isSuspected(): boolean {
@@ -71,6 +83,11 @@ export class MemberHealth {
     this.#hasLeader = false;
   }
 
+  /** Records a sign of life. On a narrow link, the answer to a probe waits behind other data. */
+  heard(): void {
+    if (this.#state === "answering") this.#silentTicks = 0;
+  }
+
   /** Records that the member failed a request. */
   shun(): void {
     this.#shunnedUntilMs = this.#clock.nowMs() + shunnedMs;
@@ -79,6 +96,7 @@ export class MemberHealth {
   /** Forgets everything but the distance, because the probes had stopped. */
   forget(): void {
     this.#state = "unknown";
+    this.leader = "";
     this.#hasLeader = true;
     this.#silentTicks = 0;
   }
@@ -90,16 +108,17 @@ export class MemberHealth {
     if (this.#isProbed || sinceMs < this.#probedAtMs + periodMs) return;
     this.#isProbed = true;
     this.#probedAtMs = sinceMs;
-    const end = (hasLeader: boolean | undefined): void => {
+    const end = (leader: string | undefined): void => {
       this.#isProbed = false;
-      if (hasLeader === undefined) this.#state = "failed";
-      else this.#hear(hasLeader, this.#clock.nowMs() - sinceMs);
+      this.leader = leader ?? "";
+      if (leader === undefined) this.#state = "failed";
+      else this.#hear(leader !== "", this.#clock.nowMs() - sinceMs);
       done();
     };
     channel.members({ deadlineMs: probeDeadlineMs }).then(
-      ({ membership }) => end((membership?.leader ?? "") !== ""),
+      ({ membership }) => end(membership?.leader ?? ""),
       // A refusal is a sign of life, and the request that follows gets to report its reason.
-      (error: MeridianError) => end(isSilence(error) ? undefined : false),
+      (error: MeridianError) => end(isSilence(error) ? undefined : ""),
     );
   }
 

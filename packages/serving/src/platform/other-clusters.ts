@@ -1,4 +1,4 @@
-import { type Channel, saysNeverSent } from "@meridian/transport";
+import { type Channel, detourAddress, saysNeverSent } from "@meridian/transport";
 import { globalCluster, secretAbroad, type Session } from "@meridian/tree";
 import {
   type Encodable,
@@ -8,8 +8,10 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { type Clock, inStep } from "../clock.ts";
+import { crash } from "../invariant.ts";
 import { addressFor, isGroupMember, type TopologyNode } from "../topology.ts";
 import { healthTickMs, isSilence, MemberHealth } from "./member-health.ts";
+import { viasTo } from "./passage.ts";
 
 /** The dependencies of `OtherClusters`. */
 export interface OtherClustersOptions {
@@ -21,9 +23,11 @@ export interface OtherClustersOptions {
   readonly region: string;
   /** Returns the shared connection to an address. If undefined, no cluster has members. */
   readonly channelTo: ((address: string) => Channel) | undefined;
+  /** Whether a cluster may be reached by way of a region. By default, there are no detours. */
+  readonly mayPass?: ((cluster: string, region: string) => boolean) | undefined;
 }
 
-/** A member that holds its cluster's tree. */
+/** A member that holds its cluster's tree, or a detour to whichever member its node reaches. */
 export interface ClusterMember {
   readonly node: string;
   readonly address: string;
@@ -31,8 +35,12 @@ export interface ClusterMember {
   readonly channel: Channel;
   /** Whether the member has failed its last probe, or its answer is overdue. */
   readonly isSuspected: boolean;
+  /** Whether the member answers its probes, and has a leader. */
+  readonly isFit: boolean;
   /** Undefined until the member has answered a probe. */
   readonly roundTripMs: number | undefined;
+  /** Records that data has arrived from the member. */
+  heard(): void;
 }
 
 /** Sends a request to one member. `signal` aborts when the attempt is abandoned. */
@@ -60,6 +68,10 @@ export interface ClusterCallOptions {
    * and the call ends once all others are suspected.
    */
   readonly isSilent?: () => boolean;
+  /** Whether the call must not take a detour, because it is part of one. */
+  readonly isDirect?: boolean;
+  /** Whether a follower serves the request by itself, so that the nearest member is the best. */
+  readonly isLocal?: boolean;
 }
 
 /** How long the members of a cluster are probed after its last use. */
@@ -68,22 +80,28 @@ const warmMs = 30_000;
 const delayedMs = 1_000;
 const ownWorkMs = 5_000;
 
-type Known = ClusterMember & { readonly health: MemberHealth };
+type Known = ClusterMember & { readonly health: MemberHealth; readonly isDetour: boolean };
 
 /**
- * A node's way to other clusters: the nearest healthy member first. It probes the members of a
- * cluster only while the cluster is in use.
+ * A node's way to other clusters. It prefers a healthy member in its own region, then the leader,
+ * then the nearest member. If none is healthy, it tries detours through other regions. It probes
+ * the members of a cluster only while the cluster is in use.
  */
 export class OtherClusters {
   readonly #options: OtherClustersOptions;
-  /** By cluster, then by address. */
-  readonly #health = new Map<string, ReadonlyMap<string, MemberHealth>>();
+  /** By cluster and address. */
+  readonly #health = new Map<string, MemberHealth>();
   /** The clusters in use, each with the time at which its probes stop. */
   readonly #warm = new Map<string, number>();
+  /** The clusters whose detours are being probed. */
+  readonly #cut = new Set<string>();
   /** The calls that wait for a change of health, or for time to pass. */
   readonly #waiting = new Set<() => void>();
   /** The members of each cluster, as of the latest tick. */
-  readonly #members = new Map<string, readonly Known[]>();
+  readonly #members = new Map<
+    string,
+    { members: readonly Known[]; detours: readonly Known[] | undefined }
+  >();
   #stopTicks: (() => void) | undefined;
   #isClosed = false;
 
@@ -181,23 +199,19 @@ export class OtherClusters {
   async #next(
     cluster: string,
     tried: ReadonlySet<string>,
-    { deadlineAtMs, signal, isRepeatable, isOwnWork = false, isSilent }: ClusterCallOptions,
+    options: ClusterCallOptions,
   ): Promise<Known | undefined> {
+    const { deadlineAtMs, signal, isSilent } = options;
     const { clock } = this.#options;
     const sinceMs = clock.nowMs();
     for (let isFirst = true; ; isFirst = false) {
       if (this.#isClosed || signal?.aborted === true || clock.nowMs() >= deadlineAtMs) return;
-      const left = this.#ranked(cluster).filter(({ node }) => !tried.has(node));
-      const best = left.find(({ health, roundTripMs }) => {
-        // Until the distances are known, the first answer to a probe shows the nearest member.
-        const isPlaced = isOwnWork || roundTripMs !== undefined;
-        if (health.isAnswering) return true;
-        return isRepeatable && isPlaced && !health.isSuspected && isSilent?.() !== true;
-      });
+      const left = this.#ranked(cluster, options).filter(({ node }) => !tried.has(node));
+      const best = bestOf(left, options);
       if (best !== undefined) return best;
       // A member that has just come back gets its chance before the call is refused.
       if (isFirst) this.#use(cluster);
-      if (isFirst) for (const member of left) this.#probe(member);
+      for (const member of left) if (isFirst || member.health.isNew) this.#probe(member);
       const isAwaited = ({ health }: Known): boolean => {
         const isOverdue = health.isSuspected && clock.nowMs() - sinceMs >= delayedMs;
         return health.isAwaited && !(isOverdue && isSilent?.() === true);
@@ -222,7 +236,7 @@ export class OtherClusters {
     const sinceMs = clock.nowMs();
     const abandoned = new AbortController();
     const hasBetter = (): boolean =>
-      this.#ranked(cluster).some((it) => !tried.has(it.node) && it.health.isAnswering);
+      this.#ranked(cluster, options).some((it) => !tried.has(it.node) && isReady(it));
     return new Promise<T>((resolve, reject) => {
       const abandon = (error: MeridianError): void => {
         end();
@@ -250,45 +264,84 @@ export class OtherClusters {
     });
   }
 
-  #ranked(cluster: string): readonly Known[] {
-    const isFar = ({ region }: Known): number => Number(region !== this.#options.region);
+  #ranked(cluster: string, wish: Partial<ClusterCallOptions> = {}): readonly Known[] {
+    const all = this.#known(cluster);
+    const members = wish.isDirect === true ? all.filter(({ isDetour }) => !isDetour) : all;
+    const leader = wish.isLocal === true ? undefined : leaderOf(members);
+    const placeOf = ({ node, region, isDetour }: Known): number => {
+      if (isDetour) return 4;
+      return (region === this.#options.region ? 0 : 2) + Number(node !== leader);
+    };
     const distanceMs = ({ roundTripMs }: Known): number => roundTripMs ?? Number.MAX_SAFE_INTEGER;
-    return this.#known(cluster).toSorted((a, b) => {
-      return a.health.rank - b.health.rank || isFar(a) - isFar(b) || distanceMs(a) - distanceMs(b);
+    return members.toSorted((a, b) => {
+      const byHealth = a.health.rank - b.health.rank;
+      return byHealth || placeOf(a) - placeOf(b) || distanceMs(a) - distanceMs(b);
     });
   }
 
+  /** The members of a cluster and, while none of them is fit, the detours. */
   #known(cluster: string): readonly Known[] {
-    const cached = this.#members.get(cluster);
-    if (cached !== undefined) return cached;
-    const { topology, clock, channelTo, region: from } = this.#options;
+    const { topology, channelTo, region, mayPass } = this.#options;
     if (channelTo === undefined) return [];
-    const before = this.#health.get(cluster);
-    const members = topology()
+    const known = this.#members.get(cluster) ?? {
+      members: this.#list(cluster),
+      detours: undefined,
+    };
+    if (this.#warm.has(cluster) && known.members.length > 0) this.#members.set(cluster, known);
+    const { members } = known;
+    const isCut = members.length > 0 && members.every(({ health }) => health.isUnfit);
+    if (!isCut) this.#cut.delete(cluster);
+    if (!isCut || mayPass === undefined) return members;
+    known.detours ??= viasTo(cluster, region, topology(), (via) => mayPass(cluster, via)).map(
+      (via) => {
+        const node = `${cluster} by way of ${via.node}`;
+        const address = detourAddress(via.address, cluster);
+        return this.#member(cluster, { node, region: via.region, address, isDetour: true });
+      },
+    );
+    // The detours were last probed during an earlier cut, and this cut may include them.
+    if (!this.#cut.has(cluster)) for (const { health } of known.detours) health.forget();
+    this.#cut.add(cluster);
+    return [...members, ...known.detours];
+  }
+
+  #list(cluster: string): readonly Known[] {
+    const { topology, region: from } = this.#options;
+    return topology()
       .filter((it) => it.cluster === cluster && it.role !== "witness" && it.role !== "edge")
-      .map((it): Known => {
-        const address = addressFor(it, from);
-        const health = before?.get(address) ?? new MemberHealth(clock);
-        return {
-          node: it.node,
-          region: it.region,
-          address,
-          health,
-          get channel() {
-            return channelTo(address);
-          },
-          get isSuspected() {
-            return health.isSuspected;
-          },
-          get roundTripMs() {
-            return health.roundTripMs;
-          },
-        };
+      .map((it) => {
+        const { node, region } = it;
+        return this.#member(cluster, {
+          node,
+          region,
+          address: addressFor(it, from),
+          isDetour: false,
+        });
       });
-    if (members.length === 0) return members;
-    this.#health.set(cluster, new Map(members.map(({ address, health }) => [address, health])));
-    if (this.#warm.has(cluster)) this.#members.set(cluster, members);
-    return members;
+  }
+
+  #member(cluster: string, place: Pick<Known, "node" | "region" | "address" | "isDetour">): Known {
+    const { clock, channelTo } = this.#options;
+    const key = `${cluster} ${place.address}`;
+    const health = this.#health.get(key) ?? new MemberHealth(clock);
+    this.#health.set(key, health);
+    return {
+      ...place,
+      health,
+      heard: () => health.heard(),
+      get channel() {
+        return channelTo?.(place.address) ?? crash("only a node with channels knows members");
+      },
+      get isSuspected() {
+        return health.isSuspected;
+      },
+      get isFit() {
+        return health.isAnswering && !health.isUnfit;
+      },
+      get roundTripMs() {
+        return health.roundTripMs;
+      },
+    };
   }
 
   #use(cluster: string): void {
@@ -297,10 +350,8 @@ export class OtherClusters {
     this.#warm.set(cluster, this.#options.clock.nowMs() + warmMs);
     if (wasWarm) return;
     this.#startTicks();
-    for (const member of this.#known(cluster)) {
-      member.health.forget();
-      this.#probe(member);
-    }
+    for (const [key, health] of this.#health) if (key.startsWith(`${cluster} `)) health.forget();
+    for (const member of this.#known(cluster)) this.#probe(member);
   }
 
   #probe(member: Known): void {
@@ -342,6 +393,34 @@ export class OtherClusters {
     this.#stopTicks?.();
     this.#stopTicks = undefined;
   }
+}
+
+/** Whether a member can take a request. A detour that ends at no leader only adds a hop. */
+function isReady({ isDetour, isFit, health }: Known): boolean {
+  return isDetour ? isFit : health.isAnswering;
+}
+
+/** The member that says it leads or, until that one has answered, the one that another names. */
+function leaderOf(members: readonly Known[]): string | undefined {
+  const naming = members.filter(({ isFit }) => isFit);
+  return (naming.find(({ node, health }) => health.leader === node) ?? naming[0])?.health.leader;
+}
+
+/** The member to ask now; undefined if a probe must end first. */
+function bestOf(
+  ranked: readonly Known[],
+  { isRepeatable, isOwnWork = false, isSilent }: ClusterCallOptions,
+): Known | undefined {
+  const [first] = ranked;
+  // The nearest member answers first, but its answer names a leader that is about to.
+  const isLeaderDue = first?.health.isNew === true && first.node === leaderOf(ranked);
+  if (isLeaderDue && first.health.isAwaited && !first.isSuspected) return undefined;
+  return ranked.find((member) => {
+    if (isReady(member)) return true;
+    // Until the distances are known, the first answer to a probe shows the nearest member.
+    const isPlaced = !member.isDetour && (isOwnWork || member.roundTripMs !== undefined);
+    return isRepeatable && isPlaced && !member.isSuspected && isSilent?.() !== true;
+  });
 }
 
 /** Names the copy of a session in another cluster. */

@@ -68,6 +68,9 @@ export class SessionService implements StreamHost {
   readonly clock: Clock;
   /** Records client activity; undefined if auditing is off. */
   readonly audit: CallAudit | undefined;
+  /** See `StreamHost`. */
+  changedIndex: number = Infinity;
+  #jumps = 0;
   readonly #limits: SessionLimits;
   readonly #opening: SessionOpening;
   readonly #streams = new Set<SessionStream>();
@@ -144,6 +147,8 @@ export class SessionService implements StreamHost {
     const { tree } = this.member;
     const hasZones = tree.zonesInForce !== this.#residency;
     const hasRules = tree.rules !== this.#rules;
+    if (hasZones || applied.transactions.length > 0) this.changedIndex = applied.index;
+    if (tree.jumps.length !== this.#jumps) this.#tellJumps();
     if (hasRules) this.#revoke();
     const redirect = hasZones && !hasRules ? () => this.#revoke() : undefined;
     this.watches.onApplied(applied.transactions, tree, redirect);
@@ -160,6 +165,7 @@ export class SessionService implements StreamHost {
 
   /** Makes clients reconnect and resume from their positions after the tree was replaced. */
   onRestored(): void {
+    this.changedIndex = Infinity;
     this.drain({
       code: "NOT_LEADER",
       message: "this node caught up from a snapshot: resume the session",
@@ -360,6 +366,12 @@ export class SessionService implements StreamHost {
     }
   }
 
+  /** A door that reads from a mirror needs a jump before its client's next request gets here. */
+  #tellJumps(): void {
+    this.#jumps = this.member.tree.jumps.length;
+    for (const stream of this.#streams) stream.tellJumps();
+  }
+
   #tellSealed(): void {
     const progress = progressAtHandovers(this.member);
     if (progress !== undefined) for (const stream of this.#allStreams()) stream.progress(progress);
@@ -386,7 +398,7 @@ export class SessionService implements StreamHost {
   #redirectSome(): void {
     let left = redirectsPerSweep;
     for (const stream of this.#streams) {
-      if (stream.session === 0) continue;
+      if (!stream.needsLeader) continue;
       stream.farewell(noLeader(this.member));
       left -= 1;
       if (left === 0) break;

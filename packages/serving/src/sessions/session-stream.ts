@@ -56,6 +56,8 @@ export interface StreamHost {
   readonly scheduler: StreamScheduler;
   readonly pipeline: Pipeline;
   readonly clock: Clock;
+  /** The index of the last entry that changed the tree; Infinity if it is not known. */
+  readonly changedIndex: number;
   /** Records client activity; undefined if auditing is off. */
   readonly audit: CallAudit | undefined;
   /**
@@ -195,6 +197,11 @@ export class SessionStream
     return this.#watches.size;
   }
 
+  /** Whether the stream is of no use at a member that has lost its leader. */
+  get needsLeader(): boolean {
+    return this.session !== 0 || this.#watches.hasStrict;
+  }
+
   get isLoaded(): boolean {
     return this.#packer.bytes > loadedBytesMin;
   }
@@ -318,7 +325,7 @@ export class SessionStream
   welcome(welcome: Encodable<IWelcome>): void {
     if (this.#host.member.tree.holding.isSelective) this.#endIfStranded();
     if (this.#closed) return;
-    this.#packer.welcome(welcome);
+    this.#packer.welcome(this.#withChange(welcome));
     this.#welcomed = true;
     this.#jumps = welcome.jumps;
     this.#leader = welcome.leader;
@@ -380,7 +387,7 @@ export class SessionStream
    * Announces new revision jumps before any response whose index a door must convert with the new
    * offset.
    */
-  #announceJumps(): void {
+  tellJumps(): void {
     if (this.#jumps === undefined || !this.#input.isOpen) return;
     const { jumps } = this.#host.member.tree;
     if (jumps.length === this.#jumps.length) return;
@@ -394,7 +401,7 @@ export class SessionStream
     if (this.#mayAnswer && !this.#packer.hasLongAnswer) {
       // A slow reader resumes its watches from the last position that it received.
       if (this.#isBlocked) this.#packer.dropReports();
-      this.#announceJumps();
+      this.tellJumps();
       while (!this.#packer.isEmpty) this.#sendFrame(Infinity);
     }
     this.#stream.send({ farewell: encodeRefusal(refusal), endIndex });
@@ -489,7 +496,7 @@ export class SessionStream
     const { scheduler } = this.#host;
     while (!this.#packer.isEmpty && !this.#isBlocked) {
       this.#announceZones();
-      this.#announceJumps();
+      this.tellJumps();
       this.#announceLeader();
       scheduler.sent(this.#sendFrame(scheduler.windowBytes - this.#stream.bufferedBytes));
     }
@@ -650,8 +657,14 @@ export class SessionStream
     const { id } = call.request;
     const isPlain = response.error === undefined || this.#hello?.knowsGroups === true;
     const told = isPlain ? response : withoutGroups(this.#host.member.tree, response);
-    this.#packer.respond(told.id === id ? told : { ...told, id }, rest);
+    this.#packer.respond(this.#withChange(told.id === id ? told : { ...told, id }), rest);
     this.#flushSoon();
+  }
+
+  #withChange<T extends { readonly index?: number | undefined }>(answer: T): T {
+    if (this.#hello?.visitor === undefined) return answer;
+    const { changedIndex } = this.#host;
+    return changedIndex < (answer.index ?? 0) ? { ...answer, changedIndex } : answer;
   }
 }
 

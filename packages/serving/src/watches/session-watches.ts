@@ -62,6 +62,12 @@ export class SessionWatches implements WatchSink {
     return this.#watches.size;
   }
 
+  /** Whether a watch was promised the history of its path's owner. */
+  get hasStrict(): boolean {
+    const strict = this.#strict;
+    return strict !== undefined && [...this.#watches.values()].some((watch) => strict.has(watch));
+  }
+
   /**
    * Whether a watch is catching up. Until it is live, the stream starts no other watches or reads.
    */

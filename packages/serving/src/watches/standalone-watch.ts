@@ -12,6 +12,7 @@ import { isOnce } from "./watch-events.ts";
 import type { Progress } from "./watch-origins.ts";
 import type { WatchResume } from "./watch-resume.ts";
 import type { WatchReport } from "./watch-report.ts";
+import { spansZones } from "./watch-span.ts";
 import { refuseOpening, refuseUnheard } from "./unheard-watch.ts";
 
 /** Maximum bytes of events that the client may leave unread. Beyond this, the stream is closed. */
@@ -123,7 +124,19 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     if (this.#isOver || this.#catchUp !== undefined || this.#stream.bufferedBytes > 0) return;
     if (this.#watch === undefined) return;
     const report = progress(this.#watch);
-    if (report !== undefined) this.#stream.send({ events: { watch: watchId, ...report.content } });
+    if (report === undefined) return;
+    const stalenessMs = this.#stalenessMs(this.#watch.path);
+    this.#stream.send({ events: { watch: watchId, ...report.content }, stalenessMs });
+  }
+
+  /** The age of the oldest data that may concern the watch. Every region writes eventual zones. */
+  #stalenessMs(path: string): number {
+    const { member } = this.#source;
+    const { cluster } = member.tree.ownership(path);
+    const isWide = cluster === undefined || (this.#watch && spansZones(this.#watch, member.tree));
+    const origins = isWide ? [member.place.cluster, ...member.tree.cursors().keys()] : [cluster];
+    const ageMs = Math.max(...origins.map((origin) => member.ageMs(origin)));
+    return Math.min(Math.ceil(ageMs), 2 ** 32 - 1);
   }
 
   /** Ends the watch with a reason. */

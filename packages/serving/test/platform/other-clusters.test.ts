@@ -5,7 +5,10 @@ import { expect, test } from "vitest";
 import { NodeClock, VirtualClock } from "../harness/index.ts";
 
 /** The global tier as a node in `eu` sees it. A member's name begins with its region. */
-function platform(roundTripsMs: Record<string, number> = { ap1: 200, us1: 80, eu1: 2, eu2: 4 }) {
+function platform(
+  roundTripsMs: Record<string, number> = { ap1: 200, us1: 80, eu1: 2, eu2: 4 },
+  { leader = "eu1", mayPass = false } = {},
+) {
   const time = new VirtualClock();
   const [clock, far] = [new NodeClock(time, 0), new NodeClock(time, 0)];
   const frozen = new Set<string>();
@@ -22,7 +25,7 @@ function platform(roundTripsMs: Record<string, number> = { ap1: 200, us1: 80, eu
     const members = async (options: CallOptions) => {
       seen.probes += 1;
       await reach(node, options);
-      return { membership: { leader: leaderless.has(node) ? "" : "eu1" } };
+      return { membership: { leader: leaderless.has(node) ? "" : leader } };
     };
     return { members } as unknown as Channel;
   };
@@ -30,13 +33,14 @@ function platform(roundTripsMs: Record<string, number> = { ap1: 200, us1: 80, eu
     const place = { node, region: node.slice(0, 2), cluster: "global", group: "" };
     return { ...place, role: "global-voter" as const, address: node, addressFrom: {} };
   });
-  const own = { clock, node: "door", region: "eu" };
+  nodes.push({ ...nodes[0]!, node: "sa1", address: "sa1", region: "sa", cluster: "sa" });
+  const own = { clock, node: "door", region: "eu", mayPass: () => mayPass };
   const others = new OtherClusters({ ...own, topology: () => nodes, channelTo });
   const call = (options: Partial<ClusterCallOptions> = {}): Promise<string> => {
     const bounds = { deadlineAtMs: clock.nowMs() + 20_000, isRepeatable: false, ...options };
     const outcome = others.call(
       "global",
-      async ({ node }, given) => {
+      async ({ address: node }, given) => {
         seen.requests.push(node);
         await reach(node, given);
         const refusal = refusals.get(node);
@@ -64,6 +68,34 @@ test("members rank by health, then region, then distance", async () => {
   leaderless.clear();
   await warm(6_000);
   expect(order()).toEqual(["eu1", "eu2", "us1", "ap1"]);
+});
+
+test("a write goes to a distant leader, even on first use, and a local read does not", async () => {
+  const { call } = platform({ ap1: 200, us1: 80 }, { leader: "ap1" });
+  expect([await call(), await call({ isLocal: true })]).toEqual(["ap1", "us1"]);
+});
+
+test.each([
+  [true, "sa1>global"],
+  [false, "GLOBAL_UNAVAILABLE"],
+])("a cut leads to a detour, if one is permitted (%s), until it heals", async (mayPass, end) => {
+  const { call, warm, frozen } = platform({ us1: 80 }, { leader: "us1", mayPass });
+  frozen.add("us1");
+  expect([await call(), await call({ isDirect: true })]).toEqual([end, "GLOBAL_UNAVAILABLE"]);
+  frozen.clear();
+  await warm(6_000);
+  expect(await call()).toBe("us1");
+});
+
+test("a detour that served an earlier cut gets no write before it has answered again", async () => {
+  const { call, warm, frozen, seen } = platform({ us1: 80 }, { leader: "us1", mayPass: true });
+  frozen.add("us1");
+  expect(await call()).toBe("sa1>global");
+  frozen.clear();
+  await warm(6_000);
+  frozen.add("us1").add("sa1>global");
+  await warm(2_000);
+  expect([await call(), seen.requests]).toEqual(["GLOBAL_UNAVAILABLE", ["sa1>global"]]);
 });
 
 test("a write is not sent to a frozen member, even on first use", async () => {

@@ -6,6 +6,7 @@ import type { ChannelConnector, UnaryOptions } from "../channel-connector.ts";
 import { isLoopback } from "../address.ts";
 import { RefusedConnector } from "../refused-connector.ts";
 import { ConnectedChannel, givenUp } from "../connected-channel.ts";
+import { DetourConnector, parseDetour } from "../detours/detour-connector.ts";
 import { SERVER_LIMITS } from "../limits.ts";
 import { CallResets } from "./call-resets.ts";
 import { type ClientTls, newClient, type RenewedTls } from "./credentials/certificates.ts";
@@ -52,25 +53,27 @@ const LATE_MS = 1000;
 /** The default connection timeout. */
 const CONNECT_MS = 5000;
 
-/** Creates a channel to the node at `address` (host:port). It connects on first use. */
+/** Creates a channel to a node (host:port) or a `detourAddress`. It connects on first use. */
 export function openChannel(address: string, options: ChannelOptions = {}): Channel {
+  const { via, cluster } = parseDetour(address);
   const { keepaliveMs, keepaliveTimeoutMs, messageBytesMax } = { ...SERVER_LIMITS, ...options };
   // Accept up to twice the limit, so that a slightly oversized message gets Meridian's own error.
   const windowBytes = options.isFar === true ? FAR_WINDOW_BYTES : WINDOW_BYTES;
   const keepalive = { keepaliveMs, keepaliveTimeoutMs };
   const settings = clientOptions(2 * messageBytesMax, windowBytes);
   const { connectMs = CONNECT_MS, tls, bearer, platformId, isNode = false } = options;
-  if (bearer !== undefined && tls === undefined && !isLoopback(address)) {
+  if (bearer !== undefined && tls === undefined && !isLoopback(via)) {
     const message = `refusing to send a token to ${address} in plain text; use \`tls\``;
     const refused = new RefusedConnector(new MeridianError("UNAUTHENTICATED", message));
     return new ConnectedChannel(address, refused, messageBytesMax);
   }
   const connector = new GrpcConnector(
-    () => newClient(address, tls, settings),
+    () => newClient(via, tls, settings),
     { connectMs, messageBytesMax: 2 * messageBytesMax, bearer, platformId, isNode },
     new ClientLife(keepalive, windowBytes),
   );
-  return new ConnectedChannel(address, connector, messageBytesMax);
+  const way = cluster === undefined ? connector : new DetourConnector(connector, cluster);
+  return new ConnectedChannel(address, way, messageBytesMax);
 }
 
 /** The connection settings of a connector, and the metadata of its calls. */

@@ -24,6 +24,8 @@ export interface StreamBounds {
   readonly lastingMax: number;
   /** Returns whether the limit may grow for short calls, which a distant client needs. */
   readonly mayGrow: () => boolean;
+  /** Whether calls wait for another node, not for this one. The limit then doubles when full. */
+  readonly isForwarding?: boolean;
 }
 
 /** Counts the open calls of an HTTP/2 connection, and raises its stream limit as needed. */
@@ -76,10 +78,13 @@ export class OpenStreams {
     stream.on("close", this.#onBriefClose);
     if (this.brief + this.#lasting < this.#limit) return;
     this.#wasFull = true;
+    const { isForwarding = false, streamsMax } = this.#bounds;
     const isDue = this.#hasDrained && this.#nowMs() - this.#raisedAtMs >= growth.everyMs;
-    if (!isDue || this.#session.pendingSettingsAck || !this.#bounds.mayGrow()) return;
+    if (!(isDue || isForwarding) || this.#session.pendingSettingsAck || !this.#bounds.mayGrow())
+      return;
     this.#hasDrained = false;
-    this.#raise(Math.min(this.#limit + growth.streams, this.#lasting + this.#bounds.streamsMax));
+    const step = isForwarding ? this.#limit : growth.streams;
+    this.#raise(Math.min(this.#limit + step, this.#lasting + streamsMax));
   }
 
   /**

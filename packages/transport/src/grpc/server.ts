@@ -1,4 +1,10 @@
-import { ChangesService, CoordinationService, type Method, PeerService } from "@meridian/wire";
+import {
+  ChangesService,
+  CoordinationService,
+  DetourService,
+  type Method,
+  PeerService,
+} from "@meridian/wire";
 import grpc, {
   type ServerCredentials,
   type ServerOptions,
@@ -152,7 +158,7 @@ export async function serve(options: ServeOptions): Promise<Server> {
 
 /** The paths of streaming methods, whose messages are delivered one at a time. */
 const streamingPaths: ReadonlySet<string> = new Set(
-  [CoordinationService, ChangesService, PeerService]
+  [CoordinationService, ChangesService, PeerService, DetourService]
     .flatMap((methods) => Object.values<Method<unknown, unknown>>(methods))
     .filter(({ requestStream }) => requestStream)
     .map(({ path }) => path),

@@ -12,6 +12,7 @@ import {
   ChangesService,
   clientFramePortions,
   CoordinationService,
+  DetourService,
   LocalPlatformService,
   MeridianError,
   PeerService,
@@ -22,6 +23,7 @@ import {
 import { adminCalls, platformCalls } from "../calls/admin-calls.ts";
 import { coordinationCalls, forwardedCalls } from "../calls/coordination-calls.ts";
 import { recipeCalls } from "../calls/recipe-calls.ts";
+import { type ByteAcceptor, DetourServer } from "../detours/detour-server.ts";
 import { FramedStream, type FrameShape, decodeBounded } from "../streams/framed-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { CoordinationHandlers, Services } from "../service.ts";
@@ -59,38 +61,57 @@ export function servedServices(
   const { coordination, changes, peers, relay, admin, platform } = services;
   const forwarded = coordination?.forwarded;
   const found: ServedService[] = [];
+  const detours = services.detours && new DetourServer(services.detours, serving.messageBytesMax);
+  /** The handler of a stream, which detours reach too. */
+  const stream = (path: string, accept: ByteAcceptor) => {
+    detours?.streams.set(path, accept);
+    return (call: ServerDuplexStream<Buffer, Buffer>): void => {
+      accept(new ServerBytes(call, 2 * serving.messageBytesMax), new GrpcCaller(call));
+    };
+  };
+  const accepting = <In, Out>(
+    { path, request: incoming, response: outgoing }: Method<In, Out>,
+    accept: Acceptor<In, Encodable<Out>>,
+    portionsOf?: FrameShape<In, Out>["portionsOf"],
+  ) => {
+    const { messageBytesMax } = serving;
+    const shape = { incoming, outgoing, messageBytesMax, portionsOf, side: "server" } as const;
+    return stream(path, (bytes, caller) => {
+      const frames = new FramedStream(bytes, shape);
+      frames.receive(accept(frames, caller));
+    });
+  };
   const add = (
     methods: Methods,
     calls: readonly UnaryCall[],
     streams: UntypedServiceImplementation,
   ): void => {
+    for (const call of calls) detours?.calls.set(call.path, call);
     found.push(service(methods, calls, streams, serving, clientCalls));
   };
   if (coordination !== undefined) {
     add(CoordinationService, coordinationCalls(coordination), {
-      session: accepting(
-        CoordinationService.session,
-        coordination.session,
-        serving,
-        clientFramePortions,
-      ),
+      session: accepting(CoordinationService.session, coordination.session, clientFramePortions),
       watch: watching(coordination, serving),
     });
   }
   if (services.recipes !== undefined) add(RecipesService, recipeCalls(services.recipes), {});
   if (changes !== undefined) {
-    add(ChangesService, [], { follow: accepting(ChangesService.follow, changes.follow, serving) });
+    add(ChangesService, [], { follow: accepting(ChangesService.follow, changes.follow) });
   }
   if (peers !== undefined)
     add(PeerService, [...peerCalls(peers), ...forwardedCalls(forwarded)], {
       ...(forwarded && {
-        forwardWatch: accepting(PeerService.forwardWatch, forwarded.watch, serving),
+        forwardWatch: accepting(PeerService.forwardWatch, forwarded.watch),
       }),
       ...peerHandlers(peers, { ...serving, messageBytesMax: 2 * serving.messageBytesMax }),
-      ...(relay && { relay: accepting(PeerService.relay, relay, serving) }),
+      ...(relay && { relay: accepting(PeerService.relay, relay) }),
     });
   if (admin !== undefined) add(AdminService, adminCalls(admin), {});
   if (platform !== undefined) add(LocalPlatformService, platformCalls(platform), {});
+  if (detours !== undefined) {
+    add(DetourService, [detours.call], { open: stream(DetourService.open.path, detours.open) });
+  }
   return found;
 }
 
@@ -154,19 +175,6 @@ function sendParts(call: ServerUnaryCall<Buffer, Buffer>, parts: readonly Buffer
   internals.maybeSendMetadata();
   for (const part of parts) stream.write(part);
   internals.sendStatus({ code: 0, details: "OK", metadata: null });
-}
-
-function accepting<In, Out>(
-  { request: incoming, response: outgoing }: Method<In, Out>,
-  accept: Acceptor<In, Encodable<Out>>,
-  { messageBytesMax }: Serving,
-  portionsOf?: FrameShape<In, Out>["portionsOf"],
-) {
-  const shape = { incoming, outgoing, messageBytesMax, portionsOf, side: "server" } as const;
-  return (call: ServerDuplexStream<Buffer, Buffer>): void => {
-    const stream = new FramedStream(new ServerBytes(call, 2 * messageBytesMax), shape);
-    stream.receive(accept(stream, new GrpcCaller(call)));
-  };
 }
 
 function watching(handlers: CoordinationHandlers, { messageBytesMax, onFault }: Serving) {

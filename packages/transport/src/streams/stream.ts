@@ -81,6 +81,8 @@ export interface Caller {
    * Defaults to false.
    */
   readonly isEncrypted?: boolean;
+  /** Whether another node has received the call, and passed it on. */
+  readonly isPassedOn?: boolean;
   /** The caller's `traceparent` header; "" or undefined if it sent none. */
   readonly traceparent?: string;
   /** Aborted when the caller disconnects or its deadline passes. */

@@ -1320,6 +1320,8 @@ export interface ITopologyResponse {
    * `meridian-platform` metadata names a different platform.
    */
   readonly platform: string;
+  /** The regions through which each cluster may be reached. See the Detour service. */
+  readonly detours: readonly IDetourRegions[];
 }
 /** Codec of TopologyResponse. */
 export const TopologyResponse: Codec<ITopologyResponse> = codec(
@@ -1351,6 +1353,12 @@ export function writeTopologyResponse(m: Encodable<ITopologyResponse>, w: Writer
   if (m.platform !== undefined && m.platform !== "") {
     w.string(42, m.platform);
   }
+  if (m.detours !== undefined)
+    for (const item of m.detours) {
+      const start = w.begin(50);
+      writeDetourRegions(item, w);
+      w.end(start);
+    }
 }
 
 export function readTopologyResponse(r: Reader): ITopologyResponse {
@@ -1359,6 +1367,7 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
   let zonesVersionValue = 0;
   const regionsValue: string[] = [];
   let platformValue = "";
+  const detoursValue: IDetourRegions[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1377,6 +1386,9 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
       case 42:
         platformValue = readString(r);
         break;
+      case 50:
+        detoursValue.push(readNested(r, readDetourRegions));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1387,7 +1399,51 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
     zonesVersion: zonesVersionValue,
     regions: regionsValue,
     platform: platformValue,
+    detours: detoursValue,
   };
+}
+
+/** The regions that residency permits as detours to a cluster. */
+export interface IDetourRegions {
+  /** Name of the cluster. */
+  readonly cluster: string;
+  /** Names of the regions. */
+  readonly regions: readonly string[];
+}
+/** Codec of DetourRegions. */
+export const DetourRegions: Codec<IDetourRegions> = codec(
+  "DetourRegions",
+  writeDetourRegions,
+  readDetourRegions,
+);
+
+export function writeDetourRegions(m: Encodable<IDetourRegions>, w: Writer): void {
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(10, m.cluster);
+  }
+  if (m.regions !== undefined)
+    for (const item of m.regions) {
+      w.string(18, item);
+    }
+}
+
+export function readDetourRegions(r: Reader): IDetourRegions {
+  let clusterValue = "";
+  const regionsValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clusterValue = readString(r);
+        break;
+      case 18:
+        regionsValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { cluster: clusterValue, regions: regionsValue };
 }
 
 /** A node and its addresses. */

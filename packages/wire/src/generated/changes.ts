@@ -793,6 +793,8 @@ export interface IBookmark {
    * range has since returned to the producer, or is withheld from a region.
    */
   readonly neededEpoch: number;
+  /** For a cluster: the producer's leader, if that is in another region than the producer. */
+  readonly leader: string;
 }
 /** Codec of Bookmark. */
 export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readBookmark);
@@ -844,6 +846,9 @@ export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
   if (m.neededEpoch !== undefined && m.neededEpoch !== 0) {
     w.uint64(368, m.neededEpoch);
   }
+  if (m.leader !== undefined && m.leader !== "") {
+    w.string(378, m.leader);
+  }
 }
 
 export function readBookmark(r: Reader): IBookmark {
@@ -858,6 +863,7 @@ export function readBookmark(r: Reader): IBookmark {
   let isMergingValue = false;
   let recentChangesValue: IRecentChanges | undefined;
   let neededEpochValue = 0;
+  let leaderValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -894,6 +900,9 @@ export function readBookmark(r: Reader): IBookmark {
       case 368:
         neededEpochValue = readUint64(r);
         break;
+      case 378:
+        leaderValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -910,6 +919,7 @@ export function readBookmark(r: Reader): IBookmark {
     isMerging: isMergingValue,
     recentChanges: recentChangesValue,
     neededEpoch: neededEpochValue,
+    leader: leaderValue,
   };
 }
 

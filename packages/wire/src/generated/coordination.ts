@@ -2613,6 +2613,8 @@ export interface IWelcome {
   readonly jumps: readonly IJump[];
   /** With `awaits_attachment`: the number of this stream. 0 if the node ignores `takes_over`. */
   readonly attachment: number;
+  /** See `Response.changed_index`. */
+  readonly changedIndex: number;
 }
 /** Codec of Welcome. */
 export const Welcome: Codec<IWelcome> = codec("Welcome", writeWelcome, readWelcome);
@@ -2668,6 +2670,9 @@ export function writeWelcome(m: Encodable<IWelcome>, w: Writer): void {
   if (m.attachment !== undefined && m.attachment !== 0) {
     w.uint64(752, m.attachment);
   }
+  if (m.changedIndex !== undefined && m.changedIndex !== 0) {
+    w.uint64(760, m.changedIndex);
+  }
 }
 
 export function readWelcome(r: Reader): IWelcome {
@@ -2686,6 +2691,7 @@ export function readWelcome(r: Reader): IWelcome {
   let branchesValue: IBranches | undefined;
   const jumpsValue: IJump[] = [];
   let attachmentValue = 0;
+  let changedIndexValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2734,6 +2740,9 @@ export function readWelcome(r: Reader): IWelcome {
       case 752:
         attachmentValue = readUint64(r);
         break;
+      case 760:
+        changedIndexValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2754,6 +2763,7 @@ export function readWelcome(r: Reader): IWelcome {
     branches: branchesValue,
     jumps: jumpsValue,
     attachment: attachmentValue,
+    changedIndex: changedIndexValue,
   };
 }
 
@@ -2784,6 +2794,11 @@ export interface IResponse {
   readonly state: Uint8Array;
   /** Offset added to this cluster's indexes to form fencing tokens, in zones whose home has moved. */
   readonly fence: number;
+  /**
+   * For a door in another cluster: the index of the last change, if that is below `index`. A mirror
+   * that has this change is as new as the response.
+   */
+  readonly changedIndex: number;
   /**
    * Result of Create (the created path), Set (the path) or Get (the path and data), always with
    * the Stat.
@@ -2857,6 +2872,9 @@ export function writeResponse(m: Encodable<IResponse>, w: Writer): void {
   }
   if (m.fence !== undefined && m.fence !== 0) {
     w.uint64(640, m.fence);
+  }
+  if (m.changedIndex !== undefined && m.changedIndex !== 0) {
+    w.uint64(760, m.changedIndex);
   }
   if (m.node !== undefined) {
     const start = w.begin(82);
@@ -2944,6 +2962,7 @@ export function readResponse(r: Reader): IResponse {
   let acksValue = 0;
   let stateValue: Uint8Array = EMPTY;
   let fenceValue = 0;
+  let changedIndexValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2979,6 +2998,9 @@ export function readResponse(r: Reader): IResponse {
         break;
       case 640:
         fenceValue = readUint64(r);
+        break;
+      case 760:
+        changedIndexValue = readUint64(r);
         break;
       case 82:
         result = readNested(r, readNode);
@@ -3053,6 +3075,7 @@ export function readResponse(r: Reader): IResponse {
       acks: acksValue,
       state: stateValue,
       fence: fenceValue,
+      changedIndex: changedIndexValue,
       node: resultIs === 10 ? (result as INode) : undefined,
       exists: resultIs === 11 ? (result as IExistsResult) : undefined,
       children: resultIs === 12 ? (result as IChildrenResult) : undefined,
@@ -3070,6 +3093,7 @@ export function readResponse(r: Reader): IResponse {
     acks: acksValue,
     state: stateValue,
     fence: fenceValue,
+    changedIndex: changedIndexValue,
     node: resultIs === 10 ? (result as INode) : undefined,
     exists: resultIs === 11 ? (result as IExistsResult) : undefined,
     children: resultIs === 12 ? (result as IChildrenResult) : undefined,
@@ -4879,6 +4903,11 @@ export interface IWatchResponse {
   readonly events: IWatchEvents | undefined;
   /** Resumes the watch after these events, at any node. Messages without events advance it too. */
   readonly token: string;
+  /**
+   * In a message without events: the watch has reported every change that is older than this many
+   * milliseconds. The value grows while the serving node is cut off from the path's owner.
+   */
+  readonly stalenessMs: number;
 }
 /** Codec of WatchResponse. */
 export const WatchResponse: Codec<IWatchResponse> = codec(
@@ -4896,11 +4925,15 @@ export function writeWatchResponse(m: Encodable<IWatchResponse>, w: Writer): voi
   if (m.token !== undefined && m.token !== "") {
     w.string(18, m.token);
   }
+  if (m.stalenessMs !== undefined && m.stalenessMs !== 0) {
+    w.uint32(24, m.stalenessMs);
+  }
 }
 
 export function readWatchResponse(r: Reader): IWatchResponse {
   let eventsValue: IWatchEvents | undefined;
   let tokenValue = "";
+  let stalenessMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4910,11 +4943,14 @@ export function readWatchResponse(r: Reader): IWatchResponse {
       case 18:
         tokenValue = readString(r);
         break;
+      case 24:
+        stalenessMsValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { events: eventsValue, token: tokenValue };
+  return { events: eventsValue, token: tokenValue, stalenessMs: stalenessMsValue };
 }
 
 /**

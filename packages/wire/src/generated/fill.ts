@@ -135,6 +135,7 @@ export function fillResponse(m: Encodable<IResponse>): IResponse {
     acks: m.acks === undefined ? 0 : integerWithin(m.acks, 0, 0xffff_ffff),
     state: m.state?.length ? m.state : EMPTY,
     fence: m.fence === undefined ? 0 : integerWithin(m.fence, 0, Infinity),
+    changedIndex: m.changedIndex === undefined ? 0 : integerWithin(m.changedIndex, 0, Infinity),
     node: m.node && fillNode(m.node),
     exists: m.exists && fillExistsResult(m.exists),
     children: m.children && fillChildrenResult(m.children),
@@ -234,6 +235,7 @@ function fillWelcome(m: Encodable<IWelcome>): IWelcome {
     branches: m.branches && fillBranches(m.branches),
     jumps: m.jumps?.map(fillJump) ?? [],
     attachment: m.attachment === undefined ? 0 : integerWithin(m.attachment, 0, Infinity),
+    changedIndex: m.changedIndex === undefined ? 0 : integerWithin(m.changedIndex, 0, Infinity),
   };
 }
 

@@ -32,6 +32,8 @@ export {
   type ITopologyRequest,
   TopologyResponse,
   type ITopologyResponse,
+  DetourRegions,
+  type IDetourRegions,
   NodeAddress,
   type INodeAddress,
   Zone,
@@ -387,6 +389,15 @@ export {
   CoordinationService,
 } from "./coordination.ts";
 export {
+  DetourFrame,
+  type IDetourFrame,
+  DetourOpening,
+  type IDetourOpening,
+  DetourCaller,
+  type IDetourCaller,
+  DetourService,
+} from "./detour.ts";
+export {
   InspectRequest,
   type IInspectRequest,
   InspectResponse,
@@ -554,6 +565,12 @@ export {
   type ISessionSilence,
   RelayFrame,
   type IRelayFrame,
+  RelayedRequest,
+  type IRelayedRequest,
+  RelayedCaller,
+  type IRelayedCaller,
+  RelayedResponse,
+  type IRelayedResponse,
   RelayOpening,
   type IRelayOpening,
   SnapshotChunk,

@@ -1087,6 +1087,19 @@ export interface IRelayFrame {
   readonly data: Uint8Array;
   /** Number of additional bytes that the sender of this frame has consumed. */
   readonly takenBytes: number;
+  /** From the door: the next parts of its calls. */
+  readonly requests: readonly IRelayedRequest[];
+  /** From the member: the next parts of its responses. */
+  readonly responses: readonly IRelayedResponse[];
+  /** In the member's first frame: whether it has understood `has_calls`. */
+  readonly takesCalls: boolean;
+  /** From the member: it is stopping, and the door closes the stream once its calls have ended. */
+  readonly isLeaving: boolean;
+  /**
+   * From the member: its revision. From the door: the highest such revision, which the member
+   * reaches before it reads the requests.
+   */
+  readonly revision: number;
 }
 /** Codec of RelayFrame. */
 export const RelayFrame: Codec<IRelayFrame> = codec("RelayFrame", writeRelayFrame, readRelayFrame);
@@ -1103,12 +1116,38 @@ export function writeRelayFrame(m: Encodable<IRelayFrame>, w: Writer): void {
   if (m.takenBytes !== undefined && m.takenBytes !== 0) {
     w.uint32(24, m.takenBytes);
   }
+  if (m.requests !== undefined)
+    for (const item of m.requests) {
+      const start = w.begin(34);
+      writeRelayedRequest(item, w);
+      w.end(start);
+    }
+  if (m.responses !== undefined)
+    for (const item of m.responses) {
+      const start = w.begin(42);
+      writeRelayedResponse(item, w);
+      w.end(start);
+    }
+  if (m.takesCalls !== undefined && m.takesCalls !== false) {
+    w.bool(48, m.takesCalls);
+  }
+  if (m.isLeaving !== undefined && m.isLeaving !== false) {
+    w.bool(56, m.isLeaving);
+  }
+  if (m.revision !== undefined && m.revision !== 0) {
+    w.uint64(64, m.revision);
+  }
 }
 
 export function readRelayFrame(r: Reader): IRelayFrame {
   let openingValue: IRelayOpening | undefined;
   let dataValue: Uint8Array = EMPTY;
   let takenBytesValue = 0;
+  const requestsValue: IRelayedRequest[] = [];
+  const responsesValue: IRelayedResponse[] = [];
+  let takesCallsValue = false;
+  let isLeavingValue = false;
+  let revisionValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1121,11 +1160,359 @@ export function readRelayFrame(r: Reader): IRelayFrame {
       case 24:
         takenBytesValue = r.uint32();
         break;
+      case 34:
+        requestsValue.push(readNested(r, readRelayedRequest));
+        break;
+      case 42:
+        responsesValue.push(readNested(r, readRelayedResponse));
+        break;
+      case 48:
+        takesCallsValue = r.uint32() !== 0;
+        break;
+      case 56:
+        isLeavingValue = r.uint32() !== 0;
+        break;
+      case 64:
+        revisionValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { opening: openingValue, data: dataValue, takenBytes: takenBytesValue };
+  return {
+    opening: openingValue,
+    data: dataValue,
+    takenBytes: takenBytesValue,
+    requests: requestsValue,
+    responses: responsesValue,
+    takesCalls: takesCallsValue,
+    isLeaving: isLeavingValue,
+    revision: revisionValue,
+  };
+}
+
+/** One step of an etcd client's call. */
+export interface IRelayedRequest {
+  /** Number of the call within the stream, from 1. */
+  readonly call: number;
+  /** Begins the call. For a unary method or a page, `message` is its request. */
+  readonly caller: IRelayedCaller | undefined;
+  /** An encoded request. */
+  readonly message: Uint8Array;
+  /** Whether `message` is the next request of a stream. */
+  readonly hasMessage: boolean;
+  /** Whether the client has sent its last request. */
+  readonly isEnd: boolean;
+  /** Whether the client has left. */
+  readonly isCancelled: boolean;
+  /** Number of further bytes of a stream's responses that the client has read. */
+  readonly takenBytes: number;
+}
+/** Codec of RelayedRequest. */
+export const RelayedRequest: Codec<IRelayedRequest> = codec(
+  "RelayedRequest",
+  writeRelayedRequest,
+  readRelayedRequest,
+);
+
+export function writeRelayedRequest(m: Encodable<IRelayedRequest>, w: Writer): void {
+  if (m.call !== undefined && m.call !== 0) {
+    w.uint64(8, m.call);
+  }
+  if (m.caller !== undefined) {
+    const start = w.begin(18);
+    writeRelayedCaller(m.caller, w);
+    w.end(start);
+  }
+  if (m.message !== undefined && m.message.length > 0) {
+    w.bytes(26, m.message);
+  }
+  if (m.hasMessage !== undefined && m.hasMessage !== false) {
+    w.bool(32, m.hasMessage);
+  }
+  if (m.isEnd !== undefined && m.isEnd !== false) {
+    w.bool(40, m.isEnd);
+  }
+  if (m.isCancelled !== undefined && m.isCancelled !== false) {
+    w.bool(48, m.isCancelled);
+  }
+  if (m.takenBytes !== undefined && m.takenBytes !== 0) {
+    w.uint32(56, m.takenBytes);
+  }
+}
+
+export function readRelayedRequest(r: Reader): IRelayedRequest {
+  let callValue = 0;
+  let callerValue: IRelayedCaller | undefined;
+  let messageValue: Uint8Array = EMPTY;
+  let hasMessageValue = false;
+  let isEndValue = false;
+  let isCancelledValue = false;
+  let takenBytesValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        callValue = readUint64(r);
+        break;
+      case 18:
+        callerValue = readNested(r, readRelayedCaller);
+        break;
+      case 26:
+        messageValue = r.bytes();
+        break;
+      case 32:
+        hasMessageValue = r.uint32() !== 0;
+        break;
+      case 40:
+        isEndValue = r.uint32() !== 0;
+        break;
+      case 48:
+        isCancelledValue = r.uint32() !== 0;
+        break;
+      case 56:
+        takenBytesValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    call: callValue,
+    caller: callerValue,
+    message: messageValue,
+    hasMessage: hasMessageValue,
+    isEnd: isEndValue,
+    isCancelled: isCancelledValue,
+    takenBytes: takenBytesValue,
+  };
+}
+
+/** An etcd client's call, as the door has received it. */
+export interface IRelayedCaller {
+  /** The gRPC path of the method, or the path of a page. */
+  readonly path: string;
+  /** The client's host:port. */
+  readonly address: string;
+  /** Common name in the client's certificate. */
+  readonly certified: string;
+  /** Identities that the client's certificate proves, each as `scheme:id`. */
+  readonly identities: readonly string[];
+  /** The token from etcd's `Authenticate`. */
+  readonly token: string;
+  /** Whether the client has sent `hasleader`. */
+  readonly requiresLeader: boolean;
+  /** The client's `traceparent` header. */
+  readonly traceparent: string;
+  /** Whether the call came through the JSON gateway. */
+  readonly isJson: boolean;
+}
+/** Codec of RelayedCaller. */
+export const RelayedCaller: Codec<IRelayedCaller> = codec(
+  "RelayedCaller",
+  writeRelayedCaller,
+  readRelayedCaller,
+);
+
+export function writeRelayedCaller(m: Encodable<IRelayedCaller>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.address !== undefined && m.address !== "") {
+    w.string(18, m.address);
+  }
+  if (m.certified !== undefined && m.certified !== "") {
+    w.string(26, m.certified);
+  }
+  if (m.identities !== undefined)
+    for (const item of m.identities) {
+      w.string(34, item);
+    }
+  if (m.token !== undefined && m.token !== "") {
+    w.string(42, m.token);
+  }
+  if (m.requiresLeader !== undefined && m.requiresLeader !== false) {
+    w.bool(48, m.requiresLeader);
+  }
+  if (m.traceparent !== undefined && m.traceparent !== "") {
+    w.string(58, m.traceparent);
+  }
+  if (m.isJson !== undefined && m.isJson !== false) {
+    w.bool(64, m.isJson);
+  }
+}
+
+export function readRelayedCaller(r: Reader): IRelayedCaller {
+  let pathValue = "";
+  let addressValue = "";
+  let certifiedValue = "";
+  const identitiesValue: string[] = [];
+  let tokenValue = "";
+  let requiresLeaderValue = false;
+  let traceparentValue = "";
+  let isJsonValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 18:
+        addressValue = readString(r);
+        break;
+      case 26:
+        certifiedValue = readString(r);
+        break;
+      case 34:
+        identitiesValue.push(readString(r));
+        break;
+      case 42:
+        tokenValue = readString(r);
+        break;
+      case 48:
+        requiresLeaderValue = r.uint32() !== 0;
+        break;
+      case 58:
+        traceparentValue = readString(r);
+        break;
+      case 64:
+        isJsonValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    path: pathValue,
+    address: addressValue,
+    certified: certifiedValue,
+    identities: identitiesValue,
+    token: tokenValue,
+    requiresLeader: requiresLeaderValue,
+    traceparent: traceparentValue,
+    isJson: isJsonValue,
+  };
+}
+
+/** One step of the response to an etcd client's call. */
+export interface IRelayedResponse {
+  /** Number of the call, or 0 for a message to `watches`. */
+  readonly call: number;
+  /** An encoded response, or a part of one. */
+  readonly message: Uint8Array;
+  /** Whether `message` is set. */
+  readonly hasMessage: boolean;
+  /** Whether further parts of the message follow. */
+  readonly more: boolean;
+  /**
+   * The watch ids that get the message, in runs: the distance from the end of the previous run,
+   * and then the run's length.
+   */
+  readonly watches: readonly number[];
+  /** Whether the call has ended. */
+  readonly isEnd: boolean;
+  /** The gRPC status code with which it has ended. */
+  readonly code: number;
+  /** The message of that status. */
+  readonly error: string;
+  /** Whether the call had no effect, so that another member may serve it. */
+  readonly isUndone: boolean;
+}
+/** Codec of RelayedResponse. */
+export const RelayedResponse: Codec<IRelayedResponse> = codec(
+  "RelayedResponse",
+  writeRelayedResponse,
+  readRelayedResponse,
+);
+
+export function writeRelayedResponse(m: Encodable<IRelayedResponse>, w: Writer): void {
+  if (m.call !== undefined && m.call !== 0) {
+    w.uint64(8, m.call);
+  }
+  if (m.message !== undefined && m.message.length > 0) {
+    w.bytes(18, m.message);
+  }
+  if (m.hasMessage !== undefined && m.hasMessage !== false) {
+    w.bool(24, m.hasMessage);
+  }
+  if (m.more !== undefined && m.more !== false) {
+    w.bool(32, m.more);
+  }
+  if (m.watches !== undefined && m.watches.length > 0) {
+    w.packed(42, m.watches);
+  }
+  if (m.isEnd !== undefined && m.isEnd !== false) {
+    w.bool(48, m.isEnd);
+  }
+  if (m.code !== undefined && m.code !== 0) {
+    w.uint32(56, m.code);
+  }
+  if (m.error !== undefined && m.error !== "") {
+    w.string(66, m.error);
+  }
+  if (m.isUndone !== undefined && m.isUndone !== false) {
+    w.bool(72, m.isUndone);
+  }
+}
+
+export function readRelayedResponse(r: Reader): IRelayedResponse {
+  let callValue = 0;
+  let messageValue: Uint8Array = EMPTY;
+  let hasMessageValue = false;
+  let moreValue = false;
+  const watchesValue: number[] = [];
+  let isEndValue = false;
+  let codeValue = 0;
+  let errorValue = "";
+  let isUndoneValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        callValue = readUint64(r);
+        break;
+      case 18:
+        messageValue = r.bytes();
+        break;
+      case 24:
+        hasMessageValue = r.uint32() !== 0;
+        break;
+      case 32:
+        moreValue = r.uint32() !== 0;
+        break;
+      case 40:
+        watchesValue.push(readUint64(r));
+        break;
+      case 42:
+        readPackedUint64(r, watchesValue);
+        break;
+      case 48:
+        isEndValue = r.uint32() !== 0;
+        break;
+      case 56:
+        codeValue = r.uint32();
+        break;
+      case 66:
+        errorValue = readString(r);
+        break;
+      case 72:
+        isUndoneValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    call: callValue,
+    message: messageValue,
+    hasMessage: hasMessageValue,
+    more: moreValue,
+    watches: watchesValue,
+    isEnd: isEndValue,
+    code: codeValue,
+    error: errorValue,
+    isUndone: isUndoneValue,
+  };
 }
 
 /** The door that relays a connection, and its client. */
@@ -1153,6 +1540,8 @@ export interface IRelayOpening {
    * list.
    */
   readonly departed: readonly string[];
+  /** Whether the stream carries the calls of all the door's clients, and no bytes. */
+  readonly hasCalls: boolean;
 }
 /** Codec of RelayOpening. */
 export const RelayOpening: Codec<IRelayOpening> = codec(
@@ -1194,6 +1583,9 @@ export function writeRelayOpening(m: Encodable<IRelayOpening>, w: Writer): void 
     for (const item of m.departed) {
       w.string(82, item);
     }
+  if (m.hasCalls !== undefined && m.hasCalls !== false) {
+    w.bool(88, m.hasCalls);
+  }
 }
 
 export function readRelayOpening(r: Reader): IRelayOpening {
@@ -1207,6 +1599,7 @@ export function readRelayOpening(r: Reader): IRelayOpening {
   let certifiedValue = "";
   const identitiesValue: string[] = [];
   const departedValue: string[] = [];
+  let hasCallsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1240,6 +1633,9 @@ export function readRelayOpening(r: Reader): IRelayOpening {
       case 82:
         departedValue.push(readString(r));
         break;
+      case 88:
+        hasCallsValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1255,6 +1651,7 @@ export function readRelayOpening(r: Reader): IRelayOpening {
     certified: certifiedValue,
     identities: identitiesValue,
     departed: departedValue,
+    hasCalls: hasCallsValue,
   };
 }
 
@@ -1946,8 +2343,8 @@ export const PeerService: {
    */
   readonly refound: Method<IRefoundRequest, IRefoundResponse>;
   /**
-   * Relays an etcd client's connection from a regional node to a global voter, for a door with a
-   * strict root.
+   * Carries the calls of an etcd door with a strict root to a member of the root's group. Until an
+   * upgrade is finalized, it carries the bytes of one client's connection instead.
    */
   readonly relay: Method<IRelayFrame, IRelayFrame>;
   /**

@@ -207,6 +207,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 zonesVersion: { type: "uint32", id: 3, protoName: "zones_version" },
                 regions: { rule: "repeated", type: "string", id: 4 },
                 platform: { type: "string", id: 5 },
+                detours: { rule: "repeated", type: "DetourRegions", id: 6 },
+              },
+            },
+            DetourRegions: {
+              fields: {
+                cluster: { type: "string", id: 1 },
+                regions: { rule: "repeated", type: "string", id: 2 },
               },
             },
             NodeAddress: {
@@ -873,6 +880,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isMerging: { type: "bool", id: 44, protoName: "is_merging" },
                 recentChanges: { type: "RecentChanges", id: 45, protoName: "recent_changes" },
                 neededEpoch: { type: "uint64", id: 46, protoName: "needed_epoch" },
+                leader: { type: "string", id: 47 },
               },
             },
             OriginAge: {
@@ -1855,6 +1863,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 branches: { type: "Branches", id: 92 },
                 jumps: { rule: "repeated", type: "Jump", id: 93 },
                 attachment: { type: "uint64", id: 94 },
+                changedIndex: { type: "uint64", id: 95, protoName: "changed_index" },
               },
             },
             Response: {
@@ -1890,6 +1899,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 acks: { type: "uint32", id: 60 },
                 state: { type: "bytes", id: 61 },
                 fence: { type: "uint64", id: 80 },
+                changedIndex: { type: "uint64", id: 95, protoName: "changed_index" },
                 node: { type: "Node", id: 10 },
                 exists: { type: "ExistsResult", id: 11 },
                 children: { type: "ChildrenResult", id: 12 },
@@ -2115,7 +2125,11 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: { watch: { type: "Watch", id: 1 }, options: { type: "CallOptions", id: 2 } },
             },
             WatchResponse: {
-              fields: { events: { type: "WatchEvents", id: 1 }, token: { type: "string", id: 2 } },
+              fields: {
+                events: { type: "WatchEvents", id: 1 },
+                token: { type: "string", id: 2 },
+                stalenessMs: { type: "uint32", id: 3, protoName: "staleness_ms" },
+              },
             },
             MoveZone: {
               fields: {
@@ -2151,6 +2165,39 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stat: { type: "Stat", id: 2 },
                 isGuarded: { type: "bool", id: 3, protoName: "is_guarded" },
                 nextSequence: { type: "uint64", id: 4, protoName: "next_sequence" },
+              },
+            },
+            Detour: {
+              methods: {
+                Call: { requestType: "DetourFrame", responseType: "DetourFrame" },
+                Open: {
+                  requestType: "DetourFrame",
+                  requestStream: true,
+                  responseType: "DetourFrame",
+                  responseStream: true,
+                },
+              },
+            },
+            DetourFrame: {
+              fields: {
+                opening: { type: "DetourOpening", id: 1 },
+                message: { type: "bytes", id: 2 },
+              },
+            },
+            DetourOpening: {
+              fields: {
+                cluster: { type: "string", id: 1 },
+                path: { type: "string", id: 2 },
+                caller: { type: "DetourCaller", id: 3 },
+              },
+            },
+            DetourCaller: {
+              fields: {
+                address: { type: "string", id: 1 },
+                certified: { type: "string", id: 2 },
+                identities: { rule: "repeated", type: "string", id: 3 },
+                isEncrypted: { type: "bool", id: 4, protoName: "is_encrypted" },
+                traceparent: { type: "string", id: 5 },
               },
             },
             LocalPlatform: {
@@ -2366,6 +2413,47 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 opening: { type: "RelayOpening", id: 1 },
                 data: { type: "bytes", id: 2 },
                 takenBytes: { type: "uint32", id: 3, protoName: "taken_bytes" },
+                requests: { rule: "repeated", type: "RelayedRequest", id: 4 },
+                responses: { rule: "repeated", type: "RelayedResponse", id: 5 },
+                takesCalls: { type: "bool", id: 6, protoName: "takes_calls" },
+                isLeaving: { type: "bool", id: 7, protoName: "is_leaving" },
+                revision: { type: "uint64", id: 8 },
+              },
+            },
+            RelayedRequest: {
+              fields: {
+                call: { type: "uint64", id: 1 },
+                caller: { type: "RelayedCaller", id: 2 },
+                message: { type: "bytes", id: 3 },
+                hasMessage: { type: "bool", id: 4, protoName: "has_message" },
+                isEnd: { type: "bool", id: 5, protoName: "is_end" },
+                isCancelled: { type: "bool", id: 6, protoName: "is_cancelled" },
+                takenBytes: { type: "uint32", id: 7, protoName: "taken_bytes" },
+              },
+            },
+            RelayedCaller: {
+              fields: {
+                path: { type: "string", id: 1 },
+                address: { type: "string", id: 2 },
+                certified: { type: "string", id: 3 },
+                identities: { rule: "repeated", type: "string", id: 4 },
+                token: { type: "string", id: 5 },
+                requiresLeader: { type: "bool", id: 6, protoName: "requires_leader" },
+                traceparent: { type: "string", id: 7 },
+                isJson: { type: "bool", id: 8, protoName: "is_json" },
+              },
+            },
+            RelayedResponse: {
+              fields: {
+                call: { type: "uint64", id: 1 },
+                message: { type: "bytes", id: 2 },
+                hasMessage: { type: "bool", id: 3, protoName: "has_message" },
+                more: { type: "bool", id: 4 },
+                watches: { rule: "repeated", type: "uint64", id: 5 },
+                isEnd: { type: "bool", id: 6, protoName: "is_end" },
+                code: { type: "uint32", id: 7 },
+                error: { type: "string", id: 8 },
+                isUndone: { type: "bool", id: 9, protoName: "is_undone" },
               },
             },
             RelayOpening: {
@@ -2380,6 +2468,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 certified: { type: "string", id: 8 },
                 identities: { rule: "repeated", type: "string", id: 9 },
                 departed: { rule: "repeated", type: "string", id: 10 },
+                hasCalls: { type: "bool", id: 11, protoName: "has_calls" },
               },
             },
             SnapshotChunk: {

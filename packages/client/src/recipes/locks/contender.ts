@@ -13,6 +13,8 @@ import {
 } from "./contestants.ts";
 import { HeldNode, type MadeNode } from "./held-node.ts";
 
+type Children = Awaited<ReturnType<RecipeClient["children"]>>["children"];
+
 /** Options for waiting in a queue of contenders. */
 export interface ContendOptions extends WaitOptions {
   /** Data that other clients see in the queue, such as a name or an address. Empty by default. */
@@ -60,6 +62,8 @@ export class Contender {
   readonly #isMissing = new WeakSet<HeldNode>();
   /** Whether kazoo contenders have been seen. */
   #isAmongKazoos = false;
+  /** The list that was asked for together with the latest create. */
+  #early: Promise<Children | undefined> | undefined;
 
   constructor(context: RecipeContext, queue: string, contention: Contention) {
     this.#client = context.client;
@@ -77,7 +81,7 @@ export class Contender {
     using limit = new WaitLimit(this.#context.runtime, this.#queue, options);
     const { signal } = limit;
     for (;;) {
-      const own = await this.enter(options.data ?? "", signal);
+      const own = await this.#enterAndList(options.data ?? "", signal);
       try {
         await this.#waitForTurn(own, signal);
         // After a jump in the client's clock, read again so that the response confirms the session.
@@ -108,7 +112,7 @@ export class Contender {
       }
     }
     if (await this.#isTaken(signal)) return undefined;
-    const own = await this.enter(options.data ?? "", signal);
+    const own = await this.#enterAndList(options.data ?? "", signal);
     try {
       const blocker = await this.#blocker(own, signal);
       if (!own.isAlive) throw own.gone();
@@ -146,6 +150,19 @@ export class Contender {
       if (found !== undefined) return this.#own(found);
       this.#context.pipelines.noteAbsent(`${this.#queue}/${mark}`);
     }
+  }
+
+  /** Lists the queue right behind the create, so that a free lock takes one round trip. */
+  #enterAndList(data: string | Uint8Array, signal: AbortSignal | undefined): Promise<HeldNode> {
+    const entered = this.enter(data, signal);
+    // `#places` lists again after a failure, and reports its own.
+    this.#early = this.#list(signal, this.#contention.needsStats).catch(() => undefined);
+    return entered;
+  }
+
+  async #list(signal: AbortSignal | undefined, withStats: boolean): Promise<Children> {
+    const options = { consistency: "strict", withStats, signal } as const;
+    return (await this.#client.children(this.#queue, options)).children;
   }
 
   #newMark(): string {
@@ -255,10 +272,13 @@ export class Contender {
     own: HeldNode | undefined,
     withStats: boolean = this.#contention.needsStats,
   ): Promise<{ readonly places: readonly Place[]; readonly others: readonly Place[] }> {
-    const options = { consistency: "strict", withStats, signal } as const;
-    const { children } = await this.#client.children(this.#queue, options);
+    const isOwn = ({ name }: Children[number]): boolean => own?.path === `${this.#queue}/${name}`;
+    const early = await this.#early;
+    this.#early = undefined;
+    // A list that lacks the contender's node was read before the create.
+    const children = early?.some(isOwn) ? early : await this.#list(signal, withStats);
     if (!withStats && children.some(isUnnumbered)) return await this.#places(signal, own, true);
-    const mine = children.find(({ name }) => own?.path === `${this.#queue}/${name}`);
+    const mine = children.find(isOwn);
     return { places: inOrder(children), others: unnumberedBefore(children, mine?.stat) };
   }
 }

@@ -43,7 +43,7 @@ async function consume(fleet: FakeFleet, queue: Queue, record: Ledger, signal: A
   }
 }
 
-test.each(Array.from({ length: 8 }, (_, n) => n + 1))(
+test.each(Array.from({ length: 12 }, (_, n) => n + 1))(
   "under faults and ends of sessions of seed %i each item is acknowledged once, and none is lost",
   async (seed) => {
     const fleet = new FakeFleet(seed);

@@ -46,7 +46,7 @@ export class LeaseWrites {
   }
 
   #write(session: Session, cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
-    const way = wayTo(this.#node.others, cluster, this.#node.place.region);
+    const way = wayTo({ others: this.#node.others, region: this.#node.place.region }, cluster);
     const hello = { ...keptAbroad(session), create: true, knowsGroups: true };
     let lastId = 0;
     const nextId = (): number => (lastId += 1);

@@ -1,6 +1,7 @@
 import { loadMethods } from "../protocol/protocol.ts";
 import type { Handlers, StreamHandler, UnaryHandler } from "../server/call.ts";
 import type { PortBounds } from "../server/client-connection.ts";
+import type { Pages } from "../server/gateway.ts";
 import { versionPage } from "../server/pages.ts";
 import { probePagesOf } from "../server/probes.ts";
 import { Protocols } from "../server/protocols.ts";
@@ -18,11 +19,18 @@ export function refusing(reason: (isPatient?: boolean) => Error, bounds: PortBou
     else unary.set(path, () => Promise.reject(reason()));
   }
   const handlers: Handlers = { unary, streams };
+  return new Protocols(handlers, refusedPages(reason), bounds);
+}
+
+/** The pages of a door that reaches no member. */
+export function refusedPages(reason: () => Error): Pages {
   const probes = probePagesOf({
     hasLeader: () => false,
     hasData: () => false,
     isLearner: () => false,
     catchUp: () => Promise.reject(reason()),
   });
-  return new Protocols(handlers, { "/version": versionPage, ...probes }, bounds);
+  const text = "# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 0\n";
+  const metrics = () => ({ status: 200, type: "text/plain; version=0.0.4", text });
+  return { "/version": versionPage, "/metrics": metrics, ...probes };
 }

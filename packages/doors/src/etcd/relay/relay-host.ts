@@ -7,24 +7,34 @@ import {
   type IRelayOpening,
   MeridianError,
 } from "@meridian/wire";
+import { HostedLine } from "../forwarding/hosted-line.ts";
+import { loadMethods } from "../protocol/protocol.ts";
 import { type EtcdNode, EtcdService } from "../service.ts";
 import { RelayedBytes } from "./relayed-bytes.ts";
+
+type Frames = FrameStream<Encodable<IRelayFrame>>;
 
 /** Maximum number of doors with different roots or settings that one member serves. */
 const servicesMax = 64;
 /** Interval at which a member checks that it can still serve its relayed connections. */
 const checkMs = 500;
 
-/** Serves the connections that other nodes' etcd doors relay to this member. */
+/** How long a member that is stopping waits for the doors' open calls. */
+const leavingMs = 1_000;
+
+/** Serves the calls that other nodes' etcd doors forward, and the connections that they relay. */
 export class RelayHost {
   readonly #options: EtcdNode;
   readonly #services = new Map<string, EtcdService>();
-  readonly #open = new Map<RelayedBytes, IRelayOpening>();
+  readonly #open = new Map<Frames, IRelayOpening>();
+  readonly #lines = new Set<HostedLine>();
+  readonly #methods = loadMethods();
+  #onNoLines: (() => void) | undefined;
   /**
    * Connections that failed the last check. Their streams are ended with a reason before they
    * close.
    */
-  #refused: readonly RelayedBytes[] = [];
+  #refused: readonly Frames[] = [];
   readonly #check = setInterval(() => this.#endRefused(), checkMs).unref();
 
   constructor(options: EtcdNode) {
@@ -32,33 +42,49 @@ export class RelayHost {
   }
 
   /** Accepts a `Relay` stream. */
-  accept(frames: FrameStream<Encodable<IRelayFrame>>): FrameHandler<IRelayFrame> {
-    let bytes: RelayedBytes | undefined;
+  accept(frames: Frames): FrameHandler<IRelayFrame> {
+    let handler: FrameHandler<IRelayFrame> | undefined;
     return {
       onFrame: (frame) => {
-        if (bytes === undefined) bytes = this.#begin(frames, frame.opening);
-        else bytes.receive(frame);
+        if (handler === undefined) handler = this.#begin(frames, frame.opening);
+        else handler.onFrame(frame);
       },
-      onClose: (error) => bytes?.lose(error),
+      onPart: (bytes) => handler?.onPart?.(bytes),
+      onDrain: () => handler?.onDrain?.(),
+      onClose: (error) => {
+        this.#open.delete(frames);
+        handler?.onClose(error);
+        if (handler instanceof HostedLine) this.#lines.delete(handler);
+        if (this.#lines.size === 0) this.#onNoLines?.();
+      },
     };
   }
 
-  /** Number of watches held by relayed clients. */
+  /** Number of watches held by the clients of other nodes' doors. */
   get watchCount(): number {
-    const clients = [...this.#services.values()].flatMap((service) => [...service.uses().values()]);
-    return clients.reduce((sum, { watches }) => sum + watches, 0);
+    return [...this.#services.values()].reduce((sum, { watchCount }) => sum + watchCount, 0);
+  }
+
+  /** Sends the doors to other members, and waits until their open calls are answered. */
+  async leave(): Promise<void> {
+    if (this.#lines.size === 0) return;
+    for (const line of this.#lines) line.leave();
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, leavingMs);
+      this.#onNoLines = () => (clearTimeout(timer), resolve());
+    });
   }
 
   close(): void {
     clearInterval(this.#check);
     for (const service of this.#services.values()) service.close();
-    for (const bytes of this.#open.keys()) bytes.destroy();
+    for (const frames of this.#open.keys()) frames.close();
   }
 
   #begin(
-    frames: FrameStream<Encodable<IRelayFrame>>,
+    frames: Frames,
     opening: IRelayOpening | undefined,
-  ): RelayedBytes | undefined {
+  ): FrameHandler<IRelayFrame> | undefined {
     const service = opening && (this.#refusalOf(opening) ?? this.#serviceFor(opening));
     if (opening === undefined || !(service instanceof EtcdService)) {
       const unnamed = new MeridianError("BAD_ARGUMENTS", "the first frame must name a door");
@@ -68,12 +94,17 @@ export class RelayHost {
     const { node, url, isHttp2, address, certified, identities } = opening;
     service.register(node, url);
     service.unregister(opening.departed);
+    this.#open.set(frames, opening);
+    if (opening.hasCalls) {
+      const { admission } = this.#options.pipeline;
+      const line = new HostedLine(frames, { service, methods: this.#methods, admission });
+      this.#lines.add(line);
+      return line;
+    }
     frames.send({});
     const stream = new RelayedBytes(frames);
-    this.#open.set(stream, opening);
-    stream.once("close", () => this.#open.delete(stream));
     service.adopt({ stream, isHttp2, client: { address, certified, identities } });
-    return stream;
+    return { onFrame: (frame) => stream.receive(frame), onClose: (error) => stream.lose(error) };
   }
 
   #serviceFor({ root, progressMs }: IRelayOpening): EtcdService | MeridianError {
@@ -107,12 +138,13 @@ export class RelayHost {
   }
 
   /**
-   * Closes the refused connections, so their clients reconnect and the doors pick another member.
+   * Closes the refused streams, so that the doors pick another member.
    */
   #endRefused(): void {
     const earlier = new Set(this.#refused);
     const refused = [...this.#open].filter(([, opening]) => this.#refusalOf(opening));
-    this.#refused = refused.map(([bytes]) => bytes);
-    for (const bytes of this.#refused) if (earlier.has(bytes)) bytes.destroy();
+    this.#refused = refused.map(([frames]) => frames);
+    const error = new MeridianError("NOT_LEADER", "this member no longer serves the door");
+    for (const frames of this.#refused) if (earlier.has(frames)) frames.close(error);
   }
 }

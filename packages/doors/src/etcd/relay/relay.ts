@@ -1,29 +1,16 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Attempt } from "@meridian/serving";
-import type { Channel } from "@meridian/transport";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
+import type { ForwardingOptions } from "../forwarding/forwarding-service.ts";
 import { errorOfRefusal, EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Connection, Protocols } from "../server/protocols.ts";
-import type { EtcdNode, EtcdSettings } from "../service.ts";
 import { refusing } from "./refusing.ts";
 import { RelayedBytes } from "./relayed-bytes.ts";
 
-type RelayChannel = Pick<Channel, "relay" | "close">;
-
 /** Options for a door that relays its connections. */
-export interface RelayOptions
-  extends Pick<EtcdNode, "node" | "pipeline" | "input" | "clock">, EtcdSettings {
-  /** The address at which clients reach the door. */
-  readonly url: string;
-  /** Returns the group that serves the store. */
-  readonly group: () => string;
-  readonly connect: (address: string) => RelayChannel;
-  /**
-   * Called when no member accepts a connection. Not called again until a member has accepted one.
-   */
-  readonly onFailure?: ((reason: Error) => void) | undefined;
-  /** Called instead whenever the global tier runs a release without the relay. */
+export interface RelayOptions extends ForwardingOptions {
+  /** Called instead of `onFailure` whenever the global tier runs a release without the relay. */
   readonly onUnsupported?: () => void;
 }
 
@@ -33,16 +20,13 @@ const acceptMs = 2_000;
  * How long a connection that no member accepted receives errors before its client must reconnect.
  */
 const refusedMs = 1_000;
-/** Maximum connections per channel. A node accepts 1,000 streams per channel. */
-const streamsMax = 500;
 
 /**
- * Relays the connections of a door's clients to a group, byte for byte. Each connection is
- * routed to the nearest member that has a leader, and closes when that member is lost.
+ * Relays the connections of a door's clients to a group, byte for byte, for as long as its members
+ * may run a release that takes no forwarded calls. A connection closes when its member is lost.
  */
 export class Relay {
   readonly #options: RelayOptions;
-  readonly #channels = new Map<string, { readonly channel: RelayChannel; open: number }[]>();
   readonly #refusing: Protocols;
   /** The reason and time of the last failure to relay a connection to any member. */
   #failure: { readonly reason: Error; readonly atMs: number } | undefined;
@@ -82,7 +66,6 @@ export class Relay {
   close(): void {
     this.#closed.abort();
     this.#refusing.close();
-    for (const { channel } of [...this.#channels.values()].flat()) channel.close();
   }
 
   /** Connects once to register the door. Clients discover doors from the member list. */
@@ -130,8 +113,7 @@ export class Relay {
     opening: Encodable<IRelayOpening>,
     signal: AbortSignal,
   ): Promise<RelayedBytes> {
-    const line = this.#lineTo(address);
-    line.open += 1;
+    const line = this.#options.lineTo(address, "calls");
     return new Promise((resolve, reject) => {
       let bytes: RelayedBytes | undefined;
       const frames = line.channel.relay({
@@ -142,7 +124,7 @@ export class Relay {
           resolve(bytes);
         },
         onClose: (error) => {
-          line.open -= 1;
+          line.release();
           clearTimeout(timer);
           if (bytes === undefined) return reject(error ?? late(address));
           bytes.lose(error);
@@ -152,16 +134,6 @@ export class Relay {
       signal.addEventListener("abort", () => frames.close(late(address)));
       frames.send({ opening });
     });
-  }
-
-  #lineTo(address: string): { readonly channel: RelayChannel; open: number } {
-    const lines = this.#channels.get(address) ?? [];
-    this.#channels.set(address, lines);
-    const line = lines.find(({ open }) => open < streamsMax);
-    if (line !== undefined) return line;
-    const added = { channel: this.#options.connect(address), open: 0 };
-    lines.push(added);
-    return added;
   }
 }
 

@@ -41,6 +41,15 @@ export interface StreamListener<Request> {
   onClose(): void;
 }
 
+/** A response that another node has encoded. */
+export class Encoded {
+  readonly parts: readonly Buffer[];
+
+  constructor(parts: readonly Buffer[]) {
+    this.parts = parts;
+  }
+}
+
 /** Handles a unary request. */
 export type UnaryHandler = (request: never, caller: Caller) => unknown;
 /** Serves a stream. */

@@ -15,13 +15,16 @@ export interface PortBounds {
   /** The budget for incomplete requests. */
   readonly input: InputBudget;
   readonly admission: AdmissionControl;
+  /** Whether calls wait for a distant cluster, so that a client needs more of them at once. */
+  readonly isFar?: boolean;
 }
 
 /**
- * Each stream may buffer 64 KiB of unread input, so the stream limit is never raised, even for
- * short calls.
+ * Each stream may buffer 64 KiB of unread input, so the stream limit is raised for short calls
+ * only where they wait for a distant cluster.
  */
 const bounds = { streamsMax: streamsAtFirst, lastingMax: 100_000, mayGrow: () => false };
+const farStreamsMax = 2_000;
 
 /** One HTTP/2 connection of an etcd client. */
 export class ClientConnection implements FlowOwner, Client {
@@ -34,13 +37,15 @@ export class ClientConnection implements FlowOwner, Client {
   readonly flow: Flow;
   readonly streams: OpenStreams;
 
-  constructor(session: Http2Session, client: Client, { input, admission }: PortBounds) {
+  constructor(session: Http2Session, client: Client, { input, admission, isFar }: PortBounds) {
     this.address = client.address;
     this.certified = client.certified;
     this.identities = client.identities;
     this.account = input.account();
     this.flow = admission.flow(this);
-    this.streams = new OpenStreams(session, bounds, () => performance.now());
+    const mayGrow = (): boolean => this.account.bytes === 0;
+    const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, isForwarding: true };
+    this.streams = new OpenStreams(session, isFar ? far : bounds, () => performance.now());
     session.once("close", () => this.flow.close());
   }
 }

@@ -12,6 +12,7 @@ import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import {
   admitted,
   type Caller,
+  Encoded,
   type Handlers,
   type StreamCall,
   type StreamListener,
@@ -170,10 +171,11 @@ export class Gateway {
     }
     if (response.socket === null) await this.#behindOthers(exchange);
     const body = await bodyOf(exchange);
-    const answer = await admitted(caller, body.byteLength, () => {
+    const given = await admitted(caller, body.byteLength, () => {
       const message = fromJson(method.request, body.toString() || "{}");
       return handler(message as never, caller) as object;
     });
+    const answer = decoded(method, given);
     if (largeBytesOf(answer) > 0) download(exchange, toJsonPieces(method.response, answer));
     else send(response, 200, json, toJson(method.response, answer));
   }
@@ -278,11 +280,12 @@ class HttpStream implements StreamCall<object, object> {
     });
   }
 
-  send(message: object): boolean {
+  send(given: object): boolean {
     // A write after the response has ended would cause an uncaught error.
     if (this.#response.writableEnded) return true;
     this.#begin();
     const { response } = this.#method;
+    const message = decoded(this.#method, given);
     const isLarge = largeBytesOf(message) > 0;
     const result = isLarge
       ? [...toJsonPieces(response, message)].join("")
@@ -383,6 +386,10 @@ class HttpCaller implements Caller {
     if (this.#isGone) this.#gone.abort();
     return this.#gone.signal;
   }
+}
+
+function decoded({ response }: Method, answer: object): object {
+  return answer instanceof Encoded ? response.decode(Buffer.concat(answer.parts)) : answer;
 }
 
 function fail(response: http.ServerResponse, error: unknown): void {

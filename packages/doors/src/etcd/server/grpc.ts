@@ -12,7 +12,14 @@ import {
 import { encode, encodeInSteps, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import type { Caller, Handlers, StreamCall, StreamListener, UnaryHandler } from "./call.ts";
+import {
+  type Caller,
+  Encoded,
+  type Handlers,
+  type StreamCall,
+  type StreamListener,
+  type UnaryHandler,
+} from "./call.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
@@ -224,8 +231,11 @@ class GrpcStream implements StreamCall<object, object> {
   send(message: object): boolean {
     if (this.#isOver || this.#stream.destroyed) return true;
     const { response } = this.#method;
-    if (largeBytesOf(message) === 0) return this.#stream.write(frameOf(encode(response, message)));
-    for (const part of framedParts(encodeParts(response, message))) this.#stream.write(part);
+    const isEncoded = message instanceof Encoded;
+    if (!isEncoded && largeBytesOf(message) === 0)
+      return this.#stream.write(frameOf(encode(response, message)));
+    const parts = isEncoded ? message.parts : encodeParts(response, message);
+    for (const part of joinedIfSmall(framedParts(parts))) this.#stream.write(part);
     return !this.#stream.writableNeedDrain;
   }
 
@@ -273,6 +283,12 @@ function requestOf({ request }: Method, bytes: Buffer): object {
 function reply(call: Call, value: object): void {
   const { stream, method, connection } = call;
   if (stream.destroyed) return;
+  if (value instanceof Encoded) {
+    const [first, ...others] = joinedIfSmall(framedParts(value.parts));
+    stream.respond(headers, trailing);
+    if (others.length > 0) for (const part of [first, ...others]) stream.write(part);
+    return finish(stream, okay, others.length > 0 ? undefined : first);
+  }
   const largeBytes = largeBytesOf(value, keyBytes);
   if (largeBytes < largeMessageBytes) {
     const frame = frameOf(encode(method.response, value));
@@ -290,6 +306,11 @@ function reply(call: Call, value: object): void {
   const encoded = inTurns(new GrpcCaller(call), encodeInSteps(method.response, value));
   if (encoded instanceof Promise) encoded.then(send).catch((error) => fail(stream, error));
   else send(encoded);
+}
+
+function joinedIfSmall(parts: readonly Buffer[]): readonly Buffer[] {
+  const bytes = parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
+  return bytes < largeMessageBytes ? [Buffer.concat(parts)] : parts;
 }
 
 const okay = { code: StatusCode.OK as number, message: "" };

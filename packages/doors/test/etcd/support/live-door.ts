@@ -1,6 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { GroupMember } from "@meridian/replica";
 import { Scene } from "@meridian/replica/harness";
+import { crash } from "@meridian/serving";
 import type { Encodable, IChangeMembersRequest } from "@meridian/wire";
 import { vi } from "vitest";
 import { EtcdDoor, type EtcdDoorOptions } from "../../../src/etcd/door.ts";
@@ -41,6 +42,7 @@ export async function openDoors(
     return EtcdDoor.open({
       ...nodeOf(member),
       root,
+      lineTo: () => crash("the member owns the root"),
       ...place,
       security,
       random: Math.random,

@@ -1,0 +1,177 @@
+import type { ClusterMember } from "@meridian/serving";
+import type { Channel, FrameStream } from "@meridian/transport";
+import {
+  type Encodable,
+  type IRelayedCaller,
+  type IRelayedRequest,
+  type IRelayedResponse,
+  type IRelayFrame,
+  type IRelayOpening,
+  MeridianError,
+} from "@meridian/wire";
+import { EtcdError } from "../protocol/status.ts";
+import { idsOfRuns } from "./id-runs.ts";
+
+/** A connection with room for one more stream, until it is released. */
+export interface Wire {
+  readonly channel: Pick<Channel, "relay">;
+  release(): void;
+}
+
+/** Receives the responses to one forwarded call. */
+export interface CallSink {
+  onMessage(parts: readonly Buffer[]): void;
+  /**
+   * An `EtcdError` is the member's answer. A `MeridianError` is NOT_LEADER if the call had no
+   * effect, and UNKNOWN if the line was lost.
+   */
+  onEnd(error: EtcdError | MeridianError | undefined): void;
+}
+
+/** What the lines of a door share. */
+export interface LineShare {
+  /** The highest revision that any member has reported. */
+  revision: number;
+  /** Receives a response for the watches with these ids. */
+  onShared(line: CallLine, parts: readonly Buffer[], watches: Iterable<number>): void;
+}
+
+/** Timeout for a member to accept a line. */
+const acceptMs = 2_000;
+/** Size beyond which the next request begins another frame. */
+const frameBytesMax = 256 * 1024;
+
+/** A door's stream to one member. It carries the calls of many clients, each with a number. */
+export class CallLine {
+  /** Resolves once the member has accepted the line. Rejects with a `MeridianError`. */
+  readonly accepted: Promise<void>;
+  /** Whether the line takes no further calls. */
+  isOver = false;
+  readonly #frames: FrameStream<Encodable<IRelayFrame>>;
+  readonly #share: LineShare;
+  readonly #calls = new Map<number, CallSink>();
+  /** The first parts of long messages, by call. */
+  readonly #parts = new Map<number, Buffer[]>();
+  #unsent: Encodable<IRelayedRequest>[] = [];
+  #unsentBytes = 0;
+  #lastCall = 0;
+
+  constructor(
+    wire: Wire,
+    member: Pick<ClusterMember, "node" | "heard">,
+    opening: Encodable<IRelayOpening>,
+    share: LineShare,
+  ) {
+    this.#share = share;
+    let settle: (refusal?: Error) => void = () => undefined;
+    this.accepted = new Promise((resolve, reject) => {
+      settle = (refusal) => (clearTimeout(timer), refusal ? reject(refusal) : resolve());
+    });
+    const refuse = (why: string): void => {
+      this.#frames.close(new MeridianError("NOT_LEADER", `${member.node} ${why}`));
+    };
+    const timer = setTimeout(() => refuse("did not accept the door's calls in time"), acceptMs);
+    let isAccepted = false;
+    this.#frames = wire.channel.relay({
+      onFrame: (frame) => {
+        member.heard();
+        if (isAccepted) return this.#take(frame);
+        if (!frame.takesCalls) return refuse("runs an earlier release: finish the upgrade");
+        isAccepted = true;
+        settle();
+      },
+      onPart: () => member.heard(),
+      onClose: (error) => {
+        const lost = new MeridianError("UNKNOWN", `the stream to ${member.node} has ended`);
+        this.isOver = true;
+        wire.release();
+        settle(error ?? lost);
+        for (const call of this.#calls.keys()) this.#end(call, lost);
+      },
+    });
+    this.#frames.send({ opening: { ...opening, hasCalls: true } });
+  }
+
+  /** Bytes that the network has not accepted yet. */
+  get bufferedBytes(): number {
+    return this.#frames.bufferedBytes + this.#unsentBytes;
+  }
+
+  /** Begins a call, and returns its number. A unary call passes its request along. */
+  begin(caller: Encodable<IRelayedCaller>, sink: CallSink, message?: Uint8Array): number {
+    const call = (this.#lastCall += 1);
+    this.#calls.set(call, sink);
+    this.send({ call, caller, message });
+    return call;
+  }
+
+  /** Sends the next part of a call, together with all others of this turn. */
+  send(request: Encodable<IRelayedRequest>): void {
+    if (!this.#calls.has(request.call ?? 0)) return;
+    if (this.#unsentBytes > frameBytesMax) this.#flush();
+    if (this.#unsent.push(request) === 1) setImmediate(() => this.#flush());
+    this.#unsentBytes += (request.message?.byteLength ?? 0) + (request.caller?.token?.length ?? 0);
+    this.#unsentBytes += 256;
+  }
+
+  /** Ends a call without telling its sink. */
+  cancel(call: number): void {
+    this.send({ call, isCancelled: true });
+    this.#forget(call);
+  }
+
+  close(): void {
+    this.isOver = true;
+    this.#flush();
+    this.#frames.close();
+  }
+
+  #flush(): void {
+    const requests = this.#unsent;
+    [this.#unsent, this.#unsentBytes] = [[], 0];
+    if (requests.length > 0) this.#frames.send({ requests, revision: this.#share.revision });
+  }
+
+  #take({ responses, revision, isLeaving }: IRelayFrame): void {
+    this.#share.revision = Math.max(this.#share.revision, revision);
+    for (const response of responses) this.#deliver(response);
+    if (!isLeaving) return;
+    this.isOver = true;
+    if (this.#calls.size === 0) this.close();
+  }
+
+  #deliver(response: IRelayedResponse): void {
+    const { call, message, isEnd, watches } = response;
+    if (response.hasMessage) {
+      const parts = this.#parts.get(call) ?? [];
+      parts.push(Buffer.from(message.buffer, message.byteOffset, message.byteLength));
+      const isWanted = call === 0 || this.#calls.has(call);
+      if (response.more) return void (isWanted && this.#parts.set(call, parts));
+      this.#parts.delete(call);
+      if (call === 0) this.#share.onShared(this, parts, idsOfRuns(watches));
+      else this.#calls.get(call)?.onMessage(parts);
+    }
+    if (isEnd) this.#end(call, errorOf(response));
+  }
+
+  #end(call: number, error: EtcdError | MeridianError | undefined): void {
+    const sink = this.#calls.get(call);
+    this.#forget(call);
+    sink?.onEnd(error);
+  }
+
+  #forget(call: number): void {
+    this.#calls.delete(call);
+    this.#parts.delete(call);
+    if (this.isOver && this.#calls.size === 0) this.close();
+  }
+}
+
+function errorOf({
+  code,
+  error,
+  isUndone,
+}: IRelayedResponse): EtcdError | MeridianError | undefined {
+  if (isUndone) return new MeridianError("NOT_LEADER", error);
+  return code === 0 ? undefined : new EtcdError(code, error);
+}

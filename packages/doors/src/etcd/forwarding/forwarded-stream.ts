@@ -1,0 +1,115 @@
+import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wire";
+import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import { Encoded, type StreamCall } from "../server/call.ts";
+import type { CallLine } from "./call-line.ts";
+import type { OwnerLines } from "./owner-lines.ts";
+import type { Resumption, StreamEnds } from "./resumption.ts";
+
+/** Smaller amounts of credit are not worth a message. See `streamWindowBytes`. */
+const creditBytesMin = 128 * 1024;
+/** Maximum bytes that may wait for the network before a stream that adds to them is ended. */
+const lineBytesMax = 32 * 1024 * 1024;
+
+/** A client's stream, served by one member after another. */
+export class ForwardedStream implements StreamEnds {
+  readonly #call: StreamCall<never, unknown>;
+  readonly #caller: Encodable<IRelayedCaller>;
+  readonly #resumption: Resumption;
+  readonly #over = new AbortController();
+  #served: { readonly line: CallLine; readonly call: number } | undefined;
+  #hasEnded = false;
+  #isBlocked = false;
+  /** Bytes received for which the member has no credit yet. */
+  #takenBytes = 0;
+
+  constructor(
+    call: StreamCall<never, unknown>,
+    caller: Encodable<IRelayedCaller>,
+    resumption: Resumption,
+  ) {
+    this.#call = call;
+    this.#caller = caller;
+    this.#resumption = resumption;
+  }
+
+  /** Serves the stream until it ends. */
+  async run(lines: OwnerLines): Promise<void> {
+    const [call, resumption] = [this.#call, this.#resumption];
+    resumption.attach(this);
+    call.listen({
+      onMessage: (request) => resumption.onRequest(request),
+      onEnd: () => {
+        this.#hasEnded = true;
+        this.#served?.line.send({ call: this.#served.call, isEnd: true });
+      },
+      onDrain: () => {
+        this.#isBlocked = false;
+        this.received(0);
+      },
+      onClose: () => this.#over.abort(),
+    });
+    const { requiresLeader } = call.caller;
+    const kind = { lane: resumption.lane, isRepeatable: true, isStream: true };
+    try {
+      await lines.run({ ...kind, requiresLeader, signal: this.#over.signal }, (line, signal) => {
+        return this.#serve(line, signal);
+      });
+      call.end();
+    } catch (error) {
+      call.end(error as Error);
+    }
+    resumption.close?.();
+  }
+
+  toMember(message: Uint8Array): void {
+    if (this.#served === undefined) return;
+    const { line, call } = this.#served;
+    if (line.bufferedBytes > lineBytesMax) this.end(refusal("tooManyRequests"));
+    else line.send({ call, message, hasMessage: true });
+  }
+
+  toClient(parts: readonly Buffer[]): void {
+    if (!this.#call.send(new Encoded(parts))) this.#isBlocked = true;
+  }
+
+  received(bytes: number): void {
+    this.#takenBytes += bytes;
+    if (this.#isBlocked || this.#takenBytes < creditBytesMin) return;
+    this.#served?.line.send({ call: this.#served.call, takenBytes: this.#takenBytes });
+    this.#takenBytes = 0;
+  }
+
+  isOn(line: object): boolean {
+    return this.#served?.line === line;
+  }
+
+  end(error: Error): void {
+    this.#call.end(error);
+    this.#over.abort();
+  }
+
+  #serve(line: CallLine, signal: AbortSignal): Promise<void> {
+    const requests = this.#resumption.replay();
+    if (requests === undefined) return Promise.reject(refusal("leaderChanged"));
+    return new Promise((resolve, reject) => {
+      const onEnd = (error: Error | undefined): void => {
+        if (this.#served === served) this.#served = undefined;
+        if (error === undefined) return resolve();
+        const isPassing = error instanceof EtcdError && error.code === StatusCode.UNAVAILABLE;
+        reject(isPassing ? new MeridianError("NOT_LEADER", error.message) : error);
+      };
+      const onMessage = (parts: readonly Buffer[]): void => {
+        this.#resumption.onResponse(parts);
+        this.received(parts.reduce((sum, { byteLength }) => sum + byteLength, 0));
+      };
+      const served = { line, call: line.begin(this.#caller, { onMessage, onEnd }) };
+      [this.#served, this.#takenBytes] = [served, 0];
+      signal.addEventListener(
+        "abort",
+        () => (line.cancel(served.call), onEnd(signal.reason as Error)),
+      );
+      for (const request of requests) this.toMember(request);
+      if (this.#hasEnded) line.send({ call: served.call, isEnd: true });
+    });
+  }
+}

@@ -1,0 +1,163 @@
+import { setMaxListeners } from "node:events";
+import { largeMessageBytes } from "@meridian/transport";
+import type { Encodable, IRelayedCaller } from "@meridian/wire";
+import { isRead } from "../calls/meaning.ts";
+import { encode } from "../protocol/encode.ts";
+import type { RangeRequest } from "../protocol/messages.ts";
+import { loadMethods, type Method } from "../protocol/protocol.ts";
+import { EtcdError, refusal } from "../protocol/status.ts";
+import { refusedPages } from "../relay/refusing.ts";
+import { type Caller, Encoded, type StreamHandler, type UnaryHandler } from "../server/call.ts";
+import type { Page, PageAnswer } from "../server/gateway.ts";
+import { type Connection, Protocols } from "../server/protocols.ts";
+import type { ClientUse, EtcdNode } from "../service.ts";
+import { ForwardedStream } from "./forwarded-stream.ts";
+import { type Errand, OwnerLines, type OwnerOptions } from "./owner-lines.ts";
+import { Renewals, Single } from "./resumption.ts";
+import { ResumedWatches, SharedWatches } from "./resumed-watches.ts";
+
+/** Options for a door whose store belongs to a group. */
+export type ForwardingOptions = OwnerOptions & Pick<EtcdNode, "pipeline" | "input">;
+
+/** Maximum total size of the requests that wait for an answer. Each counts as at least 1 KiB. */
+const openBytesMax = 128 * 1024 * 1024;
+/** Methods that report on the member that serves them, and so need no leader. */
+const ofMember = /\.(?:Maintenance\/Status|Cluster\/MemberList|Health\/Check)$/;
+/** Other methods that may be repeated. A contender finds its own key again. */
+const repeatable = /\/(?:LeaseTimeToLive|LeaseLeases|Lock|Campaign|Authenticate|AuthStatus)$/;
+const pageMs = 3_000;
+
+/**
+ * Ends etcd's protocol at the door's node, and has the group that owns the store serve each call.
+ * A client keeps its connection and its streams when a member of that group is lost.
+ */
+export class ForwardingService {
+  readonly #lines: OwnerLines;
+  readonly #protocols: Protocols;
+  readonly #watches = new SharedWatches();
+  readonly #closed = new AbortController();
+  readonly #uses = new Map<string, { requests: number; readonly streams: Set<ResumedWatches> }>();
+  #openBytes = 0;
+
+  constructor(options: ForwardingOptions) {
+    setMaxListeners(0, this.#closed.signal);
+    this.#lines = new OwnerLines(options, this.#watches);
+    const unary = new Map<string, UnaryHandler>();
+    const streams = new Map<string, StreamHandler>();
+    for (const method of loadMethods().values()) {
+      if (method.isResponseStream) streams.set(method.path, this.#stream(method));
+      else unary.set(method.path, (request, caller) => this.#call(method, request, caller));
+    }
+    const pages = Object.entries(refusedPages(() => refusal("noLeader"))).map(([path, own]) => {
+      return [path, path === "/version" ? own : this.#page(path, own)] as const;
+    });
+    const bounds = { input: options.input, admission: options.pipeline.admission, isFar: true };
+    this.#protocols = new Protocols({ unary, streams }, Object.fromEntries(pages), bounds);
+    void this.#lines.announce([], this.#closed.signal);
+  }
+
+  adopt(connection: Connection): void {
+    const { stream, client } = connection;
+    if (stream.destroyed) return;
+    this.#uses.set(client.address, { requests: 0, streams: new Set() });
+    stream.once("close", () => this.#uses.delete(client.address));
+    this.#protocols.adopt(connection);
+  }
+
+  /** Requests that the doors of removed members be deleted from the member list. */
+  unregister(departed: readonly string[]): void {
+    if (departed.length > 0) void this.#lines.announce(departed, this.#closed.signal);
+  }
+
+  /** Usage statistics for each open connection, by client address. */
+  uses(): ReadonlyMap<string, ClientUse> {
+    return new Map(
+      [...this.#uses].map(([address, { requests, streams }]) => {
+        const watches = [...streams].reduce((sum, { size }) => sum + size, 0);
+        return [address, { requests, watches }];
+      }),
+    );
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#lines.close();
+    this.#protocols.close();
+  }
+
+  async #call({ path, request: type }: Method, message: object, caller: Caller): Promise<Encoded> {
+    this.#count(caller);
+    const bytes = encode(type, message);
+    const cost = Math.max(bytes.byteLength, 1_024);
+    if (this.#openBytes + cost > openBytesMax) throw refusal("tooManyRequests");
+    const name = path.replace(/^\/(?:etcdserverpb\.)?/, "");
+    const isLocal = ofMember.test(path) || (message as RangeRequest).serializable === true;
+    const isRepeatable = isLocal || repeatable.test(path) || isRead({ name, message, caller });
+    const lane = bytes.byteLength < largeMessageBytes ? "calls" : "values";
+    const { requiresLeader, signal } = caller;
+    const errand = { lane, isRepeatable, isLocal, requiresLeader, signal } as const;
+    this.#openBytes += cost;
+    try {
+      return new Encoded(await this.#ask(errand, callerOf(path, caller), bytes));
+    } finally {
+      this.#openBytes -= cost;
+    }
+  }
+
+  #ask(
+    errand: Errand,
+    caller: Encodable<IRelayedCaller>,
+    request: Uint8Array,
+  ): Promise<readonly Buffer[]> {
+    return this.#lines.run(errand, (line, signal) => {
+      return new Promise((resolve, reject) => {
+        const sink = { onMessage: resolve, onEnd: (error?: Error) => error && reject(error) };
+        const call = line.begin(caller, sink, request);
+        signal.addEventListener("abort", () => (line.cancel(call), reject(signal.reason as Error)));
+      });
+    });
+  }
+
+  #stream(method: Method): StreamHandler {
+    return (call) => {
+      const { caller } = call;
+      const { streams } = this.#count(caller) ?? {};
+      const name = method.path.split("/").at(-1);
+      const watches = name === "Watch" ? new ResumedWatches(method, this.#watches) : undefined;
+      const resumption =
+        watches ?? (name === "LeaseKeepAlive" ? new Renewals(method) : new Single(method));
+      if (watches !== undefined) streams?.add(watches);
+      void new ForwardedStream(call, callerOf(method.path, caller), resumption)
+        .run(this.#lines)
+        .finally(() => watches && streams?.delete(watches));
+    };
+  }
+
+  /** A member's page, or the door's own if no member answers. */
+  #page(path: string, own: Page): Page {
+    return async (query) => {
+      const signal = AbortSignal.timeout(pageMs);
+      const kind = { lane: "calls", isRepeatable: true, isLocal: true } as const;
+      const errand = { ...kind, requiresLeader: true, signal };
+      try {
+        const parts = await this.#ask(errand, { path }, Buffer.from(query.toString()));
+        return JSON.parse(Buffer.concat(parts).toString()) as PageAnswer;
+      } catch (error) {
+        if (error instanceof EtcdError) return await own(query);
+        throw error;
+      }
+    };
+  }
+
+  #count({ address }: Caller) {
+    const use = this.#uses.get(address);
+    if (use !== undefined) use.requests += 1;
+    return use;
+  }
+}
+
+function callerOf(path: string, caller: Caller): Encodable<IRelayedCaller> {
+  const { address, certified, identities, token, requiresLeader, traceparent } = caller;
+  const isJson = caller.way === "etcd-json";
+  return { path, address, certified, identities, token, requiresLeader, traceparent, isJson };
+}

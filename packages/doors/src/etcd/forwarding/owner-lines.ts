@@ -1,0 +1,158 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { ClusterMember, ClusterView } from "@meridian/serving";
+import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
+import { EtcdError, errorOfRefusal, refusal, StatusCode } from "../protocol/status.ts";
+import type { EtcdNode, EtcdSettings } from "../service.ts";
+import { CallLine, type LineShare, type Wire } from "./call-line.ts";
+
+/** The kinds of traffic that must not wait for each other. Each has its own connection. */
+export type Lane = "renewals" | "calls" | "values" | "watches";
+
+/** How a door reaches the group that owns its store. */
+export interface OwnerOptions extends Pick<EtcdNode, "clock">, EtcdSettings {
+  readonly node: Pick<ClusterView, "place" | "others">;
+  /** The address at which clients reach the door. */
+  readonly url: string;
+  /** Returns the group that serves the store. */
+  readonly group: () => string;
+  readonly lineTo: (address: string, lane: string) => Wire;
+  /** Called when no member takes calls. Not called again until a member has taken one. */
+  readonly onFailure?: ((reason: Error) => void) | undefined;
+}
+
+/** How one call may be sent. */
+export interface Errand {
+  readonly lane: Lane;
+  /** Whether the call may be sent again although a member may have served it. */
+  readonly isRepeatable: boolean;
+  /** Whether the nearest member serves it as well as the leader. */
+  readonly isLocal?: boolean;
+  readonly isStream?: boolean;
+  /** Whether the client wants an error instead of waiting out a long election. */
+  readonly requiresLeader: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** How long calls that require a leader go on waiting for one. A change of leader takes less. */
+const leaderlessMs = 3_000;
+/** How long other calls wait. This is the timeout of etcd's own requests. */
+const patienceMs = 7_000;
+const pauseMs = 100;
+
+/** A door's lines to the members of its store's group. The node chooses the member. */
+export class OwnerLines {
+  readonly #options: OwnerOptions;
+  readonly #share: LineShare;
+  readonly #lines = new Map<string, CallLine>();
+  /** The first and the latest time at which no member took a call, since one last did. */
+  #outage: { readonly sinceMs: number; atMs: number; isTold: boolean } | undefined;
+  #isClosed = false;
+
+  constructor(options: OwnerOptions, share: LineShare) {
+    this.#options = options;
+    this.#share = share;
+  }
+
+  /**
+   * Runs `use` on a line to the best member, and again while it rejects in a way that permits
+   * that; see `CallSink.onEnd`. Its signal aborts when the attempt is abandoned.
+   * @throws {EtcdError}
+   */
+  async run<T>(
+    errand: Errand,
+    use: (line: CallLine, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const { node, group, clock } = this.#options;
+    const { lane, isRepeatable, isLocal = false, signal } = errand;
+    const bounds = { deadlineAtMs: Infinity, isRepeatable, isLocal, signal };
+    let reason: Error | undefined;
+    let sinceMs = clock.nowMs();
+    const attempt = async (member: ClusterMember, limits: { readonly signal: AbortSignal }) => {
+      const line = this.#lineTo(member, lane);
+      await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
+      if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
+      const beganAtMs = clock.nowMs();
+      try {
+        return await use(line, limits.signal);
+      } finally {
+        // A stream that was served for a while begins its wait anew.
+        if (clock.nowMs() - beganAtMs > patienceMs) sinceMs = clock.nowMs();
+      }
+    };
+    for (;;) {
+      try {
+        // oxlint-disable-next-line no-await-in-loop -- each round follows the failure of the last
+        return await node.others.call(group(), attempt, bounds);
+      } catch (error) {
+        if (!(error instanceof MeridianError)) throw error;
+        if (this.#isClosed || signal.aborted) throw refusal("stopped");
+        if (!isRepeatable && error.code === "UNKNOWN") throw refusal("leaderFailed");
+        // oxlint-disable-next-line no-await-in-loop -- as above
+        await pause(pauseMs);
+        this.#refuseWhenLate(errand, sinceMs, reason ?? error);
+      }
+    }
+  }
+
+  /** Tells a member of this door, and of the doors that have left, so that it lists the former. */
+  async announce(departed: readonly string[], signal: AbortSignal): Promise<void> {
+    const { node, group } = this.#options;
+    const attempt = async (member: ClusterMember): Promise<void> => {
+      const line = this.#open(member, "calls", { departed });
+      await line.accepted.catch((error: Error) => Promise.reject(passedBy(error)));
+      line.close();
+    };
+    const bounds = { deadlineAtMs: Infinity, isRepeatable: true, signal };
+    const again = () => pause(1_000, false, { ref: false });
+    // oxlint-disable-next-line no-await-in-loop -- retries until it succeeds; calls report failures
+    while (
+      !signal.aborted &&
+      (await node.others.call(group(), attempt, bounds).catch(again)) === false
+    );
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const line of this.#lines.values()) line.close();
+  }
+
+  /** @throws {EtcdError} if a call that has waited since `sinceMs` must not wait any longer. */
+  #refuseWhenLate({ requiresLeader, isStream }: Errand, sinceMs: number, reason: Error): void {
+    const { clock, onFailure } = this.#options;
+    const nowMs = clock.nowMs();
+    const isGoingOn = this.#outage !== undefined && nowMs - this.#outage.atMs < leaderlessMs;
+    const outage = isGoingOn ? this.#outage : undefined;
+    this.#outage = { sinceMs: nowMs, isTold: false, ...outage, atMs: nowMs };
+    const isLong = nowMs - this.#outage.sinceMs >= leaderlessMs;
+    if (isLong && !this.#outage.isTold) onFailure?.(reason);
+    this.#outage.isTold ||= isLong;
+    if (requiresLeader ? !isLong : nowMs - sinceMs < patienceMs) return;
+    // On `no leader`, etcd's Go client abandons a watch.
+    if (requiresLeader || isStream !== true) throw refusal("noLeader");
+    throw new EtcdError(StatusCode.UNAVAILABLE, "meridian: no voter accepts the stream: try again");
+  }
+
+  #lineTo(member: ClusterMember, lane: Lane): CallLine {
+    const key = `${lane} ${member.address}`;
+    const known = this.#lines.get(key);
+    if (known?.isOver === false) return known;
+    const line = this.#open(member, lane, {});
+    this.#lines.set(key, line);
+    return line;
+  }
+
+  #open(member: ClusterMember, lane: Lane, more: Encodable<IRelayOpening>): CallLine {
+    const { root, progressMs, url, node, lineTo } = this.#options;
+    if (this.#isClosed) throw refusal("stopped");
+    const { node: name, region } = node.place;
+    const opening = { ...more, root, progressMs, url, node: name, region };
+    return new CallLine(lineTo(member.address, lane), member, opening, this.#share);
+  }
+}
+
+/** The error for a member that took no line. Another may, unless residency is the reason. */
+function passedBy(error: Error): Error {
+  if (error instanceof MeridianError && error.code === "RESIDENCY_DENIED")
+    return errorOfRefusal({ code: error.code, message: error.description });
+  return new MeridianError("NOT_LEADER", error.message);
+}

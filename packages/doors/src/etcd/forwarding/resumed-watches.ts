@@ -1,0 +1,228 @@
+import { encode } from "../protocol/encode.ts";
+import { bigintOf, bitsOf, numberOf } from "../protocol/integers.ts";
+import type {
+  Header,
+  WatchCreateRequest,
+  WatchRequest,
+  WatchResponse,
+} from "../protocol/messages.ts";
+import type { Method } from "../protocol/protocol.ts";
+import { refusal } from "../protocol/status.ts";
+import type { LineShare } from "./call-line.ts";
+import type { Lane } from "./owner-lines.ts";
+import { type Resumption, type StreamEnds, unansweredMax } from "./resumption.ts";
+
+/** One watch of a client. */
+interface Watch {
+  readonly stream: ResumedWatches;
+  /** The id that the client knows, and the one that members know, which is unique at the door. */
+  readonly id: bigint;
+  readonly number: number;
+  readonly request: WatchCreateRequest;
+  /** The first revision whose events the client lacks; 0 until the watch has begun. */
+  next: number;
+  isCreated: boolean;
+  isCancelled: boolean;
+}
+
+/** Maximum number of ended watches whose cancel requests a stream still answers. */
+const endedMax = 10_000;
+/** Interval at which quiet watches learn their revision, so that they can resume after it. */
+const refreshMs = 30_000;
+
+/** The watches of all streams of a door. A member sends one response for all that it concerns. */
+export class SharedWatches implements LineShare {
+  revision = 0;
+  readonly byNumber: Map<number, Watch> = new Map();
+  lastNumber = 0;
+
+  onShared(line: object, parts: readonly Buffer[], numbers: Iterable<number>): void {
+    const body = Buffer.concat(parts);
+    let response: WatchResponse | undefined;
+    for (const number of numbers) {
+      const watch = this.byNumber.get(number);
+      if (watch === undefined) continue;
+      response ??= watch.stream.decode(body);
+      watch.stream.onShared(line, watch, response, body);
+    }
+  }
+}
+
+/** A client's watch stream. Another member resumes each watch after its last revision. */
+export class ResumedWatches implements Resumption {
+  readonly lane: Lane = "watches";
+  readonly #method: Method;
+  readonly #shared: SharedWatches;
+  /** The watches that a member has created, or is asked to. */
+  readonly #all = new Set<Watch>();
+  readonly #byId = new Map<bigint, Watch>();
+  /** The watches whose creation the present member has yet to answer, in order. */
+  #creating = new Set<Watch>();
+  /** Ids of watches that a member has ended and the client has not cancelled, oldest first. */
+  readonly #ended = new Set<bigint>();
+  readonly #refresh = setInterval(() => this.#askProgress("door"), refreshMs).unref();
+  readonly #asking = { door: false, client: false };
+  #ends: StreamEnds | undefined;
+  #header: Header | undefined;
+  #lastId = -1n;
+  #isInFragment = false;
+
+  constructor(method: Method, shared: SharedWatches) {
+    this.#method = method;
+    this.#shared = shared;
+  }
+
+  /** Number of open watches. */
+  get size(): number {
+    return this.#all.size;
+  }
+
+  attach(ends: StreamEnds): void {
+    this.#ends = ends;
+  }
+
+  onRequest({ create_request: create, cancel_request: cancel, ...rest }: WatchRequest): void {
+    if (create) this.#create(create);
+    else if (cancel) this.#cancel(bigintOf(cancel.watch_id));
+    else if (rest.progress_request) this.#askProgress("client");
+  }
+
+  /** Handles a response that names no watch: a refusal to create one, or the stream's progress. */
+  onResponse(parts: readonly Buffer[]): void {
+    const { created, header } = this.decode(Buffer.concat(parts));
+    if (created === true) return this.#onRefused(parts);
+    for (const watch of this.#all) if (watch.isCreated) advance(watch, header.revision);
+    if (this.#asking.client) this.#ends?.toClient(parts);
+    // The answer to the door's request may be older than the client's request.
+    this.#asking.client &&= this.#asking.door;
+    this.#asking.door = false;
+  }
+
+  /** Handles a response for one watch. `body` lacks only the watch's id. */
+  onShared(line: object, watch: Watch, response: WatchResponse, body: Buffer): void {
+    if (this.#ends?.isOn(line) !== true) return;
+    const { header, created, canceled, fragment = false, events = [] } = response;
+    const isRepeated = created === true && watch.isCreated;
+    this.#header = header;
+    if (created === true) {
+      this.#creating.delete(watch);
+      watch.isCreated = true;
+      watch.next ||= numberOf(header.revision) + 1;
+    } else if (canceled === true) this.#onEnded(watch);
+    else if (!fragment) advance(watch, events.at(-1)?.kv.mod_revision ?? header.revision);
+    this.#isInFragment = fragment;
+    if (!isRepeated) this.#ends.toClient([body, this.#encode({ watch_id: bitsOf(watch.id) })]);
+    this.#ends.received(body.byteLength);
+  }
+
+  decode(body: Buffer): WatchResponse {
+    return this.#method.response.decode(body) as unknown as WatchResponse;
+  }
+
+  replay(): readonly Uint8Array[] | undefined {
+    if (this.#isInFragment) return undefined;
+    const all = [...this.#all];
+    this.#creating = new Set(all);
+    this.#asking.door = false;
+    const requests: WatchRequest[] = all.flatMap((watch) => {
+      return watch.isCancelled ? [creationOf(watch), cancellationOf(watch)] : [creationOf(watch)];
+    });
+    if (this.#asking.client) requests.push({ progress_request: {} });
+    return requests.map((request) => encode(this.#method.request, request));
+  }
+
+  close(): void {
+    clearInterval(this.#refresh);
+    for (const watch of this.#all) this.#drop(watch);
+  }
+
+  #create(request: WatchCreateRequest): void {
+    if (this.#creating.size >= unansweredMax) throw refusal("tooManyRequests");
+    let id = bigintOf(request.watch_id);
+    if (id === 0n) {
+      do this.#lastId += 1n;
+      while (this.#byId.has(this.#lastId));
+      id = this.#lastId;
+    }
+    // A second watch with the same id gets the same number, and so the member's refusal.
+    const twin = this.#byId.get(id);
+    const number = twin?.number ?? (this.#shared.lastNumber += 1);
+    const next = numberOf(request.start_revision);
+    const watch = { stream: this, id, number, request, next, isCreated: false, isCancelled: false };
+    this.#all.add(watch);
+    this.#creating.add(watch);
+    if (twin === undefined) this.#name(watch);
+    this.#send(creationOf(watch));
+  }
+
+  #name(watch: Watch): void {
+    this.#ended.delete(watch.id);
+    this.#byId.set(watch.id, watch);
+    this.#shared.byNumber.set(watch.number, watch);
+  }
+
+  #cancel(id: bigint): void {
+    const watch = this.#byId.get(id);
+    if (watch !== undefined) {
+      watch.isCancelled = true;
+      this.#byId.delete(id);
+      this.#send(cancellationOf(watch));
+    } else if (this.#ended.delete(id)) {
+      const answer = { header: this.#header, watch_id: bitsOf(id), canceled: true };
+      this.#ends?.toClient([this.#encode(answer)]);
+    }
+  }
+
+  #askProgress(asker: "door" | "client"): void {
+    if (this.#all.size === 0) return;
+    this.#asking[asker] = true;
+    this.#send({ progress_request: {} });
+  }
+
+  #onRefused(parts: readonly Buffer[]): void {
+    const [watch] = this.#creating;
+    if (watch === undefined) return;
+    // The client opens the stream again, with a new token if it needs one.
+    if (watch.isCreated) return this.#ends?.end(refusal("leaderChanged"));
+    this.#drop(watch);
+    this.#ends?.toClient(parts);
+  }
+
+  #onEnded(watch: Watch): void {
+    this.#drop(watch);
+    if (watch.isCancelled) return;
+    const [oldest] = this.#ended.add(watch.id).size > endedMax ? this.#ended : [];
+    if (oldest !== undefined) this.#ended.delete(oldest);
+  }
+
+  /** Forgets a watch. A twin that waits for its answer takes its place. */
+  #drop(watch: Watch): void {
+    this.#all.delete(watch);
+    this.#creating.delete(watch);
+    if (this.#shared.byNumber.get(watch.number) !== watch) return;
+    this.#shared.byNumber.delete(watch.number);
+    if (this.#byId.get(watch.id) === watch) this.#byId.delete(watch.id);
+    const [next] = this.#creating;
+    if (next?.number === watch.number) this.#name(next);
+  }
+
+  #send(request: WatchRequest): void {
+    this.#ends?.toMember(encode(this.#method.request, request));
+  }
+
+  #encode(response: object): Buffer {
+    return Buffer.from(encode(this.#method.response, response));
+  }
+}
+
+function advance(watch: Watch, revision: number | undefined): void {
+  watch.next = Math.max(watch.next, numberOf(revision) + 1);
+}
+
+function creationOf({ request, number, next }: Watch): WatchRequest {
+  return { create_request: { ...request, watch_id: number, start_revision: next } };
+}
+
+function cancellationOf({ number }: Watch): WatchRequest {
+  return { cancel_request: { watch_id: number } };
+}

@@ -1,0 +1,96 @@
+import { encode } from "../protocol/encode.ts";
+import type { Method } from "../protocol/protocol.ts";
+import { refusal } from "../protocol/status.ts";
+import type { Lane } from "./owner-lines.ts";
+
+/** The two sides of a forwarded stream. */
+export interface StreamEnds {
+  /** Sends a request to the member that serves the stream now, if there is one. */
+  toMember(request: Uint8Array): void;
+  toClient(parts: readonly Buffer[]): void;
+  /** Reports that the member has sent this many bytes for the stream. */
+  received(bytes: number): void;
+  /** Whether a line is the one that serves the stream now. */
+  isOn(line: object): boolean;
+  end(error: Error): void;
+}
+
+/** What a door remembers of a stream, so that another member can go on with it. */
+export interface Resumption {
+  readonly lane: Lane;
+  /** Called once, before anything else. */
+  attach(ends: StreamEnds): void;
+  /** @throws {EtcdError} if too many requests are unanswered. */
+  onRequest(request: never): void;
+  onResponse(parts: readonly Buffer[]): void;
+  /** The requests that bring another member to this point; undefined if none would. */
+  replay(): readonly Uint8Array[] | undefined;
+  close?(): void;
+}
+
+/** Maximum number of unanswered requests on one stream. */
+export const unansweredMax = 100_000;
+
+/** A stream of renewals. Each has one response, in order, and may be repeated. */
+export class Renewals implements Resumption {
+  readonly lane: Lane = "renewals";
+  readonly #method: Method;
+  readonly #unanswered: Uint8Array[] = [];
+  #ends: StreamEnds | undefined;
+
+  constructor(method: Method) {
+    this.#method = method;
+  }
+
+  attach(ends: StreamEnds): void {
+    this.#ends = ends;
+  }
+
+  onRequest(request: object): void {
+    const bytes = encode(this.#method.request, request);
+    if (this.#unanswered.push(bytes) > unansweredMax) throw refusal("tooManyRequests");
+    this.#ends?.toMember(bytes);
+  }
+
+  onResponse(parts: readonly Buffer[]): void {
+    this.#unanswered.shift();
+    this.#ends?.toClient(parts);
+  }
+
+  replay(): readonly Uint8Array[] {
+    return this.#unanswered;
+  }
+}
+
+/** A stream with one request. Another member can take over only before the first response. */
+export class Single implements Resumption {
+  readonly lane: Lane = "watches";
+  readonly #method: Method;
+  #request: Uint8Array | undefined;
+  #isAnswered = false;
+  #ends: StreamEnds | undefined;
+
+  constructor(method: Method) {
+    this.#method = method;
+  }
+
+  attach(ends: StreamEnds): void {
+    this.#ends = ends;
+  }
+
+  onRequest(request: object): void {
+    if (this.#request !== undefined) return;
+    this.#request = encode(this.#method.request, request);
+    this.#ends?.toMember(this.#request);
+  }
+
+  onResponse(parts: readonly Buffer[]): void {
+    this.#isAnswered = true;
+    this.#ends?.toClient(parts);
+  }
+
+  replay(): readonly Uint8Array[] | undefined {
+    if (this.#isAnswered) return undefined;
+    return this.#request === undefined ? [] : [this.#request];
+  }
+}

@@ -1,0 +1,210 @@
+import { isWrite } from "@meridian/transport";
+import {
+  Consistency,
+  type Encodable,
+  type IRequest,
+  type IResponse,
+  type IWelcome,
+} from "@meridian/wire";
+import { nameOf, type Settle } from "./access.ts";
+import type { Opening } from "./branches.ts";
+import type { ClusterStream } from "./cluster-stream.ts";
+import type { RequestRouter } from "./request-router.ts";
+
+/** The parts of a session that a `MirrorRouter` uses. */
+export interface MirrorOptions {
+  /** The welcome of the session's home, and the way of all requests that the mirror leaves. */
+  readonly welcome: IWelcome;
+  readonly home: Pick<RequestRouter, "submit" | "flush">;
+  readonly root: string;
+  /** Whether the door's node has a young mirror of all that the home stores below the root. */
+  readonly isMirrored: () => boolean;
+  /** Opens a stream without a session to the door's node. */
+  readonly connect: (opening: Opening) => ClusterStream;
+  /** Called when the mirror has watches that it can no longer serve. */
+  readonly onLost: () => void;
+}
+
+interface Errand {
+  readonly request: Encodable<IRequest>;
+  readonly settle: Settle;
+}
+
+/** How long a read waits for the mirror to reach the session's position. */
+const waitMs = 3_000;
+/** How long a session stays away from a mirror that has failed it. */
+const restMs = 10_000;
+const unfit = new Set(["STALE", "MOVED", "CAUSALITY_LOST", "NOT_LEADER", "REGION_UNAVAILABLE"]);
+
+/**
+ * Serves a distant session's reads and watches from the region's mirror, as an observer of
+ * ZooKeeper does. Requests are in flight at the home or at the mirror, never at both.
+ *
+ * Suppose the client watches /a, and its write to /b gets index 9 at the home. The response waits
+ * until the mirror has reached 9, so the event for a change of /a at 8 arrives first. Without
+ * watches the response leaves at once, and the client's next read waits for 9 instead.
+ */
+export class MirrorRouter {
+  readonly #options: MirrorOptions;
+  #stream: ClusterStream | undefined;
+  #waiting: Errand[] = [];
+  readonly #atMirror = new Set<Errand>();
+  #atHome = 0;
+  /** The home's responses that wait for the mirror, each with the index that it needs. */
+  #held: { readonly index: number; readonly deliver: () => void }[] = [];
+  /** The home's last change that the client may know of, and the last that the mirror has shown. */
+  #seen: number;
+  #reached = 0;
+  /** Where the session has set watches. They stay in one place, which orders their events. */
+  #watchesAt: "home" | "mirror" | undefined;
+  #hasParts = false;
+  #failedAtMs = -Infinity;
+  #isOver = false;
+
+  constructor(options: MirrorOptions) {
+    this.#options = options;
+    this.#seen = options.welcome.changedIndex || options.welcome.index;
+  }
+
+  /** The stream to the mirror, if one is open. */
+  get stream(): ClusterStream | undefined {
+    return this.#stream;
+  }
+
+  /** Whether the session's stream to its home may have watches, which end with it. */
+  get watchesAtHome(): boolean {
+    return this.#watchesAt === "home";
+  }
+
+  /** Queues a request; `flush` sends it. */
+  submit(request: Encodable<IRequest>, settle: Settle): void {
+    this.#waiting.push({ request, settle });
+  }
+
+  /** Sends the requests that are ready. */
+  flush(): void {
+    if (this.#isOver) return;
+    const stuck = this.#waiting.findIndex((errand) => !this.#send(errand));
+    this.#waiting = stuck < 0 ? [] : this.#waiting.slice(stuck);
+    this.#stream?.flush();
+    this.#options.home.flush();
+  }
+
+  /** Leaves a mirror that has grown old, or has lost a zone. */
+  check(): void {
+    if (this.#stream !== undefined && !this.#options.isMirrored()) this.#leave();
+  }
+
+  close(): void {
+    this.#isOver = true;
+    this.#stream?.close();
+  }
+
+  #send(errand: Errand): boolean {
+    const { request } = errand;
+    const setsWatch = (request.thenWatch ?? request.watch) !== undefined;
+    // A read behind writes is answered sooner at the home, where it need not wait for them.
+    const isBetterHere = this.#atHome === 0 || setsWatch || this.#watchesAt === "mirror";
+    const stream = isBetterHere && mayBeStale(request) ? this.#mirror() : undefined;
+    if (stream === undefined ? this.#atMirror.size > 0 : this.#atHome > 0) return false;
+    if (stream === undefined) {
+      if (setsWatch) this.#watchesAt = "home";
+      this.#sendHome(errand);
+      return true;
+    }
+    this.#atMirror.add(errand);
+    stream.submit(this.#read(request), (response) => this.#fromMirror(errand, response));
+    return true;
+  }
+
+  #mirror(): ClusterStream | undefined {
+    if (this.#stream !== undefined || this.#watchesAt === "home") return this.#stream;
+    if (performance.now() - this.#failedAtMs < restMs || !this.#options.isMirrored()) return;
+    const opening = { welcome: () => this.flush(), ended: () => this.#leave() };
+    return (this.#stream = this.#options.connect(opening));
+  }
+
+  #read(request: Encodable<IRequest>): Encodable<IRequest> {
+    if (this.#seen <= this.#reached) return request;
+    return { ...request, after: this.#after(this.#seen), deadlineMs: waitMs };
+  }
+
+  #after(index: number): Encodable<IRequest>["after"] {
+    const { cluster, incarnation } = this.#options.welcome;
+    return [{ cluster, incarnation, index }];
+  }
+
+  #sendHome({ request, settle }: Errand): void {
+    // The mirror may follow a member that is ahead of the session's.
+    const isBehind = this.#reached > 0 && mayBeStale(request);
+    const sent = isBehind ? { ...request, after: this.#after(this.#reached) } : request;
+    this.#atHome += 1;
+    this.#options.home.submit(sent, (response) => {
+      this.#seen = Math.max(this.#seen, response.changedIndex || response.index);
+      const deliver = (): void => {
+        if (response.children?.more !== true) this.#atHome -= 1;
+        settle(response);
+      };
+      const index = this.#watchesAt === "mirror" ? this.#seen : 0;
+      if (this.#held.push({ index, deliver }) === 1) this.#release();
+    });
+  }
+
+  /** Delivers the held responses that the mirror has reached, and waits for the others. */
+  #release(): void {
+    const late = this.#held.findIndex(({ index }) => index > this.#reached);
+    for (const { deliver } of this.#held.splice(0, late < 0 ? Infinity : late)) deliver();
+    const index = this.#held[0]?.index;
+    if (index === undefined) return void (this.#waiting.length > 0 && this.#flushSoon());
+    const exists = { path: this.#options.root };
+    const wait = { exists, consistency: Consistency.EVENTUAL, deadlineMs: waitMs };
+    this.#stream?.submit({ ...wait, after: this.#after(index) }, (response) => {
+      if (isUnfit(response)) return this.#leave();
+      this.#reached = Math.max(this.#reached, index, this.#cursorOf(response));
+      this.#release();
+    });
+    this.#stream?.flush();
+  }
+
+  #fromMirror(errand: Errand, response: IResponse): void {
+    if (isUnfit(response)) return this.#leave();
+    const { request, settle } = errand;
+    const cursor = this.#cursorOf(response);
+    if (cursor > 0) this.#reached = Math.max(this.#reached, this.#seen, cursor);
+    if ((request.thenWatch ?? request.watch) && !response.error) this.#watchesAt = "mirror";
+    this.#hasParts = response.children?.more === true;
+    if (!this.#hasParts) this.#atMirror.delete(errand);
+    settle({ ...response, index: cursor, positions: [] });
+    if (this.#atMirror.size === 0 && this.#waiting.length > 0) this.#flushSoon();
+  }
+
+  /** The index of the home's log that a response of the mirror reflects; 0 if it names none. */
+  #cursorOf({ positions }: IResponse): number {
+    return positions.find(({ cluster }) => cluster === this.#options.welcome.cluster)?.index ?? 0;
+  }
+
+  /** The rest of a frame's responses and events comes first. */
+  #flushSoon(): void {
+    queueMicrotask(() => this.flush());
+  }
+
+  #leave(): void {
+    this.#stream?.close();
+    this.#stream = undefined;
+    this.#failedAtMs = performance.now();
+    if (this.#watchesAt === "mirror" || this.#hasParts) return this.#options.onLost();
+    this.#waiting = [...this.#atMirror, ...this.#waiting];
+    this.#atMirror.clear();
+    this.flush();
+  }
+}
+
+/** Whether any copy may serve a request, as any server of ZooKeeper does. */
+function mayBeStale(request: Encodable<IRequest>): boolean {
+  if (isWrite(request) || request.after !== undefined) return false;
+  return request.consistency === Consistency.EVENTUAL || request.watch !== undefined;
+}
+
+function isUnfit({ error }: IResponse): boolean {
+  return error !== undefined && unfit.has(nameOf(error) ?? "");
+}

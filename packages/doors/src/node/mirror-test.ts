@@ -1,0 +1,31 @@
+import { planRead, type ServingNode, silentMs } from "@meridian/serving";
+import { Consistency } from "@meridian/wire";
+import { zoneRoots } from "../etcd/moved/foreign-zones.ts";
+
+/**
+ * Returns a test of whether a node's mirror can stand in for a cluster at a door's root: that
+ * cluster owns all zones there, the node mirrors them all, and it has had news lately.
+ */
+export function mirrorTest(
+  node: Pick<ServingNode, "place" | "tree" | "ageMs">,
+  root: string,
+): (home: string) => boolean {
+  let zones: unknown;
+  let owner: string | undefined;
+  const soleOwner = (): string | undefined => {
+    const { place, tree } = node;
+    const { cluster } = tree.ownership(root);
+    const isWhole = zoneRoots({ tree, root }).every((path) => {
+      const ownership = tree.ownership(path);
+      // A provisional write would show before its owner has it.
+      if (ownership.cluster !== cluster || ownership.zone.degraded === "provisional") return false;
+      return planRead(place, ownership, Consistency.EVENTUAL).kind === "serve";
+    });
+    return isWhole && cluster !== place.cluster ? cluster : undefined;
+  };
+  return (home) => {
+    if (node.tree.cluster === "") return false;
+    if (zones !== node.tree.zonesInForce) [zones, owner] = [node.tree.zonesInForce, soleOwner()];
+    return owner === home && node.ageMs(home) < silentMs;
+  };
+}

@@ -1,0 +1,75 @@
+import type { GroupMember } from "@meridian/replica";
+import { OtherClusters, systemClock } from "@meridian/serving";
+import { InputBudget, openChannel, serve } from "@meridian/transport";
+import type { EtcdDoorOptions } from "../../../src/etcd/door.ts";
+import { ForwardingService } from "../../../src/etcd/forwarding/forwarding-service.ts";
+import { RelayHost } from "../../../src/etcd/relay/relay-host.ts";
+import type { Relay } from "../../../src/etcd/relay/relay.ts";
+import { Port } from "../../../src/etcd/server/port.ts";
+import { nodeOf } from "./door-node.ts";
+
+interface FarOptions extends Pick<EtcdDoorOptions, "root" | "security"> {
+  readonly progressMs?: number;
+  readonly Way?: typeof ForwardingService | typeof Relay;
+  /** The name in the certificate of every client. */
+  readonly certified?: string;
+  /** The name of the door's node. */
+  readonly node?: string;
+}
+
+/** Opens a door in another region than all but the first of the members that serve its calls. */
+export async function openFarDoor(members: readonly GroupMember[], options: FarOptions) {
+  const { root, progressMs = 600_000, Way = ForwardingService, certified, security } = options;
+  const parts = { input: new InputBudget(), clock: systemClock };
+  // A member judges its host's deadlines, so both need the same clock.
+  const hosts = members.map((member) => {
+    return new RelayHost({ ...nodeOf(member), ...parts, clock: member.clock, random: Math.random });
+  });
+  const servers = await Promise.all(
+    hosts.map((host) => {
+      return serve({ listen: "127.0.0.1:0", peers: new Map(), relay: (it) => host.accept(it) });
+    }),
+  );
+  const topology = servers.map(({ address }, at) => {
+    const place = { node: `global-${at}`, cluster: "global", region: at === 0 ? "eu" : "us" };
+    return { ...place, group: "", role: "global-voter" as const, address, addressFrom: {} };
+  });
+  const channels = new Map(servers.map(({ address }) => [address, openChannel(address)]));
+  const channelTo = (address: string) => channels.get(address)!;
+  const received = { bytes: 0 };
+  const lineTo = (address: string) => {
+    const relay: ReturnType<typeof channelTo>["relay"] = (handler) => {
+      const onFrame: typeof handler.onFrame = (frame, bytes = 0) => {
+        received.bytes += bytes;
+        handler.onFrame(frame);
+      };
+      return channelTo(address).relay({ ...handler, onFrame });
+    };
+    return { channel: { relay }, release: () => undefined };
+  };
+  const place = { node: options.node ?? "eu-1", region: "eu" };
+  const others = new OtherClusters({ ...place, ...parts, topology: () => topology, channelTo });
+  const port = new Port((it) => {
+    way.adopt(certified === undefined ? it : { ...it, client: { ...it.client, certified } });
+  }, security);
+  const number = await port.listen("127.0.0.1", 0);
+  const address = `127.0.0.1:${number}`;
+  const way = new Way({
+    ...parts,
+    node: { place, others } as never,
+    pipeline: nodeOf(members[0]!).pipeline,
+    root,
+    group: () => "global",
+    progressMs,
+    url: `${security ? "https" : "http"}://${address}`,
+    lineTo,
+  });
+  const close = async (): Promise<void> => {
+    way.close();
+    others.close();
+    for (const host of hosts) host.close();
+    for (const channel of channels.values()) channel.close();
+    await Promise.all([port.close(), ...servers.map((server) => server.close())]);
+  };
+  return { address, number, way, hosts, servers, received, close };
+}

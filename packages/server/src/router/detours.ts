@@ -1,0 +1,39 @@
+import { mayPass, type ServingNode } from "@meridian/serving";
+import type { Detours, Services } from "@meridian/transport";
+import type { RouterWays } from "./forwarder.ts";
+
+/** Lets a node carry detours, and tells the SDK which regions it may use for them. */
+export function withDetours(
+  services: Services,
+  node: ServingNode | undefined,
+  { others, lineTo, topology }: RouterWays,
+): Services {
+  const { admin } = services;
+  if (node === undefined || admin === undefined) return services;
+  const detours: Detours = {
+    cluster: node.place.tier === "edge" ? undefined : node.place.cluster,
+    mayPass: (cluster) => mayPass(node.tree, cluster, node.place.region),
+    through(cluster, signal, use) {
+      const bounds = { deadlineAtMs: Infinity, signal, isRepeatable: false, isDirect: true };
+      return others.call(
+        cluster,
+        ({ address }, limits) => {
+          const line = lineTo(address);
+          return use(line.channel, limits.signal).finally(() => line.release());
+        },
+        bounds,
+      );
+    },
+  };
+  const permitted = () => {
+    const regions = [...new Set(topology().map(({ region }) => region))];
+    return [...new Set(topology().map(({ cluster }) => cluster))].map((cluster) => {
+      return { cluster, regions: regions.filter((it) => mayPass(node.tree, cluster, it)) };
+    });
+  };
+  const withPermitted: typeof admin.topology = async (caller, withGroups) => {
+    const own = await admin.topology(caller, withGroups);
+    return withGroups === false ? own : { ...own, detours: permitted() };
+  };
+  return { ...services, detours, admin: { ...admin, topology: withPermitted } };
+}

@@ -1,0 +1,61 @@
+import { DetourFrame, DetourService, type MeridianError } from "@meridian/wire";
+import type { ChannelConnector, UnaryOptions } from "../channel-connector.ts";
+import { identityUri } from "../identity/identity.ts";
+import type { ByteStream } from "../streams/byte-stream.ts";
+import type { Caller } from "../streams/stream.ts";
+import { bufferOf, DetourBytes, fromDetour } from "./detour-bytes.ts";
+
+/** The address of a cluster by way of the node at `via`. `openChannel` accepts it. */
+export function detourAddress(via: string, cluster: string): string {
+  return `${via}>${cluster}`;
+}
+
+/** The node to dial for an address and, if the address is a detour, the cluster behind it. */
+export function parseDetour(address: string): { via: string; cluster: string | undefined } {
+  const [via = "", cluster] = address.split(">", 2);
+  return { via, cluster };
+}
+
+/** Carries calls and streams to a cluster through the node that another connector reaches. */
+export class DetourConnector implements ChannelConnector {
+  readonly #via: ChannelConnector;
+  readonly #cluster: string;
+  readonly #caller: Caller | undefined;
+
+  /** With `caller`, the node must be a member of the cluster, and serves that caller. */
+  constructor(via: ChannelConnector, cluster: string, caller?: Caller) {
+    this.#via = via;
+    this.#cluster = cluster;
+    this.#caller = caller;
+  }
+
+  open(path: string): ByteStream {
+    const outer = this.#via.open(DetourService.open.path);
+    const carried = new DetourBytes(outer);
+    outer.write(this.#opening(path));
+    return carried;
+  }
+
+  async call(path: string, request: Buffer, options: UnaryOptions): Promise<Buffer> {
+    const answer = await this.#via
+      .call(DetourService.call.path, this.#opening(path, request), options)
+      .catch((error: MeridianError) => Promise.reject(fromDetour(error)));
+    return bufferOf(DetourFrame.decode(answer).message);
+  }
+
+  close(): void {
+    this.#via.close();
+  }
+
+  #opening(path: string, message?: Buffer): Buffer {
+    const from = this.#caller;
+    const caller = from && {
+      address: from.address,
+      certified: from.identity && identityUri(from.identity),
+      identities: from.identities,
+      isEncrypted: from.isEncrypted,
+      traceparent: from.traceparent,
+    };
+    return DetourFrame.encode({ opening: { cluster: this.#cluster, path, caller }, message });
+  }
+}

@@ -1,0 +1,142 @@
+import {
+  AdminService,
+  ChangesService,
+  CoordinationService,
+  DetourService,
+  type IDetourOpening,
+  MeridianError,
+} from "@meridian/wire";
+import { unaryCall, type UnaryCall } from "../calls/unary-call.ts";
+import { parseIdentity } from "../identity/identity.ts";
+import type { ByteStream } from "../streams/byte-stream.ts";
+import type { Caller } from "../streams/stream.ts";
+import { bufferOf, DetourBytes, noDetour } from "./detour-bytes.ts";
+import { DetourPipe } from "./detour-pipe.ts";
+import type { DetourMember, Detours } from "./detours.ts";
+
+/** Serves a stream of a method. */
+export type ByteAcceptor = (bytes: ByteStream, caller: Caller) => void;
+
+/** The methods that a detour carries for callers other than nodes. Any caller may call them. */
+const clientPaths: ReadonlySet<string> = new Set(
+  [
+    CoordinationService.session,
+    ChangesService.follow,
+    AdminService.topology,
+    AdminService.status,
+  ].map(({ path }) => path),
+);
+
+/** Serves the Detour service: passes calls on, or serves those for the node's own cluster. */
+export class DetourServer {
+  /** The node's methods by path. Its owner fills them. */
+  readonly calls: Map<string, UnaryCall> = new Map();
+  readonly streams: Map<string, ByteAcceptor> = new Map();
+  readonly #detours: Detours;
+  readonly #messageBytesMax: number;
+
+  constructor(detours: Detours, messageBytesMax: number) {
+    this.#detours = detours;
+    this.#messageBytesMax = messageBytesMax;
+  }
+
+  /** The method `Call`. Its request may exceed the size of the carried one. */
+  get call(): UnaryCall {
+    const call = unaryCall(DetourService.call, async ({ opening, message }, sender) => {
+      const route = this.#route(opening, sender);
+      if (route instanceof MeridianError) throw route;
+      return { message: await this.#answer(route, bufferOf(message)) };
+    });
+    return {
+      ...call,
+      answer: (bytes, bytesMax, caller) => call.answer(bytes, 2 * bytesMax, caller),
+    };
+  }
+
+  /** The method `Open`. */
+  readonly open: ByteAcceptor = (outer, sender) => {
+    const carried: DetourBytes = new DetourBytes(outer, (opening) => {
+      const route = this.#route(opening, sender);
+      if (route instanceof MeridianError) return carried.abort(route);
+      const { cluster, path, caller } = route;
+      if (cluster !== this.#detours.cluster) return this.#pipe(route, carried);
+      const accept = this.streams.get(path);
+      if (accept === undefined) carried.abort(unknown(path));
+      else accept(carried, caller);
+    });
+  };
+
+  #route(opening: IDetourOpening | undefined, sender: Caller): Route | MeridianError {
+    if (opening === undefined) {
+      return new MeridianError("BAD_ARGUMENTS", "the first frame of a detour needs an opening");
+    }
+    const { cluster, path, caller } = opening;
+    if (!mayBeNode(sender) && (caller !== undefined || !clientPaths.has(path))) {
+      return new MeridianError("PERMISSION_DENIED", `only nodes may pass ${path} on in this way`);
+    }
+    const isHere = cluster === this.#detours.cluster;
+    if (!isHere && caller !== undefined) return noDetour(`this node is no member of ${cluster}`);
+    if (!isHere && !this.#detours.mayPass(cluster)) return withheld(cluster);
+    if (caller === undefined) return { cluster, path, caller: sender };
+    const { certified, ...proved } = caller;
+    const { signal, deadlineMs } = sender;
+    const identity = parseIdentity(certified);
+    return { cluster, path, caller: { ...proved, identity, signal, deadlineMs, isPassedOn: true } };
+  }
+
+  async #answer({ cluster, path, caller }: Route, request: Buffer): Promise<Buffer> {
+    if (cluster === this.#detours.cluster) {
+      const answer = await this.calls.get(path)?.answer(request, this.#messageBytesMax, caller);
+      if (answer === undefined) throw unknown(path);
+      return Buffer.isBuffer(answer) ? answer : Buffer.concat(answer);
+    }
+    const outcome = await this.#through(cluster, caller, (member, signal) => {
+      const options = { deadlineMs: caller.deadlineMs ?? Infinity, signal, once: true };
+      const answer = member.passOn(cluster, caller).call(path, request, options);
+      return answer.catch((error: MeridianError) => error);
+    });
+    if (outcome instanceof MeridianError) throw outcome;
+    return outcome;
+  }
+
+  #pipe({ cluster, path, caller }: Route, near: ByteStream): void {
+    const refuse = () => (this.#detours.mayPass(cluster) ? undefined : withheld(cluster));
+    const pipe = new DetourPipe(near, refuse);
+    this.#through(cluster, caller, (member) => {
+      return pipe.join(member.passOn(cluster, caller).open(path));
+    }).catch((error: MeridianError) => pipe.abort(error));
+  }
+
+  /** Like `Detours.through`, but its error tells whether the call has left this node. */
+  #through<T>(
+    cluster: string,
+    { signal }: Caller,
+    use: (member: DetourMember, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    let hasLeft = false;
+    return this.#detours
+      .through(cluster, signal, (member, abandoned) => ((hasLeft = true), use(member, abandoned)))
+      .catch((error: MeridianError) =>
+        Promise.reject(hasLeft ? error : noDetour(error.description)),
+      );
+  }
+}
+
+interface Route {
+  readonly cluster: string;
+  readonly path: string;
+  readonly caller: Caller;
+}
+
+/** Without certificates that have roles, every caller may call the methods of nodes. */
+function mayBeNode({ identity, identities = [], isEncrypted }: Caller): boolean {
+  return identity?.role === "node" || isEncrypted !== true || identities.length === 0;
+}
+
+function withheld(cluster: string): MeridianError {
+  return noDetour(`a residency keeps data of ${cluster} out of this node's region`);
+}
+
+function unknown(path: string): MeridianError {
+  return new MeridianError("UNSUPPORTED", `a detour does not carry ${path}`);
+}
