@@ -4,7 +4,7 @@ import type { Meridian } from "@meridian/client";
 
 import { Random } from "../linearizability/support/random.ts";
 import { moveHome } from "../system/support/repeated-calls.ts";
-import { abroad, home, root, type Stage } from "./stage.ts";
+import { abroad, home, type Stage } from "./stage.ts";
 import { moving } from "./workloads/scene.ts";
 
 type Fault = "cut" | "kill-leader" | "move-zone" | "restart-node";
@@ -73,7 +73,7 @@ export class Faults {
       }
       case "move-zone":
         this.#zoneHome = this.#zoneHome === home ? abroad : home;
-        await moveHome(this.#operator, root + moving, this.#zoneHome);
+        await moveHome(this.#operator, this.#stage.root + moving, this.#zoneHome);
         return `moved ${moving} to ${this.#zoneHome}`;
     }
   }

@@ -10,6 +10,7 @@ import type { SourceChange } from "../simulator/plant.ts";
 import { patienceMs, until } from "../system/support/condition.ts";
 import { HistoryReader } from "../system/support/history-reader.ts";
 import { RecordedWatch } from "../system/support/recorded-watch.ts";
+import { moveHome } from "../system/support/repeated-calls.ts";
 import type { Scratch } from "../system/support/scratch.ts";
 import { WatchModel } from "../watch-model/watch-model.ts";
 import { Clients } from "./clients/clients.ts";
@@ -21,7 +22,7 @@ import { Crew } from "./crew.ts";
 import { Faults } from "./faults.ts";
 import { type Check, checks, type Finding, Findings } from "./findings.ts";
 import { Log } from "./log.ts";
-import { home, root, Stage, twoRegions } from "./stage.ts";
+import { farOwner, home, Stage, strictRoot, twoRegions } from "./stage.ts";
 import { Values } from "./values.ts";
 import { Crowd } from "./workloads/crowd.ts";
 import { keyWatchTasks } from "./workloads/key-watches.ts";
@@ -42,6 +43,8 @@ export interface RunOptions {
   readonly seconds: number;
   /** A dedicated directory for data, logs, histories and the report. */
   readonly scratch: Scratch;
+  /** Whether the doors have a strict root, whose owner is in another region. */
+  readonly isFar?: boolean;
   /** A bug to plant in the servers. */
   readonly plant?: SourceChange | undefined;
   /** Prints a progress line. */
@@ -62,13 +65,16 @@ export interface Report {
 export async function run(options: RunOptions): Promise<Report> {
   const { scratch, plant } = options;
   const programs = await buildPrograms();
-  await using stage = await Stage.start(scratch, twoRegions, plant);
+  await using stage = await (options.isFar
+    ? Stage.start(scratch, farOwner, plant, strictRoot)
+    : Stage.start(scratch, twoRegions, plant));
+  const { root } = stage;
   const operator = await stage.connect({ deadlineMs: patienceMs(30_000) });
   const log = new Log(root);
-  const addresses = stage.nodes.map(({ address }) => address);
-  const start = await mark(operator);
+  const addresses = stage.owners.map(({ address }) => address);
+  const start = await mark(operator, root);
   using reader = new HistoryReader(addresses, start, (transaction) => log.add(transaction));
-  await createNodes(operator);
+  await createNodes(operator, root);
   const watched = { path: `${root}${fixed}/busy`, kind: "persistent-recursive" } as const;
   await using watch = await RecordedWatch.start(stage, { ...watched, withData: true });
   stage.ways.push(watch.proxies);
@@ -78,7 +84,7 @@ export async function run(options: RunOptions): Promise<Report> {
   await work(options, { stage, operator, clients, findings });
 
   await watch.stop();
-  const { index } = await mark(operator);
+  const { index } = await mark(operator, root);
   await reader.reaches(index);
   findings.settle(log);
   const [breach] = WatchModel.breachesOf(watch.log, reader.history);
@@ -160,17 +166,23 @@ async function deleteWide(scene: Scene): Promise<true> {
 }
 
 /** Writes to the root that the doors create, and returns the position of that write. */
-async function mark(operator: Meridian): Promise<Position> {
+async function mark(operator: Meridian, root: string): Promise<Position> {
   const written = await until("the root takes a write", 30_000, () => operator.set(root, ""));
   return written.receipt.position;
 }
 
-async function createNodes(operator: Meridian): Promise<void> {
-  await operator.zones.put(root + moving, { consistency: "regional", home });
+async function createNodes(operator: Meridian, root: string): Promise<void> {
+  // The etcd door of a group serves only those zones of other homes that have moved there.
+  const isStrict = root === strictRoot;
+  const zone = isStrict
+    ? { consistency: "strict" as const }
+    : { consistency: "regional" as const, home };
+  await operator.zones.put(root + moving, zone);
+  if (isStrict) await moveHome(operator, root + moving, home);
   const directories = [...busyDirectories, wide, ...areas.map((area) => `${area}/own`)];
   for (const path of directories) await operator.create(root + path, "", { parents: true });
   for (const path of areas.flatMap((area) => registersOf(area))) {
     await operator.create(root + path, firstData, { parents: true });
   }
-  await fillWide(new SdkClient(operator));
+  await fillWide(new SdkClient(operator, root));
 }

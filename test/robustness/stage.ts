@@ -16,8 +16,8 @@ import { configOf, type Place } from "../system/surroundings/slow-platform.ts";
 export const home = "local";
 /** The region to which a zone moves. */
 export const abroad = "far";
-/** The root of both doors, so an etcd key and the ZooKeeper node of the same name are one node. */
-export const root: string = `/regions/${home}/app`;
+/** The root of doors whose data is in the global tier, which is abroad. */
+export const strictRoot = "/global/app";
 
 /** Three voters in one region. */
 export const oneRegion: readonly Place[] = [1, 2, 3].map((number) => {
@@ -31,6 +31,13 @@ export const twoRegions: readonly Place[] = [
   { node: "global-1", region: abroad, role: "global-voter", group: "primary" },
 ];
 
+/** Like `twoRegions`, with a global tier whose leader can die too. */
+export const farOwner: readonly Place[] = [
+  ...twoRegions,
+  { node: "global-2", region: abroad, role: "global-voter", group: "primary" },
+  { node: "global-3", region: abroad, role: "global-voter", group: "primary" },
+];
+
 /** How far the wall clocks of the first servers are ahead: longer than any session timeout. */
 const clocksAheadMs = [150_000, 0, -150_000];
 
@@ -42,14 +49,22 @@ export class Stage implements AsyncDisposable {
   readonly servers: readonly Server[];
   /** The servers of the home region. */
   readonly nodes: readonly Server[];
+  /** The root of both doors, so an etcd key and the ZooKeeper node of one name are one node. */
+  readonly root: string;
+  /** The servers of the cluster that owns the root. */
+  readonly owners: readonly Server[];
   /** The proxies of each client. */
   readonly ways: Proxies[] = [];
   readonly #base: number;
   readonly #clients: Meridian[] = [];
 
-  private constructor(servers: readonly Server[], base: number) {
+  private constructor(servers: readonly Server[], base: number, root: string) {
+    this.root = root;
     this.servers = servers;
     this.nodes = servers.filter(({ name }) => name.startsWith(home));
+    this.owners = servers.filter(({ name }) =>
+      name.startsWith(root === strictRoot ? "global" : home),
+    );
     this.#base = base;
   }
 
@@ -58,6 +73,7 @@ export class Stage implements AsyncDisposable {
     scratch: Scratch,
     places: readonly Place[],
     plant?: SourceChange,
+    root: string = `/regions/${home}/app`,
   ): Promise<Stage> {
     const base = await claimPorts("servers");
     const members = places.map((place, at) => ({ ...place, address: address(base, "native", at) }));
@@ -75,12 +91,14 @@ export class Stage implements AsyncDisposable {
       return new Server(scratch, member, JSON.stringify(config), surroundings);
     });
     for (const server of servers) server.start();
-    return new Stage(servers, base);
+    return new Stage(servers, base, root);
   }
 
-  /** Waits until all nodes of the home region respond, and returns the leader. */
+  /** Waits until the nodes with doors and the root's owners respond. Returns the root's leader. */
   leader(): Promise<Server> {
-    return until("all members are there and one leads", 30_000, () => leaderOf(this));
+    return until("all members are there and one leads", 30_000, async () => {
+      return (await leaderOf(this)) && (await leaderOf({ nodes: this.owners }));
+    });
   }
 
   /** Returns a door's addresses for one client, routed through dedicated proxies. */
@@ -119,7 +137,7 @@ export class Stage implements AsyncDisposable {
 }
 
 function address(base: number, door: Door, place: number): string {
-  return `127.0.0.1:${base + { native: 0, zookeeper: 5, etcd: 10 }[door] + place}`;
+  return `127.0.0.1:${base + { native: 0, zookeeper: 8, etcd: 12 }[door] + place}`;
 }
 
 function planted(

@@ -35,7 +35,7 @@ export class Clients implements Disposable {
   }
 
   async sdk(): Promise<SdkClient> {
-    return new SdkClient(await this.#stage.connectByProxy({ sessionTimeoutMs }));
+    return new SdkClient(await this.#stage.connectByProxy({ sessionTimeoutMs }), this.#stage.root);
   }
 
   /** Opens a dedicated session for one lock, because a failed turn replaces the session. */

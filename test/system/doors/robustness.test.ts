@@ -8,12 +8,18 @@ import { Scratch } from "../support/scratch.ts";
 
 const seed = 1;
 
-test(`clients of all kinds share data through faults, with seed ${seed}`, async (context) => {
-  const install = missingPrograms();
-  context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
-  await using scratch = new Scratch("robustness");
-  const say = (line: string): void => console.info(line);
-  const { findings, counts } = await run({ seed, seconds: 20, scratch, say });
-  printFigure("checked", JSON.stringify(counts));
-  expect(findings).toEqual([]);
-});
+test.for([
+  { where: "at home", isFar: false },
+  { where: "far from a strict root", isFar: true },
+])(
+  `clients of all kinds share data through faults $where, with seed ${seed}`,
+  async ({ isFar }, context) => {
+    const install = missingPrograms();
+    context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
+    await using scratch = new Scratch("robustness");
+    const say = (line: string): void => console.info(line);
+    const { findings, counts } = await run({ seed, seconds: 20, isFar, scratch, say });
+    printFigure("checked", JSON.stringify(counts));
+    expect(findings).toEqual([]);
+  },
+);
