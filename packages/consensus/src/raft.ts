@@ -71,8 +71,8 @@ import {
  * - Pass `recovering: true` at each start, from the loss of a log until `SoftState.recovering` is
  *   false and this is recorded durably. Without its term and vote, a member cannot recover.
  * - Pass `forced` at each start until `SoftState.forced` is false and this is recorded durably.
- * - With `leaseMs`, pass the time with each tick, and with each read, sampled after the read
- *   arrives.
+ * - With `leaseMs`, pass the time with each tick, and with each read and `read-index` message,
+ *   sampled after it arrives.
  * - Call `reportUnreachable` when messages to a peer may have been lost. `reportReachable` and
  *   `reportGone` are hints that save time.
  * - Stop the member after a failed write, since the content of the disk is then unknown, and
@@ -124,8 +124,11 @@ export class Raft {
     return false;
   }
 
-  /** Processes one message from a peer. Stale and unknown messages are dropped without an error. */
-  step(message: Message): void {
+  /**
+   * Processes one message from a peer. Stale and unknown messages are dropped without an error. For
+   * a read that a follower forwards, `nowMs` is as in `readIndex`.
+   */
+  step(message: Message, nowMs?: number): void {
     const core = this.#core;
     if (message.to !== core.id || message.from === core.id) return;
     if (ignores(core, message)) return;
@@ -135,7 +138,8 @@ export class Raft {
       return;
     }
     if (message.term > core.term) this.#meetTerm(message);
-    this.#dispatch(message);
+    tellTime(core, nowMs);
+    this.#dispatch(message, nowMs !== undefined);
   }
 
   /**
@@ -418,7 +422,7 @@ export class Raft {
     }
   }
 
-  #dispatch(message: Message): void {
+  #dispatch(message: Message, timed: boolean): void {
     const core = this.#core;
     switch (message.type) {
       case "append":
@@ -440,7 +444,7 @@ export class Raft {
         onVoteAnswer(core, message);
         return;
       case "read-index":
-        onReadIndex(core, message);
+        onReadIndex(core, message, timed);
         return;
       case "read-index-answer":
         onReadIndexAnswer(core, message);

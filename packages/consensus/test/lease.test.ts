@@ -63,6 +63,17 @@ test("a lease runs from when heartbeats were sent, not from their answers", () =
   expect(readsAt(solo, 1050)).toBe(false);
 });
 
+test("a lease also serves the read of a follower, at the time of its arrival", () => {
+  const solo = leader();
+  solo.step(answer("b", 1000));
+  const answersAt = (nowMs: number | undefined): readonly Message[] => {
+    solo.raft.step({ type: "read-index", from: "c", to: "a", term: 1, context: 7 }, nowMs);
+    return solo.flush().filter(({ type }) => type === "read-index-answer");
+  };
+  expect(answersAt(1049)).toMatchObject([{ to: "c", context: 7, index: 1, reject: false }]);
+  expect([answersAt(undefined), answersAt(1050)]).toEqual([[], []]);
+});
+
 test("a lease is compared with the time of the read, not of the last tick", () => {
   const solo = leader();
   solo.step(answer("b", 1000));

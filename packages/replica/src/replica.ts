@@ -427,6 +427,7 @@ export class Replica implements PeerHandler {
   /** Steps the core. A heartbeat that commits past the end of the log reveals stale data. */
   #step(message: Message): void {
     if (this.#dormant) return;
+    if (message.type === "read-index") return this.#raft.step(message, this.contact.lease.nowMs());
     if (message.type === "append") this.contact.firstCommit ??= message.commit;
     const isAhead = message.type === "heartbeat" && message.commit > this.#raft.lastIndex;
     if (!isAhead || message.to !== this.node) return this.#raft.step(message);

@@ -1,5 +1,4 @@
 import type { Core, Leader } from "../core.ts";
-import type { NodeId } from "../log/entry.ts";
 import { holdsLease } from "../election/lease-promises.ts";
 import type { MessageOf } from "../messages/message-of.ts";
 import type { ReadRound } from "./reads.ts";
@@ -14,11 +13,7 @@ import { refuseRead } from "../role.ts";
 export function requestRead(core: Core, context: number, timed: boolean): void {
   const { role, id, term } = core;
   if (role.kind === "leader") {
-    if (timed && !core.isWitness && holdsLease(core, role)) {
-      core.reads.push({ context, index: core.log.commitIndex });
-      return;
-    }
-    requestAtLeader(core, role, undefined, context);
+    requestAtLeader(core, role, { from: undefined, context }, timed);
   } else if (
     role.kind === "follower" &&
     role.leader !== undefined &&
@@ -31,10 +26,10 @@ export function requestRead(core: Core, context: number, timed: boolean): void {
 }
 
 /** Handles a read that a follower forwarded. */
-export function onReadIndex(core: Core, message: MessageOf<"read-index">): void {
+export function onReadIndex(core: Core, message: MessageOf<"read-index">, timed: boolean): void {
   const { role } = core;
   if (role.kind === "leader" && role.progress.has(message.from)) {
-    requestAtLeader(core, role, message.from, message.context);
+    requestAtLeader(core, role, { from: message.from, context: message.context }, timed);
   } else {
     refuseRead(core, message);
   }
@@ -98,14 +93,15 @@ export function expireReads(core: Core): void {
 function requestAtLeader(
   core: Core,
   leader: Leader,
-  from: NodeId | undefined,
-  context: number,
+  request: ReadRound["requests"][number],
+  timed: boolean,
 ): void {
-  const request = { from, context };
-  if (core.isWitness || !leader.reads.add(request)) refuseRead(core, request);
+  if (timed && !core.isWitness && holdsLease(core, leader)) {
+    answer(core, { index: core.log.commitIndex, requests: [request] });
+  } else if (core.isWitness || !leader.reads.add(request)) refuseRead(core, request);
 }
 
-function answer(core: Core, round: ReadRound): void {
+function answer(core: Core, round: Pick<ReadRound, "index" | "requests">): void {
   const { id, term } = core;
   const { index } = round;
   for (const { from, context } of round.requests) {

@@ -295,7 +295,10 @@ export class Simulation {
     for (const { message } of due) {
       const member = this.members.get(message.to);
       if (member?.running !== true) continue;
-      member.raft.step(message);
+      member.raft.step(
+        message,
+        message.type === "read-index" ? this.#nowMs(message.to) : undefined,
+      );
       if (this.#random() < 0.5) this.#collect(message.to, member);
     }
     const reports = this.#reports.filter((report) => report.at <= this.#now);
