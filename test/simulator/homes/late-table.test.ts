@@ -3,7 +3,7 @@ import { EdgeObserver } from "@meridian/edge";
 import { memberLimits } from "@meridian/replica";
 import { NodeClock } from "@meridian/replica/harness";
 import { silentLog } from "@meridian/serving";
-import { type IPosition, Watch } from "@meridian/wire";
+import { Command, type IPosition, Watch } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { Stage } from "../writers/stage.ts";
 
@@ -276,4 +276,31 @@ test("a watch that begins before a move skips no write that its client has seen"
   cut(["global", old], false);
   await stage.scene.run(15_000);
   expect(told).toEqual(["one", "two", "three"]);
+});
+
+test("the table's own cluster skips no write of a moving zone that it mirrors", async () => {
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start([{ prefix: "/store", consistency: "strict" }]);
+  const { client } = stage.client(old);
+  // The global tier goes on serving an etcd store that has moved away.
+  for (const path of ["/store/%!members", "/store/key"]) await stage.done(client.create(path));
+  await stage.done(client.zones.move("/store", old));
+  const global = stage.group("global").leader!;
+  const since = global.tree.appliedIndex;
+  const { replica } = global;
+  const propose = replica.proposeBytes.bind(replica);
+  const untilMs = stage.scene.clock.nowMs() + 1_500;
+  // Its log takes no changes of other clusters for a while.
+  replica.proposeBytes = (bytes) => {
+    const isHeld = stage.scene.clock.nowMs() < untilMs && Command.decode(bytes).applyRemote;
+    return isHeld ? undefined : propose(bytes);
+  };
+  for (const text of ["one", "two"]) await stage.done(client.set("/store/key", text));
+  await stage.done(client.zones.move("/store", next));
+  await stage.scene.run(5_000);
+  const history = global.tree.changesSince(since);
+  const changes = (history.outcome === "continue" ? history.transactions : [])
+    .flatMap(({ transaction }) => transaction.changes)
+    .filter(({ path }) => path === "/store/key");
+  expect(changes.map(({ data }) => Buffer.from(data).toString())).toEqual(["one", "two"]);
 });

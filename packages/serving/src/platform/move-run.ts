@@ -126,6 +126,12 @@ export class MoveRun {
     const { prefix, from, to, id } = this.move;
     const hasGroup = member.tree.isGroup(from) || member.tree.isGroup(to);
     if (hasGroup) refuseSplit(drained.old);
+    // See `EarlyTables`: this cluster gets the table first, and may have watches on its mirror.
+    const { cluster, holding } = member.tree;
+    if (cluster !== from && cluster !== to && holding.has(prefix)) {
+      const { incarnation, index } = drained.old;
+      await this.#homes.asked.copyIfAny(cluster, prefix, [{ cluster: from, incarnation, index }]);
+    }
     this.#reach("drained");
     await tables.edit(theNode, () => {
       const { zones } = tables;
