@@ -187,6 +187,33 @@ test("a strict read needs no round within a lease, and one after it", async () =
   }
 });
 
+test("a lease spares the read of a follower the leader's round", async () => {
+  const trips: number[] = [];
+  for (const reads of ["lease", undefined] as const) {
+    const { scene, group } = await started(8, 0, { ...groupTiming, ...(reads && { reads }) });
+    const client = new SessionClient(scene, "client", 7, 60_000);
+    await client.open(group.followers[0]?.place.node ?? "");
+    scene.link(group.names, group.names, { delayMs: 50 });
+    await scene.run(1_000);
+    const sinceMs = scene.clock.nowMs();
+    await scene.answered(client.get(root, STRICT));
+    trips.push(Math.floor((scene.clock.nowMs() - sinceMs) / 100));
+  }
+  expect(trips).toEqual([1, 2]);
+});
+
+test("a strict read behind a write shares its round, and reflects it", async () => {
+  const { scene, group, leader } = await started(8);
+  const client = new SessionClient(scene, "client", 7, 60_000);
+  await client.open(leader.place.node);
+  scene.link(group.names, group.names, { delayMs: 50 });
+  await scene.run(1_000);
+  const sinceMs = scene.clock.nowMs();
+  const [write, read] = [client.create(`${root}/a`, "1"), client.get(`${root}/a`, STRICT)];
+  await scene.answered(write, read);
+  expect([textOf(read), Math.floor((scene.clock.nowMs() - sinceMs) / 100)]).toEqual(["1", 1]);
+});
+
 test("a read that comes before the cluster is founded waits until it is", async () => {
   const scene = new Scene(11, [plan]);
   const foundedAtMs = scene.clock.nowMs() + 5_000;

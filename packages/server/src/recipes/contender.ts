@@ -7,7 +7,7 @@ import {
   type IMultiOperation,
   MeridianError,
 } from "@meridian/wire";
-import { type PlaceNode, Queue } from "./queue.ts";
+import { type PlaceNode, Queue, type QueueNode } from "./queue.ts";
 import { hasCode, type RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
@@ -44,8 +44,13 @@ export class Contender {
   }
 
   /** Joins the queue, or finds the session's place in it, and waits for its turn. */
-  contend(): Promise<Encodable<ILockResponse>> {
-    return this.#call.repeat(() => this.#step());
+  contend(node: QueueNode): Promise<Encodable<ILockResponse>> {
+    let isFirst = true;
+    return this.#call.repeat(() => {
+      const step = isFirst ? this.#takeFree(node) : this.#step();
+      isFirst = false;
+      return step;
+    });
   }
 
   /** Records that the owner of the lock may have given the session a place. */
@@ -69,6 +74,24 @@ export class Contender {
   /** Whether another node has received the call. That node does the waiting. */
   get #waitsElsewhere(): boolean {
     return !this.#request.tryOnly && this.#call.caller.isPassedOn === true;
+  }
+
+  /**
+   * Takes a lock that looks free with one write and no other round to the quorum. Every state from
+   * that write on has all earlier contenders. In any other case the steps decide.
+   */
+  async #takeFree(node: QueueNode): Promise<Encodable<ILockResponse> | undefined> {
+    const { path } = this.#request;
+    const before = await Queue.peek(this.#call, node, path);
+    if (before === undefined || before.blockerOf(undefined) !== undefined) return undefined;
+    await this.#enter(before.newPathFor(this.#session));
+    const queue = await Queue.peek(this.#call, node, path);
+    const [place, extra] = queue?.placesOf(this.#session) ?? [];
+    if (queue === undefined || place === undefined || extra !== undefined) return undefined;
+    const isFirst = queue.pathOf(place) === this.#claim?.path && !queue.blockerOf(place);
+    if (!isFirst || node.tree.session(this.#session) === undefined) return undefined;
+    this.#call.caller.signal.throwIfAborted();
+    return { held: true, node: queue.pathOf(place), fencingToken: queue.tokenOf(place) };
   }
 
   async #step(): Promise<Encodable<ILockResponse> | undefined> {

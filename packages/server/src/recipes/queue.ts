@@ -7,10 +7,14 @@ import {
   tokenOf,
   unnumberedBefore,
 } from "@meridian/client/rules";
-import { joinPath } from "@meridian/tree";
+import type { ServingNode } from "@meridian/serving";
+import { joinPath, validatePath } from "@meridian/tree";
 import { type INode, type IPosition, MeridianError } from "@meridian/wire";
 import { listChildren } from "./listing.ts";
 import type { Answer, RecipeCall } from "./recipe-call.ts";
+
+/** The node that serves a call. */
+export type QueueNode = Pick<ServingNode, "tree" | "place" | "serving">;
 
 /** A session's node in a queue. */
 export interface PlaceNode {
@@ -45,6 +49,27 @@ export class Queue {
       // oxlint-disable-next-line no-await-in-loop -- as above
       const answer = first ?? (await call.read({ exists: { path } }));
       if (answer.response.exists?.stat === undefined) return new Queue(path, children, answer);
+    }
+  }
+
+  /**
+   * Reads the queue as this node has it, which is no older than the call's last step. Returns
+   * undefined if the node's cluster does not own the path, or the queue takes several pages.
+   */
+  static async peek(call: RecipeCall, node: QueueNode, path: string): Promise<Queue | undefined> {
+    const { tree, place, serving } = node;
+    const isOwn = (): boolean => node.tree.ownership(path).cluster === place.cluster;
+    if (!serving || place.tier === "edge" || validatePath(path) !== undefined) return undefined;
+    if (tree.cluster === "" || !isOwn()) return undefined;
+    try {
+      const answer = await call.peek({ children: { path, withStats: true } });
+      const { children = [], more = false } = answer.response.children ?? {};
+      const isWhole = !more && answer.position.cluster === place.cluster && isOwn();
+      return isWhole ? new Queue(path, children, answer) : undefined;
+    } catch (error) {
+      // A strict read meets the same refusal, unless this node lags.
+      if (error instanceof MeridianError) return undefined;
+      throw error;
     }
   }
 

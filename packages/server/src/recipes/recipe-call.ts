@@ -66,6 +66,17 @@ export class RecipeCall {
     );
   }
 
+  /** Reads a state that reflects the steps so far, without asking a quorum. */
+  peek(operation: Encodable<IRequest>): Promise<Answer> {
+    const deadlineMs = Math.min(stepMs, this.caller.deadlineMs ?? stepMs);
+    const options = { ...this.#strict, consistency: Consistency.REGIONAL };
+    return this.#answer(
+      operation,
+      options,
+      withBounds(this.caller, this.caller.signal, deadlineMs),
+    );
+  }
+
   /** Like `read`, but outlives the call, so that what it has done can be undone. */
   write(operation: Encodable<IRequest>, session: string, requestId = ""): Promise<Answer> {
     const caller = withBounds(this.caller, new AbortController().signal, stepMs);

@@ -28,7 +28,7 @@ import type { RouterWays } from "../router/forwarder.ts";
 import { Contender } from "./contender.ts";
 import { add, getCounter } from "./counters.ts";
 import { OwnerCalls } from "./owner-call.ts";
-import { Queue } from "./queue.ts";
+import { Queue, type QueueNode } from "./queue.ts";
 import { hasCode, RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
@@ -42,6 +42,9 @@ export interface RecipeMeans {
   readonly randomBytes: (count: number) => Uint8Array;
   readonly log: Pick<Log, "warn">;
 }
+
+/** What a lock's calls need of their node. */
+type Surroundings = Pick<RecipeMeans, "log"> & { readonly node: QueueNode };
 
 /** Adds the Recipes service to services that route. It keeps no state of its own. */
 export function withRecipes(services: Services, means: RecipeMeans): Services {
@@ -66,10 +69,13 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
   };
   const owners = means.ways && new OwnerCalls(node, means.ways);
   const locking = queued((call, request: ILockRequest) => {
-    return lock(call, request, owners?.take(RecipesService.lock, call, request), log);
+    return lock(call, request, owners?.take(RecipesService.lock, call, request), { node, log });
   });
   const unlocking = queued(async (call, request: IUnlockRequest) => {
-    return (await owners?.take(RecipesService.unlock, call, request)) ?? unlock(call, request, log);
+    return (
+      (await owners?.take(RecipesService.unlock, call, request)) ??
+      unlock(call, request, { node, log })
+    );
   });
   const recipes: RecipeHandlers = {
     openSession: served(async (call, { path, timeoutMs }) => {
@@ -118,14 +124,14 @@ async function lock(
   call: RecipeCall,
   request: ILockRequest,
   atOwner: Promise<ILockResponse | undefined> | undefined,
-  log: RecipeMeans["log"],
+  { node, log }: Surroundings,
 ): Promise<Encodable<ILockResponse>> {
   const contender = new Contender(call, request, nameOf(request.session).id);
   try {
     if (atOwner !== undefined) contender.onPassedOn();
     const answer = await atOwner;
     if (answer !== undefined && (answer.held || request.tryOnly)) return answer;
-    return await contender.contend();
+    return await contender.contend(node);
   } catch (error) {
     // After any other failure the caller gets an answer, and its retry keeps the place.
     if (!call.caller.signal.aborted) throw error;
@@ -141,31 +147,39 @@ async function lock(
 function unlock(
   call: RecipeCall,
   { path, session, fencingToken }: IUnlockRequest,
-  log: RecipeMeans["log"],
+  { node, log }: Surroundings,
 ): Promise<object> {
   const { id } = nameOf(session);
+  /** No call waits at a place that only one call has written, if that call has returned a token. */
+  const isAnsweredIn = (queue: Queue): boolean => {
+    const [place, extra] = queue.placesOf(id);
+    return place?.stat?.version === 0 && !extra && queue.tokenOf(place) === fencingToken;
+  };
+  let isFirst = true;
   return call.repeat(async () => {
-    const queue = await Queue.read(call, path);
+    // The deletion checks the version, so a state that lags will do for such a place.
+    const seen = isFirst ? await Queue.peek(call, node, path) : undefined;
+    isFirst = false;
+    const queue = seen !== undefined && isAnsweredIn(seen) ? seen : await Queue.read(call, path);
     const places = queue.placesOf(id);
     if (!places.some((place) => fencingToken === 0 || queue.tokenOf(place) === fencingToken)) {
       await call.read({ sessionCall: { path } }, session);
       return {};
     }
     const nodes = queue.nodesOf(id);
-    // No call waits at a place that only one call has written, if that call has returned a token.
-    const isAnswered = fencingToken !== 0 && nodes.length === 1 && nodes[0]?.stat?.version === 0;
-    const waitedAt = isAnswered ? [] : nodes;
+    const waitedAt = isAnsweredIn(queue) ? [] : nodes;
     await Promise.all(waitedAt.map((it) => withdraw(call, it, session))).catch((error: unknown) => {
       // A release must not depend on request ids, which may be unavailable for a while.
       if (!hasCode(error, "UNKNOWN", "OVERLOADED")) throw error;
       log.warn({ code: error.code }, "Unlock cannot end the waiting Lock calls of its session");
     });
-    const operations = nodes.map((it) => ({ delete: { path: it.path, version: -1 } }));
+    const version = queue === seen ? 0 : -1;
+    const operations = nodes.map((it) => ({ delete: { path: it.path, version } }));
     try {
       await call.write({ multi: { operations } }, session);
       return {};
     } catch (error) {
-      if (hasCode(error, "NO_NODE")) return undefined;
+      if (hasCode(error, "NO_NODE", "BAD_VERSION")) return undefined;
       throw error;
     }
   });

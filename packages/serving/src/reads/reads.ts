@@ -43,7 +43,11 @@ interface OpenRead {
   readonly deadlineAtMs: number;
   readonly respond: Respond;
   readonly paced: PacedReads | undefined;
+  readonly early: EarlyBarrier | undefined;
 }
+
+/** Passes on the outcome of a barrier that has begun already. See `ServingNode.barrier`. */
+export type EarlyBarrier = (done: Parameters<ServingNode["barrier"]>[1]) => void;
 
 /**
  * Serves reads from a node's tree. A read waits if its consistency or its causal token requires it,
@@ -70,8 +74,9 @@ export class Reads {
     deadlineAtMs: number,
     respond: Respond,
     paced?: PacedReads,
+    early?: EarlyBarrier,
   ): void {
-    const open = { request, reader, deadlineAtMs, respond, paced };
+    const open = { request, reader, deadlineAtMs, respond, paced, early };
     if ((request.losses ?? request.receipts ?? request.fitZones) !== undefined) {
       return this.#report(open);
     }
@@ -96,6 +101,25 @@ export class Reads {
     // The node has been without a leader for so long that waiting would not help.
     if (!this.#member.serving) return refuse(request, respond, this.#unconfirmed());
     this.#confirm(open);
+  }
+
+  /**
+   * Begins the barrier of a read that must first wait for its session's writes, so that both take
+   * one round to the quorum. Any barrier after the read's arrival makes it linearizable.
+   */
+  beginBarrier(request: IRequest, deadlineAtMs: number): EarlyBarrier | undefined {
+    const { path } = request.get ?? request.exists ?? request.children ?? {};
+    if (path === undefined || !this.#member.serving || validatePath(path) !== undefined) return;
+    const plan = this.#planPath(path, request);
+    if (plan.kind === "refuse" || !plan.barrier) return undefined;
+    let outcome: readonly [boolean, string | undefined] | undefined;
+    let waiter: Parameters<EarlyBarrier>[0] | undefined;
+    const onOutcome = (passed: boolean, reason?: string): void => {
+      outcome = [passed, reason];
+      waiter?.(passed, reason);
+    };
+    this.#member.barrier(deadlineAtMs, onOutcome, () => [path]);
+    return (done) => (outcome === undefined ? void (waiter = done) : done(...outcome));
   }
 
   #tellRate({ request, respond }: OpenRead): void {
@@ -124,6 +148,7 @@ export class Reads {
       else if (open.paced?.isHolding !== true) this.#confirmed(open);
       else open.paced.add(() => this.#confirmed(open));
     };
+    if (open.early !== undefined) return open.early(done);
     this.#member.barrier(open.deadlineAtMs, done, () => {
       return request.multiRead?.parts.map(({ path }) => path) ?? [pathOf(request)];
     });

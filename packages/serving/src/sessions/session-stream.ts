@@ -31,7 +31,7 @@ import type { Pipeline } from "../pipeline/pipeline.ts";
 import { PacedReads } from "../reads/paced-reads.ts";
 import { readEphemerals } from "../reads/read-access.ts";
 import type { LaterParts, Respond } from "../reads/respond.ts";
-import type { Reads } from "../reads/reads.ts";
+import type { EarlyBarrier, Reads } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { regionOf } from "../residency.ts";
 import { FramePacker } from "../streams/frame-packer.ts";
@@ -580,12 +580,14 @@ export class SessionStream
   }
 
   #readLater(call: MeridianCall, deadlineAtMs: number): void {
+    const early = this.#host.reads.beginBarrier(call.request, deadlineAtMs);
+    const read = (): void => this.#read(call, deadlineAtMs, early);
     this.#order.afterWrites(() => {
       // Cancel a watch that is catching up right away; otherwise the cancel would wait for it.
       const { unwatch } = call.request;
       const isAtOnce = unwatch !== undefined && this.#watches.isLate(unwatch.watch);
-      if (!isAtOnce && this.#paced.isHolding) this.#paced.add(() => this.#read(call, deadlineAtMs));
-      else this.#read(call, deadlineAtMs);
+      if (!isAtOnce && this.#paced.isHolding) this.#paced.add(read);
+      else read();
     });
   }
 
@@ -598,7 +600,7 @@ export class SessionStream
     return this.#packer.bytes + this.#stream.bufferedBytes > pacedBytesMin;
   }
 
-  #read(call: MeridianCall, deadlineAtMs: number): void {
+  #read(call: MeridianCall, deadlineAtMs: number, early?: EarlyBarrier): void {
     const { watch, unwatch, ephemerals, after } = call.request;
     const { reads, member } = this.#host;
     if (unwatch !== undefined) {
@@ -614,7 +616,7 @@ export class SessionStream
     }
     if (watch === undefined) {
       const respond: Respond = (response, rest) => this.#answerRead(call, response, rest);
-      return reads.execute(call.request, call.caller, deadlineAtMs, respond, this.#ready);
+      return reads.execute(call.request, call.caller, deadlineAtMs, respond, this.#ready, early);
     }
     const refused = this.#watches.refuse(watch) ?? call.caller.account?.refuseWatch();
     if (refused !== undefined) return this.#refuse(call, refused);

@@ -70,16 +70,18 @@ export class TurnQueue {
     const { responses } = await this.#kv.txn({ compare: [], success, failure: [] }, this.#call);
     const { create_revision: created = 0, mod_revision } =
       responses[1]?.response_range?.kvs[0] ?? {};
-    const isTied = await this.#waitBehindOthers(keyOf(key), created, guard).catch(
+    const turn = await this.#waitBehindOthers(keyOf(key), created, guard).catch(
       async (error: unknown) => {
         await this.#withdraw(key, mod_revision ?? 0);
         throw error;
       },
     );
-    if (isTied) {
+    if (turn === "tied") {
       await this.#withdraw(key, mod_revision ?? 0);
       return undefined;
     }
+    // As in etcd, the write itself proves that a key which did not wait still exists.
+    if (turn === "at once") return created;
     const { kvs } = await this.#kv.range(own, this.#call);
     if (kvs[0]?.create_revision !== created) throw refusal("leaseNotFound");
     return created;
@@ -145,14 +147,18 @@ export class TurnQueue {
 
   /**
    * Waits for one earlier key at a time, so that a release wakes only the next in the queue.
-   * Returns true as soon as the key is found to share its place with another.
+   * Returns "tied" as soon as the key is found to share its place with another.
    */
-  async #waitBehindOthers(own: Key, created: number, guard: Guard): Promise<boolean> {
+  async #waitBehindOthers(
+    own: Key,
+    created: number,
+    guard: Guard,
+  ): Promise<"at once" | "later" | "tied"> {
     const store = this.#store;
     const { signal } = this.#call.request.caller;
     const isWhole = (): boolean => tornBy(store, this.range) === undefined;
     let ahead: Entry | undefined;
-    for (;;) {
+    for (let hasWaited = !isWhole(); ; hasWaited = true) {
       // oxlint-disable-next-line no-await-in-loop -- the queue is read again after each wait
       while (!isWhole()) await store.conditions.until(isWhole, signal);
       guard.confirm(this.#call.request);
@@ -160,7 +166,8 @@ export class TurnQueue {
       if (ahead === undefined || this.#createdAt(ahead.key) !== this.#createdOf(ahead)) {
         ahead = this.#lastUpTo(created, own);
       }
-      if (ahead === undefined || this.#createdOf(ahead) === created) return ahead !== undefined;
+      if (ahead === undefined) return hasWaited ? "later" : "at once";
+      if (this.#createdOf(ahead) === created) return "tied";
       // oxlint-disable-next-line no-await-in-loop -- as above
       await store.waits.changeOf([onlyKey(ahead.key), onlyKey(own)], signal);
     }
