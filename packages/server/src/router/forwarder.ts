@@ -32,8 +32,11 @@ interface Line {
 export interface RouterWays {
   readonly others: Pick<OtherClusters, "call" | "membersOf">;
   readonly topology: () => readonly TopologyNode[];
-  /** Clients' calls get connections of their own, so that they cannot crowd out the node's. */
-  readonly lineTo: (address: string) => Line;
+  /**
+   * Clients' calls get connections of their own, so that they cannot crowd out the node's. Calls of
+   * different lanes never wait for each other.
+   */
+  readonly lineTo: (address: string, lane?: "renewals") => Line;
   readonly clock: Clock;
 }
 
@@ -94,7 +97,7 @@ export class Forwarder {
     const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
     let isOlder = false;
     const attempt = async (member: ClusterMember, limits: { readonly deadlineMs: number }) => {
-      const line = this.#ways.lineTo(member.address);
+      const line = this.#ways.lineTo(member.address, request.sessionCall && "renewals");
       try {
         const { response = {}, servedBy = {} } = await line.channel.forward(call, limits);
         const reply = { response, servedBy, isAudited: !isRead };

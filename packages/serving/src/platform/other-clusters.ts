@@ -224,7 +224,7 @@ export class OtherClusters {
     }
   }
 
-  /** Runs an attempt, and abandons it if its member turns silent. */
+  /** Runs an attempt, and abandons it if its member turns silent or loses its leader. */
   #try<T>(
     cluster: string,
     member: Known,
@@ -235,8 +235,9 @@ export class OtherClusters {
     const { clock } = this.#options;
     const sinceMs = clock.nowMs();
     const abandoned = new AbortController();
+    const isBetter = (it: Known): boolean => (member.isSuspected ? isReady(it) : it.isFit);
     const hasBetter = (): boolean =>
-      this.#ranked(cluster, options).some((it) => !tried.has(it.node) && isReady(it));
+      this.#ranked(cluster, options).some((it) => !tried.has(it.node) && isBetter(it));
     return new Promise<T>((resolve, reject) => {
       const abandon = (error: MeridianError): void => {
         end();
@@ -245,11 +246,11 @@ export class OtherClusters {
       };
       const cancel = (): void => abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
       const stop = this.#watch(() => {
-        const { isLost, isSuspected } = member.health;
+        const { isLost, isUnfit } = member.health;
         if (clock.nowMs() - sinceMs >= delayedMs) this.#use(cluster);
         if (clock.nowMs() >= deadlineAtMs) {
           abandon(new MeridianError("DEADLINE", `${member.node} did not respond in time`));
-        } else if (this.#isClosed || isLost || (isRepeatable && isSuspected && hasBetter())) {
+        } else if (this.#isClosed || isLost || (isRepeatable && isUnfit && hasBetter())) {
           abandon(unknown(member, undefined));
         }
       });

@@ -53,7 +53,7 @@ function platform(
   };
   const order = (): string[] => others.membersOf("global").map(({ node }) => node);
   const warm = (forMs = 1_000): Promise<void> => (order(), time.run(forMs));
-  return { time, clock, frozen, leaderless, refusals, seen, call, order, warm };
+  return { others, time, clock, frozen, leaderless, refusals, seen, call, order, warm };
 }
 
 test("members rank by health, then region, then distance", async () => {
@@ -157,6 +157,22 @@ test("a cluster is probed only while clients use it", async () => {
   await call();
   await time.run(60_000);
   expect(time.pending).toBe(0);
+});
+
+test("a repeatable call leaves a member that has lost its leader, once another has one", async () => {
+  const { others, time, leaderless, warm } = platform();
+  await warm();
+  const [bounds, asked] = [{ deadlineAtMs: Infinity, isRepeatable: true }, [] as string[]];
+  const outcome = others.call(
+    "global",
+    ({ node }) => (asked.push(node) === 1 ? new Promise<string>(() => {}) : Promise.resolve(node)),
+    bounds,
+  );
+  for (const node of ["ap1", "us1", "eu1", "eu2"]) leaderless.add(node);
+  await time.run(3_000);
+  expect(asked).toEqual(["eu1"]);
+  leaderless.delete("us1");
+  expect(await time.settled(outcome)).toBe("us1");
 });
 
 test.each([true, false])("a silent cluster is given up within 2 s (known: %s)", async (isKnown) => {
