@@ -41,7 +41,7 @@ const rareFrom = 40;
 const frequent = new Set([".meridian.v1.Command.set"]);
 
 /** Messages that also pass within a process. They and their parts get a `fill` function. */
-const unencoded = ["meridian.v1.ClientFrame", "meridian.v1.ServerFrame", "meridian.v1.Response"];
+const unencoded = ["ClientFrame", "ServerFrame", "Response", "RelayFrame"];
 
 /** The least and the greatest value of each kind of integer. */
 const RANGES = {

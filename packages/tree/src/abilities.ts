@@ -71,6 +71,7 @@ const needs: Readonly<Record<Operation["kind"], Ability | undefined>> = {
   refuse: "growth-refusals",
   govern: "authorities",
   "raise-revisions": "authorities",
+  numbering: "handovers",
   reap: undefined,
   bootstrap: undefined,
   "apply-remote": undefined,

@@ -76,11 +76,9 @@ export function applyOperation(
       return unchanged(index, failed({ code, message, hint }));
     }
     case "govern":
-      state.authorities.govern(operation.root, operation.record, operation.isNewEpoch);
-      return unchanged(index);
     case "raise-revisions":
-      state.authorities.raise(index, operation.above);
-      return unchanged(index);
+    case "numbering":
+      return record(state, index, operation);
     case "reap":
       return reap(state, index, timeMs, operation.paths);
     case "apply-remote":
@@ -88,4 +86,16 @@ export function applyOperation(
     case "seed-remote":
       return seedRemote(state, index, command, operation);
   }
+}
+
+/** Applies an operation that changes only how the tree's changes are decided or numbered. */
+function record(
+  { authorities }: State,
+  index: number,
+  operation: Extract<Operation, { kind: "govern" | "raise-revisions" | "numbering" }>,
+): Applied {
+  if (operation.kind === "numbering") authorities.numberings.add(operation.numbering);
+  else if (operation.kind === "raise-revisions") authorities.raise(index, operation.above);
+  else authorities.govern(operation.root, operation.record, operation.isNewEpoch);
+  return unchanged(index);
 }

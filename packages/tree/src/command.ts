@@ -6,6 +6,7 @@ import type { CreateMode } from "./nodes/stat.ts";
 import type { TreeErrorCode } from "./result.ts";
 import type { Loss } from "./zones/journal.ts";
 import type { ValueOperation } from "./values/operation.ts";
+import type { Numbering } from "./authority/numbering.ts";
 
 /**
  * One committed command. Its outcome depends only on the command and the tree, never on a clock or
@@ -241,6 +242,8 @@ export type Operation =
    * `Jump`.
    */
   | { readonly kind: "raise-revisions"; readonly above: number }
+  /** Records how a mirrored cluster numbers its later changes. */
+  | { readonly kind: "numbering"; readonly numbering: Numbering }
   /** Deletes the listed empty containers and TTL nodes, if they are due by `timeMs`. */
   | { readonly kind: "reap"; readonly paths: readonly string[] }
   /** Bootstraps the cluster. This is the first command in the log; repeating it has no effect. */

@@ -104,6 +104,7 @@ export {
   prefixOf,
 } from "./keys/key-range.ts";
 export { leasedIn, leaseIdOf } from "./values/lease-records.ts";
+export type { Numbering } from "./authority/numbering.ts";
 export { revisionsOf } from "./values/revisions.ts";
 export { accountsName, compactionIn, compactionMark, storeMark } from "./values/versioned-roots.ts";
 export { Siblings } from "./nodes/siblings.ts";

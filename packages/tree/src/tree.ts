@@ -473,14 +473,19 @@ export class Tree {
     return rehearse(this.#state, play);
   }
 
-  /** The roots whose authority is, or once was, a backend. */
-  get authorities(): Pick<Authorities, "all" | "get" | "gaps"> {
+  /** The roots whose authority is, or once was, a backend, and the numberings of mirrors. */
+  get authorities(): Pick<Authorities, "all" | "get" | "gaps" | "numberings"> {
     return this.#state.authorities;
   }
 
   /** The offsets that convert this log's indexes to the revisions and zxids that doors report. */
   get jumps(): Jumps {
     return this.#state.authorities.jumps;
+  }
+
+  /** See `SessionTable.hasHashedLeases`. */
+  get hasHashedLeases(): boolean {
+    return this.#state.sessions.hasHashedLeases;
   }
 
   /** Returns the sequence number for a node's next sequential child, or 0 for a missing node. */

@@ -66,6 +66,22 @@ test("jumps are part of snapshots and of the digest", () => {
   expect([raised.tree.jumps, raised.tree.digest()]).toEqual([jumps, digest]);
 });
 
+test("a mirror's numbering only grows, and is part of snapshots and of the digest", () => {
+  const [told, other] = [new Cluster("us"), new Cluster("us")];
+  const none = { origin: "global", incarnation: 1, jumps: [], hasHashedLeases: false };
+  const jumps = [{ index: 5, offset: 2 ** 32 }];
+  for (const more of [{ jumps }, { hasHashedLeases: true }]) {
+    told.apply({ kind: "numbering", numbering: { ...none, ...more } });
+    other.apply({ kind: "numbering", numbering: none });
+  }
+  const digest = told.tree.digest();
+  expect(digest).not.toBe(other.tree.digest());
+  told.restart();
+  const { numberings } = told.tree.authorities;
+  expect(numberings.of("global", 1)).toEqual({ ...none, jumps, hasHashedLeases: true });
+  expect([numberings.of("global", 2), told.tree.digest()]).toEqual([undefined, digest]);
+});
+
 test("a backend's versions never lower a node's, and wait for every member's upgrade", () => {
   const { tree } = new Cluster("us");
   const path = "/regions/us/a";

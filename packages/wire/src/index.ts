@@ -11,7 +11,12 @@ export {
   type MeridianErrorCode,
   type MeridianErrorOptions,
 } from "./errors.ts";
-export { fillClientFrame, fillResponse, fillServerFrame } from "./generated/fill.ts";
+export {
+  fillClientFrame,
+  fillResponse,
+  fillRelayFrame,
+  fillServerFrame,
+} from "./generated/fill.ts";
 export * from "./generated/index.ts";
 export { PlainNodeReader } from "./plain-node.ts";
 export { plainNodeBytesMax, PlainNodeWriter } from "./plain-node-writer.ts";

@@ -1,5 +1,7 @@
 import { InputBudget } from "@meridian/transport";
+import type { LineShare } from "./forwarding/call-line.ts";
 import { type ForwardingOptions, ForwardingService } from "./forwarding/forwarding-service.ts";
+import { MirrorMember } from "./mirror/mirror-member.ts";
 import { RegionalRevisions } from "./relay/regional-revisions.ts";
 import { Relay } from "./relay/relay.ts";
 import { Port, type PortSecurity } from "./server/port.ts";
@@ -120,7 +122,9 @@ export class EtcdDoor {
     if (isRelayed) {
       const events = { onFailure, onUnsupported: () => this.#regional.keep() };
       const group = (): string => node.tree.holding.storeOf(root) ?? store;
-      this.#way = new Far({ ...this.#node, ...this.#settings, url, group, lineTo, ...events });
+      const parts = { ...this.#node, ...this.#settings };
+      const mirror = (share: LineShare) => new MirrorMember(parts, store, share);
+      this.#way = new Far({ ...parts, url, group, lineTo, mirror, ...events });
     } else {
       this.#way = new EtcdService(this.#node, this.#settings);
       this.#way.register(place.node, url);

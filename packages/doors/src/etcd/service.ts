@@ -55,9 +55,12 @@ export class EtcdService {
   readonly #requests = new Map<string, number>();
   #connections = 0;
 
-  constructor(options: EtcdNode, { root, progressMs }: EtcdSettings) {
+  constructor(
+    options: EtcdNode,
+    { root, progressMs }: EtcdSettings,
+    store: Store = new Store({ ...options, root }),
+  ) {
     const { node, pipeline, input, random, clock } = options;
-    const store = new Store({ ...options, root });
     const [hub, members] = [new WatchHub(store), new Members(store)];
     const leaderStreams = new LeaderStreams(node);
     node.onTurnEnd(() => {
@@ -88,9 +91,13 @@ export class EtcdService {
     this.#progress = setInterval(() => hub.progress(), progressMs).unref();
   }
 
-  /** The revision that clients see. */
+  /** See `Revisions.position`. */
   get revision(): number {
-    return this.#store.revisions.shown(this.#store.revision);
+    return this.#store.revisions.position;
+  }
+
+  get term(): number {
+    return this.#store.node.term;
   }
 
   /** Number of open watches. */

@@ -67,6 +67,8 @@ const retryMs = 50;
 const resumeMs = 100;
 /** Mean delay before a session follows a new leader. Each move costs a log entry. */
 const followMs = 3_000;
+/** Interval at which a stream with open requests checks that its member is still heard. */
+const listenMs = 500;
 const silent = new MeridianError("NOT_LEADER", "no member of the cluster is responding");
 
 /**
@@ -113,6 +115,10 @@ export class ClusterStream {
   /** Whether a long response has arrived in part. */
   #isInParts = false;
   #follow: NodeJS.Timeout | undefined;
+  /** See `SessionNode`, the pending check of it, and whether a frame has come since the last. */
+  #isOutdone: SessionNode["isOutdone"];
+  #listening: NodeJS.Timeout | undefined;
+  #isHeard = false;
   #isOver = false;
 
   constructor(options: StreamOptions, events: StreamEvents) {
@@ -147,6 +153,19 @@ export class ClusterStream {
     this.#identities = identities.length;
     const acknowledged = (this.#writes[0]?.request.sequence ?? this.#lastSequence + 1) - 1;
     this.#stream?.send({ requests, acknowledged, visitor });
+    if (this.#isOutdone !== undefined) this.#listen();
+  }
+
+  /** Leaves a member that has turned silent, since a cut link does not end the stream. */
+  #listen(): void {
+    if (this.#listening !== undefined) return;
+    this.#isHeard = false;
+    this.#listening = setTimeout(() => {
+      this.#listening = undefined;
+      if (this.#isOver || !this.#isAttached || this.#open.size === 0) return;
+      if (!this.#isHeard && this.#isOutdone?.() === true) this.#lose(silent.toWire());
+      else this.#listen();
+    }, listenMs).unref();
   }
 
   /** Reports that the client has read everything that was sent to it. */
@@ -237,10 +256,11 @@ export class ClusterStream {
         isPassed = true;
         this.#stream?.close();
       };
-      [this.#stay, this.#lose] = [stay, lose];
+      [this.#stay, this.#lose, this.#isOutdone] = [stay, lose, node.isOutdone];
       signal?.addEventListener("abort", () => lose(silent.toWire()));
       const handler = {
         onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
+        onPart: () => void (this.#isHeard = true),
         onClose: (error: Error | undefined) => lose(reasonOf(error)),
       };
       this.#stream = node.session(handler, visitor);
@@ -272,6 +292,7 @@ export class ClusterStream {
   }
 
   #take(frame: IServerFrame): void {
+    this.#isHeard = true;
     try {
       this.#onFrame(frame);
     } catch (error) {

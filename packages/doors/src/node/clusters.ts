@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { type Attempt, crash, type OtherClusters } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
-import { guestMarks } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { guestMarks, type Numbering } from "@meridian/tree";
+import { type IWelcome, MeridianError } from "@meridian/wire";
 import type { NodeAccess } from "./access.ts";
 
 /** The platform as a door's node sees it. */
@@ -25,7 +25,9 @@ export interface PlatformView {
   arrivalOf(path: string): number;
   /** See `mirrorTest`. */
   isMirrored(home: string): boolean;
-  readonly others: Pick<OtherClusters, "call">;
+  /** See `Numberings`. */
+  numberingOf(cluster: string, incarnation: number): Numbering | undefined;
+  readonly others: Pick<OtherClusters, "call" | "membersOf">;
   /** Takes room for a stream on a connection. In the lane "alone", it shares that with no other. */
   lineTo(
     address: string,
@@ -34,7 +36,10 @@ export interface PlatformView {
 }
 
 /** A node that hosts sessions. */
-export type SessionNode = Pick<NodeAccess, "session">;
+export interface SessionNode extends Pick<NodeAccess, "session"> {
+  /** Whether the node fails its probes while another way to its cluster works. */
+  readonly isOutdone?: () => boolean;
+}
 
 /**
  * Offers the members of a cluster to `open`, best first, until it resolves. `open` rejects with
@@ -56,9 +61,11 @@ const alone: PlatformView = {
   has: () => true,
   arrivalOf: () => 0,
   isMirrored: () => false,
+  numberingOf: () => undefined,
   lineTo: () => crash("a lone node knows no address"),
   others: {
     call: () => Promise.reject(new MeridianError("NOT_LEADER", "no other cluster is known")),
+    membersOf: () => [],
   },
 };
 
@@ -71,6 +78,7 @@ export class Clusters {
   readonly root: string;
   /** Whether a session has created or found the root, which the door's node may not mirror. */
   isRootMade = false;
+  readonly #seen = new Map<string, { seen: number }>();
   readonly #own: SessionNode;
   readonly #platform: PlatformView;
 
@@ -128,9 +136,22 @@ export class Clusters {
     return this.#platform.arrivalOf(path);
   }
 
+  /** The record of the last index that the door's sessions have seen in one history. */
+  seenIn({ cluster, incarnation }: Pick<IWelcome, "cluster" | "incarnation">): { seen: number } {
+    const key = `${incarnation} ${cluster}`;
+    const record = this.#seen.get(key) ?? { seen: 0 };
+    this.#seen.set(key, record);
+    return record;
+  }
+
   /** See `PlatformView.isMirrored`. */
   isMirrored(home: string): boolean {
     return this.#platform.isMirrored(home);
+  }
+
+  /** See `Numberings`. */
+  numberingOf(cluster: string, incarnation: number): Numbering | undefined {
+    return this.#platform.numberingOf(cluster, incarnation);
   }
 
   /** The way to a cluster. For the door's own cluster, it leads straight to the door's node. */
@@ -150,7 +171,12 @@ export function wayTo(
     const attempt: Attempt<void> = ({ address, channel }, { signal }) => {
       const shared = { channel, release: () => undefined };
       const line = () => from.lineTo?.(address, isAlone ? "alone" : "sessions") ?? shared;
-      return open(visited(line, from.region), signal);
+      const isOutdone = (): boolean => {
+        const members = from.others.membersOf(cluster);
+        const isHeard = members.some((it) => it.address === address && !it.isSuspected);
+        return !isHeard && members.some(({ isFit }) => isFit);
+      };
+      return open({ ...visited(line, from.region), isOutdone }, signal);
     };
     return from.others.call(cluster, attempt, options);
   };
@@ -165,6 +191,7 @@ function visited(lineTo: () => ReturnType<PlatformView["lineTo"]>, region: strin
       const line = lineTo();
       const stream = line.channel.session({
         onFrame: (frame) => handler.onFrame(frame),
+        onPart: (bytes) => handler.onPart?.(bytes),
         onClose(error) {
           line.release();
           handler.onClose(error);

@@ -1,3 +1,4 @@
+import { silentMs } from "@meridian/serving";
 import { isWrite } from "@meridian/transport";
 import {
   Consistency,
@@ -9,7 +10,7 @@ import {
 import { nameOf, type Settle } from "./access.ts";
 import type { Opening } from "./branches.ts";
 import type { ClusterStream } from "./cluster-stream.ts";
-import type { RequestRouter } from "./request-router.ts";
+import { owns, type RequestRouter } from "./request-router.ts";
 
 /** The parts of a session that a `MirrorRouter` uses. */
 export interface MirrorOptions {
@@ -17,6 +18,8 @@ export interface MirrorOptions {
   readonly welcome: IWelcome;
   readonly home: Pick<RequestRouter, "submit" | "flush">;
   readonly root: string;
+  /** The home's last change that any session of the door may know of. */
+  readonly door: { seen: number };
   /** Whether the door's node has a young mirror of all that the home stores below the root. */
   readonly isMirrored: () => boolean;
   /** Opens a stream without a session to the door's node. */
@@ -30,8 +33,8 @@ interface Errand {
   readonly settle: Settle;
 }
 
-/** How long a read waits for the mirror to reach the session's position. */
-const waitMs = 3_000;
+/** How long a read waits for the mirror to reach the session's position: until that is old. */
+const waitMs = silentMs;
 /** How long a session stays away from a mirror that has failed it. */
 const restMs = 10_000;
 const unfit = new Set(["STALE", "MOVED", "CAUSALITY_LOST", "NOT_LEADER", "REGION_UNAVAILABLE"]);
@@ -42,9 +45,12 @@ const unfit = new Set(["STALE", "MOVED", "CAUSALITY_LOST", "NOT_LEADER", "REGION
  *
  * Suppose the client watches /a, and its write to /b gets index 9 at the home. The response waits
  * until the mirror has reached 9, so the event for a change of /a at 8 arrives first. Without
- * watches the response leaves at once, and the client's next read waits for 9 instead.
+ * watches the response leaves at once, and the client's next read waits for 9 instead. So does the
+ * next read of every other client of the door, as at one server of ZooKeeper.
  */
 export class MirrorRouter {
+  /** Whether the session has created an ephemeral node. */
+  mayOwn = false;
   readonly #options: MirrorOptions;
   #stream: ClusterStream | undefined;
   #waiting: Errand[] = [];
@@ -113,7 +119,9 @@ export class MirrorRouter {
       return true;
     }
     this.#atMirror.add(errand);
-    stream.submit(this.#read(request), (response) => this.#fromMirror(errand, response));
+    const seen = Math.max(this.#seen, this.#options.door.seen);
+    const wait = seen > this.#reached && { after: this.#after(seen), deadlineMs: waitMs };
+    stream.submit({ ...request, ...wait }, (response) => this.#fromMirror(errand, response, seen));
     return true;
   }
 
@@ -124,23 +132,22 @@ export class MirrorRouter {
     return (this.#stream = this.#options.connect(opening));
   }
 
-  #read(request: Encodable<IRequest>): Encodable<IRequest> {
-    if (this.#seen <= this.#reached) return request;
-    return { ...request, after: this.#after(this.#seen), deadlineMs: waitMs };
-  }
-
   #after(index: number): Encodable<IRequest>["after"] {
     const { cluster, incarnation } = this.#options.welcome;
     return [{ cluster, incarnation, index }];
   }
 
   #sendHome({ request, settle }: Errand): void {
-    // The mirror may follow a member that is ahead of the session's.
-    const isBehind = this.#reached > 0 && mayBeStale(request);
-    const sent = isBehind ? { ...request, after: this.#after(this.#reached) } : request;
+    // The mirror, or another session's member, may be ahead of this session's member.
+    const { door } = this.#options;
+    const known = Math.max(this.#reached, door.seen);
+    const sent =
+      known > 0 && mayBeStale(request) ? { ...request, after: this.#after(known) } : request;
+    this.mayOwn ||= owns(request);
     this.#atHome += 1;
     this.#options.home.submit(sent, (response) => {
       this.#seen = Math.max(this.#seen, response.changedIndex || response.index);
+      door.seen = Math.max(door.seen, this.#seen);
       const deliver = (): void => {
         if (response.children?.more !== true) this.#atHome -= 1;
         settle(response);
@@ -166,11 +173,11 @@ export class MirrorRouter {
     this.#stream?.flush();
   }
 
-  #fromMirror(errand: Errand, response: IResponse): void {
+  #fromMirror(errand: Errand, response: IResponse, awaited: number): void {
     if (isUnfit(response)) return this.#leave();
     const { request, settle } = errand;
     const cursor = this.#cursorOf(response);
-    if (cursor > 0) this.#reached = Math.max(this.#reached, this.#seen, cursor);
+    if (cursor > 0) this.#reached = Math.max(this.#reached, awaited, cursor);
     if ((request.thenWatch ?? request.watch) && !response.error) this.#watchesAt = "mirror";
     this.#hasParts = response.children?.more === true;
     if (!this.#hasParts) this.#atMirror.delete(errand);

@@ -1,4 +1,4 @@
-import { planRead, type ServingNode, silentMs } from "@meridian/serving";
+import { type ClusterView, planRead, silentMs } from "@meridian/serving";
 import { Consistency } from "@meridian/wire";
 import { zoneRoots } from "../etcd/moved/foreign-zones.ts";
 
@@ -7,9 +7,9 @@ import { zoneRoots } from "../etcd/moved/foreign-zones.ts";
  * cluster owns all zones there, the node mirrors them all, and it has had news lately.
  */
 export function mirrorTest(
-  node: Pick<ServingNode, "place" | "tree" | "ageMs">,
+  node: Pick<ClusterView, "place" | "tree" | "ageMs" | "lacking">,
   root: string,
-): (home: string) => boolean {
+): (home: string, ageMaxMs?: number) => boolean {
   let zones: unknown;
   let owner: string | undefined;
   const soleOwner = (): string | undefined => {
@@ -23,9 +23,10 @@ export function mirrorTest(
     });
     return isWhole && cluster !== place.cluster ? cluster : undefined;
   };
-  return (home) => {
-    if (node.tree.cluster === "") return false;
+  return (home, ageMaxMs = silentMs) => {
+    // Until an upgrade is finalized, the log cannot record the home's `Numbering`.
+    if (node.tree.cluster === "" || node.lacking.has("handovers")) return false;
     if (zones !== node.tree.zonesInForce) [zones, owner] = [node.tree.zonesInForce, soleOwner()];
-    return owner === home && node.ageMs(home) < silentMs;
+    return owner === home && node.ageMs(home) <= ageMaxMs;
   };
 }

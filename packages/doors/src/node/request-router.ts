@@ -314,7 +314,7 @@ function pathsOf(request: Encodable<IRequest>): readonly string[] {
 }
 
 /** Whether a request creates an ephemeral node. */
-function owns({ create, multi }: Encodable<IRequest>): boolean {
+export function owns({ create, multi }: Encodable<IRequest>): boolean {
   return (multi?.operations ?? [{ create }]).some((part) => {
     const mode = part.create?.mode;
     return mode === CreateMode.EPHEMERAL || mode === CreateMode.EPHEMERAL_SEQUENTIAL;

@@ -71,7 +71,11 @@ export class SessionLink {
 
   /** The zxid jumps of the session's home cluster. All responses carry that cluster's indexes. */
   get jumps(): Jumps {
-    return this.#stream.jumps;
+    const { jumps, welcome } = this.#stream;
+    if (this.#mirror === undefined) return jumps;
+    // The mirror may be ahead of the session's member.
+    const known = this.#ways.clusters.numberingOf(this.#home, welcome?.incarnation ?? 0)?.jumps;
+    return known !== undefined && known.length > jumps.length ? known : jumps;
   }
 
   /** The index of the home cluster's entry that ended the session; 0 if it is not known. */
@@ -191,6 +195,7 @@ export class SessionLink {
         welcome,
         home: router,
         root: clusters.root,
+        door: clusters.seenIn(welcome),
         isMirrored: () => clusters.isMirrored(this.#home),
         connect: (opening) => {
           branches.onMirror();
@@ -253,6 +258,12 @@ export class SessionLink {
   }
 
   #onHomeLost(reason: IError | undefined): void {
+    const { welcome, endIndex } = this.#stream;
+    // The end of the session has deleted its ephemeral nodes.
+    if (welcome && this.#mirror && (this.#mirror.mayOwn || this.#hello.create !== true)) {
+      const door = this.#ways.clusters.seenIn(welcome);
+      door.seen = Math.max(door.seen, endIndex);
+    }
     // A cluster that no longer owns the root may never recover.
     const isLeft = this.#open === undefined && this.#home !== this.#ways.clusters.home;
     if (isLeft && this.#isGivenUp(reason)) return this.#expire(this.#home);

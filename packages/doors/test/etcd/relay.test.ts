@@ -3,6 +3,7 @@ import net from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { ForwardingService } from "../../src/etcd/forwarding/forwarding-service.ts";
 import { Relay } from "../../src/etcd/relay/relay.ts";
+import { identifierOf } from "../../src/etcd/store/identifier.ts";
 import { type Exchange, RawClient } from "./support/client.ts";
 import { openFarDoor } from "./support/far-door.ts";
 import { openDoors } from "./support/live-door.ts";
@@ -95,6 +96,16 @@ describe.each(ways)("%s", (_, Way) => {
       text: "etcdserver: permission denied",
     });
   });
+});
+
+test("every answer of a door that forwards names the door as its member", async () => {
+  const client = (await relayed(ForwardingService)).connect();
+  const watch = client.exchange("Watch/Watch");
+  watch.send({ create_request: { key: base64("/k") } });
+  await expect.poll(() => watch.messages.length, soon).toBe(1);
+  const header = { member_id: String(identifierOf("eu-1")) };
+  const answers = [await client.call("Maintenance/Status", {}), { message: watch.messages[0] }];
+  expect(answers).toMatchObject([{ message: { header } }, { message: { header } }]);
 });
 
 describe.each(ways)("%s, under faults", (_, Way) => {

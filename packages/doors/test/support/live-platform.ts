@@ -165,6 +165,8 @@ function viewOf(
     has: (path) => member.tree.stat(path) !== undefined,
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     isMirrored: mirrorTest(member, root),
+    numberingOf: (origin, incarnation) =>
+      member.tree.authorities.numberings.of(origin, incarnation),
     others: member.others,
     lineTo(address) {
       const channel = scene.network.openChannel(member.place.node, address);

@@ -5,6 +5,7 @@ import { errorCode } from "../../src/zookeeper/protocol/error-code.ts";
 import { addWatchRequest, pathOnly } from "../../src/zookeeper/protocol/record.ts";
 import { eventually, livePlatform } from "../support/live-platform.ts";
 import { PlainClient } from "../support/plain-client.ts";
+import { raiseRevisions } from "../support/raised-revisions.ts";
 
 const root = "/global/zk";
 const ephemeral = 1;
@@ -38,6 +39,16 @@ test("reads and watches stay in the region, and show the client's own writes", a
   }
   expect([await client.children("/"), client.events]).toEqual([["a", "zookeeper"], ["3 /a"]]);
   expect(readsAtHome()).toBe(0);
+});
+
+test("clients of one door read each other's writes, as at one server", async () => {
+  const { door, client, delay } = await started();
+  const other = await PlainClient.at(door);
+  delay(20);
+  for (let round = 0; round < 10; round += 1) {
+    await client.create(`/n${round}`);
+    expect(await other.children("/")).toContain(`n${round}`);
+  }
 });
 
 test("an event precedes every response that reveals its change", async () => {
@@ -102,4 +113,46 @@ test("writes outlive the session's member, each once and on the same connection"
   await global.stop(serving?.place.node ?? "");
   expect(new Set(await Promise.all([...created, client.create("/last")]))).toEqual(new Set([0]));
   expect(client.events).toEqual([...paths, "/last"].map((path) => `1 ${path}`));
+});
+
+test("a zxid from the mirror includes a jump of which the home has not told yet", async () => {
+  const { platform, client, rival } = await started(3);
+  const global = platform.group("global");
+  await client.create("/a");
+  await client.get("/a");
+  const { sessions } = global.members.find((it) =>
+    [...it.sessions.streams()].some(({ region }) => region === "us"),
+  )!;
+  for (const stream of sessions.streams())
+    if (stream.region === "us") stream.tellJumps = () => undefined;
+  await raiseRevisions(global.leader!, 2 ** 32);
+  await rival.set("/a", "after");
+  await eventually(async () => (await client.get("/a")) === "after");
+  expect(client.zxid).toBeGreaterThanOrEqual(rival.zxid);
+});
+
+test("a thousand watches set none at the home", async () => {
+  const { platform, door, rival, readsAtHome } = await started();
+  const paths = Array.from({ length: 10 }, (_, at) => `/n${at}`);
+  await Promise.all(paths.map((path) => rival.create(path)));
+  const clients: PlainClient[] = [];
+  while (clients.length < 100) clients.push(await PlainClient.at(door, 40_000));
+  await Promise.all(clients.flatMap((client) => paths.map((path) => client.get(path, true))));
+  const streams = [...platform.group("global").members[0]!.sessions.streams()];
+  expect([readsAtHome(), streams.filter(({ watchCount }) => watchCount > 0)]).toEqual([0, []]);
+  await Promise.all(paths.map((path) => rival.set(path, "1")));
+  await eventually(() => clients.every(({ events }) => events.length === paths.length));
+});
+
+test("a session leaves a member that turns silent, on the same connection", async () => {
+  const { platform, client } = await started(3, 30_000);
+  await client.create("/a");
+  await client.get("/a", true);
+  const serving = platform.group("global").members.filter((it) => {
+    return [...it.sessions.streams()].some(({ region }) => region === "us");
+  });
+  const names = serving.map(({ place }) => place.node);
+  // Unlike a cut, this resets no connection.
+  platform.scene.link(platform.group("us").names, names, { delayMs: 600_000 });
+  expect([await client.set("/a", "1"), client.isConnected]).toEqual([0, true]);
 });

@@ -13,6 +13,7 @@ import {
   hasLongPath,
   Holding,
   type Lacking,
+  type Numbering,
   parseZones,
   type Position,
   type ZoneSelection,
@@ -144,6 +145,8 @@ export class Puller {
    */
   #seen: ReadonlyMap<string, Position> = new Map();
   #isMerging = false;
+  /** The origin's numbering, until it is proposed. */
+  #numbering: Numbering | undefined;
   /** The origin's latest report of what it has persisted. */
   #report: IBookmark | undefined;
   /** Log index at which the full resync (see `replaces`) ends, once it is proposed. */
@@ -194,6 +197,10 @@ export class Puller {
           this.#onBookmark(index, asOfMs);
         };
         this.#arrive({ bytes: 0, take });
+      },
+      onNumbering: (numbering) => {
+        this.#numbering = numbering;
+        this.#proposeNumbering();
       },
       // This region's clients are waiting for the position that the origin reports.
       onHeard: (bookmark) => {
@@ -254,9 +261,9 @@ export class Puller {
     let last: Proposed | undefined;
     let counted = incarnation === this.#proposed.incarnation || this.#unapplied.length > 0;
     while ((this.#unapplied[0]?.logIndex ?? Infinity) <= appliedIndex) {
-      last = this.#unapplied.shift();
-      costBytes += last?.costBytes ?? 0;
-      counted &&= (last?.to ?? 0) <= index;
+      last = this.#unapplied.shift() as Proposed;
+      costBytes += last.costBytes;
+      counted &&= last.to <= index;
     }
     this.#pauseAfter(last);
     this.#follower.credit(costBytes);
@@ -265,6 +272,17 @@ export class Puller {
     else this.#broken = true;
     if (this.#broken) this.#follower.restart("the replication cursor does not match the stream");
     else if (this.#options.replica.tree.ranges.lacks.all.length > 0) this.#askRanges();
+    if (this.#numbering !== undefined) this.#proposeNumbering();
+  }
+
+  /** If the proposal fails, the stream begins again, and so brings the numbering again. */
+  #proposeNumbering(): void {
+    const numbering = this.#numbering;
+    const { replica, lacking } = this.#options;
+    if (numbering === undefined || lacking().has("handovers")) return;
+    this.#numbering = undefined;
+    if (!replica.tree.authorities.numberings.includes(numbering))
+      this.#propose({ numbering }, 0, 0);
   }
 
   /** Asks for the ranges that the tree lacks. A snapshot brings them too. */

@@ -41,7 +41,9 @@ export function platformOf(
       !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     has: (path) => member.tree.stat(path) !== undefined,
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
-    others: { call },
+    numberingOf: (origin, incarnation) =>
+      member.tree.authorities.numberings.of(origin, incarnation),
+    others: { call, membersOf: (cluster) => member.others.membersOf(cluster) },
   };
 }
 

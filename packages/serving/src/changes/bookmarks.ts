@@ -1,4 +1,4 @@
-import type { Lack, Position } from "@meridian/tree";
+import type { Lack, Numbering, Position } from "@meridian/tree";
 import type { Encodable, IBookmark, IOpenChanges } from "@meridian/wire";
 import { type RecentChanges, recentChanges } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
@@ -27,6 +27,8 @@ export class Bookmarks {
   #seenToldAtMs = -Infinity;
   /** The index after which an edge has yet to hear of lacking ranges. */
   #lacksToldAt = 0;
+  /** The size of the numbering that a cluster was last sent. */
+  #numberingTold = 0;
 
   constructor(member: ServingNode, clock: Clock) {
     this.#member = member;
@@ -44,6 +46,17 @@ export class Bookmarks {
   echo(sentAtMs: number): void {
     this.#echoMs = sentAtMs;
     this.#echoedAtMs = this.#clock.nowMs();
+  }
+
+  /** The numbering, if the consumer is a cluster that has yet to hear of it. */
+  newNumbering(): Numbering | undefined {
+    if (!this.#open.ownOnly || !this.#open.unpacks) return undefined;
+    const { jumps, hasHashedLeases } = this.#member.tree;
+    const size = 2 * jumps.length + Number(hasHashedLeases);
+    if (size === this.#numberingTold) return undefined;
+    const { place, incarnation } = this.#member;
+    this.#numberingTold = size;
+    return { origin: place.cluster, incarnation, jumps, hasHashedLeases };
   }
 
   /** The least that a bookmark says: a position, and the table that a cluster needs to pass it. */

@@ -221,6 +221,8 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const access = this.#access;
     if (this.#open === undefined || access === undefined) return this.#awaitOpen();
     if (!this.#isPermitted(access) || !this.#goesOn(this.#open)) return;
+    const numbering = this.#bookmarks.newNumbering();
+    if (numbering !== undefined) this.#stream.send({ numbering });
     const sent = !this.#isScheduled && this.#sendNext(access, bookmark);
     if (this.#ended) return;
     this.#feed.block(this, this.#roomBytes <= 0);

@@ -1,5 +1,5 @@
 import { type FrameHandler, type FrameStream, unpack } from "@meridian/transport";
-import type { Position, ZoneSelection } from "@meridian/tree";
+import type { Numbering, Position, ZoneSelection } from "@meridian/tree";
 import {
   ChangeFrame,
   type Encodable,
@@ -105,6 +105,8 @@ export interface FollowOptions {
   readonly onRange?: (part: IRangePart, at: number, costBytes: number) => void;
   /** Receives the ranges that the producer lacks, ahead of the changes that come with them. */
   readonly onLacks?: (lacks: readonly ILack[]) => void;
+  /** Receives the producer's numbering, ahead of the changes that depend on it. */
+  readonly onNumbering?: (numbering: Numbering) => void;
   /** Receives each bookmark on arrival, ahead of the changes queued before it. */
   readonly onHeard?: (bookmark: IBookmark) => void;
   /** Returns false while the owner is busy with earlier changes. Call `resume` once it is ready. */
@@ -126,6 +128,8 @@ const creditBytesMin = windowBytes / 16;
  */
 const handedBytesMax = 16 * 1024;
 const askPeriodMs = 2_000;
+/** Silence after which `better` may name another producer. */
+const quietMs = 1_000;
 /** How long a producer may be silent before another is tried. It spans several missed bookmarks. */
 const silenceMaxMs = 4_000;
 /**
@@ -249,7 +253,8 @@ export class ChangeFollower {
 
   #better(): OpenFollow | undefined {
     const { better, clock } = this.#options;
-    const found = this.#producer && better?.(this.#producer, this.#leader);
+    const leader = clock.nowMs() - this.#heardAtMs > quietMs ? undefined : this.#leader;
+    const found = this.#producer && better?.(this.#producer, leader);
     const failedAtMs = (found && this.#failedAtMs.get(found)) ?? -Infinity;
     return clock.nowMs() - failedAtMs < shunnedMs ? undefined : found;
   }
@@ -329,6 +334,7 @@ export class ChangeFollower {
     const { clock, onHeard } = this.#options;
     this.#heardAtMs = clock.nowMs();
     if (frame.opened !== undefined) this.#onOpened(frame.opened);
+    if (frame.numbering !== undefined) this.#options.onNumbering?.(frame.numbering);
     this.#measure(frame.bookmark);
     this.#noteContact(frame);
     if (frame.bookmark !== undefined) onHeard?.(frame.bookmark);

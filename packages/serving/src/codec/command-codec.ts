@@ -164,6 +164,8 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
       return { govern: operation };
     case "raise-revisions":
       return { raiseRevisions: operation };
+    case "numbering":
+      return { numbering: operation.numbering };
     case "reap":
       return { reap: operation };
     case "bootstrap":
@@ -243,7 +245,8 @@ function refusalOf({ message, code }: IRefuseGrowth): Operation {
 
 function decodeClusterOperation(message: ICommand): Operation | undefined {
   const { bootstrap, applyRemote, seedRemote, reap, provisional, settle, forget } = message;
-  const { provisionalMulti, grow, govern, raiseRevisions } = message;
+  const { provisionalMulti, grow, govern, raiseRevisions, numbering } = message;
+  if (numbering !== undefined) return { kind: "numbering", numbering };
   if (raiseRevisions !== undefined) return { kind: "raise-revisions", ...raiseRevisions };
   if (govern !== undefined) {
     const { root, record, isNewEpoch } = govern;

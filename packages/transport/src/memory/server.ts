@@ -71,7 +71,7 @@ export class MemoryServer {
   }
 
   #open(end: ConnectionEnd, opening: Opening, from: string): boolean {
-    const { coordination, changes, peers } = this.#services;
+    const { coordination, changes, peers, relay } = this.#services;
     const { path, deadlineMs, consumed } = opening;
     const call = this.#calls.get(path);
     const caller = new MemoryCaller(from, end, this.#clock, deadlineMs);
@@ -80,6 +80,8 @@ export class MemoryServer {
       stream(end, CoordinationService.session, coordination.session, caller);
     } else if (path === ChangesService.follow.path && changes !== undefined) {
       stream(end, ChangesService.follow, changes.follow, caller);
+    } else if (path === PeerService.relay.path && relay !== undefined) {
+      stream(end, PeerService.relay, relay, caller);
     } else if (path === PeerService.pulse.path && peers !== undefined) {
       this.#hear(end, this.#pulses);
     } else if (path === PeerService.connect.path && peers !== undefined) {

@@ -4,6 +4,7 @@ import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import type { BackendPosition, Decided } from "./decided.ts";
 import { type Gap, gapIn } from "./gaps.ts";
 import { type Jumps, jumpsAbove } from "./jumps.ts";
+import { Numberings } from "./numbering.ts";
 
 /** The replicated state of a root that has backends. */
 export interface RootAuthority extends BackendPosition {
@@ -20,6 +21,8 @@ export class Authorities {
   jumps: Jumps = [];
   /** The gaps in the imports from backends. A new gap replaces the list. */
   gaps: readonly Gap[] = [];
+  /** How the mirrored clusters number their changes. */
+  readonly numberings: Numberings = new Numberings();
   readonly #roots = new Map<string, RootAuthority>();
 
   get all(): readonly RootAuthority[] {
@@ -66,9 +69,9 @@ export class Authorities {
     this.jumps = jumpsAbove(this.jumps, index, revision);
   }
 
-  /** Sum of the hashes of all roots and jumps, for the digest of a replica. */
+  /** Sum of the hashes of all roots, jumps and numberings, for the digest of a replica. */
   hash(): Hash {
-    const sum: Hash = { low: 0, high: 0 };
+    const sum = this.numberings.hash();
     for (const { root, record, number, revision } of this.#roots.values()) {
       const hash = newHash();
       hashText(hash, root);

@@ -1,4 +1,9 @@
-import type { Session } from "./session-table.ts";
+/** The parts of a session that tell its kind. */
+interface Session {
+  readonly id: number;
+  readonly secret: Uint8Array;
+  readonly timeoutMs: number;
+}
 
 /**
  * Secret prefixes that mark the sessions of etcd and ZooKeeper clients. Such clients connect to
@@ -28,6 +33,12 @@ export function isGuest({ secret }: Pick<Session, "secret">): boolean {
 /** Whether a session is an etcd lease. Its secret is derived from its ID and its timeout. */
 export function isLease({ secret }: Pick<Session, "secret">): boolean {
   return markOf(secret) === guestMarks.etcd;
+}
+
+/** Whether a session is a lease whose own ID, in its secret, is too large for a session. */
+export function hasHashedId({ id, secret }: Pick<Session, "id" | "secret">): boolean {
+  if (secret.byteLength !== 16 || !isLease({ secret })) return false;
+  return new DataView(secret.buffer, secret.byteOffset).getBigInt64(4) !== BigInt(id);
 }
 
 /** Whether a session was opened by a plain call. Its secret is derived from its opener's name. */

@@ -9,6 +9,7 @@ import {
   subtractHash,
 } from "../nodes/hash.ts";
 import type { Result } from "../result.ts";
+import { hasHashedId } from "./guests.ts";
 
 /** A cached response that the client may still request by retrying. */
 export interface RememberedAnswer {
@@ -91,6 +92,8 @@ type FindEphemerals = (session: number) => ReadonlySet<string>;
  * A cluster's sessions, with the cached responses that each client may still request by retrying.
  */
 export class SessionTable {
+  /** Whether a session has satisfied `hasHashedId` since the table was loaded. Not replicated. */
+  hasHashedLeases = false;
   readonly #sessions = new Map<number, Entry>();
   /** Ended sessions that still have ephemeral nodes, in the order in which they ended. */
   readonly #ending = new Set<number>();
@@ -268,6 +271,7 @@ export class SessionTable {
 
   #add(entry: Entry): void {
     this.#sessions.set(entry.id, entry);
+    this.hasHashedLeases ||= hasHashedId(entry);
     this.#answerBytes += entry.bytes;
     addHash(this.#sum, entry.hash());
   }

@@ -98,6 +98,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
     state.completeAfter.set(cluster, index);
   for (const authority of header.authorities ?? []) state.authorities.restore(authority);
   state.authorities.jumps = header.jumps ?? [];
+  state.authorities.numberings.all = header.numberings ?? [];
   state.formerHomes.all = header.formerHomes ?? [];
   state.lacks.set(header.lacks ?? []);
 }

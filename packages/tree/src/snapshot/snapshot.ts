@@ -13,6 +13,7 @@ import type { FormerHome } from "../requests/former-homes.ts";
 import type { RememberedRequest } from "../requests/request-table.ts";
 import type { SessionRecord } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
+import type { Numbering } from "../authority/numbering.ts";
 
 /** State that belongs to no single node. */
 export interface HeaderRecord {
@@ -31,6 +32,8 @@ export interface HeaderRecord {
   readonly authorities?: readonly RootAuthority[];
   /** See `Authorities.jumps`. Empty if absent. */
   readonly jumps?: Jumps;
+  /** See `Numberings`. Empty if absent. */
+  readonly numberings?: readonly Numbering[];
   /** See `FormerHomes`. Empty if absent. */
   readonly formerHomes?: readonly FormerHome[];
   /** See `Lacks`. Empty if absent. */
@@ -141,6 +144,9 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
       ...(state.completeAfter.size > 0 && { completeAfter: new Map(state.completeAfter) }),
       ...(authorities.length > 0 && { authorities }),
       ...(jumps.length > 0 && { jumps }),
+      ...(state.authorities.numberings.all.length > 0 && {
+        numberings: state.authorities.numberings.all,
+      }),
       ...(state.formerHomes.all.length > 0 && { formerHomes: state.formerHomes.all }),
       ...(state.lacks.all.length > 0 && { lacks: state.lacks.all }),
     },

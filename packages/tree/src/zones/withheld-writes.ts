@@ -31,6 +31,7 @@ export function writtenPaths(operation: Operation): readonly string[] {
     case "refuse":
     case "govern":
     case "raise-revisions":
+    case "numbering":
     case "reap":
     case "bootstrap":
     case "apply-remote":

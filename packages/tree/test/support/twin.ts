@@ -99,6 +99,7 @@ export class Twin {
       case "refuse":
       case "govern":
       case "raise-revisions":
+      case "numbering":
       case "reap":
       case "bootstrap":
       case "apply-remote":

@@ -6,7 +6,14 @@ import type { Writer } from "../writer.ts";
 import { EMPTY, codec, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
 import { readUint64 } from "../integers.ts";
-import { readPosition, type IPosition, writePosition } from "./common.ts";
+import {
+  readNumbering,
+  readPosition,
+  type INumbering,
+  type IPosition,
+  writeNumbering,
+  writePosition,
+} from "./common.ts";
 import {
   readLack,
   readLoss,
@@ -415,6 +422,8 @@ export interface IChangeFrame {
   readonly inventory: IInventory | undefined;
   /** A requested part of a range, as it is at the bookmark's position. */
   readonly range: IRangePart | undefined;
+  /** For a cluster: the producer's numbering, ahead of the changes that depend on it. */
+  readonly numbering: INumbering | undefined;
 }
 /** Codec of ChangeFrame. */
 export const ChangeFrame: Codec<IChangeFrame> = codec(
@@ -467,6 +476,11 @@ export function writeChangeFrame(m: Encodable<IChangeFrame>, w: Writer): void {
     writeRangePart(m.range, w);
     w.end(start);
   }
+  if (m.numbering !== undefined) {
+    const start = w.begin(82);
+    writeNumbering(m.numbering, w);
+    w.end(start);
+  }
 }
 
 export function readChangeFrame(r: Reader): IChangeFrame {
@@ -479,6 +493,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
   const tracesValue: ITracedChange[] = [];
   let inventoryValue: IInventory | undefined;
   let rangeValue: IRangePart | undefined;
+  let numberingValue: INumbering | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -509,6 +524,9 @@ export function readChangeFrame(r: Reader): IChangeFrame {
       case 74:
         rangeValue = readNested(r, readRangePart);
         break;
+      case 82:
+        numberingValue = readNested(r, readNumbering);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -523,6 +541,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
     traces: tracesValue,
     inventory: inventoryValue,
     range: rangeValue,
+    numbering: numberingValue,
   };
 }
 

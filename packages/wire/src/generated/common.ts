@@ -461,6 +461,70 @@ export function readJump(r: Reader): IJump {
   return { index: indexValue, offset: offsetValue };
 }
 
+/** What a door needs to report a cluster's revisions, zxids and lease ids from a mirror. */
+export interface INumbering {
+  /** The mirrored cluster. */
+  readonly origin: string;
+  /** Its incarnation. */
+  readonly incarnation: number;
+  /** Its jumps, in ascending order of index. */
+  readonly jumps: readonly IJump[];
+  /** Whether it has had an etcd lease whose id differs from that of its session. */
+  readonly hasHashedLeases: boolean;
+}
+/** Codec of Numbering. */
+export const Numbering: Codec<INumbering> = codec("Numbering", writeNumbering, readNumbering);
+
+export function writeNumbering(m: Encodable<INumbering>, w: Writer): void {
+  if (m.origin !== undefined && m.origin !== "") {
+    w.string(10, m.origin);
+  }
+  if (m.incarnation !== undefined && m.incarnation !== 0) {
+    w.uint64(16, m.incarnation);
+  }
+  if (m.jumps !== undefined)
+    for (const item of m.jumps) {
+      const start = w.begin(26);
+      writeJump(item, w);
+      w.end(start);
+    }
+  if (m.hasHashedLeases !== undefined && m.hasHashedLeases !== false) {
+    w.bool(32, m.hasHashedLeases);
+  }
+}
+
+export function readNumbering(r: Reader): INumbering {
+  let originValue = "";
+  let incarnationValue = 0;
+  const jumpsValue: IJump[] = [];
+  let hasHashedLeasesValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        originValue = readString(r);
+        break;
+      case 16:
+        incarnationValue = readUint64(r);
+        break;
+      case 26:
+        jumpsValue.push(readNested(r, readJump));
+        break;
+      case 32:
+        hasHashedLeasesValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    origin: originValue,
+    incarnation: incarnationValue,
+    jumps: jumpsValue,
+    hasHashedLeases: hasHashedLeasesValue,
+  };
+}
+
 /** One component of a version vector. */
 export interface IVectorEntry {
   /** Name of the region. */

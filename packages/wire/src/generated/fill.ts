@@ -7,6 +7,7 @@ import type {
   IClientFrame,
   IServerFrame,
   IResponse,
+  IRelayFrame,
   IHello,
   IRequest,
   IVisitor,
@@ -30,6 +31,9 @@ import type {
   IReadResults,
   IBranches,
   IPlatformResult,
+  IRelayOpening,
+  IRelayedRequest,
+  IRelayedResponse,
   IWatch,
   ICreate,
   ISetData,
@@ -70,6 +74,7 @@ import type {
   IReadResult,
   IZoneMove,
   IRegionChange,
+  IRelayedCaller,
   IMultiOperation,
   IKeptSession,
   IReadPart,
@@ -150,6 +155,25 @@ export function fillResponse(m: Encodable<IResponse>): IResponse {
     reads: m.reads && fillReadResults(m.reads),
     branches: m.branches && fillBranches(m.branches),
     platform: m.platform && fillPlatformResult(m.platform),
+  };
+}
+
+/**
+ * Gives omitted fields their defaults, as encoding and decoding would.
+ * Bytes are not copied.
+ * @throws {WireError} BAD_INTEGER if a number does not fit its field.
+ */
+export function fillRelayFrame(m: Encodable<IRelayFrame>): IRelayFrame {
+  return {
+    opening: m.opening && fillRelayOpening(m.opening),
+    data: m.data?.length ? m.data : EMPTY,
+    takenBytes: m.takenBytes === undefined ? 0 : integerWithin(m.takenBytes, 0, 0xffff_ffff),
+    requests: m.requests?.map(fillRelayedRequest) ?? [],
+    responses: m.responses?.map(fillRelayedResponse) ?? [],
+    takesCalls: m.takesCalls ?? false,
+    isLeaving: m.isLeaving ?? false,
+    revision: m.revision === undefined ? 0 : integerWithin(m.revision, 0, Infinity),
+    term: m.term === undefined ? 0 : integerWithin(m.term, 0, Infinity),
   };
 }
 
@@ -371,6 +395,48 @@ function fillPlatformResult(m: Encodable<IPlatformResult>): IPlatformResult {
     failure: m.failure && fillError(m.failure),
     move: m.move && fillZoneMove(m.move),
     region: m.region && fillRegionChange(m.region),
+  };
+}
+
+function fillRelayOpening(m: Encodable<IRelayOpening>): IRelayOpening {
+  return {
+    root: m.root ?? "",
+    progressMs: m.progressMs === undefined ? 0 : integerWithin(m.progressMs, 0, 0xffff_ffff),
+    node: m.node ?? "",
+    region: m.region ?? "",
+    url: m.url ?? "",
+    isHttp2: m.isHttp2 ?? false,
+    address: m.address ?? "",
+    certified: m.certified ?? "",
+    identities: m.identities?.slice() ?? [],
+    departed: m.departed?.slice() ?? [],
+    hasCalls: m.hasCalls ?? false,
+  };
+}
+
+function fillRelayedRequest(m: Encodable<IRelayedRequest>): IRelayedRequest {
+  return {
+    call: m.call === undefined ? 0 : integerWithin(m.call, 0, Infinity),
+    caller: m.caller && fillRelayedCaller(m.caller),
+    message: m.message?.length ? m.message : EMPTY,
+    hasMessage: m.hasMessage ?? false,
+    isEnd: m.isEnd ?? false,
+    isCancelled: m.isCancelled ?? false,
+    takenBytes: m.takenBytes === undefined ? 0 : integerWithin(m.takenBytes, 0, 0xffff_ffff),
+  };
+}
+
+function fillRelayedResponse(m: Encodable<IRelayedResponse>): IRelayedResponse {
+  return {
+    call: m.call === undefined ? 0 : integerWithin(m.call, 0, Infinity),
+    message: m.message?.length ? m.message : EMPTY,
+    hasMessage: m.hasMessage ?? false,
+    more: m.more ?? false,
+    watches: m.watches?.map((item) => integerWithin(item, 0, Infinity)) ?? [],
+    isEnd: m.isEnd ?? false,
+    code: m.code === undefined ? 0 : integerWithin(m.code, 0, 0xffff_ffff),
+    error: m.error ?? "",
+    isUndone: m.isUndone ?? false,
   };
 }
 
@@ -677,6 +743,19 @@ function fillRegionChange(m: Encodable<IRegionChange>): IRegionChange {
     obstacles: m.obstacles?.slice() ?? [],
     silent: m.silent?.slice() ?? [],
     regions: m.regions?.slice() ?? [],
+  };
+}
+
+function fillRelayedCaller(m: Encodable<IRelayedCaller>): IRelayedCaller {
+  return {
+    path: m.path ?? "",
+    address: m.address ?? "",
+    certified: m.certified ?? "",
+    identities: m.identities?.slice() ?? [],
+    token: m.token ?? "",
+    requiresLeader: m.requiresLeader ?? false,
+    traceparent: m.traceparent ?? "",
+    isJson: m.isJson ?? false,
   };
 }
 

@@ -208,6 +208,8 @@ export {
   type IStat,
   Jump,
   type IJump,
+  Numbering,
+  type INumbering,
   VectorEntry,
   type IVectorEntry,
   AccessList,

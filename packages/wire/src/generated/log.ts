@@ -32,16 +32,19 @@ import {
 import {
   readAccessList,
   readJump,
+  readNumbering,
   readPosition,
   readStat,
   readVectorEntry,
   type IAccessList,
   type IJump,
+  type INumbering,
   type IPosition,
   type IStat,
   type IVectorEntry,
   writeAccessList,
   writeJump,
+  writeNumbering,
   writePosition,
   writeStat,
   writeVectorEntry,
@@ -362,6 +365,8 @@ export interface ICommand {
   readonly govern: IRootAuthority | undefined;
   /** Raises the revisions and zxids that doors report. */
   readonly raiseRevisions: IRevisionRaise | undefined;
+  /** Records how a mirrored cluster numbers its later changes. */
+  readonly numbering: INumbering | undefined;
 }
 /** Codec of Command. */
 export const Command: Codec<ICommand> = codec("Command", writeCommand, readCommand);
@@ -520,6 +525,11 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
     writeRevisionRaise(m.raiseRevisions, w);
     w.end(start);
   }
+  if (m.numbering !== undefined) {
+    const start = w.begin(514);
+    writeNumbering(m.numbering, w);
+    w.end(start);
+  }
 }
 
 export function readCommand(r: Reader): ICommand {
@@ -664,6 +674,10 @@ export function readCommand(r: Reader): ICommand {
         operation = readNested(r, readRevisionRaise);
         operationIs = 62;
         break;
+      case 514:
+        operation = readNested(r, readNumbering);
+        operationIs = 64;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -747,6 +761,7 @@ export function readCommand(r: Reader): ICommand {
     grow: operationIs === 44 ? (operation as IGrowth) : undefined,
     govern: operationIs === 61 ? (operation as IRootAuthority) : undefined,
     raiseRevisions: operationIs === 62 ? (operation as IRevisionRaise) : undefined,
+    numbering: operationIs === 64 ? (operation as INumbering) : undefined,
   };
 }
 
@@ -4006,6 +4021,8 @@ export interface ISnapshotHeader {
   readonly formerHomes: readonly IFormerHome[];
   /** The ranges that the cluster has yet to copy. */
   readonly lacks: readonly ILack[];
+  /** How the mirrored clusters number their changes. */
+  readonly numberings: readonly INumbering[];
 }
 /** Codec of SnapshotHeader. */
 export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
@@ -4071,6 +4088,12 @@ export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): v
       writeLack(item, w);
       w.end(start);
     }
+  if (m.numberings !== undefined)
+    for (const item of m.numberings) {
+      const start = w.begin(106);
+      writeNumbering(item, w);
+      w.end(start);
+    }
 }
 
 export function readSnapshotHeader(r: Reader): ISnapshotHeader {
@@ -4086,6 +4109,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   const jumpsValue: IJump[] = [];
   const formerHomesValue: IFormerHome[] = [];
   const lacksValue: ILack[] = [];
+  const numberingsValue: INumbering[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4125,6 +4149,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 98:
         lacksValue.push(readNested(r, readLack));
         break;
+      case 106:
+        numberingsValue.push(readNested(r, readNumbering));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4142,6 +4169,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     jumps: jumpsValue,
     formerHomes: formerHomesValue,
     lacks: lacksValue,
+    numberings: numberingsValue,
   };
 }
 

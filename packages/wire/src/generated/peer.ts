@@ -1096,10 +1096,12 @@ export interface IRelayFrame {
   /** From the member: it is stopping, and the door closes the stream once its calls have ended. */
   readonly isLeaving: boolean;
   /**
-   * From the member: its revision. From the door: the highest such revision, which the member
-   * reaches before it reads the requests.
+   * From the member: its applied index, with jumps. From the door: the highest such number, which
+   * the member reaches before it reads the requests.
    */
   readonly revision: number;
+  /** From the member: its Raft term. */
+  readonly term: number;
 }
 /** Codec of RelayFrame. */
 export const RelayFrame: Codec<IRelayFrame> = codec("RelayFrame", writeRelayFrame, readRelayFrame);
@@ -1137,6 +1139,9 @@ export function writeRelayFrame(m: Encodable<IRelayFrame>, w: Writer): void {
   if (m.revision !== undefined && m.revision !== 0) {
     w.uint64(64, m.revision);
   }
+  if (m.term !== undefined && m.term !== 0) {
+    w.uint64(72, m.term);
+  }
 }
 
 export function readRelayFrame(r: Reader): IRelayFrame {
@@ -1148,6 +1153,7 @@ export function readRelayFrame(r: Reader): IRelayFrame {
   let takesCallsValue = false;
   let isLeavingValue = false;
   let revisionValue = 0;
+  let termValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1175,6 +1181,9 @@ export function readRelayFrame(r: Reader): IRelayFrame {
       case 64:
         revisionValue = readUint64(r);
         break;
+      case 72:
+        termValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1188,6 +1197,7 @@ export function readRelayFrame(r: Reader): IRelayFrame {
     takesCalls: takesCallsValue,
     isLeaving: isLeavingValue,
     revision: revisionValue,
+    term: termValue,
   };
 }
 

@@ -686,6 +686,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             Jump: {
               fields: { index: { type: "uint64", id: 1 }, offset: { type: "uint64", id: 2 } },
             },
+            Numbering: {
+              fields: {
+                origin: { type: "string", id: 1 },
+                incarnation: { type: "uint64", id: 2 },
+                jumps: { rule: "repeated", type: "Jump", id: 3 },
+                hasHashedLeases: { type: "bool", id: 4, protoName: "has_hashed_leases" },
+              },
+            },
             VectorEntry: {
               fields: { region: { type: "string", id: 1 }, counter: { type: "uint64", id: 2 } },
             },
@@ -839,6 +847,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 traces: { rule: "repeated", type: "TracedChange", id: 7 },
                 inventory: { type: "Inventory", id: 8 },
                 range: { type: "RangePart", id: 9 },
+                numbering: { type: "Numbering", id: 10 },
               },
             },
             Inventory: {
@@ -987,6 +996,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "grow",
                     "govern",
                     "raiseRevisions",
+                    "numbering",
                   ],
                 },
               },
@@ -1029,6 +1039,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 grow: { type: "Growth", id: 44 },
                 govern: { type: "RootAuthority", id: 61 },
                 raiseRevisions: { type: "RevisionRaise", id: 62, protoName: "raise_revisions" },
+                numbering: { type: "Numbering", id: 64 },
               },
             },
             PlainCall: {
@@ -1457,6 +1468,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   protoName: "former_homes",
                 },
                 lacks: { rule: "repeated", type: "Lack", id: 12 },
+                numberings: { rule: "repeated", type: "Numbering", id: 13 },
               },
             },
             SnapshotNode: {
@@ -2418,6 +2430,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 takesCalls: { type: "bool", id: 6, protoName: "takes_calls" },
                 isLeaving: { type: "bool", id: 7, protoName: "is_leaving" },
                 revision: { type: "uint64", id: 8 },
+                term: { type: "uint64", id: 9 },
               },
             },
             RelayedRequest: {

@@ -30,8 +30,9 @@ export interface CallSink {
 
 /** What the lines of a door share. */
 export interface LineShare {
-  /** The highest revision that any member has reported. */
+  /** The highest revision and term that any member has reported. */
   revision: number;
+  term: number;
   /** Receives a response for the watches with these ids. */
   onShared(line: CallLine, parts: readonly Buffer[], watches: Iterable<number>): void;
 }
@@ -75,10 +76,11 @@ export class CallLine {
     this.#frames = wire.channel.relay({
       onFrame: (frame) => {
         member.heard();
-        if (isAccepted) return this.#take(frame);
-        if (!frame.takesCalls) return refuse("runs an earlier release: finish the upgrade");
+        if (!isAccepted && !frame.takesCalls)
+          return refuse("runs an earlier release: finish the upgrade");
+        if (!isAccepted) settle();
         isAccepted = true;
-        settle();
+        this.#take(frame);
       },
       onPart: () => member.heard(),
       onClose: (error) => {
@@ -132,7 +134,8 @@ export class CallLine {
     if (requests.length > 0) this.#frames.send({ requests, revision: this.#share.revision });
   }
 
-  #take({ responses, revision, isLeaving }: IRelayFrame): void {
+  #take({ responses, revision, term, isLeaving }: IRelayFrame): void {
+    this.#share.term = Math.max(this.#share.term, term);
     this.#share.revision = Math.max(this.#share.revision, revision);
     for (const response of responses) this.#deliver(response);
     if (!isLeaving) return;

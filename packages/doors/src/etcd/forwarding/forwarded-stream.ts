@@ -2,7 +2,7 @@ import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wi
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import { Encoded, type StreamCall } from "../server/call.ts";
 import type { CallLine } from "./call-line.ts";
-import type { OwnerLines } from "./owner-lines.ts";
+import type { Errand, OwnerLines } from "./owner-lines.ts";
 import type { Resumption, StreamEnds } from "./resumption.ts";
 
 /** Smaller amounts of credit are not worth a message. See `streamWindowBytes`. */
@@ -32,8 +32,8 @@ export class ForwardedStream implements StreamEnds {
     this.#resumption = resumption;
   }
 
-  /** Serves the stream until it ends. */
-  async run(lines: OwnerLines): Promise<void> {
+  /** Serves the stream until it ends, at the mirror for as long as that can. */
+  async run(lines: OwnerLines, mirror: Errand["mirror"]): Promise<void> {
     const [call, resumption] = [this.#call, this.#resumption];
     resumption.attach(this);
     call.listen({
@@ -49,7 +49,7 @@ export class ForwardedStream implements StreamEnds {
       onClose: () => this.#over.abort(),
     });
     const { requiresLeader } = call.caller;
-    const kind = { lane: resumption.lane, isRepeatable: true, isStream: true };
+    const kind = { lane: resumption.lane, isRepeatable: true, isStream: true, mirror };
     try {
       await lines.run({ ...kind, requiresLeader, signal: this.#over.signal }, (line, signal) => {
         return this.#serve(line, signal);
@@ -93,6 +93,7 @@ export class ForwardedStream implements StreamEnds {
     if (requests === undefined) return Promise.reject(refusal("leaderChanged"));
     return new Promise((resolve, reject) => {
       const onEnd = (error: Error | undefined): void => {
+        signal.removeEventListener("abort", cancel);
         if (this.#served === served) this.#served = undefined;
         if (error === undefined) return resolve();
         const isPassing = error instanceof EtcdError && error.code === StatusCode.UNAVAILABLE;
@@ -104,10 +105,8 @@ export class ForwardedStream implements StreamEnds {
       };
       const served = { line, call: line.begin(this.#caller, { onMessage, onEnd }) };
       [this.#served, this.#takenBytes] = [served, 0];
-      signal.addEventListener(
-        "abort",
-        () => (line.cancel(served.call), onEnd(signal.reason as Error)),
-      );
+      const cancel = (): void => (line.cancel(served.call), onEnd(signal.reason as Error));
+      signal.addEventListener("abort", cancel);
       for (const request of requests) this.toMember(request);
       if (this.#hasEnded) line.send({ call: served.call, isEnd: true });
     });

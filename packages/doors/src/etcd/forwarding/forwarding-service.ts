@@ -1,7 +1,8 @@
-import { setMaxListeners } from "node:events";
 import { largeMessageBytes } from "@meridian/transport";
 import type { Encodable, IRelayedCaller } from "@meridian/wire";
 import { isRead } from "../calls/meaning.ts";
+import type { MirrorMember } from "../mirror/mirror-member.ts";
+import { isForMirror } from "../mirror/mirror-reads.ts";
 import { encode } from "../protocol/encode.ts";
 import type { RangeRequest } from "../protocol/messages.ts";
 import { loadMethods, type Method } from "../protocol/protocol.ts";
@@ -11,13 +12,18 @@ import { type Caller, Encoded, type StreamHandler, type UnaryHandler } from "../
 import type { Page, PageAnswer } from "../server/gateway.ts";
 import { type Connection, Protocols } from "../server/protocols.ts";
 import type { ClientUse, EtcdNode } from "../service.ts";
+import type { LineShare } from "./call-line.ts";
 import { ForwardedStream } from "./forwarded-stream.ts";
 import { type Errand, OwnerLines, type OwnerOptions } from "./owner-lines.ts";
 import { Renewals, Single } from "./resumption.ts";
 import { ResumedWatches, SharedWatches } from "./resumed-watches.ts";
 
 /** Options for a door whose store belongs to a group. */
-export type ForwardingOptions = OwnerOptions & Pick<EtcdNode, "pipeline" | "input">;
+export type ForwardingOptions = OwnerOptions &
+  Pick<EtcdNode, "pipeline" | "input"> & {
+    /** Lets the region's mirror serve what it can. */
+    readonly mirror?: (share: LineShare) => MirrorMember;
+  };
 
 /** Maximum total size of the requests that wait for an answer. Each counts as at least 1 KiB. */
 const openBytesMax = 128 * 1024 * 1024;
@@ -33,15 +39,15 @@ const pageMs = 3_000;
  */
 export class ForwardingService {
   readonly #lines: OwnerLines;
+  readonly #mirror: MirrorMember | undefined;
   readonly #protocols: Protocols;
   readonly #watches = new SharedWatches();
-  readonly #closed = new AbortController();
   readonly #uses = new Map<string, { requests: number; readonly streams: Set<ResumedWatches> }>();
   #openBytes = 0;
 
   constructor(options: ForwardingOptions) {
-    setMaxListeners(0, this.#closed.signal);
     this.#lines = new OwnerLines(options, this.#watches);
+    this.#mirror = options.mirror?.(this.#watches);
     const unary = new Map<string, UnaryHandler>();
     const streams = new Map<string, StreamHandler>();
     for (const method of loadMethods().values()) {
@@ -53,7 +59,7 @@ export class ForwardingService {
     });
     const bounds = { input: options.input, admission: options.pipeline.admission, isFar: true };
     this.#protocols = new Protocols({ unary, streams }, Object.fromEntries(pages), bounds);
-    void this.#lines.announce([], this.#closed.signal);
+    void this.#lines.announce([]);
   }
 
   adopt(connection: Connection): void {
@@ -66,7 +72,7 @@ export class ForwardingService {
 
   /** Requests that the doors of removed members be deleted from the member list. */
   unregister(departed: readonly string[]): void {
-    if (departed.length > 0) void this.#lines.announce(departed, this.#closed.signal);
+    if (departed.length > 0) void this.#lines.announce(departed);
   }
 
   /** Usage statistics for each open connection, by client address. */
@@ -80,8 +86,8 @@ export class ForwardingService {
   }
 
   close(): void {
-    this.#closed.abort();
     this.#lines.close();
+    this.#mirror?.close();
     this.#protocols.close();
   }
 
@@ -95,7 +101,10 @@ export class ForwardingService {
     const isRepeatable = isLocal || repeatable.test(path) || isRead({ name, message, caller });
     const lane = bytes.byteLength < largeMessageBytes ? "calls" : "values";
     const { requiresLeader, signal } = caller;
-    const errand = { lane, isRepeatable, isLocal, requiresLeader, signal } as const;
+    const mirror = isForMirror(path, message)
+      ? (isAlone: boolean) => this.#mirror?.lineOf("calls", isAlone && !requiresLeader)
+      : undefined;
+    const errand = { lane, isRepeatable, isLocal, requiresLeader, signal, mirror } as const;
     this.#openBytes += cost;
     try {
       return new Encoded(await this.#ask(errand, callerOf(path, caller), bytes));
@@ -111,9 +120,13 @@ export class ForwardingService {
   ): Promise<readonly Buffer[]> {
     return this.#lines.run(errand, (line, signal) => {
       return new Promise((resolve, reject) => {
-        const sink = { onMessage: resolve, onEnd: (error?: Error) => error && reject(error) };
-        const call = line.begin(caller, sink, request);
-        signal.addEventListener("abort", () => (line.cancel(call), reject(signal.reason as Error)));
+        const cancel = (): void => (line.cancel(call), reject(signal.reason as Error));
+        const onEnd = (error?: Error): void => {
+          signal.removeEventListener("abort", cancel);
+          if (error !== undefined) reject(error);
+        };
+        const call = line.begin(caller, { onMessage: resolve, onEnd }, request);
+        signal.addEventListener("abort", cancel);
       });
     });
   }
@@ -128,7 +141,7 @@ export class ForwardingService {
         watches ?? (name === "LeaseKeepAlive" ? new Renewals(method) : new Single(method));
       if (watches !== undefined) streams?.add(watches);
       void new ForwardedStream(call, callerOf(method.path, caller), resumption)
-        .run(this.#lines)
+        .run(this.#lines, watches && (() => this.#mirror?.lineOf("watches", false)))
         .finally(() => watches && streams?.delete(watches));
     };
   }

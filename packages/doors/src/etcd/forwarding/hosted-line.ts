@@ -6,19 +6,24 @@ import {
 } from "@meridian/transport";
 import type { Encodable, IRelayedCaller, IRelayedRequest, IRelayFrame } from "@meridian/wire";
 import { encodeInSteps } from "../protocol/encode.ts";
+import { bitsOf, type LongBits } from "../protocol/integers.ts";
+import type { Header } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
 import { admitted, type Caller, type StreamCall, type StreamListener } from "../server/call.ts";
 import { statusOf } from "../server/grpc.ts";
 import { inTurns } from "../server/turns.ts";
 import type { EtcdService } from "../service.ts";
+import { identifierOf } from "../store/identifier.ts";
 import { LineOutbox } from "./line-outbox.ts";
 
 /** What a member needs to serve a door's calls. */
 export interface HostParts {
-  readonly service: EtcdService;
+  readonly service: Pick<EtcdService, "handlers" | "pages" | "revision" | "term" | "reach">;
   readonly methods: ReadonlyMap<string, Method>;
   readonly admission: AdmissionControl;
+  /** The door's node. Responses name it as their member, as the member list does. */
+  readonly node: string;
 }
 
 /** A call in progress. */
@@ -41,6 +46,7 @@ export class HostedLine {
   readonly #parts: HostParts;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
   readonly #outbox: LineOutbox;
+  readonly #memberId: LongBits;
   readonly #calls = new Map<number, Hosted>();
   /** The streams that were told to pause. */
   readonly #paused = new Set<Hosted>();
@@ -55,12 +61,9 @@ export class HostedLine {
   constructor(frames: FrameStream<Encodable<IRelayFrame>>, parts: HostParts) {
     this.#parts = parts;
     this.#frames = frames;
-    this.#outbox = new LineOutbox(
-      frames,
-      () => parts.service.revision,
-      () => this.#resume(),
-    );
-    frames.send({ takesCalls: true });
+    this.#memberId = bitsOf(identifierOf(parts.node));
+    this.#outbox = new LineOutbox(frames, parts.service, () => this.#resume());
+    frames.send({ takesCalls: true, revision: parts.service.revision, term: parts.service.term });
   }
 
   /** A client that has seen a revision through one member does not read an older one here. */
@@ -157,7 +160,7 @@ export class HostedLine {
       const answer = await admitted(caller, message.byteLength, () => {
         return handler(method.request.decode(message) as never, caller) as object;
       });
-      return await inTurns(caller, encodeInSteps(method.response, answer));
+      return await inTurns(caller, encodeInSteps(method.response, this.#ofDoor(answer)));
     }
     const page = await service.pages[path]?.(new URLSearchParams(Buffer.from(message).toString()));
     if (page !== undefined) return [Buffer.from(JSON.stringify(page))];
@@ -169,7 +172,7 @@ export class HostedLine {
       caller: hosted.caller,
       send: (message) => {
         if (!this.#calls.has(call)) return true;
-        hosted.untakenBytes += this.#outbox.send(call, method, message);
+        hosted.untakenBytes += this.#outbox.send(call, method, this.#ofDoor(message));
         if (this.#hasRoom(hosted)) return true;
         this.#paused.add(hosted);
         return false;
@@ -177,6 +180,11 @@ export class HostedLine {
       end: (error) => this.#end(call, error),
       listen: (listener) => void (hosted.listener = listener),
     };
+  }
+
+  #ofDoor(response: { readonly header?: Header }): object {
+    const { header } = response;
+    return header ? { ...response, header: { ...header, member_id: this.#memberId } } : response;
   }
 
   #hasRoom({ untakenBytes }: Hosted): boolean {

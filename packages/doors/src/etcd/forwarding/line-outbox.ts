@@ -34,7 +34,7 @@ const watchesPerResponseMax = 100_000;
 /** The responses of one line. Long answers yield to all others, and watches share equal events. */
 export class LineOutbox {
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
-  readonly #revision: () => number;
+  readonly #state: Pick<IRelayFrame, "revision" | "term">;
   readonly #onRoom: () => void;
   readonly #queues = { inOrder: new Set<Item>(), long: new Set<Item>() };
   /** The shared responses of this turn, by the value of their first event. */
@@ -48,11 +48,11 @@ export class LineOutbox {
   /** `onRoom` is called whenever a flush leaves the outbox with room. */
   constructor(
     frames: FrameStream<Encodable<IRelayFrame>>,
-    revision: () => number,
+    state: Pick<IRelayFrame, "revision" | "term">,
     onRoom: () => void,
   ) {
     this.#frames = frames;
-    this.#revision = revision;
+    this.#state = state;
     this.#onRoom = onRoom;
   }
 
@@ -91,7 +91,7 @@ export class LineOutbox {
       // Long answers get a part of every frame, so that a stream of short ones cannot stop them.
       this.#take(inOrder, responses);
       this.#take(long, responses);
-      this.#frames.send({ responses, revision: this.#revision() });
+      this.#frames.send({ responses, revision: this.#state.revision, term: this.#state.term });
     }
     if (!this.isFull) this.#onRoom();
   }

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterMember, ClusterView } from "@meridian/serving";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
@@ -10,7 +11,7 @@ export type Lane = "renewals" | "calls" | "values" | "watches";
 
 /** How a door reaches the group that owns its store. */
 export interface OwnerOptions extends Pick<EtcdNode, "clock">, EtcdSettings {
-  readonly node: Pick<ClusterView, "place" | "others">;
+  readonly node: Pick<ClusterView, "place" | "others" | "ageMs">;
   /** The address at which clients reach the door. */
   readonly url: string;
   /** Returns the group that serves the store. */
@@ -28,15 +29,19 @@ export interface Errand {
   /** Whether the nearest member serves it as well as the leader. */
   readonly isLocal?: boolean;
   readonly isStream?: boolean;
+  /** Returns a line to the region's mirror, which is tried first. See `MirrorMember.lineOf`. */
+  readonly mirror?: ((isAlone: boolean) => CallLine | undefined) | undefined;
   /** Whether the client wants an error instead of waiting out a long election. */
   readonly requiresLeader: boolean;
   readonly signal: AbortSignal;
 }
 
 /** How long calls that require a leader go on waiting for one. A change of leader takes less. */
-const leaderlessMs = 3_000;
+export const leaderlessMs = 3_000;
 /** How long other calls wait. This is the timeout of etcd's own requests. */
 const patienceMs = 7_000;
+/** A stream that a member keeps for this long was served, and not turned away. */
+const servedMs = 1_000;
 const pauseMs = 100;
 
 /** A door's lines to the members of its store's group. The node chooses the member. */
@@ -46,11 +51,14 @@ export class OwnerLines {
   readonly #lines = new Map<string, CallLine>();
   /** The first and the latest time at which no member took a call, since one last did. */
   #outage: { readonly sinceMs: number; atMs: number; isTold: boolean } | undefined;
-  #isClosed = false;
+  /** Whether no member has taken a line since the last round over all of them failed. */
+  #isAlone = false;
+  readonly #closed = new AbortController();
 
   constructor(options: OwnerOptions, share: LineShare) {
     this.#options = options;
     this.#share = share;
+    setMaxListeners(0, this.#closed.signal);
   }
 
   /**
@@ -76,17 +84,23 @@ export class OwnerLines {
         return await use(line, limits.signal);
       } finally {
         // A stream that was served for a while begins its wait anew.
-        if (clock.nowMs() - beganAtMs > patienceMs) sinceMs = clock.nowMs();
+        if (clock.nowMs() - beganAtMs > (errand.isStream ? servedMs : patienceMs))
+          sinceMs = clock.nowMs();
       }
     };
     for (;;) {
+      const mirror = errand.mirror?.(this.#isAlone);
+      // oxlint-disable-next-line no-await-in-loop -- as below
+      const served = mirror && (await use(mirror, signal).then((value) => ({ value }), passOn));
+      if (served !== undefined) return served.value;
       try {
         // oxlint-disable-next-line no-await-in-loop -- each round follows the failure of the last
         return await node.others.call(group(), attempt, bounds);
       } catch (error) {
         if (!(error instanceof MeridianError)) throw error;
-        if (this.#isClosed || signal.aborted) throw refusal("stopped");
+        if (this.#closed.signal.aborted || signal.aborted) throw refusal("stopped");
         if (!isRepeatable && error.code === "UNKNOWN") throw refusal("leaderFailed");
+        if (!this.#isAlone) void this.announce([], true);
         // oxlint-disable-next-line no-await-in-loop -- as above
         await pause(pauseMs);
         this.#refuseWhenLate(errand, sinceMs, reason ?? error);
@@ -94,31 +108,37 @@ export class OwnerLines {
     }
   }
 
-  /** Tells a member of this door, and of the doors that have left, so that it lists the former. */
-  async announce(departed: readonly string[], signal: AbortSignal): Promise<void> {
+  /**
+   * Tells a member of this door, and of the doors that have left, so that it lists the former. It
+   * tries until a member answers; meanwhile the door is alone, or with `isAlone` from the start.
+   */
+  async announce(departed: readonly string[], isAlone: boolean = false): Promise<void> {
     const { node, group } = this.#options;
+    const { signal } = this.#closed;
     const attempt = async (member: ClusterMember): Promise<void> => {
       const line = this.#open(member, "calls", { departed });
       await line.accepted.catch((error: Error) => Promise.reject(passedBy(error)));
       line.close();
     };
     const bounds = { deadlineAtMs: Infinity, isRepeatable: true, signal };
-    const again = () => pause(1_000, false, { ref: false });
+    const again = () => ((this.#isAlone = true), pause(1_000, false, { ref: false }));
+    this.#isAlone ||= isAlone;
     // oxlint-disable-next-line no-await-in-loop -- retries until it succeeds; calls report failures
     while (
       !signal.aborted &&
       (await node.others.call(group(), attempt, bounds).catch(again)) === false
     );
+    this.#isAlone = false;
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#closed.abort();
     for (const line of this.#lines.values()) line.close();
   }
 
   /** @throws {EtcdError} if a call that has waited since `sinceMs` must not wait any longer. */
   #refuseWhenLate({ requiresLeader, isStream }: Errand, sinceMs: number, reason: Error): void {
-    const { clock, onFailure } = this.#options;
+    const { clock, node, group, onFailure } = this.#options;
     const nowMs = clock.nowMs();
     const isGoingOn = this.#outage !== undefined && nowMs - this.#outage.atMs < leaderlessMs;
     const outage = isGoingOn ? this.#outage : undefined;
@@ -126,7 +146,9 @@ export class OwnerLines {
     const isLong = nowMs - this.#outage.sinceMs >= leaderlessMs;
     if (isLong && !this.#outage.isTold) onFailure?.(reason);
     this.#outage.isTold ||= isLong;
-    if (requiresLeader ? !isLong : nowMs - sinceMs < patienceMs) return;
+    // The mirror's age tells for how long no leader has been heard of.
+    const isLeaderless = isLong || node.ageMs(group()) > leaderlessMs;
+    if (requiresLeader ? !isLeaderless : nowMs - sinceMs < patienceMs) return;
     // On `no leader`, etcd's Go client abandons a watch.
     if (requiresLeader || isStream !== true) throw refusal("noLeader");
     throw new EtcdError(StatusCode.UNAVAILABLE, "meridian: no voter accepts the stream: try again");
@@ -143,11 +165,16 @@ export class OwnerLines {
 
   #open(member: ClusterMember, lane: Lane, more: Encodable<IRelayOpening>): CallLine {
     const { root, progressMs, url, node, lineTo } = this.#options;
-    if (this.#isClosed) throw refusal("stopped");
+    if (this.#closed.signal.aborted) throw refusal("stopped");
     const { node: name, region } = node.place;
     const opening = { ...more, root, progressMs, url, node: name, region };
     return new CallLine(lineTo(member.address, lane), member, opening, this.#share);
   }
+}
+
+/** Leaves to the members whatever the mirror has refused. */
+function passOn(error: unknown): undefined {
+  if (!(error instanceof EtcdError || error instanceof MeridianError)) throw error;
 }
 
 /** The error for a member that took no line. Another may, unless residency is the reason. */

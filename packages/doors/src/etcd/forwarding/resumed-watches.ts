@@ -33,6 +33,7 @@ const refreshMs = 30_000;
 /** The watches of all streams of a door. A member sends one response for all that it concerns. */
 export class SharedWatches implements LineShare {
   revision = 0;
+  term = 0;
   readonly byNumber: Map<number, Watch> = new Map();
   lastNumber = 0;
 

@@ -30,12 +30,7 @@ export class ForeignZones {
 
   /** Whether znodes below the root may have zxids from another cluster, including a former home. */
   get hasForeignIndexes(): boolean {
-    const { tree, root } = this.#place;
-    const { zones } = tree.holding;
-    if (!this.isEmpty || zones.hasMovedAt(root)) return true;
-    const hasMoved = ({ prefix }: Pick<Zone, "prefix">) =>
-      isWithin(prefix, root) && zones.hasMovedAt(prefix);
-    return zones.zones.some(hasMoved) || zones.placements.ranges.some(hasMoved);
+    return !this.isEmpty || hasMovedBelow(this.#place);
   }
 
   /** The other cluster that owns a path; undefined if the path is local or has no single owner. */
@@ -106,6 +101,14 @@ export class ForeignZones {
     });
     return this.#foreign;
   }
+}
+
+/** Whether a zone at or below a door's root has ever moved. */
+export function hasMovedBelow({ tree, root }: KeyPlace): boolean {
+  const { zones } = tree.holding;
+  const hasMoved = ({ prefix }: Pick<Zone, "prefix">) =>
+    isWithin(prefix, root) && zones.hasMovedAt(prefix);
+  return [{ prefix: root }, ...zones.zones, ...zones.placements.ranges].some(hasMoved);
 }
 
 /** A door's root path, and the root paths of the zones below it. */

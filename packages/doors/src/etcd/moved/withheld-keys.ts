@@ -26,10 +26,10 @@ export class WithheldKeys {
     this.#region = region;
   }
 
-  /** Whether any zone has a residency policy or a group. */
+  /** Whether the cluster may lack some zone. The global tier stores only its own. */
   get isAny(): boolean {
     const { isRestricted, holding } = this.#place.tree;
-    return isRestricted || holding.isSelective;
+    return isRestricted || holding.isSelective || holding.isGroup;
   }
 
   /** A version that changes whenever the set of withheld keys may have changed. */

@@ -97,7 +97,7 @@ export class RelayHost {
     this.#open.set(frames, opening);
     if (opening.hasCalls) {
       const { admission } = this.#options.pipeline;
-      const line = new HostedLine(frames, { service, methods: this.#methods, admission });
+      const line = new HostedLine(frames, { service, methods: this.#methods, admission, node });
       this.#lines.add(line);
       return line;
     }

@@ -35,12 +35,21 @@ export class Revisions {
 
   /** The applied index. A compaction is also a log entry, but does not consume a revision. */
   get current(): number {
-    const { appliedIndex, values } = this.#place.tree;
-    const found = values.get(this.#foundPath);
+    return this.afterCompaction(this.#place.tree.appliedIndex, false);
+  }
+
+  /** The applied index as clients would see it. Unlike a revision, it counts compactions. */
+  get position(): number {
+    return this.shown(this.#place.tree.appliedIndex);
+  }
+
+  /** The revision at the last index of this log or, with `isMirrored`, of the mirrored one. */
+  protected afterCompaction(last: number, isMirrored: boolean): number {
+    const found = this.#place.tree.values.get(this.#foundPath);
     // The zxids of a mirrored znode are indexes of another log.
-    if (found?.stat.mzxid !== appliedIndex || found.stat.revisions) return appliedIndex;
+    if (found?.stat.mzxid !== last || (found.stat.revisions && !isMirrored)) return last;
     const [index, revision = 0] = textOf(found.data).split(" ").map(Number);
-    return index === appliedIndex - 1 ? revision : appliedIndex - 1;
+    return index === last - 1 ? revision : last - 1;
   }
 
   /** Revision of the last compaction; 0 if there was none. */

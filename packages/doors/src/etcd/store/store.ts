@@ -8,6 +8,7 @@ import {
 import {
   type Applied,
   directoryOf,
+  type HistoryEntry,
   isWithin,
   type Key,
   keyAt,
@@ -85,6 +86,7 @@ export class Store {
   readonly moved: MovedKeys;
   readonly revisions: Revisions;
   readonly #options: StoreOptions;
+  readonly #cluster: string;
   #clusterId: LongBits;
   /** The platform id from which `#clusterId` was derived. */
   #platform = "";
@@ -93,13 +95,15 @@ export class Store {
   /** Number of writes that are waiting for a leader. */
   #leaderless = 0;
 
-  constructor(options: StoreOptions) {
+  /** `cluster` is the one that clients take the store to be in. */
+  constructor(options: StoreOptions, cluster: string = options.node.place.cluster) {
     const { node, pipeline, root } = options;
     this.#options = options;
     this.node = node;
     this.pipeline = pipeline;
     this.root = root;
-    this.#clusterId = bitsOf(identifierOf(`${node.place.cluster} ${root}`));
+    this.#cluster = cluster;
+    this.#clusterId = bitsOf(identifierOf(`${cluster} ${root}`));
     this.#memberId = bitsOf(identifierOf(node.place.node));
     this.moved = new MovedKeys(this);
     this.#tree = node.tree;
@@ -122,9 +126,8 @@ export class Store {
   /** The header of every response. */
   header(revision: number = this.revision): Header {
     if (this.#platform !== this.node.platform) {
-      const { platform, place } = this.node;
-      this.#platform = platform;
-      this.#clusterId = bitsOf(identifierOf(`${platform} ${place.cluster} ${this.root}`));
+      this.#platform = this.node.platform;
+      this.#clusterId = bitsOf(identifierOf(`${this.#platform} ${this.#cluster} ${this.root}`));
     }
     return {
       cluster_id: this.#clusterId,
@@ -132,6 +135,11 @@ export class Store {
       revision: this.revisions.shown(revision),
       raft_term: this.node.term,
     };
+  }
+
+  /** The revision that clients see for an entry of the history; undefined if it has none. */
+  revisionOf({ index }: HistoryEntry): number | undefined {
+    return this.revisions.shown(index);
   }
 
   pathOf(key: Key): string {
@@ -174,12 +182,17 @@ export class Store {
     const { created, modified } = revisionsOf(stat);
     return {
       key: bytesOf(key),
-      create_revision: this.revisions.shown(created),
-      mod_revision: this.revisions.shown(modified),
+      create_revision: this.shownOf(created, stat.czxid),
+      mod_revision: this.shownOf(modified, stat.mzxid),
       version: stat.version + 1,
       value: isKeyOnly ? nothing : data,
       lease: stat.ephemeralOwner === 0 ? 0 : bitsOf(leaseIdOf(value)),
     };
+  }
+
+  /** The revision that clients see for a write, given its local index and its zxid. */
+  protected shownOf(index: number, _zxid: number): number {
+    return this.revisions.shown(index);
   }
 
   /** A previous value as clients receive it; undefined if there was none, or its ACL hid it. */

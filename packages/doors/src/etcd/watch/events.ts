@@ -32,12 +32,14 @@ export interface KeyEvent {
  */
 export function eventsOf(
   store: Store,
-  { index: revision, transaction }: HistoryEntry,
+  entry: HistoryEntry,
   within: string,
   hidden: Set<Key>,
 ): readonly KeyEvent[] | undefined {
+  const { index: revision, transaction } = entry;
   const changes = keyChangesOf(store.root, transaction, within);
-  if (changes === undefined) return undefined;
+  const shown = changes?.length === 0 ? 0 : store.revisionOf(entry);
+  if (changes === undefined || shown === undefined) return undefined;
   if (transaction.origin !== store.node.place.cluster) {
     const isTorn = ({ change }: KeyChange): boolean =>
       store.tree.copies.tornAt(change.path, false, revision - 1) !== undefined;
@@ -53,7 +55,7 @@ export function eventsOf(
   for (const each of changes) {
     if (!aclPermits(store.tree, [], permission.read, each.change)) hidden.add(each.key);
     else if (isWrite(each))
-      events.push(eventOf(store, each, revision, each.before && formers.get(each.key)));
+      events.push(eventOf(store, each, [revision, shown], each.before && formers.get(each.key)));
   }
   // One request may delete many keys, and etcd reports them in key order.
   if (!events.every(({ isDeletion }) => isDeletion)) return events;
@@ -96,12 +98,12 @@ function isWrite({ before, after }: KeyChange): boolean {
 function eventOf(
   store: Store,
   { key, before, after }: KeyChange,
-  revision: number,
+  [revision, shown]: readonly [number, number],
   replaced: Value | undefined,
 ): KeyEvent {
   const isDeletion = after === undefined;
   const kv = isDeletion
-    ? { key: bytesOf(key), mod_revision: store.revisions.shown(revision) }
+    ? { key: bytesOf(key), mod_revision: shown }
     : store.keyValue(key, writtenAt(after, revision, before === undefined));
   let former: KeyValue | undefined;
   const event = { type: Number(isDeletion), kv };

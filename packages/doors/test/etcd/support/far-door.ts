@@ -2,7 +2,9 @@ import type { GroupMember } from "@meridian/replica";
 import { OtherClusters, systemClock } from "@meridian/serving";
 import { InputBudget, openChannel, serve } from "@meridian/transport";
 import type { EtcdDoorOptions } from "../../../src/etcd/door.ts";
+import type { LineShare } from "../../../src/etcd/forwarding/call-line.ts";
 import { ForwardingService } from "../../../src/etcd/forwarding/forwarding-service.ts";
+import { MirrorMember } from "../../../src/etcd/mirror/mirror-member.ts";
 import { RelayHost } from "../../../src/etcd/relay/relay-host.ts";
 import type { Relay } from "../../../src/etcd/relay/relay.ts";
 import { Port } from "../../../src/etcd/server/port.ts";
@@ -15,11 +17,14 @@ interface FarOptions extends Pick<EtcdDoorOptions, "root" | "security"> {
   readonly certified?: string;
   /** The name of the door's node. */
   readonly node?: string;
+  /** A member of the door's region, which mirrors the root. */
+  readonly mirror?: GroupMember;
 }
 
 /** Opens a door in another region than all but the first of the members that serve its calls. */
 export async function openFarDoor(members: readonly GroupMember[], options: FarOptions) {
   const { root, progressMs = 600_000, Way = ForwardingService, certified, security } = options;
+  const { mirror } = options;
   const parts = { input: new InputBudget(), clock: systemClock };
   // A member judges its host's deadlines, so both need the same clock.
   const hosts = members.map((member) => {
@@ -56,13 +61,19 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
   const address = `127.0.0.1:${number}`;
   const way = new Way({
     ...parts,
-    node: { place, others } as never,
+    node: { place, others, ageMs: (name: string) => mirror?.ageMs(name) ?? 0 } as never,
     pipeline: nodeOf(members[0]!).pipeline,
     root,
     group: () => "global",
     progressMs,
     url: `${security ? "https" : "http"}://${address}`,
     lineTo,
+    ...(mirror && {
+      mirror: (share: LineShare) => {
+        const own = { ...nodeOf(mirror), ...parts, clock: mirror.clock, random: Math.random };
+        return new MirrorMember({ ...own, root, progressMs }, "global", share);
+      },
+    }),
   });
   const close = async (): Promise<void> => {
     way.close();

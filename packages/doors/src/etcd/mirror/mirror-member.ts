@@ -1,0 +1,129 @@
+import { mirrorTest } from "../../node/mirror-test.ts";
+import { CallLine, type LineShare } from "../forwarding/call-line.ts";
+import { HostedLine } from "../forwarding/hosted-line.ts";
+import { type Lane, leaderlessMs } from "../forwarding/owner-lines.ts";
+import { hasMovedBelow } from "../moved/foreign-zones.ts";
+import type { WatchResponse } from "../protocol/messages.ts";
+import { loadMethods } from "../protocol/protocol.ts";
+import { refusal } from "../protocol/status.ts";
+import type { StreamCall, StreamHandler } from "../server/call.ts";
+import { type EtcdNode, EtcdService, type EtcdSettings } from "../service.ts";
+import { MirrorStore } from "./mirror-store.ts";
+import { ownWire } from "./own-wire.ts";
+
+const watchPath = "/etcdserverpb.Watch/Watch";
+
+/**
+ * Lets the region's mirror stand in for a member of the store's group. It gives no refusal of its
+ * own: whatever it cannot serve ends with an error, and the door then asks a real member.
+ *
+ * Suppose a put through this door got revision 9. The next read waits until the mirror has reached
+ * 9, as on any line, so the door's revisions never fall.
+ */
+export class MirrorMember {
+  readonly #options: EtcdNode & EtcdSettings;
+  readonly #share: LineShare;
+  readonly #store: MirrorStore;
+  readonly #service: EtcdService;
+  readonly #isMirrored: (ageMaxMs: number) => boolean;
+  readonly #methods = loadMethods();
+  readonly #lines = new Map<Lane, CallLine>();
+  #zones: unknown;
+  #hasMoved = false;
+  /** Whether the mirror has the whole store with its numbers, and whether it is also young. */
+  #isWhole = false;
+  #isYoung = false;
+  #isClosed = false;
+  /** A revision that the mirror did not reach in time. It takes no calls until it has. */
+  #missed = 0;
+
+  constructor(options: EtcdNode & EtcdSettings, owner: string, share: LineShare) {
+    const { node, root } = options;
+    const isMirrored = mirrorTest(node, root);
+    this.#options = options;
+    this.#share = share;
+    this.#isMirrored = (ageMaxMs) => isMirrored(owner, ageMaxMs);
+    this.#store = new MirrorStore(options, { cluster: owner, term: () => share.term });
+    // This listener precedes the service's, which reports the turn's events.
+    node.onTurnEnd(() => this.#follow());
+    this.#service = new EtcdService(options, options, this.#store);
+  }
+
+  /**
+   * The line of a lane; undefined if the mirror takes no calls now. With `isAlone`, no member
+   * answers, and any age will do, as at a member of etcd that is cut off.
+   */
+  lineOf(lane: Lane, isAlone: boolean): CallLine | undefined {
+    // The first member to answer tells the door which revision its clients may have seen.
+    const isFit = this.#isYoung && this.#share.term > 0 && this.#isMirrored(leaderlessMs);
+    if (!(isAlone ? this.#isWhole : isFit) || this.#service.revision < this.#missed) return;
+    if (this.#lines.get(lane)?.isOver !== false) this.#lines.set(lane, this.#open());
+    return this.#lines.get(lane);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#follow();
+    this.#service.close();
+  }
+
+  #follow(): void {
+    const { zonesInForce } = this.#store.tree;
+    // After a move, the owner counts the revisions of some keys apart from their zxids.
+    if (zonesInForce !== this.#zones) this.#hasMoved = hasMovedBelow(this.#store);
+    this.#zones = zonesInForce;
+    const { revisions } = this.#store;
+    const isKnown = !this.#isClosed && !this.#hasMoved && revisions.position > 0;
+    this.#isYoung = isKnown && this.#isMirrored(leaderlessMs);
+    this.#isWhole = this.#isYoung || (isKnown && this.#isMirrored(Infinity));
+    if (this.#isYoung) return revisions.note();
+    revisions.forget();
+    for (const [lane, line] of this.#lines) {
+      if (!line.isOver && (lane === "watches" || !this.#isWhole)) line.close();
+    }
+  }
+
+  #open(): CallLine {
+    const { node, pipeline } = this.#options;
+    const own = this.#service;
+    const { unary, streams } = own.handlers;
+    const watch: StreamHandler = (call) => streams.get(watchPath)?.(withoutRefusals(call));
+    const service = {
+      handlers: { unary, streams: new Map([[watchPath, watch]]) },
+      pages: {},
+      term: 0,
+      get revision() {
+        return own.revision;
+      },
+      reach: async (revision: number): Promise<void> => {
+        await own.reach(revision);
+        if (own.revision >= revision) return;
+        this.#missed = revision;
+        line.close();
+      },
+    };
+    const member = { node: node.place.node, heard: () => undefined };
+    const parts = { ...member, service, methods: this.#methods, admission: pipeline.admission };
+    const wire = ownWire((frames) => new HostedLine(frames, parts));
+    const line = new CallLine(wire, member, {}, this.#share);
+    return line;
+  }
+}
+
+/** Ends a stream in place of refusing or cancelling one of its watches. */
+function withoutRefusals(call: StreamCall<never, unknown>): StreamCall<never, unknown> {
+  return {
+    ...call,
+    send(message) {
+      const response = message as WatchResponse;
+      const { header, events, compact_revision, cancel_reason } = response;
+      if (compact_revision !== undefined || cancel_reason !== undefined) {
+        call.end(refusal("leaderChanged"));
+        return true;
+      }
+      // A part of the history may end between two noted arrivals.
+      const revision = Math.max(header.revision, events?.at(-1)?.kv.mod_revision ?? 0);
+      return call.send({ ...response, header: { ...header, revision } });
+    },
+  };
+}
