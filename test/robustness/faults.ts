@@ -24,11 +24,13 @@ export class Faults {
   readonly #stage: Stage;
   readonly #operator: Meridian;
   readonly #random: Random;
+  readonly #round: readonly Fault[];
   #left: Fault[] = [];
   #done = 0;
   #zoneHome = home;
 
-  constructor(stage: Stage, operator: Meridian, seed: number) {
+  constructor(stage: Stage, operator: Meridian, seed: number, hasMoves: boolean) {
+    this.#round = round.map((it) => (it === "move-zone" && !hasMoves ? "restart-node" : it));
     this.#stage = stage;
     this.#operator = operator;
     this.#random = new Random(seed);
@@ -40,7 +42,7 @@ export class Faults {
 
   /** Injects the next fault, waits for it to end, and returns its description. */
   async next(): Promise<string> {
-    if (this.#left.length === 0) this.#left = [...round];
+    if (this.#left.length === 0) this.#left = [...this.#round];
     const [fault = "cut"] = this.#left.splice(this.#random.below(this.#left.length), 1);
     const what = await this.#do(fault);
     await this.#stage.leader();

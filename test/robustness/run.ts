@@ -45,6 +45,8 @@ export interface RunOptions {
   readonly scratch: Scratch;
   /** Whether the doors have a strict root, whose owner is in another region. */
   readonly isFar?: boolean;
+  /** Whether no zone moves. Far doors then read and watch at their region's mirror. */
+  readonly isStill?: boolean;
   /** A bug to plant in the servers. */
   readonly plant?: SourceChange | undefined;
   /** Prints a progress line. */
@@ -74,6 +76,7 @@ export async function run(options: RunOptions): Promise<Report> {
   const addresses = stage.owners.map(({ address }) => address);
   const start = await mark(operator, root);
   using reader = new HistoryReader(addresses, start, (transaction) => log.add(transaction));
+  if (options.isStill !== true) await createZone(operator, root);
   await createNodes(operator, root);
   const watched = { path: `${root}${fixed}/busy`, kind: "persistent-recursive" } as const;
   await using watch = await RecordedWatch.start(stage, { ...watched, withData: true });
@@ -146,7 +149,7 @@ async function work(options: RunOptions, parts: Parts): Promise<void> {
     await sleep(500);
     return (await Promise.all([writers.advances(), watchers.advances()])).every(Boolean);
   };
-  const faults = new Faults(stage, operator, seed);
+  const faults = new Faults(stage, operator, seed, options.isStill !== true);
   const startedMs = performance.now();
   const elapsed = (): number => (performance.now() - startedMs) / 1_000;
   let isLive = await advance();
@@ -171,7 +174,7 @@ async function mark(operator: Meridian, root: string): Promise<Position> {
   return written.receipt.position;
 }
 
-async function createNodes(operator: Meridian, root: string): Promise<void> {
+async function createZone(operator: Meridian, root: string): Promise<void> {
   // The etcd door of a group serves only those zones of other homes that have moved there.
   const isStrict = root === strictRoot;
   const zone = isStrict
@@ -179,6 +182,9 @@ async function createNodes(operator: Meridian, root: string): Promise<void> {
     : { consistency: "regional" as const, home };
   await operator.zones.put(root + moving, zone);
   if (isStrict) await moveHome(operator, root + moving, home);
+}
+
+async function createNodes(operator: Meridian, root: string): Promise<void> {
   const directories = [...busyDirectories, wide, ...areas.map((area) => `${area}/own`)];
   for (const path of directories) await operator.create(root + path, "", { parents: true });
   for (const path of areas.flatMap((area) => registersOf(area))) {

@@ -114,6 +114,14 @@ const answering: readonly Difference[] = [
 /** All known differences. `docs/front-doors/etcd.md` gives their counts. */
 export const differences: readonly Difference[] = [...literal, ...reaching, ...answering];
 
+/** Further differences of a door in another region than the members. */
+export const farAway: readonly Difference[] = [
+  {
+    reason: "moves the lead to a member, but the members that clients see are doors without a vote",
+    tests: { clientv3: "MaintenanceMoveLeader" },
+  },
+];
+
 /** The full names of a difference's tests, such as `lease.TestLeaseGrant`. */
 export function namesOf({ tests }: Difference): readonly string[] {
   return Object.entries(tests).flatMap(([program, names]) =>

@@ -2,6 +2,9 @@
  * Hosts a cluster of doors for each connection of `door.go`, and prints the address to connect to.
  * The members share this process, with disks and peer links in memory, so a test gets a new cluster
  * in milliseconds and can cut its links. Their clocks follow real time.
+ *
+ * With `--far`, the members are the global tier, and each one's door is in a region of its own.
+ * That region stops, starts and is cut off together with the member.
  */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -9,9 +12,14 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { EtcdDoor } from "@meridian/doors";
+import { EtcdDoor, RelayHost } from "@meridian/doors";
 import { identifierOf, nodeOf } from "@meridian/doors/harness";
-import { type Group, Scene } from "@meridian/replica/harness";
+import { RegionalMember } from "@meridian/region";
+import { GroupMember } from "@meridian/replica";
+import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
+import { InputBudget } from "@meridian/transport";
+
+const isFar = process.argv.includes("--far");
 
 /** A request of `door.go`. `member` is a place in the cluster. */
 type Order = { readonly member: number } & (
@@ -36,20 +44,28 @@ const limits = { leaderlessMaxMs: 300 };
 class DoorCluster {
   readonly #scene: Scene;
   readonly #group: Group;
+  /** The region of each member's door, if that is far. */
+  readonly #regions: readonly Group[];
   readonly #doors = new Map<string, EtcdDoor>();
   #lastMs = performance.now();
 
-  private constructor(scene: Scene, group: Group) {
+  private constructor(scene: Scene, group: Group, regions: readonly Group[]) {
+    this.#regions = regions;
     this.#scene = scene;
     this.#group = group;
   }
 
   static async found(voters: number): Promise<DoorCluster> {
-    const plan = { cluster: "us-west", voters };
-    const scene = new Scene(1, [plan]);
-    const group = await scene.group(plan, { timing, limits });
-    await group.led();
-    return new DoorCluster(scene, group);
+    const plan = { cluster: isFar ? "global" : "us-west", voters };
+    const plans = Array.from({ length: isFar ? voters : 0 }, (_, at) => {
+      return { cluster: `site${at}`, voters: 1 };
+    });
+    const scene = new Scene(1, [plan, ...plans]);
+    const group = await scene.group(plan, { timing, limits, ...(isFar && { make: owner }) });
+    const regions: Group[] = [];
+    for (const each of plans) regions.push(await scene.group(each, { make: regional(scene) }));
+    for (const each of [group, ...regions]) await each.led();
+    return new DoorCluster(scene, group, regions);
   }
 
   /** Lets the members' time catch up with real time, unless the machine is too busy for that. */
@@ -70,10 +86,14 @@ class DoorCluster {
       await this.#doors.get(name)?.close();
       this.#doors.delete(name);
       await group.stop(name);
+      const region = this.#regions[order.member];
+      await region?.stop(region.names[0] ?? "");
     }
     if (order.kind === "link") {
-      const others = names.filter((_, at) => order.others.includes(at));
-      this.#scene.link([name], others.length > 0 ? others : names, { cut: order.isCut });
+      const siteOf = (at: number) => [names[at] ?? "", ...(this.#regions[at]?.names ?? [])];
+      const others = order.others.length > 0 ? order.others : [...names.keys()];
+      const far = others.filter((at) => at !== order.member).flatMap(siteOf);
+      this.#scene.link(siteOf(order.member), far, { cut: order.isCut });
     }
     const leader = group.runs(name) ? group.member(name).leader : undefined;
     return {
@@ -87,21 +107,54 @@ class DoorCluster {
     await Promise.all([...this.#doors.values()].map((door) => door.close()));
   }
 
-  async #start(name: string, { progressMs, files }: Order & { kind: "start" }): Promise<void> {
-    const group = this.#group;
-    if (!group.runs(name)) await group.boot(name);
+  async #start(name: string, order: Order & { kind: "start" }): Promise<void> {
+    const { progressMs, files } = order;
+    if (!this.#group.runs(name)) await this.#group.boot(name);
+    const group = this.#regions[order.member] ?? this.#group;
+    const node = isFar ? (group.names[0] ?? "") : name;
+    if (!group.runs(node)) await group.boot(node);
+    // A door chooses its way by the zones that its node knows.
+    await this.#scene.until(
+      "the node has zones",
+      () => !isFar || group.member(node).tree.cluster !== "",
+    );
     const door = await EtcdDoor.open({
-      ...nodeOf(group.member(name)),
-      root: "/regions/us-west/etcd",
+      ...nodeOf(group.member(node)),
+      root: isFar ? "/global/etcd" : "/regions/us-west/etcd",
+      lineTo: (address) => {
+        const channel = this.#scene.network.openChannel(node, address);
+        return { channel, release: () => channel.close() };
+      },
       host: "127.0.0.1",
       port: 0,
       progressMs,
       security: files && securityOf(files),
       random: Math.random,
-      clock: group.life(name).clock,
+      clock: group.life(node).clock,
     });
     this.#doors.set(name, door);
   }
+}
+
+/** A global voter that serves the calls of doors. */
+const owner: GroupOptions["make"] = (options) => {
+  const member = new GroupMember(options);
+  const parts = { input: new InputBudget(), random: Math.random, clock: member.clock };
+  const host = new RelayHost({ ...nodeOf(member), ...parts });
+  return {
+    member,
+    services: () => ({ ...member.services(), relay: (frames) => host.accept(frames) }),
+    stop: () => (host.close(), member.stop()),
+  };
+};
+
+function regional(scene: Scene): GroupOptions["make"] {
+  return (options) => {
+    const { node } = options.place;
+    const operate = (address: string) => scene.network.openChannel(node, address);
+    const part = new RegionalMember({ ...options, follow: scene.follow(node), operate });
+    return { member: part.member, services: () => part.services(), stop: () => part.stop() };
+  };
 }
 
 function securityOf([certificate = "", key = "", authority = ""]: readonly string[]) {

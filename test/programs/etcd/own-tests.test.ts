@@ -7,22 +7,28 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { printFigure } from "../../system/support/figures.ts";
 import { succeeds } from "../../system/support/installed.ts";
-import { differences, namesOf } from "./differences.ts";
+import { differences as atHome, farAway, namesOf } from "./differences.ts";
 import { buildSuite, type EtcdTest, type Outcome, runTest } from "./suite.ts";
 
 /** Number of tests that run at once. Most of them wait for leases and elections. */
 const lanes = 4;
 const chosen = new RegExp(process.env["MERIDIAN_ETCD_TESTS"] ?? "");
 
-test(
-  "the door fails only the known ones of etcd's tests",
+/** The outcomes at etcd, which both places are compared with. */
+let control: ReturnType<typeof runAll> | undefined;
+
+test.for([
+  { where: "at home", flags: [], differences: atHome },
+  { where: "far from a strict root", flags: ["--far"], differences: [...atHome, ...farAway] },
+])(
+  "a door $where fails only the known ones of etcd's tests",
   { timeout: 3_600_000 },
-  async (context) => {
+  async ({ flags, differences }, context) => {
     context.skip(!succeeds("go", "version"), "needs Go: apt-get install golang-go");
     const tests = (await buildSuite()).filter(({ name }) => chosen.test(name));
-    const atEtcd = await runAll(tests);
+    const atEtcd = await (control ??= runAll(tests));
     const passing = tests.filter(({ name }) => atEtcd.get(name)?.verdict === "passed");
-    const atDoor = await runAll(passing, await startHost());
+    const atDoor = await runAll(passing, await startHost(flags));
     const failed = [...atDoor].filter(([, { verdict }]) => verdict !== "passed");
     const broken = [...atEtcd].filter(([, { verdict }]) => verdict === "failed");
     printFigure("etcd", `passes ${passing.length} of ${tests.length}`);
@@ -57,11 +63,12 @@ async function runAll(tests: readonly EtcdTest[], doorHost?: string) {
 }
 
 /** Starts `door-host.ts`, and returns its address. It ends with its standard input. */
-async function startHost(): Promise<string> {
+async function startHost(flags: readonly string[]): Promise<string> {
   const words = [
     "--import=tsx",
     "--conditions=@meridian/source",
     join(import.meta.dirname, "door-host.ts"),
+    ...flags,
   ];
   const host = spawn(process.execPath, words, { stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void host.stdin.end());

@@ -7,9 +7,12 @@ import { promisify } from "node:util";
 import { java, zookeeperClassPath } from "@meridian/bench";
 import { expect, test, type TestContext } from "vitest";
 
-import { Cluster } from "../../system/support/cluster.ts";
+import { Cluster, Server } from "../../system/support/cluster.ts";
+import { until } from "../../system/support/condition.ts";
 import { printFigure } from "../../system/support/figures.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
+import { ZookeeperFrames } from "../../system/support/zookeeper-frames.ts";
+import { configOf, type Place } from "../../system/surroundings/slow-platform.ts";
 import { ZookeeperServer } from "../../zookeeper/zookeeper-server.ts";
 import { classes, controlFailuresMax, differences } from "./expectations.ts";
 
@@ -22,7 +25,7 @@ const sideMaxMs = 1_500_000;
 type Results = ReadonlyMap<string, string>;
 
 test(
-  "a door passes the client tests that ZooKeeper passes, apart from the known differences",
+  "doors at home and far from a strict root pass the client tests that ZooKeeper passes",
   { timeout: 2 * sideMaxMs },
   async (context) => {
     await using scratch = new Scratch("zookeeper-tests");
@@ -30,29 +33,58 @@ test(
     const door = await claimPorts("servers");
     const doors = { zookeeper: { listen: `127.0.0.1:${door}`, superDigest } };
     await using _cluster = await Cluster.start(scratch, 1, { doors });
+    const farDoor = await startFarDoor(scratch);
+    await using _servers = farDoor.servers;
     const properties = {
       "zookeeper.DigestAuthenticationProvider.superDigest": superDigest,
       "zookeeper.4lw.commands.whitelist": "*",
     };
     const options = { tickMs: 3_000, isDurable: false, properties };
     await using server = await ZookeeperServer.start(scratch, options);
-    const [control, own] = await Promise.all([
+    const [control, home, far] = await Promise.all([
       resultsAt(Number(server.address.split(":")[1]), classPath, scratch),
       resultsAt(door, classPath, scratch),
+      resultsAt(farDoor.port, classPath, scratch),
     ]);
 
     const fair = [...control.keys()].filter((name) => control.get(name) === "");
-    const failed = fair.filter((name) => own.get(name) !== "");
     printFigure("tests", `${control.size}, of which ZooKeeper passes ${fair.length}`);
-    printFigure("of those, the door passes", String(fair.length - failed.length));
-    const unknown = failed.filter((name) => !(name in differences));
-    expect(unknown.map((name) => `${name}: ${own.get(name) ?? "did not run"}`)).toEqual([]);
-    expect(Object.keys(differences).filter((name) => !failed.includes(name))).toEqual([]);
+    for (const [where, own] of Object.entries({ home, far })) {
+      const failed = fair.filter((name) => own.get(name) !== "");
+      printFigure(`of those, the ${where} door passes`, String(fair.length - failed.length));
+      const unknown = failed.filter((name) => !(name in differences));
+      const mended = Object.keys(differences).filter((name) => !failed.includes(name));
+      const told = unknown.map((name) => `${name}: ${own.get(name) ?? "did not run"}`);
+      expect.soft({ told, mended }, where).toEqual({ told: [], mended: [] });
+    }
     // A broken harness fails on both sides, and would leave nothing to compare.
     const unfair = [...control].filter(([, failure]) => failure !== "");
     expect(unfair.length > controlFailuresMax ? unfair : []).toEqual([]);
   },
 );
+
+/** Starts a global voter, and in another region a node whose door has a strict root. */
+async function startFarDoor(scratch: Scratch): Promise<{ port: number; servers: AsyncDisposable }> {
+  const base = await claimPorts("servers");
+  const places: readonly Place[] = [
+    { node: "owner", region: "there", role: "global-voter", group: "primary" },
+    { node: "door", region: "here", role: "regional-voter" },
+  ];
+  const members = places.map((place, at) => ({ ...place, address: `127.0.0.1:${base + at}` }));
+  const zookeeper = { listen: `127.0.0.1:${base + 2}`, root: "/global/zookeeper", superDigest };
+  const servers = members.map((own) => {
+    const doors = own.node === "door" ? { zookeeper } : {};
+    const config = { ...configOf(own, members), data: join(scratch.path, own.node), doors };
+    return new Server(scratch, { name: own.node, address: own.address }, JSON.stringify(config));
+  });
+  for (const server of servers) server.start();
+  await until("the far door takes a session", 60_000, async () => {
+    using _session = await ZookeeperFrames.open(zookeeper.listen);
+    return true;
+  });
+  const stop = async () => void (await Promise.all(servers.map((it) => it.stop("SIGKILL"))));
+  return { port: base + 2, servers: { [Symbol.asyncDispose]: stop } };
+}
 
 /** Compiles the runner, and returns its class path. Maven downloads the tests. */
 async function compile(context: TestContext, { path }: Scratch): Promise<string> {

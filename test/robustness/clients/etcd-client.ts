@@ -21,6 +21,7 @@ export interface Operation {
   readonly kind: "delete" | "get" | "put";
   readonly path: string;
   readonly isPrefix?: boolean;
+  readonly isSerializable?: boolean;
   /** Requests only the count, without the pairs. */
   readonly isBrief?: boolean;
   readonly data?: string;

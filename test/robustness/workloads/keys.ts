@@ -29,9 +29,19 @@ export function oldRevision({ etcd }: Scene, random: Random, distanceMax: number
 }
 
 /** Reads a directory's keys, and claims that they match the log at the response's revision. */
-export async function range({ etcd, findings }: Scene, directory: string): Promise<Answer> {
-  const known = etcd.revision;
-  const answer = await etcd.do({ kind: "get", path: `${directory}/`, isPrefix: true });
+export async function range(
+  { etcd, findings }: Scene,
+  directory: string,
+  isSerializable = false,
+): Promise<Answer> {
+  // The client takes turns between doors, and each may answer a serializable read from its past.
+  const known = isSerializable ? 0 : etcd.revision;
+  const answer = await etcd.do({
+    kind: "get",
+    path: `${directory}/`,
+    isPrefix: true,
+    isSerializable,
+  });
   const { revision, count, pairs } = answer;
   const what = `${etcd.name} reads ${directory} at ${revision}`;
   if (revision < known) findings.note("range", `${what}, after it has seen ${known}`);
@@ -65,6 +75,7 @@ async function anyOperation(scene: Scene, random: Random): Promise<unknown> {
     () => transact(scene, directory, path),
     () => readOld(scene, directory, oldRevision(scene, random, 2 * keptRevisions)),
     () => (random.chance(0.5) ? deleteRange(scene, directory) : range(scene, directory)),
+    () => range(scene, directory, true),
   ];
   return await random.pick(operations)();
 }

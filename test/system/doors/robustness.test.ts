@@ -11,14 +11,15 @@ const seed = 1;
 test.for([
   { where: "at home", isFar: false },
   { where: "far from a strict root", isFar: true },
+  { where: "at the mirror of a strict root", isFar: true, isStill: true },
 ])(
   `clients of all kinds share data through faults $where, with seed ${seed}`,
-  async ({ isFar }, context) => {
+  async ({ isFar, isStill = false }, context) => {
     const install = missingPrograms();
     context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
     await using scratch = new Scratch("robustness");
     const say = (line: string): void => console.info(line);
-    const { findings, counts } = await run({ seed, seconds: 20, isFar, scratch, say });
+    const { findings, counts } = await run({ seed, seconds: 20, isFar, isStill, scratch, say });
     printFigure("checked", JSON.stringify(counts));
     expect(findings).toEqual([]);
   },

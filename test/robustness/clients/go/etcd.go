@@ -107,6 +107,9 @@ func (e *etcd) leaseOf(r request) clientv3.LeaseID {
 
 func (e *etcd) operationOf(kind string, r request) clientv3.Op {
 	var options []clientv3.OpOption
+	if r.IsSerializable {
+		options = append(options, clientv3.WithSerializable())
+	}
 	if r.IsPrefix {
 		options = append(options, clientv3.WithPrefix())
 	}

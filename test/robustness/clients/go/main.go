@@ -20,6 +20,7 @@ type request struct {
 	Op, Kind, Path, Target                         string
 	Data                                           *string
 	Watch, IsEphemeral, IsPrefix, IsBrief          bool
+	IsSerializable                                 bool
 	Parts                                          []request
 }
 
