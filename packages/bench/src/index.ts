@@ -18,6 +18,11 @@ export {
   regionMarkers,
   type RegionReport,
 } from "./regions/report.ts";
+export { eventDelaysMs } from "./regions/measurement.ts";
+export { sites as regionSites } from "./regions/geography.ts";
+export { meridianDeployment } from "./regions/meridian-deployment.ts";
+export { etcdDeployment, zookeeperDeployment } from "./regions/peer-deployments.ts";
+export { Testbed } from "./regions/testbed.ts";
 export { regionRows } from "./regions/rows.ts";
 export { caveatsOf } from "./report/caveats.ts";
 export { cellsOf, columnsOf, figure } from "./report/figure.ts";

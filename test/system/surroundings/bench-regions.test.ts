@@ -44,5 +44,5 @@ test("a missing peer is named with its remedy before anything starts", async () 
 test("an unknown system is refused with the names of the known ones", async () => {
   const refused = await meridian([...command, "--systems", "consul"]);
   expect(refused).toMatchObject({ code: 2, stdout: "" });
-  expect(refused.stderr).toContain("zookeeper-door, zookeeper, etcd-door, etcd, sdk");
+  expect(refused.stderr).toContain("zookeeper-door, zookeeper, etcd-door, etcd, sdk, plain");
 });

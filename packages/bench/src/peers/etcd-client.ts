@@ -1,4 +1,4 @@
-import { GrpcConnection, type OnAnswer } from "./grpc-connection.ts";
+import { GrpcConnection, type OnAnswer, type Send } from "./grpc-connection.ts";
 
 const reconnectMs = 10;
 
@@ -47,7 +47,7 @@ export class EtcdClient {
    * Opens a stream.
    * @throws {Error} if the client is not connected.
    */
-  stream(method: string, onMessage: (message: Buffer) => void): (message: Buffer) => void {
+  stream(method: string, onMessage: (message: Buffer) => void): Send {
     if (this.#connection === undefined) throw new Error("there is no connection");
     return this.#connection.stream(method, onMessage);
   }

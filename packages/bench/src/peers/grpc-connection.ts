@@ -13,6 +13,9 @@ const prefixBytes = 5;
 /** Receives the response to a call, or undefined if the call was refused or lost. */
 export type OnAnswer = (message: Buffer | undefined) => void;
 
+/** Sends a message on a stream. `isLast` also closes the sending side. */
+export type Send = (message: Buffer, isLast?: boolean) => void;
+
 interface Call {
   readonly sinceMs: number;
   readonly stream: ClientHttp2Stream;
@@ -65,9 +68,9 @@ export class GrpcConnection {
   }
 
   /** Opens a bidirectional stream. The returned function sends a message. */
-  stream(method: string, onMessage: (message: Buffer) => void): (message: Buffer) => void {
+  stream(method: string, onMessage: (message: Buffer) => void): Send {
     const stream = this.#open(method, onMessage);
-    return (message) => stream.write(framed(message));
+    return (message, isLast) => stream[isLast === true ? "end" : "write"](framed(message));
   }
 
   /** Cancels the oldest call if it is older than `olderThanMs`. The call counts as lost. */

@@ -7,39 +7,15 @@ import { EtcdClient } from "../peers/etcd-client.ts";
 import { watch } from "../peers/etcd-fan-out.ts";
 import * as etcd from "../peers/etcd-messages.ts";
 import { ZookeeperSession } from "../peers/zookeeper-session.ts";
-import type { PeerName } from "../system.ts";
-import type { Site } from "./geography.ts";
-
-/** The protocol of a client. A door and its original have the same one. */
-export type Protocol = PeerName | "meridian";
-
-/** Where a client connects. */
-export interface Target {
-  readonly protocol: Protocol;
-  readonly site: Site;
-  readonly address: string;
-  /** The parent of all keys. */
-  readonly parent: string;
-}
-
-/** One client's connection. Every method rejects if the server refuses or the request is lost. */
-export interface Caller {
-  /** Creates a key, unless it exists. */
-  create(path: string, value: Buffer): Promise<unknown>;
-  write(path: string, value: Buffer): Promise<unknown>;
-  /** Reads with the protocol's default consistency, or with its cheapest if `mayBeStale`. */
-  read(path: string, mayBeStale: boolean): Promise<unknown>;
-  /** Acquires a free lock, and releases it. */
-  lock(path: string): Promise<unknown>;
-  /** Resolves once every later change of the key will call `onEvent`. */
-  watch(path: string, onEvent: () => void): Promise<unknown>;
-}
+import type { Caller, Target } from "./caller.ts";
+import { openPlain } from "./plain-caller.ts";
 
 /** Opens a connection in each protocol. It lasts as long as the process. */
-export const openers: Readonly<Record<Protocol, (target: Target) => Promise<Caller>>> = {
+export const openers: Readonly<Record<Target["protocol"], (target: Target) => Promise<Caller>>> = {
   zookeeper: openZookeeper,
   etcd: openEtcd,
   meridian: openMeridian,
+  plain: openPlain,
 };
 
 /** The lease outlasts the row of locks, so it needs no keep-alives. */

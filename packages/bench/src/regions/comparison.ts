@@ -104,7 +104,7 @@ function partsOf({ rows, columns }: RegionOptions): readonly Part[] {
     columns: columns.filter((column) => own.includes(column)),
     rows: rows.filter((row) => row.isInGroup === isInGroup),
   });
-  const meridian: readonly Column[] = ["zookeeper-door", "etcd-door", "sdk"];
+  const meridian: readonly Column[] = ["zookeeper-door", "etcd-door", "sdk", "plain"];
   return [
     part("Meridian", (ground) => meridianDeployment(ground, false), meridian),
     part("ZooKeeper", zookeeperDeployment, ["zookeeper"]),

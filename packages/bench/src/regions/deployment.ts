@@ -1,8 +1,15 @@
-import type { Protocol, Target } from "./callers.ts";
+import type { Protocol, Target } from "./caller.ts";
 import type { Site } from "./geography.ts";
 
 /** The systems of the table, in its order. */
-export const columns = ["zookeeper-door", "zookeeper", "etcd-door", "etcd", "sdk"] as const;
+export const columns = [
+  "zookeeper-door",
+  "zookeeper",
+  "etcd-door",
+  "etcd",
+  "sdk",
+  "plain",
+] as const;
 
 /** A system of the table: a server, and the protocol in which it is called. */
 export type Column = (typeof columns)[number];

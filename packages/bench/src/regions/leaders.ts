@@ -3,7 +3,7 @@ import { openChannel } from "@meridian/transport";
 import { methods, moveLeaderRequest, statusOf } from "../peers/etcd-messages.ts";
 import { askEtcd } from "../peers/etcd.ts";
 import { askZookeeper, stateOf } from "../peers/four-letter-word.ts";
-import type { Protocol } from "./callers.ts";
+import type { Protocol } from "./caller.ts";
 
 /** Asks whether the first of a cluster's voters leads. In etcd, it also moves the lead there. */
 export const leads: Readonly<Record<Protocol, (voters: readonly string[]) => Promise<boolean>>> = {

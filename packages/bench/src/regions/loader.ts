@@ -9,13 +9,16 @@ import { Tally } from "../load/tally.ts";
 import { standardValueBytes } from "../row.ts";
 import { machineMs, until } from "../waiting.ts";
 import type { LoadResult } from "../workload.ts";
-import { type Caller, openers, type Protocol, type Target } from "./callers.ts";
+import type { Caller, Protocol, Target } from "./caller.ts";
+import { openers } from "./callers.ts";
 import { leads } from "./leaders.ts";
 import type { Operation } from "./rows.ts";
 
 /** What a loader does with its connection. */
 export type Task =
   | { readonly kind: "load"; readonly operation: Operation; readonly load: Load }
+  /** Performs an operation `count` times, and reports how long each took. */
+  | { readonly kind: "each"; readonly operation: Operation; readonly count: number }
   /** Changes the watched key `count` times, and reports when it sent each write. */
   | { readonly kind: "change"; readonly count: number }
   /** Reports when each of `count` events arrived. The watch is ready at `onMeasuring`. */
@@ -50,6 +53,8 @@ servePlans(async (plan: Plan, marks) => {
   switch (plan.kind) {
     case "load":
       return await repeat(operationsOf(caller, parent)[plan.operation], plan.load, marks);
+    case "each":
+      return timed(await each(operationsOf(caller, parent)[plan.operation], plan.count));
     case "change":
       return timed(await change(caller, `${parent}/watched`, plan.count));
     case "watch":
@@ -101,6 +106,16 @@ function repeat(
     };
     drive([send], load, marks).then(resolve, reject);
   });
+}
+
+async function each(operate: (n: number) => Promise<unknown>, count: number): Promise<number[]> {
+  const timesMs: number[] = [];
+  while (timesMs.length < count) {
+    const beganMs = machineMs();
+    await operate(timesMs.length);
+    timesMs.push(machineMs() - beganMs);
+  }
+  return timesMs;
 }
 
 async function change(caller: Caller, path: string, count: number): Promise<number[]> {

@@ -29,7 +29,10 @@ export async function measureRow(
   const load = { outstanding, seconds: stretch * seconds, warmUpSeconds: stretch * warmUpSeconds };
   const measure = async (column: Column): Promise<Cell> => {
     await testbed.untilLed();
-    if (kind === "watch") return await watch(testbed, column, from);
+    if (kind === "watch") {
+      const delaysMs = await eventDelaysMs(testbed, column, from, watchedChanges);
+      return { value: median(delaysMs) ?? 0, samples: watchedChanges };
+    }
     const result = await testbed.run(column, from, { kind: "load", operation: kind, load });
     return cellOf(result, row.statistic);
   };
@@ -68,19 +71,24 @@ export function failureOf(error: unknown): Cell {
   return { failure: message.replace("\n", ": ").replaceAll(/\s+/g, " ").trim() };
 }
 
-/** Measures the time from sending a write in the leader's site to its event in another. */
-async function watch(testbed: Testbed, column: Column, from: Site): Promise<Cell> {
-  const count = watchedChanges;
+/**
+ * Measures the times from sending writes in the leader's site to their events in another.
+ * @throws {Error} if the number of events differs.
+ */
+export async function eventDelaysMs(
+  testbed: Testbed,
+  column: Column,
+  from: Site,
+  count: number,
+): Promise<number[]> {
   let onReady = (): void => {};
   const ready = new Promise<void>((resolve) => (onReady = resolve));
   const watching = testbed.run(column, from, { kind: "watch", count }, onReady);
   await Promise.race([ready, watching]);
   const changing = testbed.run(column, leaderSite, { kind: "change", count });
   const [sent, seen = []] = (await all([changing, watching])).map(({ timesMs }) => timesMs);
-  const value = median(seen.map((atMs, index) => atMs - (sent?.[index] ?? 0)));
-  if (value === null || seen.length !== count)
-    return { failure: `${count} writes made ${seen.length} events` };
-  return { value, samples: count };
+  if (seen.length !== count) throw new Error(`${count} writes made ${seen.length} events`);
+  return seen.map((atMs, index) => atMs - (sent?.[index] ?? 0));
 }
 
 /** A region is lost only once, so all columns of a deployment wait for the same election. */

@@ -48,10 +48,12 @@ export function meridianDeployment(ground: Ground, isInGroup: boolean): Deployme
     protocol: "meridian",
     voters: (isInGroup ? near : global).map(({ settings }) => settings.address),
     targetOf(column, site) {
-      const protocol =
-        column === "sdk" ? "meridian" : column === "etcd-door" ? "etcd" : "zookeeper";
-      const parent = column === "sdk" ? `${root}/bench` : "/bench";
-      return { protocol, site, address: at(site, protocol), parent };
+      if (column === "sdk" || column === "plain") {
+        const protocol = column === "sdk" ? "meridian" : column;
+        return { protocol, site, address: at(site, "meridian"), parent: `${root}/${column}` };
+      }
+      const protocol = column === "etcd-door" ? "etcd" : "zookeeper";
+      return { protocol, site, address: at(site, protocol), parent: "/bench" };
     },
   };
 }

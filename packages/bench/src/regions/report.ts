@@ -36,6 +36,7 @@ const titles: Readonly<Record<Column, string>> = {
   "etcd-door": "etcd door",
   etcd: "etcd",
   sdk: "SDK",
+  plain: "plain gRPC",
 };
 
 /** Formats a cell: its figure, "failed", or a dash if it was not measured. */

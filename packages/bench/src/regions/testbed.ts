@@ -60,10 +60,10 @@ export class Testbed implements AsyncDisposable {
     await this.#run("leader", servers[0]?.site ?? "east", { kind: "lead", protocol, voters });
   }
 
-  /** Gives every link its delay, and a share of lost packets. */
-  async shape(lossPercent: number): Promise<void> {
+  /** Gives every link a share of lost packets, and its delay or else `delayMs`. */
+  async shape(lossPercent: number, delayMs?: number): Promise<void> {
     for (const [from, to, roundTripMs] of links) {
-      await this.#network.shape(from, to, { delayMs: roundTripMs / 2, lossPercent });
+      await this.#network.shape(from, to, { delayMs: delayMs ?? roundTripMs / 2, lossPercent });
     }
   }
 

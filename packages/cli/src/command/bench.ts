@@ -101,7 +101,7 @@ function addCompare(bench: Command): void {
     )
     .option(
       "--systems <names>",
-      "with --regions: any of zookeeper-door, zookeeper, etcd-door, etcd, sdk",
+      "with --regions: any of zookeeper-door, zookeeper, etcd-door, etcd, sdk, plain",
     )
     .option("--seconds <n>", "duration of each turn", wholeNumber(1, secondsMax), 1)
     .option(
