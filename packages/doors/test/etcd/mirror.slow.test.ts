@@ -108,6 +108,18 @@ test("a watch from a revision replays at the mirror, or where the history is", a
   expect(late.messages.slice(1)).toMatchObject([{ compact_revision: String(third) }]);
 });
 
+test("a stream that leaves the mirror keeps the order of its requests", async () => {
+  const { near, watch } = await started();
+  const stream = await watch(near, { watch_id: 5 });
+  stream.send({ create_request: { ...all, watch_id: 5 } });
+  stream.send({ cancel_request: { watch_id: 5 } });
+  await eventually(() => stream.messages.length === 3);
+  expect(stream.messages.slice(1)).toMatchObject([
+    { cancel_reason: expect.stringContaining("duplicate") },
+    { watch_id: "5", canceled: true },
+  ]);
+});
+
 test("progress covers the client's own write, and no event follows below it", async () => {
   const { near, put, watch, link } = await started();
   const stream = await watch(near);

@@ -125,8 +125,12 @@ export class ResumedWatches implements Resumption {
     const all = [...this.#all];
     this.#creating = new Set(all);
     this.#asking.door = false;
+    // A twin was requested before the cancellation of its number.
+    const last = new Map(all.map((watch) => [watch.number, watch]));
+    const cancelled = new Set(all.filter((it) => it.isCancelled).map(({ number }) => number));
     const requests: WatchRequest[] = all.flatMap((watch) => {
-      return watch.isCancelled ? [creationOf(watch), cancellationOf(watch)] : [creationOf(watch)];
+      const isEnded = cancelled.has(watch.number) && last.get(watch.number) === watch;
+      return isEnded ? [creationOf(watch), cancellationOf(watch)] : [creationOf(watch)];
     });
     if (this.#asking.client) requests.push({ progress_request: {} });
     return requests.map((request) => encode(this.#method.request, request));
