@@ -12,7 +12,8 @@ import type { Pass } from "./routed-read.ts";
  */
 export async function writeOnce(pass: Pass, paths: readonly string[]): Promise<Reply> {
   const { operation, view, forwarder, signal } = pass;
-  const sending = { isRead: false, isRepeatable: hasRequestId(pass), signal };
+  const isRepeatable = hasRequestId(pass) || pass.operation.request.sessionCall !== undefined;
+  const sending = { isRead: false, isRepeatable, signal };
   const after = basisOf(pass, paths);
   const open = [...clustersOf(pass, paths, after)];
   const asked = new Set(open);
