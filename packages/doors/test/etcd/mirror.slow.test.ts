@@ -1,4 +1,5 @@
 /** A door in a region that mirrors its strict root. Each answer is compared with the owner's. */
+import { setTimeout as pause } from "node:timers/promises";
 import { randomOf } from "@meridian/replica/harness";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually, livePlatform } from "../support/live-platform.ts";
@@ -147,7 +148,9 @@ test("a mirror that is cut off hands its reads and watches to the owner", async 
 });
 
 test("a region that reaches no member still answers serializable reads", async () => {
-  const { door, near, call, link } = await started();
+  const { door, near, call, link, watch } = await started();
+  const stream = await watch(near);
+  door.time.aheadMs = 60_000;
   link({ cut: true });
   await Promise.all(door.servers.map((server) => server.close()));
   const strict = new RawClient(door.address, { hasleader: "true" });
@@ -155,6 +158,9 @@ test("a region that reaches no member still answers serializable reads", async (
   const read = { ...all, serializable: true };
   await eventually(async () => !(await strict.call("KV/Range", read)).ok);
   expect((await call(near, "KV/Range", read)).kvs).toHaveLength(1);
+  // The wait for a member begins when the mirror gives the stream up.
+  await pause(1_000);
+  expect(stream.ending).toBeUndefined();
 });
 
 test("a lease whose id no session can have keeps it", async () => {

@@ -75,23 +75,26 @@ export class OwnerLines {
     const bounds = { deadlineAtMs: Infinity, isRepeatable, isLocal, signal };
     let reason: Error | undefined;
     let sinceMs = clock.nowMs();
-    const attempt = async (member: ClusterMember, limits: { readonly signal: AbortSignal }) => {
-      const line = this.#lineTo(member, lane);
-      await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
-      if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
+    const serve = async (line: CallLine, until: AbortSignal): Promise<T> => {
       const beganAtMs = clock.nowMs();
       try {
-        return await use(line, limits.signal);
+        return await use(line, until);
       } finally {
         // A stream that was served for a while begins its wait anew.
         if (clock.nowMs() - beganAtMs > (errand.isStream ? servedMs : patienceMs))
           sinceMs = clock.nowMs();
       }
     };
+    const attempt = async (member: ClusterMember, limits: { readonly signal: AbortSignal }) => {
+      const line = this.#lineTo(member, lane);
+      await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
+      if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
+      return await serve(line, limits.signal);
+    };
     for (;;) {
       const mirror = errand.mirror?.(this.#isAlone);
       // oxlint-disable-next-line no-await-in-loop -- as below
-      const served = mirror && (await use(mirror, signal).then((value) => ({ value }), passOn));
+      const served = mirror && (await serve(mirror, signal).then((value) => ({ value }), passOn));
       if (served !== undefined) return served.value;
       try {
         // oxlint-disable-next-line no-await-in-loop -- each round follows the failure of the last

@@ -59,8 +59,10 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
   }, security);
   const number = await port.listen("127.0.0.1", 0);
   const address = `127.0.0.1:${number}`;
+  const time = { aheadMs: 0 };
   const way = new Way({
     ...parts,
+    clock: { nowMs: () => systemClock.nowMs() + time.aheadMs, wallMs: () => Date.now() },
     node: { place, others, ageMs: (name: string) => mirror?.ageMs(name) ?? 0 } as never,
     pipeline: nodeOf(members[0]!).pipeline,
     root,
@@ -82,5 +84,5 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
     for (const channel of channels.values()) channel.close();
     await Promise.all([port.close(), ...servers.map((server) => server.close())]);
   };
-  return { address, number, way, hosts, servers, received, close };
+  return { address, number, way, hosts, servers, received, time, close };
 }
