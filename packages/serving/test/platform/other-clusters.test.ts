@@ -159,7 +159,7 @@ test("a cluster is probed only while clients use it", async () => {
   expect(time.pending).toBe(0);
 });
 
-test("a repeatable call leaves a member that has lost its leader, once another has one", async () => {
+test("a repeatable call leaves a leaderless member once another has a leader", async () => {
   const { others, time, leaderless, warm } = platform();
   await warm();
   const [bounds, asked] = [{ deadlineAtMs: Infinity, isRepeatable: true }, [] as string[]];
