@@ -105,20 +105,21 @@ export class Reads {
 
   /**
    * Begins the barrier of a read that must first wait for its session's writes, so that both take
-   * one round to the quorum. Any barrier after the read's arrival makes it linearizable.
+   * one round to the quorum. Any barrier after the read's arrival makes it linearizable. Barriers
+   * end in order, so every kind of read begins its own here, and none overtakes another.
    */
   beginBarrier(request: IRequest, deadlineAtMs: number): EarlyBarrier | undefined {
-    const { path } = request.get ?? request.exists ?? request.children ?? {};
-    if (path === undefined || !this.#member.serving || validatePath(path) !== undefined) return;
-    const plan = this.#planPath(path, request);
-    if (plan.kind === "refuse" || !plan.barrier) return undefined;
+    const path = pathOf(request);
+    const isRead = (request.watch ?? request.unwatch ?? request.ephemerals) === undefined;
+    if (!isRead || !this.#member.serving || validatePath(path) !== undefined) return undefined;
+    if (this.#isSettled(this.#plan(path, request))) return undefined;
     let outcome: readonly [boolean, string | undefined] | undefined;
     let waiter: Parameters<EarlyBarrier>[0] | undefined;
     const onOutcome = (passed: boolean, reason?: string): void => {
       outcome = [passed, reason];
       waiter?.(passed, reason);
     };
-    this.#member.barrier(deadlineAtMs, onOutcome, () => [path]);
+    this.#member.barrier(deadlineAtMs, onOutcome, () => pathsOf(request));
     return (done) => (outcome === undefined ? void (waiter = done) : done(...outcome));
   }
 
@@ -149,9 +150,7 @@ export class Reads {
       else open.paced.add(() => this.#confirmed(open));
     };
     if (open.early !== undefined) return open.early(done);
-    this.#member.barrier(open.deadlineAtMs, done, () => {
-      return request.multiRead?.parts.map(({ path }) => path) ?? [pathOf(request)];
-    });
+    this.#member.barrier(open.deadlineAtMs, done, () => pathsOf(request));
   }
 
   /**
@@ -541,4 +540,8 @@ function positionsOf(tree: Tree, plan: Serve): readonly IPosition[] {
   if (plan.eventual) return [...tree.cursors().values()];
   const cursor = tree.cursors().get(plan.ageOf);
   return cursor === undefined ? [] : [cursor];
+}
+
+function pathsOf(request: IRequest): readonly string[] {
+  return request.multiRead?.parts.map(({ path }) => path) ?? [pathOf(request)];
 }
