@@ -129,7 +129,7 @@ test("every export of the SDK is listed, with the methods of its client", () => 
   });
   const listed = termsOf(sectionOf(page, "Meridian")).map((term) => term.replace(/\W.*/, ""));
   const protectedOnes = sources.flatMap(({ text }) => {
-    return matches(text, /^ {2}protected (?:get |async )?(\w+)/gm);
+    return matches(text, /^ {2}protected (?!constructor)(?:get |async )?(\w+)/gm);
   });
   const missing = methods.filter((name) => !listed.includes(name) && !protectedOnes.includes(name));
   expect(new Set(missing)).toEqual(new Set(["constructor"]));
