@@ -19,6 +19,8 @@ export class NodePicker {
   readonly #failedAtMs = new Map<string, number>();
   readonly #regionFailedAtMs = new Map<string, number>();
   #preferred: string | undefined;
+  /** The first failure since a node last responded. */
+  #failingSinceMs = Infinity;
 
   /** Prefers a node, normally the leader, until it fails. */
   prefer(node: string): void {
@@ -28,6 +30,7 @@ export class NodePicker {
   /** Records that the node was unreachable, stopped responding or refused the client. */
   failed(place: Place, nowMs: number, error?: MeridianError): void {
     this.refusals.failed(place, error, nowMs);
+    this.#failingSinceMs = Math.min(this.#failingSinceMs, nowMs);
     this.#failedAtMs.set(place.node, nowMs);
     this.#regionFailedAtMs.set(place.region, nowMs);
     if (this.#preferred === place.node) this.#preferred = undefined;
@@ -36,6 +39,7 @@ export class NodePicker {
   /** Records that the node responded. */
   succeeded(place: Place): void {
     this.refusals.clear();
+    this.#failingSinceMs = Infinity;
     this.#failedAtMs.delete(place.node);
     this.#regionFailedAtMs.delete(place.region);
   }
@@ -78,7 +82,10 @@ export class NodePicker {
   #rank(place: Place, nowMs: number, isCut: boolean): number {
     const failedAtMs = this.#failedAtMs.get(place.node) ?? -Infinity;
     if (nowMs - failedAtMs < coolingMs) return 2 + 1 / (1 + nowMs - failedAtMs);
-    if (place.role === "detour") return isCut ? -1 : 1.5;
+    if (place.role === "detour") {
+      // A cut may also refuse connections. That looks like an election, until it has lasted longer.
+      return isCut ? -1 : nowMs - this.#failingSinceMs >= coolingMs ? 1.5 : 4;
+    }
     const regionAtMs = this.#regionFailedAtMs.get(place.region) ?? -Infinity;
     return nowMs - regionAtMs < coolingMs ? 1 : 0;
   }

@@ -51,6 +51,16 @@ test("after a failure another region is tried before the neighbours", () => {
   expect(itinerary.next([], 10)).toBeUndefined();
 });
 
+test("nodes that refuse lead to a detour, but not during an election", () => {
+  const picker = new NodePicker();
+  const all = [...places, { ...place("c1", "c"), role: "detour" }];
+  const nextAfterFailures = (nowMs: number) => {
+    for (const failed of places) picker.failed(failed, nowMs);
+    return picker.next(all, nowMs)?.node;
+  };
+  expect([0, 3_000, 5_000].map(nextAfterFailures)).toEqual(["a1", "a1", "c1"]);
+});
+
 test("the leader is tried first, unless it has just failed", () => {
   const itinerary = new NodePicker();
   itinerary.prefer("b2");

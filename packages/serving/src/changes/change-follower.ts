@@ -18,6 +18,7 @@ import {
 import { type Clock, every, inTurn } from "../clock.ts";
 import { invariant } from "../invariant.ts";
 import type { Log } from "../log.ts";
+import { silentMs } from "../platform/member-health.ts";
 import type { PartReads } from "./popularity.ts";
 import type { TracedChange } from "../traces/traces.ts";
 
@@ -253,8 +254,12 @@ export class ChangeFollower {
 
   #better(): OpenFollow | undefined {
     const { better, clock } = this.#options;
-    const leader = clock.nowMs() - this.#heardAtMs > quietMs ? undefined : this.#leader;
-    const found = this.#producer && better?.(this.#producer, leader);
+    const isQuiet = clock.nowMs() - this.#heardAtMs > quietMs;
+    const mayBeElecting =
+      this.#leader === undefined && clock.nowMs() - this.#contactAtMs < silentMs;
+    // Asking starts probes. During an election, those of all regions would hold its voters up.
+    if (!isQuiet && mayBeElecting) return undefined;
+    const found = this.#producer && better?.(this.#producer, isQuiet ? undefined : this.#leader);
     const failedAtMs = (found && this.#failedAtMs.get(found)) ?? -Infinity;
     return clock.nowMs() - failedAtMs < shunnedMs ? undefined : found;
   }

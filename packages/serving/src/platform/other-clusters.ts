@@ -10,7 +10,7 @@ import {
 import { type Clock, inStep } from "../clock.ts";
 import { crash } from "../invariant.ts";
 import { addressFor, isGroupMember, type TopologyNode } from "../topology.ts";
-import { healthTickMs, isSilence, MemberHealth } from "./member-health.ts";
+import { healthTickMs, isSilence, MemberHealth, silentMs } from "./member-health.ts";
 import { viasTo } from "./passage.ts";
 
 /** The dependencies of `OtherClusters`. */
@@ -95,6 +95,8 @@ export class OtherClusters {
   readonly #warm = new Map<string, number>();
   /** The clusters whose detours are being probed. */
   readonly #cut = new Set<string>();
+  /** Since when no member of a cluster has been fit. */
+  readonly #unfitAtMs = new Map<string, number>();
   /** The calls that wait for a change of health, or for time to pass. */
   readonly #waiting = new Set<() => void>();
   /** The members of each cluster, as of the latest tick. */
@@ -280,7 +282,7 @@ export class OtherClusters {
     });
   }
 
-  /** The members of a cluster and, while none of them is fit, the detours. */
+  /** The members of a cluster and, while they are cut off, the detours. */
   #known(cluster: string): readonly Known[] {
     const { topology, channelTo, region, mayPass } = this.#options;
     if (channelTo === undefined) return [];
@@ -290,7 +292,7 @@ export class OtherClusters {
     };
     if (this.#warm.has(cluster) && known.members.length > 0) this.#members.set(cluster, known);
     const { members } = known;
-    const isCut = members.length > 0 && members.every(({ health }) => health.isUnfit);
+    const isCut = this.#isCut(cluster, members);
     if (!isCut) this.#cut.delete(cluster);
     if (!isCut || mayPass === undefined) return members;
     known.detours ??= viasTo(cluster, region, topology(), (via) => mayPass(cluster, via)).map(
@@ -304,6 +306,21 @@ export class OtherClusters {
     if (!this.#cut.has(cluster)) for (const { health } of known.detours) health.forget();
     this.#cut.add(cluster);
     return [...members, ...known.detours];
+  }
+
+  /**
+   * Whether all members are silent, or those that answer have had no leader for longer than an
+   * election takes. During an election, the probes of all regions' detours would hold it up.
+   */
+  #isCut(cluster: string, members: readonly Known[]): boolean {
+    if (members.length === 0 || !members.every(({ health }) => health.isUnfit)) {
+      this.#unfitAtMs.delete(cluster);
+      return false;
+    }
+    const nowMs = this.#options.clock.nowMs();
+    const sinceMs = this.#unfitAtMs.get(cluster) ?? nowMs;
+    this.#unfitAtMs.set(cluster, sinceMs);
+    return nowMs - sinceMs >= silentMs || members.every(({ health }) => health.isSuspected);
   }
 
   #list(cluster: string): readonly Known[] {

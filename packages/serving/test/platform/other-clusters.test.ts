@@ -87,6 +87,19 @@ test.each([
   expect(await call()).toBe("us1");
 });
 
+test("members without a leader lead to a detour, but not during an election", async () => {
+  const { call, order, warm, frozen, leaderless } = platform(
+    { us1: 80, eu1: 2 },
+    { leader: "us1", mayPass: true },
+  );
+  frozen.add("us1");
+  leaderless.add("eu1");
+  await warm(4_000);
+  expect(order()).toEqual(["eu1", "us1"]);
+  await warm(3_000);
+  expect(await call()).toBe("sa1>global");
+});
+
 test("a detour that served an earlier cut gets no write before it has answered again", async () => {
   const { call, warm, frozen, seen } = platform({ us1: 80 }, { leader: "us1", mayPass: true });
   frozen.add("us1");
