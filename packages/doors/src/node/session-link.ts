@@ -176,6 +176,12 @@ export class SessionLink {
   }
 
   #onWelcome(welcome: IWelcome): void {
+    if (this.#hello.create === true && this.#home !== this.#ways.clusters.home) {
+      // The zone table arrived during the handshake. The client's next session gets the right home.
+      this.#isOver = true;
+      this.#stream.leave(() => undefined);
+      return this.#events.ended(undefined);
+    }
     const shared = { home: this.#home, stream: this.#stream };
     // Branches use the home's number, so a late branch of an earlier connection takes nothing over.
     const numbered = { attachment: welcome.attachment || this.#hello.attachment, takesOver: false };
