@@ -117,6 +117,8 @@ export interface CoordinationHandlers {
   watch(watch: IWatch, stream: WatchStream, caller: Caller, options?: ICallOptions): WatchHandler;
   /** Serves the calls that other nodes forward. It is part of the Peer service. */
   readonly forwarded?: ForwardedHandlers;
+  /** Returns the number of calls that wait for another cluster. */
+  readonly forwardedCount?: () => number;
 }
 
 /** The sending half of a watch without a session. */

@@ -60,6 +60,8 @@ export const silentHint = "silent";
 
 /** Has one cluster carry an operation out: this node's own, or another in a single hop. */
 export class Forwarder {
+  /** Number of calls that wait for a member of another cluster. */
+  openCount = 0;
   readonly #calls: SessionService["calls"];
   readonly #view: NodeView;
   readonly #ways: RouterWays;
@@ -98,6 +100,7 @@ export class Forwarder {
     let isOlder = false;
     const attempt = async (member: ClusterMember, limits: { readonly deadlineMs: number }) => {
       const line = this.#ways.lineTo(member.address, request.sessionCall && "renewals");
+      this.openCount += 1;
       try {
         const { response = {}, servedBy = {} } = await line.channel.forward(call, limits);
         const reply = { response, servedBy, isAudited: !isRead };
@@ -106,6 +109,7 @@ export class Forwarder {
         isOlder ||= isUnimplemented(error);
         throw isUnimplemented(error) ? olderMember(member) : error;
       } finally {
+        this.openCount -= 1;
         line.release();
       }
     };

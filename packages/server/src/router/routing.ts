@@ -14,7 +14,8 @@ export function withRouting(
   if (services.coordination === undefined || sessions === undefined) return services;
   const { calls } = sessions;
   const view = new NodeView(sessions.member, ways.topology);
-  const { route } = new Router(view, new Forwarder(calls, view, ways), ways.clock);
+  const forwarder = new Forwarder(calls, view, ways);
+  const { route } = new Router(view, forwarder, ways.clock);
   const coordination: CoordinationHandlers = {
     ...services.coordination,
     execute(request, caller, options) {
@@ -23,6 +24,7 @@ export function withRouting(
       return calls.answer(request, caller, options, isAddressed ? undefined : route);
     },
     watch: routedWatch(sessions, view, ways),
+    forwardedCount: () => forwarder.openCount,
     forwarded: {
       execute: (call, sender) => calls.answerForwarded(call, sender),
       watch: forwardedWatches(sessions),

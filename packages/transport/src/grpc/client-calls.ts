@@ -71,6 +71,7 @@ export class ClientCalls {
       const isBrief = briefPaths.has(path);
       const isWatch = path === CoordinationService.watch.path;
       if (isBrief) streams.count(stream, false);
+      if (path === PeerService.forward.path && mayForward(session)) streams.grantAll();
       const begin = (): void => {
         if (stream.destroyed || stream.closed) return void stream.destroy();
         if (!isBrief && streams.isFull) return refuseLasting(stream, bounds);
@@ -90,6 +91,11 @@ export class ClientCalls {
     const { stream } = serverInternals(call);
     if (stream.session) this.#answers.get(stream.session)?.add(stream, bytes, send);
   }
+}
+
+/** Whether a connection is a node's. Without certificates, any caller may be one. */
+function mayForward(session: ServerHttp2Session): boolean {
+  return (proofOf(session).identity?.role ?? "node") === "node";
 }
 
 function refuseLasting(stream: ServerHttp2Stream, { lastingMax }: StreamBounds): void {

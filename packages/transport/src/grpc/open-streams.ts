@@ -24,8 +24,11 @@ export interface StreamBounds {
   readonly lastingMax: number;
   /** Returns whether the limit may grow for short calls, which a distant client needs. */
   readonly mayGrow: () => boolean;
-  /** Whether calls wait for another node, not for this one. The limit then doubles when full. */
-  readonly isForwarding?: boolean;
+  /**
+   * Returns how many of the node's calls wait for another node. If those may be most of a
+   * connection's calls, its limit doubles when it is reached.
+   */
+  readonly forwarded?: (() => number) | undefined;
 }
 
 /** Counts the open calls of an HTTP/2 connection, and raises its stream limit as needed. */
@@ -35,7 +38,11 @@ export class OpenStreams {
   readonly #session: Http2Session;
   readonly #bounds: StreamBounds;
   readonly #nowMs: () => number;
-  readonly #onBriefClose = (): void => void (this.brief -= 1);
+  /** Calls that arrive together have not been forwarded yet, so the first answer looks again. */
+  readonly #onBriefClose = (): void => {
+    if (this.brief + this.#lasting >= this.#limit) this.#onFull();
+    this.brief -= 1;
+  };
   #lasting = 0;
   /**
    * Whether all streams have been in use. If they all close afterwards (`#hasDrained`), the node
@@ -76,9 +83,13 @@ export class OpenStreams {
     this.#hasDrained ||= this.brief === 0 && this.#wasFull;
     this.brief += 1;
     stream.on("close", this.#onBriefClose);
-    if (this.brief + this.#lasting < this.#limit) return;
+    if (this.brief + this.#lasting >= this.#limit) this.#onFull();
+  }
+
+  #onFull(): void {
     this.#wasFull = true;
-    const { isForwarding = false, streamsMax } = this.#bounds;
+    const { forwarded, streamsMax } = this.#bounds;
+    const isForwarding = 2 * (forwarded?.() ?? 0) >= this.brief;
     const isDue = this.#hasDrained && this.#nowMs() - this.#raisedAtMs >= growth.everyMs;
     if (!(isDue || isForwarding) || this.#session.pendingSettingsAck || !this.#bounds.mayGrow())
       return;
@@ -94,6 +105,11 @@ export class OpenStreams {
   countGradually(stream: Http2Stream): void {
     this.#addLasting(stream);
     if (this.#limit - this.#lasting < gradual.freeMin) this.#raise(this.#limit + gradual.streams);
+  }
+
+  /** Grants all streams for short calls to a node, which has admitted them already. */
+  grantAll(): void {
+    this.#raise(this.#bounds.streamsMax);
   }
 
   #addLasting(stream: Http2Stream): void {

@@ -136,7 +136,8 @@ export async function serve(options: ServeOptions): Promise<Server> {
     // Each additional stream from a client with large requests would hold a window in memory.
     const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
     const { streamsPerConnectionMax: streamsMax, lastingPerConnectionMax: lastingMax } = limits;
-    calls.watch(session, flow, { streamsMax, lastingMax, mayGrow });
+    const forwarded = options.coordination?.forwardedCount;
+    calls.watch(session, flow, { streamsMax, lastingMax, mayGrow, forwarded });
   });
   const rules = { clientsMax: limits.connectionsMax, takesGuests: true };
   for (const each of http2Servers(server)) guardPort(each, rules);

@@ -40,6 +40,7 @@ async function contended(handlers: Partial<CoordinationHandlers>, limits: object
   const server = await serve({
     listen: "127.0.0.1:0",
     coordination,
+    peers: new Map(),
     limits: { graceMs: 20, ...limits },
   });
   const channel = openChannel(server.address);
@@ -115,6 +116,24 @@ test("large calls that a client cancels leave their turn to the next", async () 
   await Promise.allSettled(cancelled);
   expect((await channel.execute({ set })).response?.index).toBe(9);
 });
+
+test.each(["execute", "forward"] as const)(
+  "500 calls of %s that wait for another node are open at once",
+  async (method) => {
+    const waiting: (() => void)[] = [];
+    const execute = async () => {
+      await new Promise<void>((answer) => waiting.push(answer));
+      return { response: {}, servedBy: {} };
+    };
+    const forwarded = { execute, watch: () => new Recorder() };
+    const { channel } = await contended(
+      method === "execute" ? { execute, forwardedCount: () => waiting.length } : { forwarded },
+    );
+    for (const _ of upTo(900)) channel[method]({ exists: { path: "/a" } }).catch(() => undefined);
+    const openAfterAnswer = () => (waiting.shift()?.(), waiting.length);
+    await expect.poll(openAfterAnswer, { timeout: 10_000 }).toBeGreaterThanOrEqual(500);
+  },
+);
 
 test("hundreds of sessions share a connection, and leave it streams for calls", async () => {
   const { channel } = await contended({});

@@ -44,7 +44,7 @@ export class ClientConnection implements FlowOwner, Client {
     this.account = input.account();
     this.flow = admission.flow(this);
     const mayGrow = (): boolean => this.account.bytes === 0;
-    const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, isForwarding: true };
+    const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, forwarded: () => Infinity };
     this.streams = new OpenStreams(session, isFar ? far : bounds, () => performance.now());
     session.once("close", () => this.flow.close());
   }
