@@ -79,6 +79,11 @@ for (const way of Object.keys(ways) as (keyof Ports)[]) {
     turns.signal();
     for (const [role, server] of Object.entries({ leader, follower: followers[0] })) {
       const total = JSON.parse(readFileSync(totalFile(server?.name ?? ""), "utf8")) as Total;
+      // A link that stalled during the start counts as slow for seconds, and so for good.
+      if (total.calls.some(([, name, count]) => name === "mayOvertake" && count > 0)) {
+        process.stderr.write("time stopped while a link to a peer counted as slow\n");
+        process.exit(unsettledStatus);
+      }
       counted[`${way} ${what}, ${role}`] = perOperation(total, operations);
     }
   }
