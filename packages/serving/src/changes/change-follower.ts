@@ -162,6 +162,8 @@ export class ChangeFollower {
   #stream: FrameStream<Encodable<IFollowFrame>> | undefined;
   #attempt = 0;
   #producer: OpenFollow | undefined;
+  /** The latest result of `#better`. */
+  #chosen: OpenFollow | undefined;
   readonly #failedAtMs = new WeakMap<OpenFollow, number>();
   /** See `ProducerChoice`. */
   #leader: string | undefined;
@@ -261,7 +263,8 @@ export class ChangeFollower {
     if (!isQuiet && mayBeElecting) return undefined;
     const found = this.#producer && better?.(this.#producer, isQuiet ? undefined : this.#leader);
     const failedAtMs = (found && this.#failedAtMs.get(found)) ?? -Infinity;
-    return clock.nowMs() - failedAtMs < shunnedMs ? undefined : found;
+    this.#chosen = clock.nowMs() - failedAtMs < shunnedMs ? undefined : found;
+    return this.#chosen;
   }
 
   #drop(reason: string): void {
@@ -498,11 +501,13 @@ export class ChangeFollower {
     if (this.#stopped) return;
     const { clock, random, log, consumer, producers } = this.#options;
     if (this.#opened) log.info({ consumer, reason: error?.message }, "change stream lost");
+    // A producer that was tried in turn, and did not answer, may only have been starting.
+    if (this.#producer !== undefined && (this.#opened || this.#producer === this.#chosen))
+      this.#failedAtMs.set(this.#producer, clock.nowMs());
     this.#opened = false;
     this.#leader = undefined;
     const isLoyal = this.#copy !== "" && clock.nowMs() - this.#copiedAtMs <= loyalMs;
     if (!isLoyal) this.#attempt += 1;
-    if (this.#producer !== undefined) this.#failedAtMs.set(this.#producer, clock.nowMs());
     this.#failures += 1;
     const ceilingMs = Math.min(backoffMinMs * 2 ** Math.min(this.#failures, 10), backoffMaxMs);
     this.#cancelRetry = clock.after(ceilingMs * (0.5 + random() / 2), () => {

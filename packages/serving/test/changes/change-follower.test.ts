@@ -1,5 +1,5 @@
 import { deflateSync } from "node:zlib";
-import { ChangeFollower, type FollowOptions, silentLog } from "@meridian/serving";
+import { ChangeFollower, type FollowOptions, type OpenFollow, silentLog } from "@meridian/serving";
 import type { FrameHandler } from "@meridian/transport";
 import type { Position } from "@meridian/tree";
 import {
@@ -37,13 +37,18 @@ class Consumer {
   /** Called when transactions are delivered. */
   onTransactions: FollowOptions["onTransactions"] = () => {};
 
-  constructor(producers: number) {
+  /** With `prefersFirst`, the first producer always counts as the best. */
+  constructor(count: number, prefersFirst = false) {
+    const producers = Array.from({ length: count }, (_, at): OpenFollow => {
+      return (handler) => this.#open(at, handler);
+    });
     this.follower = new ChangeFollower({
       consumer: "test",
       region: "us-west",
       ownOnly: true,
       log: silentLog,
-      producers: Array.from({ length: producers }, (_, at) => (handler) => this.#open(at, handler)),
+      producers,
+      better: (present) => (prefersFirst && present !== producers[0] ? producers[0] : undefined),
       from: () => this.from,
       onSeed: () => {},
       onTransactions: (...handed) => this.onTransactions(...handed),
@@ -118,6 +123,22 @@ test("the round trip and the bytes of a stream are measured", async () => {
   const { roundTripMs, receivedBytes } = consumer.follower.traffic;
   expect(roundTripMs).toBe(100);
   expect(receivedBytes).toBe(ChangeFrame.encode(frame).byteLength);
+});
+
+test("the best producer is tried soon if it was down, and late if it has failed", async () => {
+  const consumer = new Consumer(3, true);
+  const failAndWait = async (ms: number): Promise<number> => {
+    consumer.stream.handler.onClose(undefined);
+    await consumer.time.run(500);
+    consumer.opened();
+    for (let left = ms; left > 0 && consumer.stream.producer !== 0; left -= 500) {
+      consumer.bookmark(8, 0);
+      await consumer.time.run(500);
+    }
+    return consumer.stream.producer;
+  };
+  expect(await failAndWait(3_000)).toBe(0);
+  expect(await failAndWait(8_000)).toBe(2);
 });
 
 test("a producer that falls silent is left", async () => {
