@@ -209,3 +209,17 @@ test("the global tier refuses a table that would strand a write as it applies it
   await done(client.zones.put("/global/q", {}));
   expect(tree.foresee(command)?.message).toMatch(/has not been through a handover/);
 });
+
+test("a group that keeps a copy follows the next home before the zone gets there", async () => {
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1 });
+  await stage.start([{ prefix: "/z", consistency: "strict" }]);
+  const { client } = stage.client("us-west");
+  await stage.done(client.zones.move("/z", "us-west"));
+  const { tree } = await stage.group("global").led();
+  const move = client.zones.move("/z", "eu-west");
+  await stage.scene.until("the zone is sealed", () => tree.holding.zones.isMoving);
+  // A copy that began after the move would hide the writes before it from the group's watchers.
+  expect(tree.cursors().get("eu-west")?.index).toBeGreaterThan(0);
+  await stage.done(move);
+  expect(tree.ownership("/z").zone.copiedBy).toEqual(["global"]);
+});

@@ -57,12 +57,13 @@ export function uncopied(
 }
 
 /**
- * Waits until the new home has its first copy of a zone, and the old one follows the new. If the
- * copy is still growing at `untilMs`, returns the number of its nodes. `isOver` ends the wait.
+ * Waits until the new home has its first copy of a zone, and the old one follows the new, as do
+ * those `groups` that answer. If the copy is still growing at `untilMs`, returns the number of its
+ * nodes. `isOver` ends the wait.
  * @throws {MeridianError} REGION_UNAVAILABLE if it has made no progress.
  */
 export async function firstCopy(
-  homes: Homes,
+  homes: Homes & { readonly groups: readonly string[] },
   version: number,
   untilMs: number,
   isOver: () => boolean,
@@ -79,6 +80,8 @@ export async function firstCopy(
     if (isCopied && (zoneDigest?.zonesVersion ?? 0) >= version) {
       const reached = { cluster: to, incarnation: servedBy?.incarnation ?? 1, index };
       await asked.copy(from, prefix, clock.nowMs() + silentMs, [reached]);
+      const others = homes.groups.filter((group) => group !== to);
+      await Promise.all(others.map((group) => asked.copyIfAny(group, prefix, [reached])));
       return undefined;
     }
     counts.add(zoneDigest?.arrivingNodes ?? 0);

@@ -154,10 +154,17 @@ export class ZoneMoves {
     return this.#hasGroup(homes) && zone.copiedBy?.includes(homes.to) !== true;
   }
 
-  /** Has the new home copy a zone that moves to or from a group. See `firstCopy`. */
+  /** The groups that keep a copy of a zone, for the doors and watchers that they serve. */
+  #copyingGroups(prefix: string): readonly string[] {
+    const { tree } = this.#context.member;
+    return (tree.ownership(prefix).zone.copiedBy ?? []).filter((name) => tree.isGroup(name));
+  }
+
+  /** Has the new home copy a zone that a group owns or copies, or will own. See `firstCopy`. */
   async #copy(homes: Homes, caller: AuditedCaller, untilMs: number): Promise<number | undefined> {
     const { tables, member, clock } = this.#context;
     const { prefix, from, to, asked } = homes;
+    if (!this.#hasGroup(homes) && this.#copyingGroups(prefix).length === 0) return undefined;
     // Half of the time is left for the comparison and the seal.
     const copiedMs = (clock.nowMs() + untilMs) / 2;
     await this.#rehearse(homes, await asked.copy(from, prefix, untilMs));
@@ -169,9 +176,9 @@ export class ZoneMoves {
         [zonesPath]: zonesWith(zones, prefix, copiedTo(zone, zoneAt(zones, prefix) ?? zone, to)),
       };
     });
-    return await firstCopy(homes, member.tree.zones().version, copiedMs, () =>
-      this.#isOutdated(homes),
-    );
+    const copying = { ...homes, groups: this.#copyingGroups(prefix) };
+    const { version } = member.tree.zones();
+    return await firstCopy(copying, version, copiedMs, () => this.#isOutdated(homes));
   }
 
   /** Seals the zone once the new home has nearly caught up, unless it is already sealed. */
@@ -195,10 +202,7 @@ export class ZoneMoves {
       return { ...move, ...sizeOf(await asking().copyIfAny(from, prefix)), step: "sealed" };
     }
     const homes = { prefix, from, to, asked: asking(), clock };
-    const hasGroup = this.#hasGroup(homes);
-    const nodes = hasGroup
-      ? await this.#copy(homes, caller, untilMs).catch(unmoved(homes))
-      : undefined;
+    const nodes = await this.#copy(homes, caller, untilMs).catch(unmoved(homes));
     if (nodes !== undefined) return { ...request, from, nodes, step: "copying" };
     const nearMs = Math.min(untilMs, clock.nowMs() + drainMaxMs);
     const near = approach(homes, nearMs, () => this.#isOutdated(homes));
