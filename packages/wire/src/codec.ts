@@ -116,9 +116,9 @@ export function readNested<T>(reader: Reader, read: (reader: Reader) => T): T {
 export function readString(reader: Reader): string {
   const start = reader.pos;
   const text = reader.string();
-  if (text.includes("\uFFFD") && !isUtf8(reader.buf.subarray(start, reader.pos))) {
-    throw new WireError("MALFORMED", "a string is not UTF-8");
-  }
+  if (!text.includes("\uFFFD")) return text;
+  reader.pos = start;
+  if (!isUtf8(reader.bytes())) throw new WireError("MALFORMED", "a string is not UTF-8");
   return text;
 }
 

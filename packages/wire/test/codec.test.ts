@@ -44,6 +44,8 @@ describe("the generated codecs", () => {
 
 describe("generated codecs", () => {
   test("refuse strings that are not UTF-8, and pass U+FFFD itself", () => {
+    const long = "/\uFFFD".padEnd(300, "a");
+    expect(wire.Get.decode(wire.Get.encode({ path: long })).path).toBe(long);
     expect(() => wire.Get.decode(Buffer.from([10, 2, 0x2f, 0xff]))).toThrow(/not UTF-8/u);
     expect(() => wire.Get.decode(Buffer.from([10, 4, 0x2f, 0xed, 0xa0, 0x80]))).toThrow(/UTF-8/u);
     const path = "/\uFFFD";
