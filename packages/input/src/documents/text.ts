@@ -4,12 +4,13 @@ import { decodeText, EncodingError } from "../text/encoding.ts";
 import { ConfigError } from "./problem.ts";
 
 /**
- * Reads a text file named by an operator. `advice` is appended to the message of a read error.
+ * Reads a text file named by an operator. A CR alone ends a line too, although the YAML parser does
+ * not know that. `advice` is appended to the message of a read error.
  * @throws {ConfigError} if the file is unreadable or its encoding cannot be determined.
  */
 export function readText(file: string, advice = ""): string {
   try {
-    return decodeText(readFileSync(file));
+    return decodeText(readFileSync(file)).replaceAll(/\r(?!\n)/g, "\n");
   } catch (cause) {
     if (cause instanceof EncodingError) {
       const { line, column, message } = cause;
