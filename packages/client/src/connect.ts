@@ -159,10 +159,7 @@ function contextOf(
     );
   }
   const refreshTopology = (): Promise<void> => topology.refresh();
-  const contact = new RegionContact(runtime, pool, () => {
-    const { region: cluster } = topology.directory;
-    return topology.directory.candidates({ kind: "cluster", cluster });
-  });
+  const contact = new RegionContact(runtime, pool, () => topology.directory);
   const ownMs = Math.ceil(sessionTimeoutMs);
   const limits = { ...DEFAULT_LIMITS, sessionTimeoutMs: ownMs, ...options.limits };
   const pipelineContext: PipelineContext = {

@@ -51,6 +51,45 @@ test.each(["silent", "without a leader"])(
   },
 );
 
+test.each([
+  { asked: "another region", from: "us-west", afterMs: 3_000, code: "none" },
+  { asked: "another region", from: "us-west", afterMs: 8_000, code: "GLOBAL_UNAVAILABLE" },
+  { asked: "its own region", from: "eu-central", afterMs: 3_000, code: "GLOBAL_UNAVAILABLE" },
+])(
+  "an isolated region, a member in $asked, and a leader $afterMs ms later: $code",
+  async ({ from, afterMs, code }) => {
+    const fleet = new FakeFleet();
+    fleet.cluster("global").seed("/global/a");
+    const { runtime } = fleet;
+    const client = await fleet.client({ region: from });
+    for (const server of fleet.select(isGlobal)) {
+      server.isSilent = server.place.region !== "eu-central";
+      server.script = () => refused("GLOBAL_UNAVAILABLE");
+      server.currentAtMs = runtime.nowMs() - 5_000;
+    }
+    for (const server of fleet.select(() => true)) server.partitionState = "ISOLATED";
+    const read = codeOf(client.get("/global/a", { consistency: "strict", deadlineMs: 15_000 }));
+    await runtime.run(afterMs);
+    for (const server of fleet.select(isGlobal)) server.script = undefined;
+    expect(await runtime.until(read)).toBe(code);
+  },
+);
+
+test("a member elsewhere that has just refused counts, even if its status is late", async () => {
+  const fleet = new FakeFleet();
+  fleet.cluster("global").seed("/global/a");
+  const client = await fleet.client();
+  for (const server of fleet.select(isGlobal)) {
+    server.script = () => refused("GLOBAL_UNAVAILABLE");
+    server.status = () => new Promise(() => undefined) as never;
+  }
+  for (const server of fleet.select(() => true)) server.partitionState = "ISOLATED";
+  const read = codeOf(client.get("/global/a", { consistency: "strict" }));
+  await fleet.runtime.run(4_000);
+  for (const server of fleet.select(isGlobal)) server.script = undefined;
+  expect(await fleet.runtime.until(read)).toBe("none");
+});
+
 test("where the region is connected, strict operations wait for a failover", async () => {
   const { fleet, client } = await attached();
   for (const server of fleet.select(isGlobal)) server.isSilent = true;

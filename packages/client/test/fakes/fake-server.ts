@@ -129,6 +129,8 @@ export class FakeServer {
 
   /** A regional member's view of its connection to the global tier. */
   partitionState = "CONNECTED";
+  /** When the node last knew that its cluster had a quorum; unreported if undefined. */
+  currentAtMs: number | undefined;
 
   get leader(): string {
     return this.leaderSeen ?? this.fleet.cluster(this.place.cluster).leader;
@@ -137,7 +139,9 @@ export class FakeServer {
   status(): IStatusResponse {
     const { node, region, tier, role, cluster } = this.place;
     const { leader, partitionState } = this;
-    return { node, region, tier, role, cluster, leader, partitionState } as IStatusResponse;
+    const nowMs = this.fleet.runtime.nowMs();
+    const ageMs = nowMs - (this.currentAtMs ?? nowMs);
+    return { node, region, tier, role, cluster, leader, partitionState, ageMs } as IStatusResponse;
   }
 }
 
