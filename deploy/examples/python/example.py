@@ -24,7 +24,12 @@ REPEATABLE = {
 class Node:
     def __init__(self, endpoint):
         # Pings end a watch whose node is frozen or cut off.
-        channel = grpc.insecure_channel(endpoint, [("grpc.keepalive_time_ms", 10_000)])
+        pings = [
+            ("grpc.keepalive_time_ms", 10_000),
+            ("grpc.http2.ping_timeout_ms", 5_000),
+            ("grpc.http2.max_pings_without_data", 0),
+        ]
+        channel = grpc.insecure_channel(endpoint, pings)
         self.tree = coordination_pb2_grpc.CoordinationStub(channel)
         self.recipes = recipes_pb2_grpc.RecipesStub(channel)
 

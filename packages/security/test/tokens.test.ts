@@ -267,6 +267,7 @@ test("a static token's streams end when it loses a group, and when it is revoked
   ]);
   writeFileSync(secrets, JSON.stringify({ tokens: [{ ...kept, groups: [] }] }));
   await expect.poll(() => ended, { timeout: 20_000 }).toMatchObject({ code: "REGION_UNAVAILABLE" });
+  expect(String(ended)).toContain("the caller's token has expired or changed");
   ended = undefined;
   channel.session({ onFrame: () => (frames += 1), onClose: (error) => (ended = error) });
   await expect.poll(() => seen.at(-1)).toEqual(["user:ci"]);

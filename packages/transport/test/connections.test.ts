@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import http2, { type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import { AdminService, CoordinationService, PeerService } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
@@ -34,8 +35,8 @@ async function closed(session: ClientHttp2Session): Promise<void> {
   await new Promise<void>((resolve) => session.once("close", () => resolve()));
 }
 
-function call(session: ClientHttp2Session, path: string): ClientHttp2Stream {
-  const headers = { "content-type": "application/grpc", te: "trailers" };
+function call(session: ClientHttp2Session, path: string, more = {}): ClientHttp2Stream {
+  const headers = { "content-type": "application/grpc", te: "trailers", ...more };
   const stream = session.request({ ":method": "POST", ":path": path, ...headers });
   stream.on("error", () => undefined);
   const nothing = Buffer.from([0, 0, 0, 0, 0]);
@@ -123,3 +124,36 @@ test("a connection that uses too much memory gets no more streams, others do", a
   const refusal = await rejection(channel.execute({ get: { path: "/a" } }));
   expect(codeOf(refusal)).not.toBe("REGION_UNAVAILABLE");
 });
+
+test("a client is asked for a new connection before its stream ids end", async () => {
+  const session = connected((await start({})).address);
+  await greeted(session);
+  session.setNextStreamID(2 ** 31 - 101);
+  const told = once(session, "goaway");
+  const calls = [1, 2, 3].map(() => outcome(call(session, CoordinationService.execute.path)));
+  expect((await told)[0]).toBe(http2.constants.NGHTTP2_NO_ERROR);
+  expect(await Promise.all(calls)).toEqual(calls.map(() => "answered 200"));
+});
+
+test.each(["2160H", "43200M", "2592000S"])("a timeout of %s does not end a call", async (time) => {
+  const session = connected((await start({})).address);
+  const lasting = call(session, CoordinationService.session.path, { "grpc-timeout": time });
+  const brief = call(session, CoordinationService.session.path, { "grpc-timeout": "100m" });
+  const ended = (stream: ClientHttp2Stream, name: string) =>
+    once(stream.resume(), "end").then(() => name);
+  expect(await Promise.race([ended(lasting, "lasting"), ended(brief, "brief")])).toBe("brief");
+});
+
+test.each(["a", "é", "😀"])(
+  "an error with a long path of %s fits into trailers",
+  async (letter) => {
+    const channel = openChannel((await start({})).address);
+    closing.push(() => channel.close());
+    const error = await rejection(
+      channel.execute({ get: { path: `/${letter.repeat(7_000)}/end` } }),
+    );
+    expect(error).toMatchObject({ code: "NO_NODE", hint: "n2" });
+    expect(String(error)).toMatch(/there is no \/.+….+\/end/u);
+    expect(encodeURI(String(error)).length).toBeLessThan(3_000);
+  },
+);

@@ -16,6 +16,7 @@ import { clientOptions, FAR_WINDOW_BYTES, type Keepalive, WINDOW_BYTES } from ".
 import { whenConnected } from "./connecting.ts";
 import { nodeKey } from "./connection-gate.ts";
 import { asIs } from "./definition.ts";
+import { TIMER_MS_MAX } from "./long-lives.ts";
 import { platformKey } from "./admission/platform-guard.ts";
 import { errorOfStatus, neverSent } from "./status.ts";
 
@@ -212,9 +213,6 @@ export class GrpcConnector implements ChannelConnector {
     });
   }
 }
-
-/** The maximum timer delay, and the maximum deadline that grpc-js servers accept. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** Starts a timer, unless the delay exceeds the 24.8-day maximum for timers. */
 function afterAtMost(delayMs: number, callback: () => void): NodeJS.Timeout | undefined {

@@ -14,6 +14,7 @@ import { proofOf } from "./admission/proof.ts";
 import { refuseStream } from "./admission/refuse-stream.ts";
 import { serverInternals, takeListeners } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
+import { dropEndlessTimeout, renewWornOut } from "./long-lives.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
 
 /** Lock, Campaign and Leader may wait for another client, and are therefore not brief. */
@@ -67,7 +68,10 @@ export class ClientCalls {
     const streams = new OpenStreams(session, bounds, () => machineClock.nowMs());
     const pass = takeListeners(session, "stream");
     session.on("stream", (...event: StreamEvent) => {
-      const [stream, { ":path": path = "" }] = event;
+      const [stream, headers] = event;
+      const { ":path": path = "" } = headers;
+      renewWornOut(session, stream);
+      dropEndlessTimeout(headers);
       const isBrief = briefPaths.has(path);
       const isWatch = path === CoordinationService.watch.path;
       if (isBrief) streams.count(stream, false);

@@ -1,3 +1,4 @@
+import type { Http2Session } from "node:http2";
 import type { Keepalive } from "./client-options.ts";
 import { clientInternals } from "./internals.ts";
 import { SignsOfLife } from "./signs-of-life.ts";
@@ -14,7 +15,7 @@ export class ClientLife {
   #call: object | undefined;
   #timer: NodeJS.Timeout | undefined;
   #looks = 0;
-  #isWatched = false;
+  #watched: Http2Session | undefined;
 
   constructor(keepalive: Keepalive, windowBytes: number) {
     this.#keepalive = keepalive;
@@ -23,7 +24,8 @@ export class ClientLife {
 
   /** Records a new call, whose connection may need to be monitored. */
   begun(call: object): void {
-    if (this.#isWatched) return;
+    // A connection that is closing still carries its old streams, beside its successor.
+    if (this.#watched?.closed === false && !this.#watched.destroyed) return;
     this.#call = call;
     if (this.#timer !== undefined) return;
     this.#looks = 0;
@@ -34,11 +36,8 @@ export class ClientLife {
   #look(): void {
     this.#looks += 1;
     const session = clientInternals(this.#call ?? {})?.http2Stream.session;
-    if (session !== undefined && !session.destroyed) {
-      this.#isWatched = true;
-      session.once("close", () => {
-        this.#isWatched = false;
-      });
+    if (session !== undefined && !session.destroyed && session !== this.#watched) {
+      this.#watched = session;
       new SignsOfLife(session, this.#keepalive, this.#windowBytes).begin();
     } else if (this.#looks < looksMax) return;
     clearInterval(this.#timer);

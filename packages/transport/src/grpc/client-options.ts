@@ -41,8 +41,6 @@ export function clientOptions(
     "grpc.max_receive_message_length": messageBytesMax,
     "grpc.max_send_message_length": -1,
     "grpc.enable_http_proxy": 0,
-    // Detect a node's new address immediately, rather than after half a minute.
-    "grpc.dns_min_time_between_resolutions_ms": 500,
     "grpc.service_config_disable_resolution": 1,
     "grpc.enable_channelz": 0,
     "grpc-node.flow_control_window": windowBytes,

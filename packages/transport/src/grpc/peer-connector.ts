@@ -28,6 +28,7 @@ import { ClientWriter } from "./client-writer.ts";
 import { PATIENT_CONNECT_MS, whenConnected } from "./connecting.ts";
 import { asIs } from "./definition.ts";
 import { framed } from "./message-stream.ts";
+import { dnsTroubleWith } from "../names/name-resolver.ts";
 import { errorOfStatus } from "./status.ts";
 
 /** Timeouts for connections to peers. */
@@ -85,6 +86,7 @@ export class GrpcPeerConnector implements PeerConnector {
       return new GrpcPeerConnection(client, hello, events, {
         ...this.#limits,
         isPulse,
+        dnsTrouble: () => dnsTroubleWith(this.#resolve(hello.to) ?? ""),
         onSent: (bytes) => this.#onSent(hello.to, bytes),
       });
     setImmediate(() => events.failed(new Error(UNKNOWN_ADDRESS)));
@@ -180,6 +182,7 @@ class GrpcPeerConnection implements PeerConnection {
     events: PeerConnectionEvents,
     connecting: PeerConnecting & {
       readonly isPulse: boolean;
+      readonly dnsTrouble: () => string;
       readonly onSent: (bytes: number) => void;
     },
   ) {
@@ -191,8 +194,9 @@ class GrpcPeerConnection implements PeerConnection {
     // Without a timeout, connecting to an address that drops packets would take minutes.
     whenConnected(client, connecting.connectMs, (outcome) => {
       if (this.#over) return;
-      if (outcome === "connected") this.#open(hello);
-      else this.#fail(new Error(`no connection: ${outcome}`), outcome === "unreachable");
+      if (outcome === "connected") return this.#open(hello);
+      const causes = [outcome, connecting.dnsTrouble()].filter(Boolean).join(", and ");
+      this.#fail(new Error(`no connection: ${causes}`), outcome === "unreachable");
     });
   }
 

@@ -44,9 +44,13 @@ const handshakeReasons: readonly (readonly [RegExp, string])[] = [
  * left unchanged.
  */
 export function inPlainWords(details: string): string {
-  if (details.startsWith("No connection established")) return unconnected(details);
-  const [, name] = /^Name resolution failed for target (?:dns:)?(\S+)/.exec(details) ?? [];
-  if (name !== undefined) return `${withoutConnection} to ${name}: the host name does not resolve`;
+  if (details.startsWith("No connection established")) {
+    const [, note] = /Resolution note: (.+)$/.exec(details) ?? [];
+    return unconnected(details) + (note ? ` (its last known address; ${note})` : "");
+  }
+  const [, name, trouble = "the host name does not resolve"] =
+    /^Name resolution failed for target (?:dns:)?(\S+)(?: \((.+)\))?/.exec(details) ?? [];
+  if (name !== undefined) return `${withoutConnection} to ${name}: ${trouble}`;
   if (/^(Channel closed|Failed to parse DNS address)/.test(details)) {
     return `${withoutConnection}: ${details}`;
   }

@@ -19,10 +19,23 @@ export interface GrpcStatus {
 }
 
 /** The gRPC status for an error. Its details carry the code, the hint and the retry delay. */
-export function statusOf(error: MeridianError): Partial<StatusObject> {
+export function statusOf(whole: MeridianError): Partial<StatusObject> {
+  const error = shortened(whole);
   const metadata = new grpc.Metadata();
   metadata.set(STATUS_DETAILS_KEY, encodeStatusDetails(error));
   return { code: grpcStatusOf(error.code), details: error.description, metadata };
+}
+
+/** The description is sent twice, escaped, and many clients accept only 8 KiB of trailers. */
+const descriptionBytesMax = 800;
+
+/** Cuts the middle out of a long description, which is usually a path. */
+function shortened(error: MeridianError): MeridianError {
+  const { code, description, hint, retryAfterMs } = error;
+  if (Buffer.byteLength(description) <= descriptionBytesMax) return error;
+  const [bytes, half] = [Buffer.from(description), descriptionBytesMax / 2];
+  const ends = [bytes.subarray(0, half), bytes.subarray(-half)];
+  return new MeridianError(code, ends.join("…"), { hint, retryAfterMs });
 }
 
 const CODES: ReadonlyMap<number, MeridianErrorCode> = new Map([

@@ -1,12 +1,14 @@
 import { constants } from "node:http2";
 import { isDeepStrictEqual } from "node:util";
 import type { Metadata } from "@grpc/grpc-js";
-import { MeridianError } from "@meridian/wire";
+import { grpcStatusOf, MeridianError } from "@meridian/wire";
 import type { TokenVerifier } from "../../identity/token-verifier.ts";
-import { resetCall, serverInternals } from "../internals.ts";
+import { removeReader, resetCall, serverInternals } from "../internals.ts";
 
 /** Interval at which the tokens of open streams are checked for expiry and revocation. */
 const checkMs = 2_000;
+/** Time in which a client can take the status of a dismissed stream. */
+const lingerMs = 1_000;
 
 /** The identities authenticated by each call's token. */
 const proved = new WeakMap<object, readonly string[]>();
@@ -73,14 +75,26 @@ export class TokenGate {
       this.#timer = undefined;
     }
     for (const [token, streams] of this.#streams) {
-      // The client then reconnects with its current token, or receives the reason for the failure.
       const reset = (identities?: readonly string[]): void => {
         for (const call of streams) {
           if (isDeepStrictEqual(identities, proved.get(call))) continue;
-          resetCall(call, constants.NGHTTP2_CANCEL);
+          streams.delete(call);
+          dismiss(call);
         }
       };
       this.#verifier.verify(token).then(reset, () => reset());
     }
   }
+}
+
+/**
+ * Ends a stream with a status after which clients call again, with their current token. Nothing
+ * more is read from it, and it is reset if the client does not take the status.
+ */
+function dismiss(call: object): void {
+  const internals = serverInternals(call);
+  const details = "the caller's token has expired or changed; call again with a current one";
+  removeReader(internals.stream);
+  internals.sendStatus({ code: grpcStatusOf("REGION_UNAVAILABLE"), details, metadata: null });
+  setTimeout(() => resetCall(call, constants.NGHTTP2_CANCEL), lingerMs).unref();
 }

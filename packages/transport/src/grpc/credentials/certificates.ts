@@ -5,6 +5,7 @@ import { parseAddress } from "../../address.ts";
 import type { CertificatePolicy } from "../../identity/certificate-holder.ts";
 import { keepAlive } from "../../ports/tcp-keepalive.ts";
 import { connectWithLatest, wrapConnect } from "../internals.ts";
+import { targetOf } from "../../names/name-resolver.ts";
 import { preferTls } from "./preferred-tls.ts";
 import { shunRevoked } from "./revoked-servers.ts";
 import { secureContextOf } from "./secure-context.ts";
@@ -77,7 +78,7 @@ function probingClient(
   options: ChannelOptions,
 ): grpc.Client {
   wrapConnect(credentials, (secure) => (socket) => secure(keepAlive(socket)));
-  return new grpc.Client(address, credentials, options);
+  return new grpc.Client(targetOf(address), credentials, options);
 }
 
 /**

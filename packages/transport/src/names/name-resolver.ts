@@ -1,0 +1,79 @@
+import { isIP } from "node:net";
+import grpc, { type experimental } from "@grpc/grpc-js";
+import { machineNames } from "./machine-names.ts";
+import type { Resolution } from "./name-book.ts";
+
+const scheme = "meridian";
+/** Bounds of the pause after which the name of a connection is resolved again. */
+const checkMs = { min: 2_000, max: 60_000 };
+
+/** The grpc-js target for host:port. Host names are resolved through the process's name book. */
+export function targetOf(address: string): string {
+  return nameIn(address) === undefined ? address : `${scheme}:${address}`;
+}
+
+/** Why the host of an address is unknown or not confirmed, or "". */
+export function dnsTroubleWith(address: string): string {
+  return machineNames.troubleWith(nameIn(address) ?? "");
+}
+
+function nameIn(address: string): string | undefined {
+  const [, host] = /^([^\s:[\]/]+):\d+$/.exec(address) ?? [];
+  return host === undefined || isIP(host) !== 0 ? undefined : host;
+}
+
+/**
+ * Gives a grpc-js channel the addresses of its name, and goes on checking them. A connection that
+ * was made on a stale answer may have reached another node, which took the address over. When the
+ * answer changes, grpc-js makes a new connection for later calls.
+ */
+class NameResolver implements experimental.Resolver {
+  readonly #address: string;
+  readonly #listener: experimental.ResolverListener;
+  #timer: NodeJS.Timeout | undefined;
+  /** Counts the requests of grpc-js. The answer to an earlier one is dropped. */
+  #round = 0;
+
+  static getDefaultAuthority({ path }: experimental.GrpcUri): string {
+    return path;
+  }
+
+  constructor({ path }: experimental.GrpcUri, listener: experimental.ResolverListener) {
+    this.#address = path;
+    this.#listener = listener;
+  }
+
+  updateResolution(): void {
+    this.destroy();
+    void this.#check(this.#round, performance.now(), undefined);
+  }
+
+  destroy(): void {
+    this.#round += 1;
+    clearTimeout(this.#timer);
+  }
+
+  /** Stale answers are likeliest soon after a connection broke, so the checks become rarer. */
+  async #check(round: number, sinceMs: number, told: string | undefined): Promise<void> {
+    const resolution = await machineNames.resolve(nameIn(this.#address) ?? "");
+    if (round !== this.#round) return;
+    const found = resolution.addresses.toSorted().join();
+    const pauseMs = Math.min(checkMs.max, Math.max(checkMs.min, (performance.now() - sinceMs) / 4));
+    this.#timer = setTimeout(() => void this.#check(round, sinceMs, found), pauseMs).unref();
+    if (found !== told) this.#tell(resolution);
+  }
+
+  #tell({ addresses, trouble }: Resolution): void {
+    const { statusOrFromError, statusOrFromValue } = grpc.experimental;
+    const port = Number(this.#address.split(":").at(-1));
+    const endpoints = addresses.map((host) => ({ addresses: [{ host, port }] }));
+    const details = `Name resolution failed for target ${this.#address} (${trouble})`;
+    const result =
+      addresses.length > 0
+        ? statusOrFromValue(endpoints)
+        : statusOrFromError<typeof endpoints>({ code: grpc.status.UNAVAILABLE, details });
+    this.#listener(result, {}, null, trouble);
+  }
+}
+
+grpc.experimental.registerResolver(scheme, NameResolver);
