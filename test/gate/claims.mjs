@@ -21,6 +21,7 @@ export const claims = {
     "test/system/groups/kubernetes.test.ts",
     "packages/doors/test/patroni.slow.test.ts",
   ],
+  "one command gives a team a store": ["test/system/stores/moves.test.ts"],
   "the limits on sizes hold": ["test/system/large-requests.test.ts"],
   "certificates keep strangers out": ["test/system/certificates/other-authority.test.ts"],
   "a release upgrades without a stop": ["test/system/cluster/platform-upgrade.test.ts"],

@@ -31,7 +31,8 @@ export function fleetSections(): Sections {
   const keys = keysBelow(shapeOf(fleetSchema));
   // A set accepts only settings. The top level and the regions accept the same ones.
   const settings = keys.flatMap(({ path }) => /^sets\.\*\.(\w+)$/.exec(path)?.[1] ?? []);
-  const isSetting = ({ path }: Key): boolean => settings.includes(path.replace(/^\w+\.\*\./, ""));
+  const isSetting = ({ path }: Key): boolean =>
+    settings.includes(path.replace(/^(?:regions|sets|nodes)\.\*\./, ""));
   const own = keys.filter(({ path, shape }) => settings.includes(path) && "description" in shape);
   const passed = passedKeys.filter((name) => !own.some(({ path }) => path === name));
   const maps = mapsOf(keysBelow(nodeShape()));

@@ -104,3 +104,4 @@ export {
 } from "./session-list.ts";
 export { reinstateCertificate, revocations, revokeCertificate } from "./revocations.ts";
 export type { TableCallOptions, TableClient } from "./table-node.ts";
+export { type NodeDoors, StoreOperator } from "./store-operator.ts";

@@ -152,9 +152,10 @@ export class Recording {
   }
 
   async #takeInventories(): Promise<void> {
-    for (const { withheld, reached, losses } of this.#inventories.splice(0)) {
+    for (const { withheld, reached, losses, numberings } of this.#inventories.splice(0)) {
       this.#withheld = withheld;
       for (const position of reached) this.#writer.reach(position);
+      for (const numbering of numberings) this.#writer.number(numbering);
       // If a mirror is reseeded after the snapshot, its data arrives as ordinary changes.
       const { isWhole } = this.manifest;
       const later = withheld.filter(({ cause }) => cause !== "uncopied");

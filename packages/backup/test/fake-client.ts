@@ -10,7 +10,8 @@ export function clientWith(
   const changes = ({ onInventory }: ChangesOptions) => {
     function* played(): Generator<object, undefined> {
       for (const event of (streams.length > 1 ? streams.shift() : streams[0]) ?? []) {
-        if ("withheld" in event) onInventory?.({ reached: [], losses: [], ...event } as Inventory);
+        if ("withheld" in event)
+          onInventory?.({ reached: [], losses: [], numberings: [], ...event } as Inventory);
         else yield { resumeFrom: [], ...event };
       }
     }

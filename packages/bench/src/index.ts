@@ -1,4 +1,5 @@
 export { compare, type Comparison } from "./comparison/comparison.ts";
+export { etcdProgram, findEtcd } from "./peers/etcd-program.ts";
 export { askZookeeper, stateOf as zookeeperStateOf } from "./peers/four-letter-word.ts";
 export { PeerServer } from "./peers/peer-server.ts";
 export {

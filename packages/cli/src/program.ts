@@ -31,6 +31,7 @@ import { addAccessCommands, addAuditCommand } from "./command/security/access.ts
 import { addSecurityCommands } from "./command/security/certificates.ts";
 import { addTokenCommands } from "./command/security/token.ts";
 import { addSharedValueCommands } from "./command/shared-value.ts";
+import { addStoreCommands } from "./command/store.ts";
 import { addGroupCommands } from "./command/zones/group.ts";
 import { addRegionCommands } from "./command/zones/region.ts";
 import { addZoneCommands } from "./command/zones/zone.ts";
@@ -73,6 +74,7 @@ export function createProgram(output: Output): Command {
   addZoneCommands(program);
   addRegionCommands(program);
   addGroupCommands(program);
+  addStoreCommands(program);
   addHomesCommands(program);
   addSharedValueCommands(program);
   addConflictCommands(program);

@@ -22,6 +22,7 @@ const pages = {
   replication: "canvas",
   events: ".time-line",
   data: ".children",
+  stores: "table",
   conflicts: "table",
   sessions: "table",
   cost: "table",

@@ -68,6 +68,20 @@ const entries = [
     lostTo: "eu-west",
   },
 ];
+const doors = { endpoints: ["eu-west-1:23790", "eu-west-2:23790"], faults: [] };
+const stores = [
+  { name: "kafka", protocol: "zookeeper", port: 23_791, home: "global", quotaBytes: 0, ...doors },
+  {
+    name: "payments",
+    protocol: "etcd",
+    port: 23_790,
+    home: "eu-west",
+    quotaBytes: 2 ** 31,
+    ...doors,
+    faults: ["eu-west-3: port 23790 is in use"],
+  },
+];
+
 const sessions = [
   {
     cluster: "global",
@@ -150,6 +164,7 @@ export function fakePlatform(fleet: FleetStatus, done: string[] = []): Platform 
       data: (about) => Promise.resolve({ ...node, path: about.get("path") }),
       journal: () => Promise.resolve({ entries }),
       sessions: () => Promise.resolve({ sessions, unreachable: fleet.unreachable }),
+      stores: () => Promise.resolve({ stores }),
       cost: () => Promise.resolve(cost),
     },
     gateway: {

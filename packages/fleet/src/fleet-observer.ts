@@ -73,6 +73,18 @@ export class FleetObserver {
     return await listSessions(nodes, { openChannel, deadlineMs: answerMsMax });
   }
 
+  /** The stores, as the nearest voter that responded to the last poll lists them. */
+  async stores(): Promise<object> {
+    const { nodes, unreachable } = this.#fleet ?? (await this.look());
+    const isNear = ({ region }: { readonly region: string }) => region === this.#access.region;
+    const [voter] = nodes
+      .filter(({ node, role }) => role.endsWith("voter") && !unreachable.includes(node))
+      .toSorted((a, b) => Number(isNear(b)) - Number(isNear(a)));
+    if (voter === undefined) throw new Error("no voter is responding");
+    const channel = await this.channelTo(voter.node);
+    return await channel.admin("stores", {}, { deadlineMs: 3 * answerMsMax });
+  }
+
   /** Computes the cost of cross-region traffic since the nodes started. */
   async cost(): Promise<FleetCost> {
     const [{ fleetCost }, { transferPrices: prices }, openChannel] = await Promise.all([

@@ -69,3 +69,9 @@ test.each(["compose", "kubernetes", "helm"] as const)(
     expect(withAuth("/srv/etcd/a.auth")).toMatch(/(?:mountPath: |srv-etcd:)\/srv\/etcd/);
   },
 );
+
+test("a backend at a strict root is refused, with the way that works", () => {
+  const at = (root: string) => () => fleetWith(`backend: { address: 'etcd://e', root: ${root} }`);
+  expect(at("/global/etcd")).toThrow(/:10:.*needs a regional root.*meridian store move/s);
+  expect(at("/stores/payments")).not.toThrow();
+});

@@ -141,11 +141,12 @@ export class Cutover {
     return (await mirror.apply(snapshot)) === 0 && !isHeld;
   }
 
-  async #raiseRevisions({ cluster }: Mirror): Promise<void> {
+  async #raiseRevisions(mirror: Mirror): Promise<void> {
     // No door exposes Consul's indexes.
     if (this.#move.source.kind === "consul") return;
     const { mzxid = 0 } = (await readRecord(this.#meridian, this.#move.to)) ?? {};
-    if (mzxid <= this.#revision) await this.#options.raiseRevisions(cluster, this.#revision);
+    if (mzxid <= this.#revision)
+      await this.#options.raiseRevisions(await mirror.home(), this.#revision);
   }
 
   async #awaitWriters(): Promise<void> {

@@ -113,9 +113,10 @@ export class Mirror implements AsyncDisposable {
     return this.#target.lost;
   }
 
-  /** The cluster that owns the target. */
-  get cluster(): string {
-    return this.#target.cluster;
+  /** The cluster that owns the target now. The change stream may come from a mirror of it. */
+  async home(): Promise<string> {
+    const { receipt } = await this.#meridian.exists(this.#options.to, { consistency: "strict" });
+    return receipt.position.cluster;
   }
 
   /** Applies a source event to the target and returns the number of nodes written. */
@@ -158,7 +159,7 @@ export class Mirror implements AsyncDisposable {
 
   /** Applies the source's access control lists, which restrict writes from then on. */
   async setAccess(): Promise<void> {
-    const { cluster, nodes } = this.#target;
+    const [cluster, { nodes }] = [await this.home(), this.#target];
     // Skip ACLs set by an interrupted cutover, because they may deny this client further changes.
     const open = [...this.access].filter(([path]) => nodes.get(path)?.isGuarded === false);
     this.#target.expectsRefusal = true;

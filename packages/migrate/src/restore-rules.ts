@@ -1,6 +1,6 @@
 import type { NodeRecord, RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
-import { accessPath, accountsName, nameOf } from "@meridian/tree";
+import { accessPath, accountsName, nameOf, storesPath } from "@meridian/tree";
 
 /** The nodes with access rules or fencing tokens that a restore leaves alone. */
 interface KeptRules {
@@ -13,7 +13,8 @@ interface KeptRules {
 /**
  * Finds the access rules, of the platform or of an etcd store, that a restore would replace. Older
  * rules may grant what has since been revoked, so they return only if `named` is their own path.
- * The same holds for the token of a `FencedNode`, which would admit a former holder.
+ * The same holds for the token of a `FencedNode`, which would admit a former holder, and for the
+ * table of stores, which would give a port to its former store.
  */
 export async function keptRules(
   meridian: Meridian,
@@ -24,7 +25,7 @@ export async function keptRules(
   const refused: { path: string; reason: string }[] = [];
   for (const { path, data = "" } of nodes) {
     const saved = Buffer.from(data, "base64");
-    const isRule = path === accessPath || nameOf(path) === accountsName;
+    const isRule = path === accessPath || path === storesPath || nameOf(path) === accountsName;
     if (path === named || !(isRule || (nameOf(path) === "token" && tokenIn(saved) >= 0))) continue;
     try {
       const present = await meridian.get(path, isRule ? { consistency: "strict" } : {});

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 
 import type { RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
+import { type StoreRecord, storesPath } from "@meridian/tree";
 import { entriesOf, fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/zones";
 
 type Zones = readonly ZoneSettings[];
@@ -36,7 +37,7 @@ export async function restoreTable(
 
   const { text, stat } = await meridian.get(zonesPath, { consistency: "strict" });
   const present: Zones = entriesOf(text);
-  const table = withPolicies(present, saved);
+  const table = withPolicies(present, saved, await storeRoots(meridian));
   if (!isDeepStrictEqual(table, present)) {
     const { version } = stat;
     await meridian.set(zonesPath, JSON.stringify(table), { version }).catch(refuse(zonesPath));
@@ -47,6 +48,13 @@ export async function restoreTable(
     unchanged: Number(isSame && refused.size === 0),
     refused: [...refused].map(([path, reason]) => ({ path, reason })),
   };
+}
+
+/** The roots of the present stores, each of which needs its zone. */
+async function storeRoots(meridian: Meridian): Promise<readonly string[]> {
+  if (!(await meridian.exists(storesPath)).exists) return [];
+  const stores = JSON.parse((await meridian.get(storesPath)).text) as readonly StoreRecord[];
+  return stores.map(({ root }) => root);
 }
 
 /** Returns the present zone in place of a saved one that orders its writes less widely. */
@@ -75,14 +83,14 @@ function isMissing(saved: ZoneSettings, present: Zones, table: Zones): boolean {
 }
 
 /** Returns the table that is closest to the saved one, with the present owners and moves. */
-function withPolicies(present: Zones, saved: Zones): Zones {
+function withPolicies(present: Zones, saved: Zones, stores: readonly string[]): Zones {
   return present.flatMap((zone) => {
     const old = saved.find(({ prefix }) => prefix === zone.prefix);
     if (old === undefined) {
       const others = present.filter((other) => other !== zone);
       const above = zoneAt(others, zone.prefix);
       const isPlain = !hasMoves(zone) && fenceOf(zone) <= fenceOf(above) && !weakens(zone, above);
-      return isPlain && isOwnedAlike(zone, above) ? [] : zone;
+      return isPlain && isOwnedAlike(zone, above) && !stores.includes(zone.prefix) ? [] : zone;
     }
     if (zone.moving !== undefined || !isOwnedAlike(zone, old) || weakens(zone, old)) return zone;
     const moves = Object.fromEntries(Object.entries(zone).filter(([key]) => isMoveKey(key)));

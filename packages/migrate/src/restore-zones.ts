@@ -47,8 +47,13 @@ export async function restoreZones(
   const now = tableOf(present);
   const clusters = [globalCluster, ...meridian.groups.names, ...meridian.regions.names];
   const withheld = new Map<string, Refused>();
-  const nodes = others.filter(({ path }) => {
-    const reason = obstacleOf(then.ownership(path), now.ownership(path), clusters);
+  const nodes = others.filter(({ path, data }) => {
+    const { zone } = now.ownership(path);
+    const isUnserved = zone.consistency === "eventual" && meridian.regions.names.length === 0;
+    if (isUnserved && path === zone.prefix && data === "") return false;
+    const reason = isUnserved
+      ? "an eventual zone needs a regional cluster: add one, then restore again"
+      : obstacleOf(then.ownership(path), now.ownership(path), clusters);
     if (reason === undefined) return true;
     const key = `${then.ownership(path).zone.prefix} ${reason}`;
     if (!withheld.has(key)) withheld.set(key, { path, reason: `skipped with its zone: ${reason}` });

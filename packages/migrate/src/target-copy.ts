@@ -32,8 +32,6 @@ export class TargetCopy implements AsyncDisposable {
   readonly nodes: Map<string, TargetNode> = new Map();
   /** Rejects when the target's change stream fails. */
   readonly lost: Promise<never>;
-  /** The cluster that owns the target. */
-  readonly cluster: string;
   /** Whether the cutover has started setting ACLs, which may end this client's change stream. */
   expectsRefusal = false;
   readonly #children = new Map<string, number>();
@@ -50,7 +48,6 @@ export class TargetCopy implements AsyncDisposable {
     this.lost = new Promise((_, reject) => (this.#fail = reject));
     this.lost.catch(() => undefined);
     this.#changes = meridian.changes({ prefix: to, from: "start", ...following, complete });
-    this.cluster = this.#changes.cluster;
   }
 
   /** Reads the target, and follows all its changes. Unless `isComplete`, ACLs may hide nodes. */

@@ -5,6 +5,7 @@ import type { Replica } from "./replica.ts";
 type ViewedMember = ServingNode &
   Pick<ClusterView, "ready" | "others" | "topology" | "lacking" | "platform"> & {
     readonly replica: Replica;
+    readonly health: { readonly capacity: Pick<ClusterView, "memoryRoomBytes"> };
   };
 
 /** Returns a read-only view of a group member for a client port. It gives no access to the log. */
@@ -13,6 +14,7 @@ export function viewOf(member: ViewedMember): ClusterView {
   return {
     place,
     others: member.others,
+    timings: { sync: replica.syncTimings, roundTrip: replica.contact.roundTrips },
     ageMs: (origin) => member.ageMs(origin),
     get tree() {
       return replica.tree;
@@ -34,6 +36,9 @@ export function viewOf(member: ViewedMember): ClusterView {
     },
     get growthRefusal() {
       return member.growthRefusal;
+    },
+    get memoryRoomBytes() {
+      return member.health.capacity.memoryRoomBytes;
     },
     get platform() {
       return member.platform;
@@ -61,6 +66,6 @@ export function viewOf(member: ViewedMember): ClusterView {
     touch: (session) => member.touch(session),
     askSilence: (...question) => replica.askSilence(...question),
     transferLeadership: (to) => replica.transferLeadership(to) === "started",
-    onTurnEnd: (onTurnEnd) => replica.listen({ onTurnEnd }),
+    onTurnEnd: (onTurnEnd, until) => replica.listen({ onTurnEnd }, until),
   };
 }

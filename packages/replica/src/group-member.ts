@@ -340,6 +340,11 @@ export class GroupMember implements ServingNode {
     return this.health.verdict.refusal;
   }
 
+  get lowMemoryShare(): number | undefined {
+    const { memory, memoryShare } = this.health.capacity;
+    return memory === "ample" ? undefined : memoryShare;
+  }
+
   get isStalled(): boolean {
     return this.health.isStalled;
   }
@@ -452,6 +457,10 @@ export class GroupMember implements ServingNode {
 
   touch(session: number): void {
     this.replica.contact.liveness.touch(session, this.#options.clock.nowMs());
+  }
+
+  forgetSession(session: number): void {
+    this.replica.contact.liveness.forget(session);
   }
 
   askSilence(...question: Parameters<Replica["askSilence"]>): void {

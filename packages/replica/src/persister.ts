@@ -1,5 +1,5 @@
 import type { Message, Persist, PersistMark } from "@meridian/consensus";
-import { invariant } from "@meridian/serving";
+import { invariant, Timings } from "@meridian/serving";
 import { type Storage, StorageError, type Write } from "@meridian/storage";
 
 /**
@@ -35,6 +35,9 @@ export interface DurableBatch {
  * busy goes into the next write, so one fsync serves all of it (group commit).
  */
 export class Persister {
+  /** Durations of the writes, each with its sync. */
+  readonly timings: Timings = new Timings();
+  readonly #nowMs: () => number;
   readonly #storage: Storage;
   readonly #onDurable: (batch: DurableBatch) => void;
   readonly #onFailure: (error: unknown) => void;
@@ -53,7 +56,9 @@ export class Persister {
     onDurable: (batch: DurableBatch) => void,
     onFailure: (error: unknown) => void,
     later: (task: () => void) => void,
+    nowMs: () => number = () => 0,
   ) {
+    this.#nowMs = nowMs;
     this.#storage = storage;
     this.#onDurable = onDurable;
     this.#onFailure = onFailure;
@@ -126,8 +131,10 @@ export class Persister {
   /** Performs a write. A write refused for lack of space has not started, so it can be retried. */
   #write(batch: Batch): void {
     if (this.#stopped) return;
+    const sinceMs = this.timings.isRead ? this.#nowMs() : undefined;
     this.#storage.write(batch.write).then(
       () => {
+        if (sinceMs !== undefined) this.timings.add(this.#nowMs() - sinceMs);
         this.#stalled = false;
         this.#report(batch);
         return this.#next();

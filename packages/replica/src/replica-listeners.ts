@@ -4,7 +4,7 @@ import type { ReplicaListener } from "./replica-options.ts";
 /** The listeners of a replica, and what the current turn has to tell them. */
 export class ReplicaListeners {
   /** All listeners, in the order in which they were added. */
-  readonly all: ReplicaListener[] = [];
+  all: ReplicaListener[] = [];
   readonly #ofEntries: ReplicaListener[] = [];
   /** Whether the turn produced something that listeners may have to act on. */
   hasNews = false;
@@ -14,6 +14,11 @@ export class ReplicaListeners {
   add(listener: ReplicaListener): void {
     this.all.push(listener);
     if (listener.onApplied !== undefined) this.#ofEntries.push(listener);
+  }
+
+  /** Removes a listener without `onApplied`. A turn that is ending still calls it. */
+  remove(listener: ReplicaListener): void {
+    this.all = this.all.filter((other) => other !== listener);
   }
 
   /** Reports an applied entry. */

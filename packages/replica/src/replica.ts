@@ -137,6 +137,7 @@ export class Replica implements PeerHandler {
       (batch) => this.#onDurable(batch),
       fail,
       (task) => clock.after(fullDiskPauseMs, task),
+      () => clock.nowMs(),
     );
     this.traced =
       options.traces &&
@@ -234,6 +235,10 @@ export class Replica implements PeerHandler {
     return this.#persister.isFailing;
   }
 
+  get syncTimings(): Persister["timings"] {
+    return this.#persister.timings;
+  }
+
   /** Adapts log retention and the write queue's limit to the remaining disk space and memory. */
   fit({ disk, underWayBytesMax }: Capacity): void {
     this.#applier.snapshots.disk = disk;
@@ -274,8 +279,9 @@ export class Replica implements PeerHandler {
   }
 
   /** Adds a listener. Listeners are called in the order in which they were added. */
-  listen(listener: ReplicaListener): void {
+  listen(listener: ReplicaListener, until?: AbortSignal): void {
     this.#listeners.add(listener);
+    until?.addEventListener("abort", () => this.#listeners.remove(listener));
   }
 
   /** Submits a write. Returns false if too many are pending. */

@@ -22,12 +22,13 @@ function scene() {
   let nowMs = 0;
   const tree = {
     session: (id: number) => open.get(id),
+    holding: { zones: { isMoving: false } },
     movingSessions: () => moving,
     departedSessions: () => new Map(open.size > 0 ? [["eu-west", new Set(open.values())]] : []),
   } as unknown as Tree;
   const silenceMs = (id: number): number => silentMs.get(id) ?? 0;
   const keeper = new SessionKeeper({
-    member: { tree, others: { execute }, silenceMs, touch: () => undefined },
+    member: { tree, others: { execute }, silenceMs, touch: () => {}, forgetSession: () => {} },
     clock: { nowMs: () => nowMs } as never,
     log: { info: () => undefined, warn: () => undefined } as never,
   });

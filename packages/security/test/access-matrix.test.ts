@@ -144,6 +144,10 @@ const rows: Readonly<Record<string, Row>> = {
     "Audit",
     "Sessions",
     "Doors",
+    "Stores",
+    "MeasureStore",
+    "CreateStore",
+    "RemoveStore",
     "Events",
   ]),
   // These calls access the tree as the caller, so the access rules apply.
@@ -316,7 +320,8 @@ async function openNode() {
     retireKey: nothing,
     standForElection: nothing,
   };
-  const all = { ...ofSomeNodes, ...admin, events, zones, usage: nothing, doors: nothing };
+  const stores = { list: nothing, measure: nothing, create: nothing, remove: nothing };
+  const all = { ...ofSomeNodes, ...admin, events, zones, stores, usage: nothing, doors: nothing };
   const inspected = withOperatorRules(all, () => member.tree.rules);
   return { services: { ...services, platform, admin: inspected }, end };
 }

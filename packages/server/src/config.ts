@@ -13,3 +13,5 @@ export { nodeConfigSchema } from "./config/schema.ts";
 export type { BackendConfig, BackendPolicy, Limits } from "./config/settings.ts";
 export { singleNode, type SingleNodeOptions } from "./config/single-node.ts";
 export { backendSchema } from "./config/backend-schema.ts";
+export { defaultZones } from "./config/default-zones.ts";
+export { storeTlsFiles } from "./config/store-tls-files.ts";

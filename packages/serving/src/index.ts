@@ -76,3 +76,5 @@ export { notASession, refuseEventual } from "./calls/plain-sessions.ts";
 export { isRecursive } from "./watches/watch-events.ts";
 export { refuseUnheard } from "./watches/unheard-watch.ts";
 export { mayPass } from "./platform/passage.ts";
+export { storeFacts } from "./reads/store-facts.ts";
+export { Timings } from "./timings.ts";

@@ -23,6 +23,8 @@ export interface FlowOwner {
   readonly address: string;
   /** The client's authenticated identities, as `scheme:id`. */
   readonly identities: readonly string[];
+  /** Root of the store that the client uses. The store's clients share one part of the node. */
+  readonly store?: string | undefined;
   /** Called several times a second while the flow has waiting work. */
   onDelayed?(): void;
 }

@@ -54,6 +54,7 @@ export { decodeConfiguration, encodeConfiguration } from "./peers/peer-codec.ts"
 export type {
   AdminHandlers,
   MembershipHandlers,
+  StoreHandlers,
   ZoneHandlers,
   CoordinationHandlers,
   ForwardedHandlers,

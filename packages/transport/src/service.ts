@@ -12,7 +12,14 @@ import type {
   IChangeMembersResponse,
   IClientFrame,
   IDelayRequest,
+  ICreateStoreRequest,
   IDoorsResponse,
+  IRemoveStoreRequest,
+  IStore,
+  IStoreFacts,
+  IStoreFactsRequest,
+  IStoresRequest,
+  IStoresResponse,
   IEndSessionRequest,
   IEndSessionResponse,
   IEventsRequest,
@@ -251,6 +258,8 @@ export interface AdminHandlers {
   readonly membership?: MembershipHandlers;
   /** The zone methods. Present on nodes that change zones; otherwise they are not served. */
   readonly zones?: ZoneHandlers;
+  /** The methods for stores. Present wherever the zone methods are. */
+  readonly stores?: StoreHandlers;
   /** The session methods. Present on members with a tree; otherwise they are not served. */
   readonly roster?: RosterHandlers;
 }
@@ -266,6 +275,14 @@ export interface ZoneHandlers {
   addGroup(request: IAddGroupRequest, caller: Caller): Eventually<Encodable<IRegionChange>>;
   removeGroup(request: IRemoveGroupRequest, caller: Caller): Eventually<Encodable<IRegionChange>>;
   removeRegion(request: IRemoveRegionRequest, caller: Caller): Eventually<Encodable<IRegionChange>>;
+}
+
+/** Handlers for the Admin service's methods for stores. */
+export interface StoreHandlers {
+  list(request: IStoresRequest, caller: Caller): Eventually<Encodable<IStoresResponse>>;
+  measure(request: IStoreFactsRequest, caller: Caller): Eventually<Encodable<IStoreFacts>>;
+  create(request: ICreateStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
+  remove(request: IRemoveStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
 }
 
 /** Handlers for the Admin service's session methods, on members with a tree. */

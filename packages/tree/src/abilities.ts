@@ -5,6 +5,7 @@ import { utf8Text } from "@meridian/merge";
 import { accessPath, parseZones, placementsKey, zonesPath, type ZoneTable } from "@meridian/zones";
 import { absencesPath } from "./zones/absences.ts";
 import { regionsPath } from "./zones/region-list.ts";
+import { storesPath } from "./stores/store-table.ts";
 import { withoutNull } from "./nodes/without-null.ts";
 
 /**
@@ -38,6 +39,7 @@ export const abilities = [
   "revocations",
   "sequence-start",
   "sizes",
+  "stores",
   "transactions",
   "values",
   "versions",
@@ -103,10 +105,16 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   return withoutUnread(command, lacking);
 }
 
+function withoutUnreadFields(operation: Command["operation"], lacking: Lacking) {
+  if (operation.kind === "open-session" && lacking.has("stores"))
+    return { ...operation, store: "" };
+  return lacking.has("null-data") ? withoutNull(operation, !lacking.has("access")) : operation;
+}
+
 function withoutUnread(command: Command, lacking: Lacking): Command {
   const { identities, operation: given, ...own } = command;
   const rest = lacking.has("conflicts") ? { ...own, hasEarlierMerges: true } : own;
-  const operation = lacking.has("null-data") ? withoutNull(given, !lacking.has("access")) : given;
+  const operation = withoutUnreadFields(given, lacking);
   // Drop the identities: without access lists, no check depends on the issuer.
   const issuer = identities === undefined || lacking.has("access") ? {} : { identities };
   if (operation.kind === "attach-session" && lacking.has("branches")) {
@@ -131,6 +139,7 @@ const tables: ReadonlyMap<string, Ability> = new Map([
   [absencesPath, "policies"],
   [regionsPath, "regions"],
   [revocationsPath, "revocations"],
+  [storesPath, "stores"],
 ]);
 
 function neededBy(operation: Operation | NodeOperation): readonly Ability[] {

@@ -6,7 +6,13 @@ import { multi, reap, write } from "./nodes/node-commands.ts";
 import { settleWrites, writeProvisionally } from "./provisional/provisional-commands.ts";
 import { applyRemote, forgetDeletions, seedRemote } from "./remote/remote-commands.ts";
 import type { Applied } from "./result.ts";
-import { attachSession, endSessions, expirable, openSession } from "./sessions/session-commands.ts";
+import {
+  attachSession,
+  closeSession,
+  endSessions,
+  expirable,
+  openSession,
+} from "./sessions/session-commands.ts";
 import { type State, unchanged } from "./state.ts";
 import { writeValues } from "./values/write.ts";
 
@@ -62,7 +68,7 @@ export function applyOperation(
     case "grow":
       return grow(state, index, timeMs, operation);
     case "close-session":
-      return endSessions(state, index, timeMs, [operation.session], operation.isWhole);
+      return closeSession(state, index, timeMs, operation);
     case "expire-sessions":
       // A leader from another term does not know which sessions have been active since then.
       if (operation.term !== term) return unchanged(index);

@@ -156,6 +156,11 @@ export type Operation =
       readonly session: number;
       readonly secret: Uint8Array;
       readonly timeoutMs: number;
+      /** See `Session.store`. */
+      readonly store?: string | undefined;
+      /** Whether the session comes with its store from another home, and its checkpoint there. */
+      readonly isArriving?: boolean | undefined;
+      readonly silentMs?: number | undefined;
     }
   /**
    * Moves a session to another stream. Has no effect if the session has already had a higher

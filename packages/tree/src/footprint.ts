@@ -21,7 +21,7 @@ export interface Footprint {
 }
 
 /** These constants were measured as docs/operating/sizing.md describes, and rounded up. */
-const heapBytesPerNode = 320;
+export const heapBytesPerNode = 320;
 const heapBytesPerSession = 1_000;
 const snapshotBytesPerNode = 64;
 

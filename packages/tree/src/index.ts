@@ -165,3 +165,4 @@ export {
   zonesPath,
   ZoneTable,
 } from "@meridian/zones";
+export { faultOfStore, type StoreRecord, storesMax, storesPath } from "./stores/store-table.ts";

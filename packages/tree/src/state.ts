@@ -12,7 +12,7 @@ import { EventualZones } from "./zones/eventual-zones.ts";
 import { failed } from "./failure.ts";
 import { Journal, type JournalLimits } from "./zones/journal.ts";
 import { Handovers } from "./history/handovers.ts";
-import { History, type HistoryLimits, type SealedHistory } from "./history/history.ts";
+import { History, type HistoryLimits, type SealedHistory, sizeOf } from "./history/history.ts";
 import { NodeStore } from "./nodes/node-store.ts";
 import type { PageArchive } from "./history/page-archive.ts";
 import { ProvisionalWrites } from "./provisional/provisional-writes.ts";
@@ -21,6 +21,7 @@ import { FormerHomes } from "./requests/former-homes.ts";
 import { type RequestLimits, RequestTable } from "./requests/request-table.ts";
 import type { Applied, Result } from "./result.ts";
 import { SessionTable } from "./sessions/session-table.ts";
+import { switchStores } from "./stores/store-move.ts";
 import { withLeases } from "./values/lease-records.ts";
 import { switchQuotas } from "./quotas/quota-switch.ts";
 import { ZoneChanges } from "./zones/zone-changes.ts";
@@ -116,6 +117,8 @@ export class State {
   readonly admissions: Admissions = new Admissions();
   /** The latest changes of the zone table, in words. */
   readonly zoneChanges: ZoneChanges = new ZoneChanges();
+  /** The index at which the zone table last changed; undefined if that was before a snapshot. */
+  zonesChangedAt: number | undefined;
   zones: ZoneTable = new ZoneTable([]);
   /** What this tree stores under `zones`. See `useZones`. */
   holding: Holding = new Holding(this.zones, { cluster: "" });
@@ -240,6 +243,8 @@ export class State {
         ? { index: source.index, origin, incarnation, timeMs, changes }
         : { index: source.index, origin, incarnation, timeMs, changes, replaced };
     this.history.add(historyIndex, transaction);
+    const { versioned } = this.nodes;
+    if (versioned.count > 1) this.history.stores.add(historyIndex, transaction, versioned, sizeOf);
     if (endsHistory) this.#beginAnew(source);
     for (const change of changes) this.reaps.note(change);
     return { result, index, transactions: [transaction], endedSessions: noSessions };
@@ -275,6 +280,7 @@ export class State {
     const positions = this.#positions();
     if (draft.regionsChanged) switchRegions(this, draft);
     const endsHistory = draft.zonesChanged && switchZones(this, draft);
+    if (this.zones !== zones && this.founding !== undefined) switchStores(this, zones, draft);
     this.handovers.note(zones, positions);
     this.#reviewCopies(zones);
     return endsHistory;

@@ -36,6 +36,7 @@ import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
 import type { Copies } from "./remote/copies.ts";
 import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
+import { Stores } from "./stores/stores.ts";
 import { State, type TreeLimits } from "./state.ts";
 import type { AccessList } from "./nodes/access-list.ts";
 import { countBelow, countBound } from "./nodes/subtree-walk.ts";
@@ -86,6 +87,7 @@ export class Tree {
   /** The snapshots of other clusters that have arrived in part. */
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
   readonly ranges: TreeRanges;
+  readonly stores: Stores;
   readonly requests: Pick<State["requests"], "get" | "isDue">;
   readonly formerHomes: Pick<State["formerHomes"], "at">;
   readonly handovers: Pick<
@@ -99,6 +101,7 @@ export class Tree {
   constructor({ incarnation = 1, limits = {}, archive }: TreeOptions = {}) {
     this.#state = new State(limits, incarnation, archive);
     this.copies = this.#state.copies;
+    this.stores = new Stores(this.#state);
     this.ranges = rangesOf(this.#state);
     this.requests = this.#state.requests;
     this.formerHomes = this.#state.formerHomes;
@@ -240,7 +243,7 @@ export class Tree {
 
   /** Finds what ties the zone of a path to this cluster. It visits every session. */
   usersOf(path: string): ZoneUsers {
-    return usersOf(this.#state, path);
+    return usersOf(this.#state, path, this.stores.at(path) !== undefined);
   }
 
   /** Whether a region or group was removed from the platform. */

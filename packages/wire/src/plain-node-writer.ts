@@ -7,7 +7,7 @@ import { nodeTags as tags, statTags } from "./plain-node-tags.ts";
 /** A plain node of a snapshot, as `PlainNodeReader` reads it. Its data may be in any buffer. */
 export interface PlainNodeFields extends Omit<
   IStat,
-  "ephemeralOwner" | "fencingToken" | "origin" | "vector"
+  "ephemeralOwner" | "fencingToken" | "former" | "origin" | "vector"
 > {
   readonly path: string;
   readonly nextSequence: number;

@@ -49,7 +49,7 @@ export function zonesRejoined(
   const others = zonesWith(zones, prefix, undefined);
   const [implied, above] = [zoneAt(others, prefix), zoneOf(others, prefix)];
   if (own === undefined || implied === undefined || above === undefined) return undefined;
-  if (policyOf(own) !== policyOf(implied)) return undefined;
+  if (own.moved?.revision !== undefined || policyOf(own) !== policyOf(implied)) return undefined;
   const fence = Math.max(fenceOf(above), fenceOf(own));
   return zonesWith(others, above.prefix, { ...above, fence });
 }

@@ -21,6 +21,8 @@ export interface Moving {
    * writes of the old home.
    */
   readonly isLost?: boolean;
+  /** Whether the zone is the root of a store, whose sessions and revisions move with it. */
+  readonly isStore?: boolean;
 }
 
 /** The record of the move that brought a zone to its current home. */
@@ -50,6 +52,11 @@ export interface Moved {
   readonly isLost?: boolean;
   /** The `id` of the move, which lets a retried request detect that the move is complete. */
   readonly id?: string;
+  /**
+   * Set if a store has moved with the zone: a revision of the old home at or after its last write.
+   * Doors report earlier ones as compacted.
+   */
+  readonly revision?: number;
 }
 
 /** The settings of a zone that is moving or has moved to another home. */
@@ -181,8 +188,8 @@ function isMoving(value: unknown, isHome: (to: unknown) => boolean): value is Mo
 
 function isMoved(value: unknown): value is Moved {
   if (typeof value !== "object" || value === null) return false;
-  const { from, incarnation, index, since, fence } = value as Partial<Moved>;
-  return isName(from) && [incarnation, index, since, fence].every((number) => isCount(number));
+  const { from, incarnation, index, since, fence, revision = 0 } = value as Partial<Moved>;
+  return isName(from) && [incarnation, index, since, fence, revision].every(isCount);
 }
 
 function isCount(value: unknown): value is number {

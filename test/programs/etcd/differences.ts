@@ -80,12 +80,8 @@ const reaching: readonly Difference[] = [
 /** Tests in which an ordinary client gets another answer than from etcd. */
 const answering: readonly Difference[] = [
   {
-    reason: "downloads a snapshot, which the door refuses because it has no etcd database file",
-    tests: {
-      clientv3: `MaintenanceSnapshotCancel MaintenanceSnapshotContentDigest
-        MaintenanceSnapshotTimeout MaintenanceSnapshotWithVersionTimeout
-        MaintenanceSnapshotWithVersionVersion`,
-    },
+    reason: "expects a snapshot to name the storage version of its own release",
+    tests: { clientv3: "MaintenanceSnapshotWithVersionVersion" },
   },
   {
     reason: "expects 10 MiB of past events in one message, which a default gRPC client refuses",

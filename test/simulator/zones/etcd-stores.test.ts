@@ -6,14 +6,14 @@ import { a, b, c, staged } from "./staged.ts";
 const ID = 7;
 const put = { key: Buffer.from("/k"), value: Buffer.from("v"), lease: ID };
 
-/** Two stores with the same lease: one at /z in `a`, where it has a key, and one in `b`. */
+/** Two stores with the same unbound lease: one at /z in `a`, where it has a key, and one in `b`. */
 async function stores() {
   const made = await staged();
   const { stage, done, run } = made;
   const storeAt = (region: string, root: string) =>
     servicesAt(stage.group(region), stage.group(region).leader!, root);
   const [first, second] = [storeAt(a, "/z"), storeAt(b, `/regions/${b}/etcd`)];
-  for (const { leases, call } of [first, second]) await done(leases.grant({ ID, TTL: 300 }, call));
+  for (const store of [first, second]) await done(store.grantUnbound(ID, 300));
   await done(first.kv.put(put, first.call));
   await run(1_000);
   return { ...made, second };

@@ -1,6 +1,4 @@
 /** Patroni with PostgreSQL moves from a real etcd to Meridian, one member at a time. */
-import { setTimeout as sleep } from "node:timers/promises";
-
 import { expect, test } from "vitest";
 
 import { missingPatroni } from "../../programs/region-loss/patroni.ts";
@@ -8,6 +6,7 @@ import { until } from "../support/condition.ts";
 import { succeeds } from "../support/installed.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { Front } from "./front.ts";
+import { PatroniClient } from "./patroni-client.ts";
 import { PatroniMember } from "./patroni-member.ts";
 import { base64, callEtcd, startEtcdCluster } from "./real-etcd.ts";
 
@@ -30,7 +29,7 @@ test("Patroni moves from etcd without a failover or a failed write", async (cont
   await Promise.all(replicas.map((replica) => replica.runAt([native], "secondary")));
   await leader.sql("create table numbers (number int primary key)");
   const startedAt = await leader.sql("select pg_postmaster_start_time()");
-  await using client = new Client(leader, replicas);
+  await using client = new PatroniClient(leader, replicas);
 
   await using front = await Front.start(scratch, "etcd", native, "/service/");
   const [door = ""] = front.doors;
@@ -81,38 +80,4 @@ async function leaderKeyAt(address: string): Promise<object> {
   const answer = await callEtcd(address, "kv/range", { key: base64("/service/demo/leader") });
   const [key] = (answer as { kvs?: readonly Record<string, string>[] }).kvs ?? [];
   return { value: key?.["value"], created: key?.["create_revision"] };
-}
-
-/** Writes to the primary without retries, and checks after each write that it is the only one. */
-class Client implements AsyncDisposable {
-  acknowledged = 0;
-  readonly faults: string[] = [];
-  readonly #running: Promise<void>;
-  #isOver = false;
-
-  constructor(primary: PatroniMember, replicas: readonly PatroniMember[]) {
-    this.#running = this.#run(primary, replicas);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#isOver = true;
-    await this.#running;
-  }
-
-  async #run(primary: PatroniMember, replicas: readonly PatroniMember[]): Promise<void> {
-    for (let number = 0; !this.#isOver; number += 1) {
-      try {
-        await primary.sql(`insert into numbers values (${number})`);
-        this.acknowledged += 1;
-        for (const replica of replicas) {
-          const isReplica = (await replica.sql("select pg_is_in_recovery()")) === "t";
-          if (!isReplica) this.faults.push(`${replica.name} is a second primary`);
-        }
-      } catch (error) {
-        this.faults.push(String(error));
-      }
-      // Pause to leave CPU time for the servers.
-      await sleep(200);
-    }
-  }
 }

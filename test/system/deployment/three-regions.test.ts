@@ -1,44 +1,14 @@
 /** Runs the page on three regions with TLS, and the operating pages that use its platform. */
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
-import { symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 
 import { readNodeConfig } from "@meridian/server/config";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 
-import { until } from "../support/condition.ts";
-import { program, root } from "../support/program.ts";
-import { claimPorts, Scratch } from "../support/scratch.ts";
-import { Shell } from "../support/shell.ts";
-import { blocksOf, type Exchange, exchangesOf, missingLines, sectionOf } from "./transcript.ts";
+import { at, block, expectSteps, shell, type } from "./page-reader.ts";
+import { exchangesOf, sectionOf } from "./transcript.ts";
 
 const tutorial = "three-regions.md";
-/** Commands that see a change only after it has propagated, and that are safe to retry. */
-const repeatable = /^(?:dig|meridian (?:status|get|plan|fleet (?:diff|ready)|region add))\b/;
-
-let scratch: Scratch;
-let shell: Shell;
-let base: number;
-
-beforeAll(async () => {
-  scratch = new Scratch("three-regions");
-  base = await claimPorts("platform");
-  for (const name of ["bin", "node_modules"]) mkdirSync(at(name));
-  writeFileSync(at("bin/meridian"), `#!/bin/sh\nexec ${process.execPath} ${program} "$@"\n`, {
-    mode: 0o755,
-  });
-  symlinkSync(join(root, "packages/client"), at("node_modules/meridian"));
-  shell = new Shell(scratch.path, {
-    MERIDIAN_CONTEXTS: at("contexts.json"),
-    PATH: `${at("bin")}:${process.env["PATH"] ?? ""}`,
-  });
-});
-
-afterAll(async () => {
-  shell[Symbol.dispose]();
-  await scratch[Symbol.asyncDispose]();
-});
 
 test("a new user gets three regions with TLS, which survive the loss of one", async () => {
   writeFileSync(at("fleet.yaml"), block(tutorial, "1. Describe the platform"));
@@ -113,43 +83,3 @@ test("the steps for real machines put every file where the unit and the node loo
   const files = [tls.authority, tls.certificate, tls.key];
   expect(files.filter((file) => !existsSync(at(`machine${file}`)))).toEqual([]);
 });
-
-function at(path: string): string {
-  return join(scratch.path, path);
-}
-
-/** Returns a section of a page, with this test's ports in place of 7400 to 7499. */
-function adapted(page: string, heading: string): string {
-  return sectionOf(page, heading).replaceAll(
-    /\b74(\d\d)\b/g,
-    (_, port) => `${base + Number(port)}`,
-  );
-}
-
-function block(page: string, heading: string, language = "yaml"): string {
-  const [first] = blocksOf(adapted(page, heading), language);
-  if (first === undefined) throw new Error(`${page} has no ${language} in "${heading}"`);
-  return first;
-}
-
-/** Runs the commands in the given sections of a page, and expects the output shown there. */
-async function expectSteps(page: string, ...headings: readonly string[]): Promise<void> {
-  for (const heading of headings) {
-    const exchanges = exchangesOf(adapted(page, heading));
-    expect(exchanges, `${page}: ${heading}`).not.toEqual([]);
-    for (const exchange of exchanges) await type(exchange);
-  }
-}
-
-/** Runs a command. It must fail if the page shows an error code, and succeed otherwise. */
-async function type(exchange: Exchange): Promise<void> {
-  const { command } = exchange;
-  const fails = exchange.output.some((line) => /\[[A-Z_]+\]$/.test(line));
-  const attempt = async (): Promise<true> => {
-    const { output, code } = await shell.run(command);
-    const outcome = { fails: code !== 0, missing: missingLines(exchange, output) };
-    expect(outcome, `${command}\n${output}`).toEqual({ fails, missing: [] });
-    return true;
-  };
-  await (repeatable.test(command) ? until(command, 20_000, attempt) : attempt());
-}

@@ -1,4 +1,4 @@
-import type { Position } from "@meridian/client";
+import type { Inventory, Position } from "@meridian/client";
 import type { BackupStore } from "../store/store.ts";
 import {
   digestOf,
@@ -77,6 +77,14 @@ export class BackupWriter {
       incarnations: raised(incarnations, cluster, incarnation),
       indexes: raised(indexes, cluster, index),
     };
+  }
+
+  /** Records a cluster's jumps, with which its doors go on after a restore. */
+  number({ origin, jumps }: Inventory["numberings"][number]): void {
+    const { jumps: known = {} } = this.#manifest;
+    // A member that lags reports fewer.
+    if (jumps.length <= (known[origin]?.length ?? 0)) return;
+    this.#manifest = { ...this.#manifest, jumps: { ...known, [origin]: jumps } };
   }
 
   /** Records omitted zones. They are written to the manifest before any later change. */

@@ -22,5 +22,5 @@ export interface StoreOptions {
   /** Called with the reason for each retry. */
   readonly onRetry?: (reason: string) => void;
   /** Idle timeout of one attempt. Defaults to 30 s. */
-  readonly silenceMs?: number;
+  readonly silenceMs?: number | undefined;
 }

@@ -100,7 +100,7 @@ export async function verify(id: string | undefined, choice: StoreChoice): Promi
 /** `meridian backup restore`: writes the contents of a backup to a running platform. */
 export async function restore(id: string | undefined, choice: RestoreChoice): Promise<ExitCode> {
   const { lackInWords, lacksOf, stateAt, subtreeOf } = await import("@meridian/backup");
-  const store = await openLocation(choice.to, choice.key);
+  const store = await openLocation(choice.to, choice.key, { silenceMs: choice.timeout });
   const moment = momentOf(choice.at);
   const manifest = await findBackup(store, id, moment);
   const { nodes, damages, atMs } = await stateAt(store, manifest, moment);
@@ -126,10 +126,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     const backup = { nodes: chosen, table: nodes.get(zonesPath), path };
     return await restoreBackup(meridian, backup, onProgress, await countRestore(store, manifest));
   });
-  for (const kept of result.kept) {
-    const [what, it] = kept.endsWith("/token") ? ["fencing token", "it"] : ["access rules", "them"];
-    note(`kept the present ${what} in ${kept}: to replace ${it}, restore with that --path`);
-  }
+  result.kept.forEach(noteKept);
   const at = new Date(atMs).toISOString();
   if (choice.output === "json") await printJson({ id: manifest.id, at, ...result, lacks });
   else {
@@ -162,6 +159,12 @@ async function countRestore(store: BackupStore, manifest: Manifest): Promise<num
 export function noteLeaderless({ id, isLeaderless }: Manifest): void {
   if (isLeaderless !== true) return;
   note(`${id} was taken from a cluster without a leader and may lack the last acknowledged writes`);
+}
+
+function noteKept(kept: string): void {
+  const rules = kept === "/meridian/stores" ? "stores" : "access rules";
+  const [what, it] = kept.endsWith("/token") ? ["fencing token", "it"] : [rules, "them"];
+  note(`kept the present ${what} in ${kept}: to replace ${it}, restore with that --path`);
 }
 
 function inWords({ file, reason }: Damage): string {

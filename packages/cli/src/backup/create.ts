@@ -167,6 +167,7 @@ async function createOne(
   const { to, path, follow = false, renew: renewMs = renewMsDefault } = choice;
   const { createBackup, lackInWords, lacksOf, uncovered } = await import("@meridian/backup");
   const store = await openLocation(to, choice.key, {
+    silenceMs: choice.timeout,
     persistsUntil: follow ? signal : undefined,
     onRetry: (reason) => note(`${reason}; retrying`),
   });

@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
-import type { RenderChoice } from "../deployment/fleet-commands.ts";
+import type { InitChoice, RenderChoice } from "../deployment/fleet-commands.ts";
 import type { UpgradeChoice } from "../deployment/upgrade.ts";
 import { collect, outputOption, platformOptions, wholeNumber, type Output } from "./options.ts";
 
@@ -18,6 +18,7 @@ export function addDeploymentCommands(program: Command): void {
       "after",
       `
 Examples:
+  $ meridian fleet init --layout small --region eu-west,us-east,us-west
   $ meridian fleet init --region eu-west --region us-east --region us-west
   $ meridian fleet check fleet.yaml
   $ meridian certs init && meridian certs issue --fleet fleet.yaml
@@ -31,7 +32,15 @@ Examples:
     .description("write a starter fleet file (default: fleet.yaml)")
     .option("--platform <name>", "name of the platform", "meridian")
     .option("--region <region>", "region to include (repeatable)", collect)
-    .action(async (file: string | undefined, options: { platform: string; region?: string[] }) => {
+    .addOption(
+      new Option(
+        "--layout <layout>",
+        "small: one voter with doors in each of three regions; regional: a cluster in each region",
+      )
+        .choices(["small", "regional"])
+        .default("regional"),
+    )
+    .action(async (file: string | undefined, options: InitChoice) => {
       process.exitCode = (await load()).init(file ?? "fleet.yaml", options);
     });
   outputOption(

@@ -19,11 +19,12 @@ export function addImportCommand(program: Command): void {
     .addHelpText(
       "after",
       `
-Without a path, the data is imported under the root of the matching door in
---region. Import once while the application runs, then stop it and import again
-with --delete: the second run writes only the differences. Ephemeral nodes and
-leased keys are skipped; their owners must recreate them. After a
-\`migrate cutover\` of the same data, the import is refused with exit code 5.`,
+Without a path or --store, the data is imported under the root of the matching
+door in --region. Import once while the application runs, then stop it and
+import again with --delete: the second run writes only the differences.
+Ephemeral nodes and leased keys are skipped; their owners must recreate them.
+After a \`migrate cutover\` of the same data, the import is refused with exit
+code 5.`,
     )
     .action(async (source: string, path: string | undefined, options: ImportOptions) => {
       const { importData } = await import("../import/import.ts");

@@ -3,8 +3,12 @@ import type { Command } from "commander";
 import type { DataOptions } from "../data/options.ts";
 import type { CutoverOptions } from "../migrate/cutover.ts";
 import type { FollowOptions } from "../migrate/follow.ts";
+import type { targetOf } from "../migrate/store-root.ts";
 import { dataCommand } from "./data-command.ts";
 import { duration, sourceOptions } from "./options.ts";
+
+const target: typeof targetOf = async (...given) =>
+  await (await import("../migrate/store-root.ts")).targetOf(...given);
 
 /** Adds `migrate …`, for live migration from another system. */
 export function addMigrateCommands(program: Command): void {
@@ -27,7 +31,7 @@ are unaffected until then. To cancel a migration, delete the copy.`,
     "migrate plan etcd://10.0.0.8:2379 --region us-west -o json",
   ]).action(async (source: string, path: string | undefined, options: FollowOptions) => {
     const { plan } = await import("../migrate/plan.ts");
-    process.exitCode = await plan(source, path, options);
+    process.exitCode = await plan(source, await target(source, path, options), options);
   });
   sourceCommand(migrate, "follow", "copy all data, then replicate changes until interrupted", [
     "migrate follow etcd://10.0.0.8:2379 --region us-west",
@@ -43,7 +47,7 @@ Ephemeral nodes and leased keys are skipped; their owners must recreate them.`,
     )
     .action(async (source: string, path: string | undefined, options: FollowOptions) => {
       const { follow } = await import("../migrate/follow.ts");
-      process.exitCode = await follow(source, path, options);
+      process.exitCode = await follow(source, await target(source, path, options), options);
     });
   sourceCommand(
     migrate,
@@ -52,7 +56,7 @@ Ephemeral nodes and leased keys are skipped; their owners must recreate them.`,
     ["migrate verify etcd://10.0.0.8:2379 --region us-west"],
   ).action(async (source: string, path: string | undefined, options: FollowOptions) => {
     const { verify } = await import("../migrate/verify.ts");
-    process.exitCode = await verify(source, path, options);
+    process.exitCode = await verify(source, await target(source, path, options), options);
   });
   addCutover(migrate);
   dataCommand(migrate, "status [path]", "show migrations and their replication lag", [
@@ -85,7 +89,7 @@ After the cutover, the doors report revisions and zxids above the source's.`,
     )
     .action(async (source: string, path: string | undefined, options: CutoverOptions) => {
       const { cutover } = await import("../migrate/cutover.ts");
-      process.exitCode = await cutover(source, path, options);
+      process.exitCode = await cutover(source, await target(source, path, options), options);
     });
 }
 

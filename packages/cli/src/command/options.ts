@@ -57,7 +57,8 @@ export function sourceOptions(command: Command): Command {
     )
     .option("--cacert <file>", "CA certificate for verifying the source's servers")
     .option("--cert <file>", "client certificate for the source")
-    .option("--key <file>", "private key for --cert");
+    .option("--key <file>", "private key for --cert")
+    .option("--store <name>", "the store that gets the data, in place of a path");
 }
 
 /** Adds the options that select the platform and the caller's region. */

@@ -52,7 +52,8 @@ interface QuotaBounds {
 
 const nodesOf = wholeNumber(1, Number.MAX_SAFE_INTEGER);
 
-function sizeFrom(text: string): number {
+/** Parses the size of a quota. */
+export function sizeFrom(text: string): number {
   const bytes = bytesOf(text) ?? 0;
   if (bytes > 0) return bytes;
   throw new InvalidArgumentError(`Expected a size of at least 1 byte, such as ${sizeForm}.`);

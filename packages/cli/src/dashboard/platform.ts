@@ -78,6 +78,7 @@ function platformOf(choice: PlatformChoice): Platform {
     questions: {
       data: (about) => data.node(about.get("path") ?? "/"),
       journal: async () => await data.losses(await observer.regions()),
+      stores: () => observer.stores(),
       cost: () => observer.cost(),
       sessions: async () => {
         const { sessions: all, unreachable } = await observer.sessions();

@@ -24,13 +24,22 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { askTopology } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 
+/** Options for `fleet init`. */
+export interface InitChoice {
+  readonly platform: string;
+  readonly region?: readonly string[];
+  readonly layout: Parameters<typeof fleetTemplate>[2];
+}
+
 /** `meridian fleet init`: writes a starter fleet file. */
-export function init(
-  file: string,
-  { platform, region = ["eu-west"] }: { readonly platform: string; readonly region?: string[] },
-): ExitCode {
+export function init(file: string, choice: InitChoice): ExitCode {
+  const { platform, region = ["eu-west"], layout } = choice;
+  const regions = region.flatMap(listOf);
+  if (layout === "small" && (regions.length !== 3 || new Set(regions).size !== 3)) {
+    throw usageError("the small layout has three regions: name each with --region");
+  }
   if (existsSync(file)) throw usageError(`${file} already exists`);
-  const text = fleetTemplate(platform, region.flatMap(listOf));
+  const text = fleetTemplate(platform, regions, layout);
   try {
     parseFleet(file, text);
   } catch (error) {

@@ -52,8 +52,10 @@ export async function move(
   else {
     const { from, nodes, pauseMs } = moved;
     const pause = pauseMs === undefined ? "" : `; writes paused for at most ${pauseMs} ms`;
+    // A zone has at least its root, so 0 means that the home has not told.
+    const size = nodes === 0 ? "" : `: ${counted(nodes, "node")}`;
     const result = from === to ? `remains in ${to}` : `moved from ${from} to ${to}`;
-    await print(line`${prefix} ${result}: ${counted(nodes, "node")}${pause}\n`);
+    await print(line`${prefix} ${result}${size}${pause}\n`);
   }
   return exitCodes.ok;
 }

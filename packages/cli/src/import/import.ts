@@ -6,12 +6,14 @@ import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { backendOf } from "../migrate/source-backend.ts";
+import { targetOf } from "../migrate/store-root.ts";
 import { note, print, printJson } from "../output/print.ts";
 
 /** Options for `meridian import`. */
 export interface ImportOptions extends DataOptions, SourceOptions {
   /** Also deletes target nodes that are not in the source. */
   readonly delete?: boolean;
+  readonly store?: string;
 }
 
 const progressEvery = 5_000;
@@ -20,16 +22,17 @@ const nothing = { created: 0, changed: 0, unchanged: 0, skipped: 0, deleted: 0, 
 /** `meridian import`: copies data from another system. */
 export async function importData(
   address: string,
-  target: string | undefined,
+  path: string | undefined,
   options: ImportOptions,
 ): Promise<ExitCode> {
   parseSource(address); // Reject an invalid address before connecting.
-  if (options.delete === true && target === undefined) {
+  if (options.delete === true && (path ?? options.store) === undefined) {
     throw usageError(
       "--delete requires a target path, " +
         "under which it deletes the nodes that are not in the source",
     );
   }
+  const target = await targetOf(address, path, options);
   const result = await withMeridian(options, async (meridian) => {
     const backend = await backendOf(meridian, { address, path: target }, options);
     if (backend !== undefined) {
@@ -48,7 +51,7 @@ export async function importData(
       `${to}: ${created} created, ${changed} changed, ${unchanged} unchanged, ` +
         `${deleted} deleted, ${skipped} ephemeral skipped\n`,
     );
-    for (const { path, reason } of result.refused) note(`${path}: ${reason}`);
+    for (const refused of result.refused) note(`${refused.path}: ${refused.reason}`);
   }
   return result.refused.length === 0 ? exitCodes.ok : exitCodes.partial;
 }

@@ -5,7 +5,7 @@ import { isWithin } from "@meridian/tree";
 import type { RegionBackend } from "../backends/switch.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
-import { CommandError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
@@ -14,6 +14,9 @@ import { ownStore, visibleBackends } from "./source-backend.ts";
 /** `meridian migrate status`: shows the migrations into a region or path. */
 export async function status(path: string | undefined, options: DataOptions): Promise<ExitCode> {
   const { places, moves } = await withMeridian(options, async (meridian) => {
+    if (path === undefined && meridian.regions.names.length === 0) {
+      throw usageError("specify the target path of the migration, such as /stores/NAME");
+    }
     const region = `/regions/${meridian.region}`;
     const targets = path === undefined ? [region, `${region}/etcd`] : [path];
     const all = await visibleBackends(options);

@@ -208,7 +208,7 @@ export class Connector {
       runtime,
       pooled: pool.to(place.address),
       place,
-      hello: events.hello(),
+      hello: { ...events.hello(), cluster: place.role === "edge" ? "" : place.cluster },
       attachTimeoutMs: this.#options.attachTimeoutMs,
       pingIntervalMs: events.pingIntervalMs(),
       events: {

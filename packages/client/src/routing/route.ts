@@ -247,7 +247,8 @@ function regionSteps(
  * mirrors the others, or the owner if the zone is not replicated there.
  */
 export function streamedBy(policy: ZonePolicy, vantage: Vantage): string {
-  return holds(policy, vantage.region) ? vantage.region : ownerOf(policy, vantage);
+  const { region, regions } = vantage;
+  return regions.includes(region) && holds(policy, region) ? region : ownerOf(policy, vantage);
 }
 
 function inCluster(cluster: string, consistency: Step["consistency"]): Step {

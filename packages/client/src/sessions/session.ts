@@ -91,6 +91,8 @@ export class ClusterSession {
       region: this.#region,
       attachment: this.#attachments.count,
       visitor: undefined,
+      store: "",
+      cluster: "",
       awaitsAttachment: false,
       takesOver: false,
       knowsGroups: true,

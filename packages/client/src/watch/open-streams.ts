@@ -4,7 +4,7 @@ import { decodeToken } from "../causality/token.ts";
 import { Changes, type ChangesContext, type ChangesOptions } from "../changes/changes.ts";
 import type { ClientContext } from "../client-context.ts";
 import type { Answer } from "../operations/result.ts";
-import { originsOf, streamedBy, watchSteps } from "../routing/route.ts";
+import { GLOBAL, originsOf, streamedBy, watchSteps } from "../routing/route.ts";
 import type { Reading } from "../routing/router.ts";
 import { OpenWatches } from "./open-watches.ts";
 import { Watch, type WatchContext, type WatchOptions } from "./watch.ts";
@@ -110,7 +110,8 @@ export class Streams {
       router.ownerOf(prefix);
       return streamedBy(router.policyOf(prefix), directory);
     });
-    const [first = directory.region, ...others] = clusters;
+    const near = directory.has(directory.region) ? directory.region : GLOBAL;
+    const [first = near, ...others] = clusters;
     if (others.every((other) => other === first)) return first;
     const message = `no single cluster holds ${prefixes.join(", ")}: open a stream for each`;
     throw new MeridianError("BAD_ARGUMENTS", message);

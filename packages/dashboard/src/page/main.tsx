@@ -16,6 +16,7 @@ import { linkTo, type PageName, pages, useRoute } from "./route.ts";
 import { Score } from "./score.tsx";
 import { Nodes } from "./sections.tsx";
 import type { Message, Seen } from "./state.ts";
+import { Stores } from "./stores.tsx";
 
 const reloadMs = 2_000;
 /** A poll of silent nodes takes several seconds. After this long, the server itself is silent. */
@@ -78,6 +79,7 @@ function Page(): JSX.Element {
     replication: () => <Replication view={view} />,
     events: () => <Events seen={seen} />,
     data: () => <DataBrowser />,
+    stores: () => <Stores />,
     conflicts: () => <Conflicts />,
     cost: () => <Cost />,
     sessions: () => (

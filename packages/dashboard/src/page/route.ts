@@ -8,6 +8,7 @@ export const pages = [
   "replication",
   "events",
   "data",
+  "stores",
   "conflicts",
   "sessions",
   "cost",

@@ -29,7 +29,7 @@ const libraries: Readonly<Record<string, string>> = {
 /** The page's modules, by the file names that `tsc` emits. */
 const modules = [
   "main route state format query table names overview aftermath map sections score backends",
-  "chart charts node-page replication matrices events event-filter heat-map",
+  "chart charts node-page replication matrices events event-filter heat-map stores",
   "data-browser lists dialogs cost",
 ]
   .flatMap((names) => names.split(" "))

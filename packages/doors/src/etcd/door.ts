@@ -1,4 +1,5 @@
 import { InputBudget } from "@meridian/transport";
+import { admissionOf } from "../store-admission.ts";
 import type { LineShare } from "./forwarding/call-line.ts";
 import { type ForwardingOptions, ForwardingService } from "./forwarding/forwarding-service.ts";
 import { MirrorMember } from "./mirror/mirror-member.ts";
@@ -7,11 +8,17 @@ import { Relay } from "./relay/relay.ts";
 import { Port, type PortSecurity } from "./server/port.ts";
 import type { Connection } from "./server/protocols.ts";
 import { type ClientUse, type EtcdNode, EtcdService, type EtcdSettings } from "./service.ts";
+import { SwitchingService } from "./switching-service.ts";
+
+/** How long the calls that were forwarded before a store came to the door's cluster may take. */
+const lingerMs = 8_000;
 
 /** The dependencies and settings of a door. */
 export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "random" | "clock"> {
   /** The path under which clients' keys are stored. */
   readonly root: string;
+  /** Whether the table of stores has the root. Its owner then serves it, even a region. */
+  readonly isRecorded?: boolean | undefined;
   readonly host: string;
   /** The port, or 0 for any free one. */
   readonly port: number;
@@ -44,6 +51,13 @@ export class EtcdDoor {
   readonly #regional: RegionalRevisions;
   /** The service or relay that handles connections. Set once the door is listening. */
   #way: EtcdService | ForwardingService | Relay | undefined;
+  /** Holds the connections of a recorded store, which outlast `#way`. */
+  #switching: SwitchingService | undefined;
+  /** What `#way` was chosen by. */
+  #basis: readonly unknown[] = [];
+  /** Whether the door serves a far root itself, until its `RegionalRevisions` are handed over. */
+  #isHandingOver = false;
+  readonly #isOpen = new AbortController();
   /** The removed members that have already been reported to `#way`. */
   #departed: readonly string[] | undefined;
   #address = "";
@@ -65,7 +79,7 @@ export class EtcdDoor {
     door.#address = options.advertise ?? `${options.host}:${listened}`;
     // Register this listener before the services' listeners, so that no service notifies a watch in
     // the turn that ends the watch.
-    options.node.onTurnEnd(() => door.#follow());
+    options.node.onTurnEnd(() => door.#follow(), door.#isOpen.signal);
     door.#follow();
     return door;
   }
@@ -85,14 +99,16 @@ export class EtcdDoor {
 
   /** Closes all client connections. */
   close(): Promise<void> {
+    this.#isOpen.abort();
     this.#way?.close();
+    this.#switching?.close();
     this.#closed ??= this.#port.close();
     return this.#closed;
   }
 
   #adopt(connection: Connection): void {
     if (this.#way === undefined) connection.stream.destroy();
-    else this.#way.adopt(connection);
+    else (this.#switching ?? this.#way).adopt(connection);
   }
 
   /** Reacts to zone and membership changes. */
@@ -104,30 +120,73 @@ export class EtcdDoor {
     this.#way?.unregister(departed);
   }
 
-  /** Serves locally or at a group, depending on the root's zone. Switching disconnects clients. */
+  /** Serves locally or at another cluster, depending on the root's zone. */
   #chooseWay(): void {
-    const { node, root, security, lineTo, onRelayFailure: onFailure } = this.#options;
+    const { node, root, isRecorded } = this.#options;
+    const { tree, lacking } = node;
+    const way = this.#way;
+    const isSpent = way instanceof EtcdService && way.hasLeft && !tree.stores.hasLeft(root);
+    if (!isSpent && this.#basis[0] === tree.zonesInForce && this.#basis[1] === lacking) return;
+    const home = this.#relayedTo();
+    const isFinal = isRecorded === true && !this.#isHandingOver;
+    this.#basis = isFinal ? [tree.zonesInForce, lacking] : [];
+    const Far = lacking.has("handovers") ? Relay : ForwardingService;
+    const isRight = way instanceof (home === undefined ? EtcdService : Far) && !isSpent;
+    if (isRight || this.#closed !== undefined) return;
+    this.#switchTo(home === undefined ? this.#own() : this.#far(Far, home));
+  }
+
+  /** The cluster that serves the door's calls; undefined for its own. */
+  #relayedTo(): string | undefined {
+    const { node, root, isRecorded } = this.#options;
     const { tree, place } = node;
-    const store = tree.holding.storeOf(root) ?? place.cluster;
-    const isStrict = store !== place.cluster && tree.cluster !== "" && tree.isGroup(store);
-    const isRelayed = isStrict && !this.#regional.areInUse;
-    if (isStrict && !isRelayed) this.#regional.handOver();
-    const Far = node.lacking.has("handovers") ? Relay : ForwardingService;
-    if (this.#way instanceof (isRelayed ? Far : EtcdService) || this.#closed !== undefined) return;
-    this.#way?.close();
-    this.#port.disconnect();
-    this.#departed = undefined;
-    const tls = security?.tls;
-    const url = `${tls === undefined ? "http" : "https"}://${this.#address}`;
-    if (isRelayed) {
-      const events = { onFailure, onUnsupported: () => this.#regional.keep() };
-      const group = (): string => node.tree.holding.storeOf(root) ?? store;
-      const parts = { ...this.#node, ...this.#settings };
-      const mirror = (share: LineShare) => new MirrorMember(parts, store, share);
-      this.#way = new Far({ ...parts, url, group, lineTo, mirror, ...events });
-    } else {
-      this.#way = new EtcdService(this.#node, this.#settings);
-      this.#way.register(place.node, url);
-    }
+    const home = tree.holding.storeOf(root) ?? place.cluster;
+    const isWhole = isRecorded === true || tree.stores.passageOf(root) !== "settled";
+    const isFar = home !== place.cluster && tree.cluster !== "" && (isWhole || tree.isGroup(home));
+    this.#isHandingOver = isFar && this.#regional.areInUse;
+    if (this.#isHandingOver) this.#regional.handOver();
+    return isFar && !this.#isHandingOver ? home : undefined;
+  }
+
+  /** Only the clients of a recorded store keep their connections. */
+  #switchTo(way: EtcdService | ForwardingService | Relay): void {
+    const { root, pipeline, isRecorded } = this.#options;
+    const [old, switching] = [this.#way, this.#switching];
+    [this.#way, this.#departed] = [way, undefined];
+    const isKept = isRecorded === true && !(way instanceof Relay);
+    // The old way ends after this turn, in which it hands its watches over.
+    const end = (): void => {
+      old?.close();
+      if (!isKept || switching === undefined) this.#port.disconnect();
+    };
+    if (old !== undefined && !isKept) {
+      if (old instanceof EtcdService && this.#options.node.tree.stores.hasLeft(root))
+        setImmediate(end);
+      else end();
+    } else if (old !== undefined) setTimeout(end, switching ? lingerMs : 0).unref();
+    if (!isKept) return void (this.#switching = undefined);
+    const admission = admissionOf(pipeline.admission, root);
+    const bounds = { input: this.#node.input, admission, isFar: true };
+    if (switching === undefined) this.#switching = new SwitchingService(way, bounds);
+    else switching.switchTo(way);
+  }
+
+  get #url(): string {
+    return `${this.#options.security?.tls === undefined ? "http" : "https"}://${this.#address}`;
+  }
+
+  #own(): EtcdService {
+    const service = new EtcdService(this.#node, this.#settings);
+    service.register(this.#options.node.place.node, this.#url);
+    return service;
+  }
+
+  #far(Far: typeof Relay | typeof ForwardingService, store: string): Relay | ForwardingService {
+    const { node, root, lineTo, onRelayFailure: onFailure } = this.#options;
+    const events = { onFailure, onUnsupported: () => this.#regional.keep() };
+    const group = (): string => node.tree.holding.storeOf(root) ?? store;
+    const parts = { ...this.#node, ...this.#settings };
+    const mirror = (share: LineShare) => new MirrorMember(parts, store, share);
+    return new Far({ ...parts, url: this.#url, group, lineTo, mirror, ...events });
   }
 }

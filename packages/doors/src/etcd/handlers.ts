@@ -17,8 +17,9 @@ import { ElectionService } from "./recipes/election.ts";
 import { LockService } from "./recipes/lock.ts";
 import { WithheldKeys } from "./moved/withheld-keys.ts";
 import type { RangeRequest } from "./protocol/messages.ts";
-import { refusal } from "./protocol/status.ts";
+import { moved, refusal } from "./protocol/status.ts";
 import type { Caller, Handlers, StreamCall, StreamHandler } from "./server/call.ts";
+import { Snapshots } from "./snapshot/snapshot.ts";
 import type { Store } from "./store/store.ts";
 import type { WatchHub } from "./watch/watch-hub.ts";
 
@@ -28,6 +29,8 @@ export interface ServiceParts {
   readonly hub: WatchHub;
   readonly members: Members;
   readonly leaderStreams: LeaderStreams;
+  /** Aborted when the store has moved away. */
+  readonly left: AbortSignal;
   readonly random: () => number;
   readonly wallMs: () => number;
   /** Called with the client's address at the start of each call. */
@@ -41,6 +44,7 @@ export function handlersOf(parts: ServiceParts): Handlers {
   const withheld = new WithheldKeys(store, store.node.place.region);
   const guard = new Guard(book, new RuleGuard(store), withheld, wallMs);
   const calls = new EtcdCalls(store, guard);
+  parts.left.addEventListener("abort", () => (calls.turnedBack = moved()));
   // Waiters and observers confirm their permission whenever they wake.
   store.waits.dependOn(() => calls.authority);
   const current = new CurrentAccounts(store, guard);
@@ -72,12 +76,13 @@ export function handlersOf(parts: ServiceParts): Handlers {
     };
   };
   const page = serve("KV/Range", (request: RangeRequest, call) => kv.range(request, call));
+  const snapshots = new Snapshots(store, book, page);
   const streams: Record<string, StreamHandler> = {
     "KV/RangeStream": (call) => streamRange(call, page),
     "v3electionpb.Election/Observe": election.observe.bind(election),
     "Watch/Watch": (call) => hub.accept(call, calls),
     "Lease/LeaseKeepAlive": lease.keepAlive.bind(lease),
-    "Maintenance/Snapshot": maintenance.snapshot.bind(maintenance),
+    "Maintenance/Snapshot": (call) => snapshots.serve(call),
   };
   return {
     unary: byPath(unary, (name, handler) => {

@@ -1,10 +1,12 @@
 import { type Clock, type ClusterView, invariant, type Pipeline } from "@meridian/serving";
 import type { InputBudget } from "@meridian/transport";
+import { admissionOf } from "../store-admission.ts";
 import { LeaderStreams } from "./calls/leader-streams.ts";
 import { Members } from "./cluster/members.ts";
 import { handlersOf } from "./handlers.ts";
-import { unreadable, refusal } from "./protocol/status.ts";
+import { moved, unreadable, refusal } from "./protocol/status.ts";
 import type { Handlers } from "./server/call.ts";
+import type { PortBounds } from "./server/client-connection.ts";
 import type { Pages } from "./server/gateway.ts";
 import { pagesOf } from "./server/pages.ts";
 import { type Connection, Protocols } from "./server/protocols.ts";
@@ -45,15 +47,21 @@ export class EtcdService {
   readonly handlers: Handlers;
   readonly pages: Pages;
   readonly #store: Store;
+  /** Whether the service has ended, because its store has moved away. */
+  hasLeft = false;
   readonly #hub: WatchHub;
   readonly #members: Members;
-  readonly #protocols: Protocols;
+  readonly #bounds: PortBounds;
+  /** Made for the first connection. The calls of other doors need none. */
+  #protocols: Protocols | undefined;
+  readonly #left = new AbortController();
   readonly #progress: NodeJS.Timeout;
   /** Aborted when the service is closed. */
   readonly #isOpen = new AbortController();
   /** Number of calls on each open connection, by client address. */
   readonly #requests = new Map<string, number>();
   #connections = 0;
+  #wasSealed = false;
 
   constructor(
     options: EtcdNode,
@@ -66,7 +74,13 @@ export class EtcdService {
     node.onTurnEnd(() => {
       // An error in a door must not propagate to the node's loop.
       try {
+        if (store.hasLeft) return this.#handOver();
+        if (store.isScraped) store.noteLeader();
         hub.onTurnEnd();
+        // The old home may be switched off before it hears that the move is complete.
+        const isSealed = store.tree.stores.passageOf(root) === "leaving";
+        if (isSealed && !this.#wasSealed) hub.handOver();
+        this.#wasSealed = isSealed;
         // The watches of a removed member would stay open but silent.
         if (!node.isReadable) hub.close(unreadable(node));
         store.conditions.onTurnEnd();
@@ -75,15 +89,25 @@ export class EtcdService {
       } catch (error) {
         hub.close(error as Error);
       }
-    });
+    }, this.#isOpen.signal);
     const wallMs = (): number => clock.wallMs();
     const onCall = (address: string): void => {
       const count = this.#requests.get(address);
       if (count !== undefined) this.#requests.set(address, count + 1);
     };
-    const handlers = handlersOf({ store, hub, members, leaderStreams, random, wallMs, onCall });
+    const left = this.#left.signal;
+    const handlers = handlersOf({
+      store,
+      hub,
+      members,
+      leaderStreams,
+      left,
+      random,
+      wallMs,
+      onCall,
+    });
     const pages = pagesOf(store, () => this.#connections);
-    this.#protocols = new Protocols(handlers, pages, { input, admission: pipeline.admission });
+    this.#bounds = { input, admission: admissionOf(pipeline.admission, root) };
     [this.handlers, this.pages] = [handlers, pages];
     this.#store = store;
     this.#hub = hub;
@@ -103,6 +127,11 @@ export class EtcdService {
   /** Number of open watches. */
   get watchCount(): number {
     return [...this.#hub.watchCounts().values()].reduce((sum, count) => sum + count, 0);
+  }
+
+  /** See `Store.memberIdOf`. */
+  memberIdOf(node: string): ReturnType<Store["memberIdOf"]> {
+    return this.#store.memberIdOf(node);
   }
 
   /** Waits a moment for this member to reach a revision that another has shown. */
@@ -132,6 +161,13 @@ export class EtcdService {
 
   adopt(connection: Connection): void {
     if (connection.stream.destroyed) return;
+    this.track(connection);
+    this.#protocols ??= new Protocols(this.handlers, this.pages, this.#bounds);
+    this.#protocols.adopt(connection);
+  }
+
+  /** Begins to count the use of a connection. */
+  track(connection: Connection): void {
     this.#connections += 1;
     const { address } = connection.client;
     this.#requests.set(address, 0);
@@ -140,15 +176,26 @@ export class EtcdService {
       this.#connections -= 1;
       this.#requests.delete(address);
     });
-    this.#protocols.adopt(connection);
   }
 
   close(): void {
+    this.#end(refusal("stopped"));
+    this.#protocols?.close();
+  }
+
+  /** Sends the calls to the store's new home. The watches resume there after the last change. */
+  #handOver(): void {
+    this.#hub.handOver();
+    this.#end(moved());
+    this.hasLeft = true;
+    this.#left.abort();
+  }
+
+  #end(error: Error): void {
     clearInterval(this.#progress);
     this.#isOpen.abort();
-    this.#store.conditions.close();
-    this.#store.waits.close();
-    this.#hub.close(refusal("stopped"));
-    this.#protocols.close();
+    this.#store.conditions.close(error);
+    this.#store.waits.close(error);
+    this.#hub.close(error);
   }
 }

@@ -193,7 +193,7 @@ export class Branches {
       },
       ended: (reason) => this.#lose(cluster, branch, reason),
     };
-    const stream = connect(cluster, { ...hello, secret, create: !isVital }, opening);
+    const stream = connect(cluster, { ...hello, secret, store: "", create: !isVital }, opening);
     const unconfirmed = { confirmedAtMs: Infinity, isPinged: false };
     const branch: Branch = { stream, isVital, note: "none", ...unconfirmed };
     this.#byCluster.set(cluster, branch);

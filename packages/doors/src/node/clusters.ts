@@ -23,6 +23,8 @@ export interface PlatformView {
   has(path: string): boolean;
   /** The log index at which a path moved to its current home; 0 if its zone has never moved. */
   arrivalOf(path: string): number;
+  /** Whether the store at a root has moved whole, so that its sessions are at its present home. */
+  hasMovedWhole?(root: string): boolean;
   /** See `mirrorTest`. */
   isMirrored(home: string): boolean;
   /** See `Numberings`. */
@@ -99,6 +101,11 @@ export class Clusters {
     return this.#platform.cluster;
   }
 
+  /** See `PlatformView.hasMovedWhole`. */
+  get hasMovedWhole(): boolean {
+    return this.#platform.hasMovedWhole?.(this.root) === true;
+  }
+
   /** The home cluster for new sessions. */
   get home(): string {
     return this.ownerOf(this.root) ?? this.own;
@@ -120,6 +127,7 @@ export class Clusters {
 
   /** The home cluster of a session. Secrets from earlier releases do not identify one. */
   homeOf(secret: Uint8Array): string {
+    if (this.hasMovedWhole) return this.home;
     const isNamed = (cluster: string): boolean => {
       return this.markOf(cluster).every((byte, at) => byte === secret[at]);
     };
@@ -176,7 +184,7 @@ export function wayTo(
         const isHeard = members.some((it) => it.address === address && !it.isSuspected);
         return !isHeard && members.some(({ isFit }) => isFit);
       };
-      return open({ ...visited(line, from.region), isOutdone }, signal);
+      return open({ ...visited(line, from.region, cluster), isOutdone }, signal);
     };
     return from.others.call(cluster, attempt, options);
   };
@@ -185,7 +193,11 @@ export function wayTo(
 /**
  * Wraps a remote member so that sessions have the client's permissions, not the node's full access.
  */
-function visited(lineTo: () => ReturnType<PlatformView["lineTo"]>, region: string): SessionNode {
+function visited(
+  lineTo: () => ReturnType<PlatformView["lineTo"]>,
+  region: string,
+  cluster: string,
+): SessionNode {
   return {
     session(handler, { identities = [] }) {
       const line = lineTo();
@@ -203,7 +215,11 @@ function visited(lineTo: () => ReturnType<PlatformView["lineTo"]>, region: strin
         },
         send({ hello, ...frame }) {
           if (hello === undefined) stream.send(frame);
-          else stream.send({ ...frame, hello: { ...hello, region, visitor: { identities } } });
+          else
+            stream.send({
+              ...frame,
+              hello: { ...hello, region, cluster, visitor: { identities } },
+            });
         },
         close: (error) => stream.close(error),
       };

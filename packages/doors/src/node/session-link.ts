@@ -60,7 +60,7 @@ export class SessionLink {
     const { clusters } = ways;
     this.#ways = ways;
     this.#visitor = visitor;
-    this.#hello = { ...hello, awaitsAttachment: true, knowsGroups: true };
+    this.#hello = { ...hello, awaitsAttachment: true, knowsGroups: true, store: clusters.root };
     this.#events = events;
     this.#home = hello.secret === undefined ? clusters.home : clusters.homeOf(hello.secret);
     this.#stream = this.#connect(this.#home, this.#hello, {
@@ -76,6 +76,11 @@ export class SessionLink {
     // The mirror may be ahead of the session's member.
     const known = this.#ways.clusters.numberingOf(this.#home, welcome?.incarnation ?? 0)?.jumps;
     return known !== undefined && known.length > jumps.length ? known : jumps;
+  }
+
+  /** See `Clusters.hasMovedWhole`. */
+  get hasMovedWhole(): boolean {
+    return this.#ways.clusters.hasMovedWhole;
   }
 
   /** The index of the home cluster's entry that ended the session; 0 if it is not known. */
@@ -119,6 +124,8 @@ export class SessionLink {
    */
   onZonesChanged(): void {
     if (this.#isOver) return;
+    const { clusters } = this.#ways;
+    if (clusters.hasMovedWhole && clusters.home !== this.#home) return this.#end(undefined);
     this.#mirror?.check();
     this.#open?.branches.ping(() => undefined);
     this.#stream.flush();
@@ -271,7 +278,8 @@ export class SessionLink {
       door.seen = Math.max(door.seen, endIndex);
     }
     // A cluster that no longer owns the root may never recover.
-    const isLeft = this.#open === undefined && this.#home !== this.#ways.clusters.home;
+    const { home, hasMovedWhole } = this.#ways.clusters;
+    const isLeft = this.#open === undefined && this.#home !== home && !hasMovedWhole;
     if (isLeft && this.#isGivenUp(reason)) return this.#expire(this.#home);
     if (nameOf(reason) === "SESSION_EXPIRED") this.#open?.branches.leave(() => undefined);
     this.#end(reason);

@@ -73,7 +73,10 @@ export class AdminPages {
       "os.name": process.platform,
       "os.arch": process.arch,
     }),
-    dump: () => ({ session_id_to_ephemeral_paths: Object.fromEntries(this.#facts.ephemerals()) }),
+    dump: (status) => ({
+      session_id_to_ephemeral_paths:
+        status.store && Object.fromEntries(this.#facts.ephemerals(status)),
+    }),
     watches: () => ({ session_id_to_watched_paths: Object.fromEntries(this.#facts.watched()) }),
     watches_by_path: () => ({ path_to_session_ids: Object.fromEntries(this.#facts.watchers()) }),
     watch_summary: () => {
@@ -181,7 +184,11 @@ export class AdminPages {
     if (inspecting.has(command) && !showsClients) {
       return { command, error: "access rules are enabled: only admins can list clients and paths" };
     }
-    return { ...answer(await this.#facts.place.status(), showsClients), command, error: null };
+    return {
+      ...answer(await this.#facts.place.status(command === "dump"), showsClients),
+      command,
+      error: null,
+    };
   }
 
   #server_stats(status: NodeState): Answer {
@@ -195,7 +202,7 @@ export class AdminPages {
         packets_sent,
         packets_received,
         server_state: modeOf(status),
-        last_processed_zxid: status.zxid,
+        last_processed_zxid: status.store?.revision,
         outstanding_requests,
         avg_latency,
         max_latency,
@@ -203,7 +210,7 @@ export class AdminPages {
         num_alive_client_connections: num_alive_connections,
         uptime,
       },
-      node_count: status.nodes,
+      node_count: status.store?.nodes,
     };
   }
 

@@ -1,39 +1,31 @@
 import { readdirSync } from "node:fs";
 import type { Socket } from "node:net";
 import { openFilesMax, ownerOfSocket } from "@meridian/transport";
+import type { IStoreFacts } from "@meridian/wire";
 import { ClientIdentities } from "./client-identities.ts";
 import type { ZookeeperConnection } from "./connection.ts";
 import { RootedPaths } from "./rooted-paths.ts";
 import type { Traffic } from "./traffic.ts";
 
-/** The node status that monitoring tools read. */
+/** What monitoring tools read about the door's node and its store. */
 export interface NodeState {
   /** Meridian's version. */
   readonly version: string;
-  /** The node's role, such as `leader`, `follower` or `learner`. */
+  /** The node's role for the store, such as `leader`, `follower` or `learner`. */
   readonly state: string;
-  /** The applied index, as the door reports it to clients. */
-  readonly zxid: number;
-  readonly nodes: number;
-  readonly sessions: number;
   readonly uptimeMs: number;
   /** Number of followers; undefined if this node is not the leader. */
   readonly followers: number | undefined;
-}
-
-/** The node's contents, for commands that report sizes and sessions. */
-export interface NodeContents {
-  readonly dataBytes: number;
-  sessions(): Iterable<{ readonly id: number; readonly ephemerals: ReadonlySet<string> }>;
+  /** Undefined if no member of the store's home responds. */
+  readonly store: IStoreFacts | undefined;
 }
 
 /** The door's address. */
 export interface DoorPlace {
   readonly host: string;
   readonly port: number;
-  readonly status: () => Promise<NodeState>;
-  /** The node's contents below the root. Undefined if another cluster owns the root. */
-  readonly contents?: NodeContents | undefined;
+  /** With `withPaths`, the state lists the ephemeral nodes. */
+  readonly status: (withPaths?: boolean) => Promise<NodeState>;
   readonly root: string;
   /** Whether a caller may list clients and their paths. By default, all callers may. */
   readonly mayInspect?: ((identities: readonly string[]) => boolean) | undefined;
@@ -66,7 +58,7 @@ export class DoorFacts {
   metrics(status: NodeState): Readonly<Record<string, string | number>> {
     const { received, sent, latency } = this.traffic;
     const [least = "0", average = "0", most = "0"] = latency.split("/");
-    const { followers } = status;
+    const { followers, store } = status;
     const { open, watches } = this.totals();
     return {
       version: versionOf(status),
@@ -78,11 +70,13 @@ export class DoorFacts {
       packets_sent: sent,
       num_alive_connections: this.connections.size,
       outstanding_requests: open,
-      znode_count: status.nodes,
       watch_count: watches,
-      ephemerals_count: [...this.ephemerals().values()].flat().length,
-      approximate_data_size: this.place.contents?.dataBytes ?? 0,
-      global_sessions: status.sessions,
+      ...(store && {
+        znode_count: store.nodes,
+        ephemerals_count: store.ephemerals,
+        approximate_data_size: store.bytes,
+        global_sessions: store.sessions,
+      }),
       uptime: status.uptimeMs,
       open_file_descriptor_count: openFiles(),
       max_file_descriptor_count: openFilesMax(),
@@ -95,21 +89,11 @@ export class DoorFacts {
   }
 
   /** Ephemeral nodes that clients of the door can see, by session. */
-  ephemerals(): ReadonlyMap<number, readonly string[]> {
-    const { contents, root } = this.place;
-    const paths = new RootedPaths(root);
-    const below = root === "/" ? "/" : `${root}/`;
-    const found = new Map<number, readonly string[]>();
-    for (const { id, ephemerals } of contents?.sessions() ?? []) {
-      const own = [...ephemerals].filter((path) => path.startsWith(below));
-      if (own.length > 0) {
-        found.set(
-          id,
-          own.map((path) => paths.toClient(path)),
-        );
-      }
-    }
-    return found;
+  ephemerals({ store }: NodeState): ReadonlyMap<number, readonly string[]> {
+    const rooted = new RootedPaths(this.place.root);
+    return new Map(
+      store?.owners.map(({ session, paths }) => [session, paths.map((it) => rooted.toClient(it))]),
+    );
   }
 
   /** Watched paths, by session. */

@@ -9,9 +9,10 @@ import { AbsentClusters } from "../node/absent-clusters.ts";
 import type { NodeAccess } from "../node/access.ts";
 import { Clusters, type PlatformView } from "../node/clusters.ts";
 import type { SessionWays } from "../node/session-link.ts";
+import { admissionOf } from "../store-admission.ts";
 import { AdminPages } from "./admin-pages.ts";
 import { ZookeeperConnection } from "./connection.ts";
-import { DoorFacts, type NodeContents, type NodeState } from "./door-facts.ts";
+import { DoorFacts, type NodeState } from "./door-facts.ts";
 import { FourLetterWords } from "./four-letter-words.ts";
 import { Traffic } from "./traffic.ts";
 import { ReadOnlySessions } from "./read-only-sessions.ts";
@@ -59,10 +60,8 @@ export interface ZookeeperDoorOptions {
   readonly port: number;
   /** Path of the znode that clients see as `/`. */
   readonly root: string;
-  /** The node's current status, for four-letter words. */
-  readonly status: () => Promise<NodeState>;
-  /** The node's contents below the root. Undefined if another cluster owns the root. */
-  readonly contents?: NodeContents | undefined;
+  /** See `DoorPlace`. */
+  readonly status: (withPaths?: boolean) => Promise<NodeState>;
   /** Whether a caller may list clients and their paths. By default, all callers may. */
   readonly mayInspect?: ((identities: readonly string[]) => boolean) | undefined;
   /** SASL users and superusers. By default, there are none. */
@@ -91,6 +90,7 @@ export class ZookeeperDoor {
   readonly #words: FourLetterWords;
   readonly #pages: AdminPages;
   readonly #input: InputBudget;
+  readonly #admission: AdmissionControl;
   readonly #connections = new Set<ZookeeperConnection>();
   #zones: unknown;
   #isMirrored = false;
@@ -99,6 +99,7 @@ export class ZookeeperDoor {
   private constructor(options: ZookeeperDoorOptions) {
     this.#options = options;
     this.#input = options.input ?? new InputBudget();
+    this.#admission = admissionOf(options.admission, options.root);
     this.#paths = new RootedPaths(options.root);
     this.#system = new SystemNodes(this.#paths, (path) => options.platform?.has(path) === true);
     const clusters = new Clusters(options.node, options.root, options.platform);
@@ -167,7 +168,7 @@ export class ZookeeperDoor {
   }
 
   #accept(socket: ConstructorParameters<typeof ZookeeperConnection>[0]): void {
-    const { log, admission } = this.#options;
+    const { log } = this.#options;
     const connection = new ZookeeperConnection(socket, {
       ways: this.#ways,
       platformId: this.#options.platformId,
@@ -176,7 +177,7 @@ export class ZookeeperDoor {
       readers: this.#readers,
       traffic: this.#traffic,
       input: this.#input,
-      admission,
+      admission: this.#admission,
       accounts: this.#options.accounts,
       packetBytesMax,
       answerWord: (word) => this.#words.answer(word, socket),

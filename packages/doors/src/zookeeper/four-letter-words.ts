@@ -1,7 +1,10 @@
 import type { Socket } from "node:net";
 import { hostname } from "node:os";
+import type { IStoreFacts } from "@meridian/wire";
 import { type DoorFacts, isServing, modeOf, type NodeState, versionOf } from "./door-facts.ts";
 
+/** ZooKeeper's answer without a quorum. */
+const notServing = "This ZooKeeper instance is not currently serving requests\n";
 /** Four-letter words that list clients, or the paths that clients own or watch. */
 const inspecting: ReadonlySet<string> = new Set(["cons", "dump", "wchc", "wchp"]);
 
@@ -18,12 +21,15 @@ export class FourLetterWords {
       isro: async () => (isServing(await this.#status()) ? "rw" : "ro"),
       srvr: async () => {
         const status = await this.#status();
-        return `Zookeeper version: ${versionOf(status)}\n${this.#server(status)}`;
+        if (status.store === undefined) return notServing;
+        return `Zookeeper version: ${versionOf(status)}\n${this.#server(status, status.store)}`;
       },
       stat: async (showsClients) => {
         const status = await this.#status();
+        if (status.store === undefined) return notServing;
         const clients = `Clients:\n${showsClients ? this.#clients(false) : ""}\n`;
-        return `Zookeeper version: ${versionOf(status)}\n${clients}${this.#server(status)}`;
+        const server = this.#server(status, status.store);
+        return `Zookeeper version: ${versionOf(status)}\n${clients}${server}`;
       },
       mntr: async () => {
         const metrics = Object.entries(this.#facts.metrics(await this.#status()));
@@ -31,7 +37,7 @@ export class FourLetterWords {
       },
       conf: () => this.#configuration(),
       envi: async () => this.#environment(await this.#status()),
-      dump: () => this.#dump(),
+      dump: async () => this.#dump(await this.#facts.place.status(true)),
       cons: () => `${this.#clients(true)}\n`,
       wchs: () => this.#watchSummary(),
       wchc: () => {
@@ -73,7 +79,7 @@ export class FourLetterWords {
     return this.#facts.place.status();
   }
 
-  #server(status: NodeState): string {
+  #server(status: NodeState, store: IStoreFacts): string {
     const { traffic, connections } = this.#facts;
     return [
       `Latency min/avg/max: ${traffic.latency}`,
@@ -81,9 +87,9 @@ export class FourLetterWords {
       `Sent: ${traffic.sent}`,
       `Connections: ${connections.size}`,
       `Outstanding: ${this.#facts.totals().open}`,
-      `Zxid: ${hex(status.zxid)}`,
+      `Zxid: ${hex(store.revision)}`,
       `Mode: ${modeOf(status)}`,
-      `Node count: ${status.nodes}`,
+      `Node count: ${store.nodes}`,
       "",
     ].join("\n");
   }
@@ -116,8 +122,9 @@ export class FourLetterWords {
       .join("");
   }
 
-  #dump(): string {
-    const all = [...this.#facts.ephemerals()];
+  #dump(status: NodeState): string {
+    if (status.store === undefined) return notServing;
+    const all = [...this.#facts.ephemerals(status)];
     const lines = all.flatMap(([id, paths]) => [
       `${hex(id)}:`,
       ...paths.map((path) => `\t${path}`),

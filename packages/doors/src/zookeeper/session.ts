@@ -7,6 +7,7 @@ import {
   type IHello,
   type IRequest,
   type IResponse,
+  type IStat,
   type IWatchEvents,
   type IWelcome,
 } from "@meridian/wire";
@@ -25,7 +26,7 @@ import { isClose, opcode, writes, xid } from "./protocol/opcode.ts";
 import { replyHeader, requestHeader, watchEvent } from "./protocol/record.ts";
 import type { ReadOnlySession, ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
-import { withShownStats } from "./shown-stats.ts";
+import { shownStat, withShownStats } from "./shown-stats.ts";
 import type { SystemNodes } from "./system-nodes.ts";
 import { type Plan, type Reply, type Translator, Unanswerable } from "./translation/plan.ts";
 import { translations } from "./translation/table.ts";
@@ -113,7 +114,10 @@ export class ZookeeperSession implements ReadOnlySession {
     this.watches = new WatchBook(() => this.#link.nextId(), send);
     const arrivalOf = (path: string): number => ways.clusters.arrivalOf(path);
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
-    this.#translator = { paths, system, watches: this.watches, identities, arrivalOf, indexOf };
+    const movedStat = (stat: IStat): IStat | undefined =>
+      ways.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
+    const numbers = { arrivalOf, indexOf, movedStat };
+    this.#translator = { paths, system, watches: this.watches, identities, ...numbers };
   }
 
   /** The latest zxid that was sent to the client. */

@@ -1,8 +1,8 @@
-import { shownAt } from "@meridian/tree";
+import { type Jumps, shownAt } from "@meridian/tree";
 import type { Encodable, IRequest, IResponse, IStat } from "@meridian/wire";
 import type { SessionLink } from "../node/session-link.ts";
 
-type Home = Pick<SessionLink, "jumps" | "isAtHome">;
+type Home = Pick<SessionLink, "jumps" | "isAtHome" | "hasMovedWhole">;
 
 /**
  * Converts the Stats in a response to the zxids that clients see. Stats of znodes outside the
@@ -13,7 +13,7 @@ export function withShownStats(
   request: Encodable<IRequest>,
   answer: IResponse,
 ): IResponse {
-  if (home.jumps.length === 0) return answer;
+  if (home.jumps.length === 0 && !home.hasMovedWhole) return answer;
   const { node, exists, children, access, multi, reads } = answer;
   const { get, set, create, setAccess, getAccess } = request;
   const path = (get ?? set ?? create ?? setAccess ?? getAccess)?.path;
@@ -45,9 +45,13 @@ function shown<Result extends { readonly stat?: IStat | undefined }>(
   path: string | undefined,
 ): Result | undefined {
   if (result?.stat === undefined || path === undefined || !home.isAtHome(path)) return result;
-  const { stat } = result;
-  const [czxid, mzxid, pzxid] = [stat.czxid, stat.mzxid, stat.pzxid].map((index) => {
-    return shownAt(home.jumps, index);
+  return { ...result, stat: shownStat(home.jumps, result.stat) };
+}
+
+/** A Stat of the session's home with the zxids that clients see. */
+export function shownStat(jumps: Jumps, stat: IStat): IStat {
+  const [czxid = 0, mzxid = 0, pzxid = 0] = (["czxid", "mzxid", "pzxid"] as const).map((key) => {
+    return stat.former?.[key] || shownAt(jumps, stat[key]);
   });
-  return { ...result, stat: { ...stat, czxid, mzxid, pzxid } };
+  return { ...stat, czxid, mzxid, pzxid };
 }

@@ -1,5 +1,4 @@
 import { Scene } from "@meridian/replica/harness";
-import { storeMark } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { servicesAt } from "./support/services.ts";
 
@@ -8,14 +7,14 @@ const notFound = "requested lease not found";
 const ID = 7;
 const put = { key: Buffer.from("/k"), value: Buffer.from("v"), lease: ID };
 
-/** Two stores in one cluster. The lease has a key in `a`, and `b` lags behind. */
+/** Two stores in one cluster. An unbound lease has a key in `a`, and `b` lags behind. */
 async function stores() {
   const scene = new Scene(1, [plan]);
   const group = await scene.group(plan);
   const a = servicesAt(group, await group.led(), "/regions/us-west/a");
   const b = servicesAt(group, group.followers[0]!, "/regions/us-west/b");
   const done = <T>(work: Promise<T>) => scene.clock.settled(work);
-  await done(a.leases.grant({ ID, TTL: 20 }, a.call));
+  await done(a.grantUnbound(ID, 20));
   await scene.run(500);
   scene.link([a.store.node.place.node], [b.store.node.place.node], { delayMs: 50 });
   await done(a.kv.put(put, a.call));
@@ -62,11 +61,9 @@ test("a lease with keys of two roots lives on, and neither store reaches the oth
   }
 });
 
-test("beside another store, a lease belongs to its own from the grant on", async () => {
+test("a new lease belongs to its store from the grant on", async () => {
   const { a, b, done } = await stores();
   await done(a.leases.revoke({ ID }, a.call));
-  const path = `${b.store.root}/${storeMark}/door`;
-  await done(b.store.write([{ kind: "put", path, data: put.value, owner: 0 }]));
   await done(a.leases.grant({ ID, TTL: 20 }, a.call));
   await expect(done(b.leases.revoke({ ID }, b.call))).rejects.toThrow(notFound);
   await expect(done(b.kv.put(put, b.call))).rejects.toThrow(notFound);

@@ -1,5 +1,6 @@
 import { Consistency } from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
+import { chosenSessionOf } from "../../src/etcd/store/lease-id.ts";
 import { OwnNode } from "../../src/node/own-node.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
 import { addWatchRequest } from "../../src/zookeeper/protocol/record.ts";
@@ -173,10 +174,11 @@ test("a lease is renewed at the home of its keys, and never confirmed without it
   const client = new RawClient(await platform.etcdDoor("us", root));
   onTestFinished(() => client.close());
   const renew = () => client.call("Lease/LeaseKeepAlive", { ID: "1" });
+  const session = chosenSessionOf(root, 1n);
   await eventually(async () => (await client.call("KV/Put", { key: base64("/z/other") })).ok);
   await client.call("Lease/LeaseGrant", { ID: "1", TTL: "600" });
   expect(await client.call("KV/Put", { key, lease: "1" })).toMatchObject({ ok: true });
-  const silenceMs = (): number => group("eu").leader!.silenceMs(1);
+  const silenceMs = (): number => group("eu").leader!.silenceMs(session);
   await eventually(() => silenceMs() > 1_000);
   const sinceMs = scene.clock.nowMs();
   await eventually(async () => (await renew()).ok);

@@ -21,7 +21,14 @@ test("a client at a node of another cluster has its own rights there, and a regi
     return Promise.resolve();
   }, false);
   expect(sent).toEqual([
-    { hello: { sessionId: 7, region: "eu", visitor: { identities: ["ip:10.0.0.1"] } } },
+    {
+      hello: {
+        sessionId: 7,
+        region: "eu",
+        cluster: "global",
+        visitor: { identities: ["ip:10.0.0.1"] },
+      },
+    },
     { acknowledged: 1 },
   ]);
 });

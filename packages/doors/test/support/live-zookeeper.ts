@@ -1,3 +1,4 @@
+import { storeFacts } from "@meridian/serving";
 import { setTimeout as pause } from "node:timers/promises";
 import { Scene } from "@meridian/replica/harness";
 import type { Tree } from "@meridian/tree";
@@ -41,9 +42,7 @@ export async function openZookeeperDoors(
     group.members.map((member) => {
       const { coordination } = member.services();
       if (coordination === undefined) throw new Error("a voter serves clients");
-      const { appliedIndex, nodeCount: nodes } = member.tree;
-      const counts = { nodes, sessions: 0, uptimeMs: 0, followers: voters - 1 };
-      const state = { version: "0", state: "leader", zxid: appliedIndex, ...counts };
+      const state = { version: "0", state: "leader", uptimeMs: 0, followers: voters - 1 };
       return ZookeeperDoor.open({
         node: new OwnNode(coordination),
         admission: member.sessions.pipeline.admission,
@@ -51,8 +50,8 @@ export async function openZookeeperDoors(
         port: 0,
         root,
         security,
-        status: () => Promise.resolve(state),
-        contents: member.tree,
+        status: (withPaths = false) =>
+          Promise.resolve({ ...state, store: storeFacts(member.tree, { root, withPaths }) }),
         log: { info: () => {}, error: (fields) => void faults.push(JSON.stringify(fields)) },
       });
     }),

@@ -27,14 +27,14 @@ export async function openBothDoors(
   clock: EtcdDoorOptions["clock"],
 ): Promise<Doors> {
   const place = { host: "127.0.0.1", port: 0, root };
-  const counts = { nodes: 0, sessions: 0, uptimeMs: 0, followers: 0 };
+  const counts = { uptimeMs: 0, followers: 0, store: undefined };
   return {
     etcd: await EtcdDoor.open({ ...nodeOf(member), ...place, random: Math.random, clock }),
     zookeeper: await ZookeeperDoor.open({
       ...place,
       node: new OwnNode(member.sessions.handlers()),
       admission: member.sessions.pipeline.admission,
-      status: () => Promise.resolve({ version: "0", state: "leader", zxid: 0, ...counts }),
+      status: () => Promise.resolve({ version: "0", state: "leader", ...counts }),
       log: { info: () => {}, error: (fields) => console.error(fields) },
     }),
   };

@@ -33,7 +33,7 @@ interface RegionPlan extends Settings {
   readonly edges: number;
 }
 
-/** The voters of a primary or a secondary, all in one region. */
+/** The voters of one site of a group, all in one region. */
 interface SitePlan {
   readonly region: string;
   readonly voters: number;
@@ -43,6 +43,10 @@ interface SitePlan {
 export interface GroupPlan {
   readonly primary: SitePlan;
   readonly secondary?: SitePlan | undefined;
+  /** A third site of full voters, in the place of witnesses. */
+  readonly tertiary?: SitePlan | undefined;
+  /** The `doors` setting of the voters. */
+  readonly doors?: unknown;
   /** One region for each witness. */
   readonly witnesses?: readonly string[] | undefined;
   readonly failback?: { readonly dwellMs: number } | undefined;
@@ -104,12 +108,15 @@ const site = z.strictObject({
 const group = z.strictObject({
   primary: site.describe("Voter group that normally leads."),
   secondary: site.describe("Voter group that takes over if the primary is lost."),
+  tertiary: site.optional().describe("Third voter group, in the place of `witnesses`."),
   witnesses: z
     .array(name)
     .min(1)
     .max(9)
+    .optional()
     .describe("Region of each witness. A witness votes, and its log holds strict values."),
   failback: failbackSchema.optional(),
+  doors: z.unknown().optional().describe("The setting `doors` of these voters."),
 });
 const address = template.describe(
   "Address at which a node is reached, such as `{node}.example.net:7400`.",
@@ -154,7 +161,7 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
       .optional()
       .describe("The global tier, which orders strict writes. Required with several regions."),
     groups: z
-      .record(name, group.partial({ secondary: true, witnesses: true }))
+      .record(name, group.partial({ secondary: true }))
       .optional()
       .describe("Further homes for strict zones, by name. One with only a primary adds capacity."),
     regions: z
@@ -169,7 +176,8 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
           ...settings,
         }),
       )
-      .describe("The regional clusters, by region. At least one is required."),
+      .default({})
+      .describe("The regional clusters, by region. Without `global`, one is required."),
     zones: z
       .array(z.custom<ZoneConfig>((value) => typeof value === "object"))
       .optional()
@@ -188,7 +196,7 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
       context.addIssue({ code: "custom", path, message, params: { rule: true } });
     };
     const regions = Object.keys(fleet.regions);
-    if (regions.length === 0) say(["regions"], "must list at least one region");
+    for (const [path, message] of layoutFaults(fleet)) say([...path], message);
     if (regions.includes("global")) say(["regions", "global"], "is reserved for the global tier");
     if (regions.length > 1 && fleet.global === undefined) {
       say(["regions"], "a platform with several regions requires a global tier: add `global`");
@@ -202,3 +210,22 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
       }
     }
   });
+
+/** Finds what a fleet without regions, or a group with a third site, lacks. */
+function* layoutFaults(fleet: FleetDocument): Iterable<[path: readonly string[], message: string]> {
+  const { global, groups, regions } = fleet;
+  if (Object.keys(regions).length === 0) {
+    const none = "applies to regional clusters, and there is none";
+    if (global === undefined) yield [["regions"], "must list at least one region"];
+    else if (fleet["doors"]) yield [["doors"], `${none}: move it into \`global\``];
+    else if (fleet["backend"]) yield [["backend"], `${none}: add one under \`regions\``];
+  }
+  if (global && !global.witnesses && !global.tertiary) {
+    yield [["global"], "needs a third site for its quorum: add `witnesses` or `tertiary`"];
+  }
+  for (const [each, plan] of Object.entries({ ...groups, global })) {
+    if (!plan?.tertiary || !plan.witnesses) continue;
+    const at = [...(each === "global" ? [] : ["groups"]), each, "tertiary"];
+    yield [at, "takes the place of `witnesses`: remove one of the two"];
+  }
+}

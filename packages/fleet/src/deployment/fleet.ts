@@ -8,7 +8,7 @@ import {
   readText,
 } from "@meridian/input";
 import { problemsIn, readDocument } from "@meridian/input/document";
-import { type NodeConfig, parseNodeConfig } from "@meridian/server/config";
+import { defaultZones, type NodeConfig, parseNodeConfig } from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
 
 import { type FleetDocument, fleetSchema, hasKnownNames, namesForm } from "./fleet-schema.ts";
@@ -53,6 +53,7 @@ export function parseFleet(file: string, text: string): Fleet {
     if (odd !== undefined) {
       throw refusal(fleet, node, odd.key, `expected ${namesForm}, found "${odd.path}"`);
     }
+    checkBackends(fleet, node, config);
     if (node.role === "edge") continue;
     const { reads = "quorum" } = config;
     const cluster = clusterOf(node);
@@ -64,6 +65,24 @@ export function parseFleet(file: string, text: string): Fleet {
     readsByCluster.set(cluster, reads);
   }
   return fleet;
+}
+
+/**
+ * Refuses a backend at a strict root, which its region could never write. The zone at `/` does not
+ * count: zones that were created later, such as those of stores, are not in the file.
+ */
+function checkBackends(fleet: Fleet, node: FleetNode, config: NodeConfig): void {
+  const { backend = [], zones = defaultZones } = config;
+  if (fleet.document.global === undefined) return;
+  for (const { root = "" } of backend) {
+    const around = zones.filter(({ prefix }) => `${root}/`.startsWith(`${prefix}/`));
+    const [zone] = around.toSorted((a, b) => b.prefix.length - a.prefix.length);
+    if (zone?.consistency !== "strict") continue;
+    const message =
+      `a backend needs a regional root, but ${root} is strict: give it the root of a store ` +
+      `whose home is ${node.region}, and run \`meridian store move\` after the switch`;
+    throw refusal(fleet, node, "backend", message);
+  }
 }
 
 /** Returns a line for each likely mistake in a valid fleet file, with its position. */
@@ -102,8 +121,9 @@ export function nodeConfig(fleet: Fleet, name: string, file: string = fleet.file
 
 /** Returns the hosts at which callers reach a node. Its certificate must list them. */
 export function hostsOf(fleet: Fleet, node: FleetNode): readonly string[] {
-  const { etcd } = nodeConfig(fleet, node.name).doors;
-  const addresses = [node.address, ...Object.values(node.addressFrom ?? {}), etcd?.advertise ?? ""];
+  const { etcd, advertise } = nodeConfig(fleet, node.name).doors;
+  const doors = [etcd?.advertise ?? "", advertise === undefined ? "" : `${advertise}:1`];
+  const addresses = [node.address, ...Object.values(node.addressFrom ?? {}), ...doors];
   return [...new Set(addresses.flatMap((address) => parseAddress(address)?.host ?? []))];
 }
 

@@ -1,5 +1,5 @@
 import { parseAddress } from "@meridian/input";
-import type { NodeConfig } from "@meridian/server/config";
+import { type NodeConfig, storeTlsFiles } from "@meridian/server/config";
 
 /** A port that a node opens. */
 export interface Listener {
@@ -20,7 +20,7 @@ export interface InputFile {
 
 /** Returns the ports that a node opens, starting with its gRPC port. */
 export function listenersOf({ listen, metrics, doors }: NodeConfig): readonly Listener[] {
-  const others = { metrics, ...doors };
+  const others = { metrics, zookeeper: doors.zookeeper, etcd: doors.etcd };
   return [
     { name: "grpc", key: "listen", address: listen },
     ...Object.entries(others).flatMap(([name, settings]) => {
@@ -43,6 +43,9 @@ export function filesOf(config: NodeConfig): readonly InputFile[] {
     { key: "tokens.secrets", path: tokens?.secrets },
     ...issuers,
     { key: "doors.zookeeper.saslUsers", path: doors.zookeeper?.saslUsers },
+    ...Object.values(doors.certificates ? storeTlsFiles(doors.certificates, "STORE") : {}).map(
+      (path) => ({ key: "doors.certificates", path }),
+    ),
     ...backend.flatMap((store, place) => [
       { key: `backend[${place}].auth`, path: store.auth },
       ...tlsFiles(`backend[${place}].tls`, store.tls),

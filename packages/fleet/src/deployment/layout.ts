@@ -44,7 +44,7 @@ export function seatsOf({ global, groups = {}, regions }: FleetDocument): readon
   };
   const many = <T>(count: number, make: () => T): T[] => Array.from({ length: count }, make);
   const membersOf = (plan: GroupPlan | undefined, voter: string, witness: string): Seat[] => [
-    ...(["primary", "secondary"] as const).flatMap((group) => {
+    ...(["primary", "secondary", "tertiary"] as const).flatMap((group) => {
       const { region = "", voters = 0 } = plan?.[group] ?? {};
       return many(voters, () => add(`${region}-${voter}`, region, "global-voter", group));
     }),

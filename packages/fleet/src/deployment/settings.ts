@@ -25,15 +25,16 @@ const heirs: Readonly<Record<string, (role: Role) => boolean>> = {
   dataLoss: isMember,
   encryption: isMember,
   reads: isMember,
+  stores: isMember,
   "limits.mirrorBytes": (role) => role === "edge",
 };
 
 const settingKeys = new Set([...passedKeys, "address", "addressFrom", "certificates", "plain"]);
 
 /**
- * Merges a node's settings from the top level, its region, its set and its own entry, without
- * expanding placeholders. Later levels take precedence. Maps merge by key; lists and a `backend`
- * are replaced.
+ * Merges a node's settings from the top level, its region, its group, its set and its own entry,
+ * without expanding placeholders. Later levels take precedence. Maps merge by key; lists and a
+ * `backend` are replaced.
  */
 export function settingsOf(document: FleetDocument, seat: Seat): Settings {
   return layersOf(document, seat).reduce<Settings>((sum, { settings }) => {
@@ -88,7 +89,9 @@ export function isMap(value: unknown): value is Readonly<Record<string, unknown>
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function layersOf(document: FleetDocument, { name, set, region, role }: Seat): readonly Layer[] {
+function layersOf(document: FleetDocument, seat: Seat): readonly Layer[] {
+  const { name, set, region, role, memberOf } = seat;
+  const { doors } = (memberOf ? document.groups?.[memberOf] : document.global) ?? {};
   const inherited = (settings: object, prefix = ""): Settings => {
     const entries = Object.entries(settings).flatMap(([key, value]: [string, unknown]) => {
       if (prefix === "" && !settingKeys.has(key)) return [];
@@ -102,6 +105,10 @@ function layersOf(document: FleetDocument, { name, set, region, role }: Seat): r
   return [
     { prefix: "", settings: inherited(document) },
     { prefix: `regions.${region}.`, settings: inherited(own(document.regions, region)) },
+    {
+      prefix: memberOf ? `groups.${memberOf}.` : "global.",
+      settings: role === "global-voter" && doors !== undefined ? { doors } : {},
+    },
     { prefix: `sets.${set}.`, settings: own(document.sets, set) },
     { prefix: `nodes.${name}.`, settings: own(document.nodes, name) },
   ];

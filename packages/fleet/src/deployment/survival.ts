@@ -23,8 +23,13 @@ export function weaknesses(fleet: Fleet): readonly string[] {
     if (secondary !== undefined) continue;
     found.push(`group ${name} has one site: losing ${primary.region} stops its zones`);
   }
-  // Only the global tier is accepted with the following weaknesses.
-  const { primary, secondary, witnesses = [] } = document.global ?? {};
+  return [...found, ...sharedRegions(document.global)];
+}
+
+/** Finds the regions whose loss stops the global tier. Other groups are refused with these. */
+function sharedRegions(plan: Fleet["document"]["global"]): readonly string[] {
+  const { primary, secondary, tertiary, witnesses = [] } = plan ?? {};
+  const found: string[] = [];
   if (primary === undefined || secondary === undefined) return found;
   if (primary.region === secondary.region) {
     found.push(
@@ -32,6 +37,9 @@ export function weaknesses(fleet: Fleet): readonly string[] {
     );
   }
   for (const { region } of [primary, secondary]) {
+    if (tertiary?.region === region) {
+      found.push(`two sites are in ${region}: losing that region stops strict writes`);
+    }
     const there = witnesses.filter((witness) => witness === region).length;
     if (there * 2 > witnesses.length) {
       found.push(`most witnesses are in ${region}: losing that region stops strict writes`);
@@ -66,9 +74,12 @@ function collisions(fleet: Fleet): readonly string[] {
   for (const { name, address } of nodes) claim(name, "address", address);
   for (const { name, address } of nodes) {
     const host = address.slice(0, address.lastIndexOf(":"));
-    for (const { key, port } of listenersOf(nodeConfig(fleet, name)).slice(1)) {
+    const config = nodeConfig(fleet, name);
+    for (const { key, port } of listenersOf(config).slice(1)) {
       if (port !== 0) claim(name, key.replace(/\.listen$/, ""), `${host}:${port}`);
     }
+    const { ports, host: own = host } = config.doors;
+    if (ports !== undefined) claim(name, "doors.host", `${own}:${ports}`);
   }
   return found;
 }

@@ -1,5 +1,47 @@
+/** `small`: one voter with doors in each of three regions. `regional`: a cluster in each region. */
+export type Layout = "small" | "regional";
+
 /** Returns the file that `meridian fleet init` writes. Only its addresses need editing. */
-export function fleetTemplate(platform: string, regions: readonly string[]): string {
+export function fleetTemplate(
+  platform: string,
+  regions: readonly string[],
+  layout: Layout = "regional",
+): string {
+  const node = `${regions[0]}${layout === "small" ? "-global" : ""}-1`;
+  return [
+    "# A complete platform. `meridian fleet check` validates it; `meridian fleet render` generates",
+    "# configurations, systemd units, a Compose file and Kubernetes manifests from it.",
+    `platform: ${platform}`,
+    "# The advertised address; may use {node}, {set} (the name without its number) and {region}.",
+    'address: "{node}.example.net:7400"',
+    "data: /var/lib/meridian/{node}",
+    "# NODE.pem, NODE.key and ca.pem, from `meridian certs issue --fleet`; off: plain text.",
+    "certificates: /etc/meridian/certificates",
+    'metrics: "0.0.0.0:9400"',
+    ...(layout === "small" ? smallLines(regions) : regionalLines(regions)),
+    "# Overrides for individual nodes:",
+    "# nodes:",
+    `#   ${node}: { address: "10.0.0.1:7400" }`,
+    "",
+  ].join("\n");
+}
+
+function smallLines([first, second, third]: readonly string[]): readonly string[] {
+  return [
+    "# All data survives the loss of any one of these three regions.",
+    "global:",
+    `  primary: { region: ${first}, voters: 1 }`,
+    `  secondary: { region: ${second}, voters: 1 }`,
+    `  tertiary: { region: ${third}, voters: 1 }`,
+    "  # Each store takes one of these ports on every voter.",
+    "  doors: { ports: 23790-23889 }",
+    "# For writes in milliseconds, add a regional cluster:",
+    "# regions:",
+    `#   ${first}: { voters: 3 }`,
+  ];
+}
+
+function regionalLines(regions: readonly string[]): readonly string[] {
   const [first = "eu-west", second = first, ...others] = regions;
   const third = others[0] ?? second;
   const plans = regions.map((region) => `  ${region}: { voters: 3, observers: 0, edges: 0 }`);
@@ -14,22 +56,5 @@ export function fleetTemplate(platform: string, regions: readonly string[]): str
           "  # One region per witness; ideally all in a third region near the primary.",
           `  witnesses: [${third}, ${third}, ${third}]`,
         ];
-  return [
-    "# A complete platform. `meridian fleet check` validates it; `meridian fleet render` generates",
-    "# configurations, systemd units, a Compose file and Kubernetes manifests from it.",
-    `platform: ${platform}`,
-    "# The advertised address; may use {node}, {set} (the name without its number) and {region}.",
-    'address: "{node}.example.net:7400"',
-    "data: /var/lib/meridian/{node}",
-    "# NODE.pem, NODE.key and ca.pem, from `meridian certs issue --fleet`; off: plain text.",
-    "certificates: /etc/meridian/certificates",
-    'metrics: "0.0.0.0:9400"',
-    ...global,
-    "regions:",
-    ...plans,
-    "# Overrides for individual nodes:",
-    "# nodes:",
-    `#   ${first}-1: { address: "10.0.0.1:7400" }`,
-    "",
-  ].join("\n");
+  return [...global, "regions:", ...plans];
 }

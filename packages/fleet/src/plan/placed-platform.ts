@@ -34,7 +34,7 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
   const { nodes, document } = fleet;
   const regions = [...new Set(nodes.map(({ region }) => region))];
   const times = roundTripTimesOf(wan, regions);
-  const member = nodes.find(({ role }) => role === "regional-voter");
+  const member = nodes.find(({ role }) => role.endsWith("voter"));
   const config = member === undefined ? undefined : nodeConfig(fleet, member.name);
   const founding = document.global === undefined ? zonesOwnedBy(regions[0] ?? "") : defaultZones;
   const zones = config?.zones ?? founding;

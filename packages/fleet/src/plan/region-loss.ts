@@ -157,6 +157,8 @@ interface NamedZone {
 export function zonesOf({ nodes, zones }: PlacedPlatform): readonly NamedZone[] {
   return zones.flatMap((zone): readonly NamedZone[] => {
     const { prefix: entry, home, residency } = zone;
+    // Without a regional cluster, an eventual zone has nothing to lose.
+    if (zone.consistency === "eventual" && clustersOf(nodes).length === 0) return [];
     if (!entry.includes(template)) return [{ zone, entry }];
     return clustersOf(nodes).flatMap((of) => {
       const fill = (text: string): string => text.replaceAll(template, of);

@@ -95,7 +95,13 @@ function placementOf(all: readonly PlannedNode[], name: string | undefined): Pla
         "so there are no strict writes to estimate",
     );
   }
-  const witnesses = nodes.filter(({ role }) => role === "witness").map(({ region }) => region);
+  // A third site of full voters counts in the quorum as witnesses do.
+  const witnesses = nodes
+    .filter(({ role, group }) => {
+      const isThird = group !== primary.group && group !== secondary?.group;
+      return role === "witness" || (role === "global-voter" && isThird);
+    })
+    .map(({ region }) => region);
   return { primary: primary.region, secondary: secondary?.region ?? "", witnesses };
 }
 

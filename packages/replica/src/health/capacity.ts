@@ -25,6 +25,8 @@ export interface Capacity {
   readonly memory: Level;
   /** Size of the tree as a fraction of its budget. */
   readonly memoryShare: number;
+  /** Bytes of data that the tree's budget still has room for. */
+  readonly memoryRoomBytes: number;
   /**
    * Maximum number of bytes that may still be in flight from writes admitted before a level change.
    */
@@ -36,6 +38,7 @@ export const ampleCapacity: Capacity = {
   disk: "ample",
   memory: "ample",
   memoryShare: 0,
+  memoryRoomBytes: Infinity,
   underWayBytesMax: Infinity,
 };
 
@@ -79,6 +82,7 @@ export function measure(
     disk: levelOf(diskShare, diskMarks, before.disk),
     memory: levelOf(memoryShare, memoryMarks, before.memory),
     memoryShare,
+    memoryRoomBytes: Math.max(0, Math.floor((1 - memoryShare) * budget.totalBytes)),
     underWayBytesMax: Math.max(underWayBytesMin, underWayBytes),
   };
 }

@@ -1,6 +1,6 @@
 import type { Random } from "@meridian/consensus";
 import type { LivenessAnswer, LivenessReport, OriginAge, TakenPosition } from "@meridian/transport";
-import { type Clock, Freshness, SteadyClock } from "@meridian/serving";
+import { type Clock, Freshness, SteadyClock, Timings } from "@meridian/serving";
 import { ClusterTime, sameMs } from "./cluster-time.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { MirrorCoverage } from "./mirror-coverage.ts";
@@ -38,6 +38,8 @@ interface HealthExchange {
  * is reachable.
  */
 export class LeaderContact {
+  /** Durations from a report to the leader's answer. */
+  readonly roundTrips: Timings = new Timings();
   readonly liveness: SessionLiveness;
   readonly questions: SilenceQuestions = new SilenceQuestions();
   /** Ages of the cluster's own state and of its mirrors, as far as this member knows. */
@@ -233,6 +235,7 @@ export class LeaderContact {
     }
     const reportedAtMs = answer.sentAtMs - this.#lifeMs;
     if (reportedAtMs < this.#startedAtMs || reportedAtMs > this.#clock.nowMs()) return;
+    if (this.roundTrips.isRead) this.roundTrips.add(this.#clock.nowMs() - reportedAtMs);
     this.#onContact(reportedAtMs, answer);
     const { wallMs = 0, answeredAtMs = 0 } = answer;
     if (wallMs > 0) this.#time?.follow(wallMs, reportedAtMs);

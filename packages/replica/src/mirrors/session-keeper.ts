@@ -1,13 +1,10 @@
-import { type Clock, keptAbroad, type Log, type OtherClusters } from "@meridian/serving";
-import type { Session, Tree, Zone } from "@meridian/tree";
+import { type Clock, keptAbroad, type Log } from "@meridian/serving";
+import type { Session, Zone } from "@meridian/tree";
+import { type KeepingMember, StoreSessions } from "./store-sessions.ts";
 
 /** The dependencies of `SessionKeeper`. */
 export interface SessionKeeperOptions {
-  readonly member: {
-    readonly tree: Tree;
-    readonly others: Pick<OtherClusters, "execute">;
-    /** Resets the timeout of one of this region's sessions. */
-    touch(session: number): void;
+  readonly member: KeepingMember & {
     /** Time since the last message from a session's client. */
     silenceMs(session: number): number;
   };
@@ -43,16 +40,19 @@ interface Abroad {
 export class SessionKeeper {
   readonly #options: SessionKeeperOptions;
   readonly #abroad = new Map<string, Abroad>();
+  readonly #stores: StoreSessions;
   #zones: readonly Zone[] = [];
   #lookedAtMs = -Infinity;
 
   constructor(options: SessionKeeperOptions) {
     this.#options = options;
+    this.#stores = new StoreSessions(options);
   }
 
   /** Sends the keepalives that are due. Call this often; it is cheap if no zone has moved. */
   look(): void {
     const { member, clock } = this.#options;
+    this.#stores.look();
     const [{ tree }, nowMs] = [member, clock.nowMs()];
     if (tree.zonesInForce === this.#zones && nowMs - this.#lookedAtMs < periodMs) return;
     this.#zones = tree.zonesInForce;

@@ -210,9 +210,9 @@ function decodeSession(session: ISnapshotSession): SessionRecord {
   }));
   const { session: id, secret, timeoutMs, appliedSequence, attachment, branches } = session;
   const record = { session: id, secret, timeoutMs, appliedSequence, attachment, answers };
-  const { silentMs, isOusted } = session;
+  const { silentMs, isOusted, store } = session;
   const rare = { ...(silentMs > 0 && { silentMs }), ...(isOusted && { isOusted }) };
-  return { ...record, ...(branches.length > 0 && { branches }), ...rare };
+  return { ...record, ...(branches.length > 0 && { branches }), ...rare, ...(store && { store }) };
 }
 
 function decodeResult(response: IResponse | undefined): Result {

@@ -1,6 +1,7 @@
 import * as z from "zod";
 
 import { filePath, pathPrefix } from "./path-schema.ts";
+import { portRange } from "./port-range.ts";
 import type { DoorsConfig } from "./settings.ts";
 import { address, milliseconds, reachable } from "./value-schema.ts";
 
@@ -36,8 +37,23 @@ const etcdDoor = door.extend({
     .describe("Interval of progress notifications, for watches that request them."),
 });
 
+const host = z
+  .string()
+  .regex(/^(?:[\w.-]+|[\da-fA-F]*:[\da-fA-F:.]*:[\da-fA-F.]*|::)$/, "a host without a port")
+  .optional();
+
 /** The `doors` section of a node's configuration. */
 export const doorsSchema: z.ZodType<DoorsConfig> = z.strictObject({
   zookeeper: zookeeperDoor.optional().describe("Serves the ZooKeeper protocol."),
   etcd: etcdDoor.optional().describe("Serves the etcd API."),
+  ports: z
+    .union([z.string(), z.number().transform(String)])
+    .refine((text) => portRange(text) !== undefined, "a range of ports, such as 23790-23889")
+    .optional()
+    .describe("Ports on which this node opens the doors of stores, such as `23790-23889`."),
+  host: host.describe("Host that the doors of stores listen on. Defaults to that of `listen`."),
+  advertise: host.describe("Host that the clients of stores are given. Defaults to the node's."),
+  certificates: filePath
+    .optional()
+    .describe("Folder with `NAME.ca.pem`, `NAME.pem` and `NAME.key` for stores with own TLS."),
 });

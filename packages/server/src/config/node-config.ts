@@ -21,6 +21,7 @@ import type {
   ZoneConfig,
 } from "./settings.ts";
 import { tokensBelow } from "./token-schema.ts";
+import type { StoreConfig } from "./stores-schema.ts";
 
 export type { DoorConfig, DoorsConfig, LogLevel, Member, ZoneConfig } from "./settings.ts";
 
@@ -65,6 +66,8 @@ export interface NodeConfig {
    */
   readonly dataLoss?: "stop" | "rejoin" | undefined;
   readonly doors: DoorsConfig;
+  /** The stores that the node creates, if it leads the cluster that has their table. */
+  readonly stores?: Readonly<Record<string, StoreConfig>> | undefined;
   /** External systems that store parts of the region's tree, in order of preference. */
   readonly backend?: readonly BackendConfig[] | undefined;
   readonly backendPolicy?: BackendPolicy | undefined;
@@ -122,8 +125,12 @@ export function parseNodeConfig(file: string, text: string): NodeConfig {
 }
 
 /** Resolves the file paths of doors against a directory. */
-function doorsBelow(directory: string, doors: DoorsConfig): DoorsConfig {
-  const { zookeeper } = doors;
+function doorsBelow(directory: string, given: DoorsConfig): DoorsConfig {
+  const { zookeeper, certificates } = given;
+  const doors = {
+    ...given,
+    ...(certificates && { certificates: resolve(directory, certificates) }),
+  };
   if (zookeeper?.saslUsers === undefined) return doors;
   const saslUsers = resolve(directory, zookeeper.saslUsers);
   return { ...doors, zookeeper: { ...zookeeper, saslUsers } };

@@ -4,6 +4,7 @@ import { globalCluster, parseZones } from "@meridian/tree";
 import * as z from "zod";
 
 import { backendPolicySchema, backendsSchema } from "./backend-schema.ts";
+import { type StoreConfig, storesSchema } from "./stores-schema.ts";
 import { doorsSchema } from "./doors-schema.ts";
 import { limitsSchema, timeoutsSchema } from "./limits-schema.ts";
 import { filePath } from "./path-schema.ts";
@@ -48,6 +49,7 @@ export interface NodeDocument {
   readonly reads?: "quorum" | "lease" | undefined;
   readonly dataLoss?: "stop" | "rejoin" | undefined;
   readonly doors: DoorsConfig;
+  readonly stores?: Readonly<Record<string, StoreConfig>> | undefined;
   readonly backend?: readonly BackendConfig[] | undefined;
   readonly backendPolicy?: BackendPolicy | undefined;
   readonly tls?: NodeTls | "off" | undefined;
@@ -172,6 +174,9 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
       .describe(
         "Listeners for unmodified ZooKeeper and etcd clients. Not supported on edges or witnesses.",
       ),
+    stores: storesSchema
+      .optional()
+      .describe("Stores that the platform creates if it lacks them, by name. None is changed."),
     backend: backendsSchema
       .optional()
       .describe(

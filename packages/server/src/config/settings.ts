@@ -139,6 +139,14 @@ interface EtcdDoorConfig extends DoorConfig {
 export interface DoorsConfig {
   readonly zookeeper?: ZookeeperDoorConfig | undefined;
   readonly etcd?: EtcdDoorConfig | undefined;
+  /** The ports on which the node opens the doors of stores, as `FIRST-LAST`. By default, none. */
+  readonly ports?: string | undefined;
+  /** The host that those doors listen on. Defaults to that of the node's `listen`. */
+  readonly host?: string | undefined;
+  /** The host that their clients are given. Defaults to `host`, or else the node's. */
+  readonly advertise?: string | undefined;
+  /** A folder with the TLS files of stores that have their own, each in a folder of its name. */
+  readonly certificates?: string | undefined;
 }
 
 /** An external system that stores part of the region's tree. */

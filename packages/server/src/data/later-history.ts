@@ -9,6 +9,7 @@ import {
   quotasPath,
   regionsPath,
   revocationsPath,
+  storesPath,
   type Tree,
   zonesPath,
 } from "@meridian/tree";
@@ -82,9 +83,8 @@ async function newerTables(
   const holder = members.find(({ node }) => [name, baseName(name)].includes(node));
   if (holder === undefined) return [];
   const address = addressFor(holder, config.region);
-  const asked = [regionsPath, zonesPath, accessPath, quotasPath, revocationsPath].map((path) =>
-    readTable(channels.to(address), path),
-  );
+  const paths = [regionsPath, zonesPath, accessPath, quotasPath, revocationsPath, storesPath];
+  const asked = paths.map((path) => readTable(channels.to(address), path));
   const found = (await Promise.all(asked)).filter((change) => change !== undefined);
   return found.filter(({ path, stat, data }) => {
     // The newer zones may live in groups that only the newer region list names.

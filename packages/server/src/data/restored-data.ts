@@ -59,6 +59,8 @@ export interface Restoration {
   readonly index: number;
   /** How many sequence numbers each znode skips. */
   readonly sequenceGap: number;
+  /** The jumps of the doors' revisions, so that keys keep theirs. */
+  readonly jumps: Tree["jumps"];
 }
 
 /**
@@ -113,7 +115,8 @@ export async function readRestoration(
   const ends = [...histories, { incarnation: copy.incarnation, index: copy.indexMax }];
   const index = Math.max(...ends.map((end) => end.index + indexGap * gapsAfter(end.incarnation)));
   const gaps = gapsAfter(copy.incarnation) + restores.writtenSince(manifest);
-  return { copy, incarnation, index, sequenceGap: gaps * sequenceGap };
+  const jumps = manifest.jumps?.[cluster] ?? [];
+  return { copy, incarnation, index, sequenceGap: gaps * sequenceGap, jumps };
 }
 
 /**

@@ -40,6 +40,11 @@ export function platformOf(
     mayHold: (path, holder) =>
       !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     has: (path) => member.tree.stat(path) !== undefined,
+    hasMovedWhole: (path) => {
+      if (!member.tree.holding.zones.hasMoved) return false;
+      const { prefix, moved } = member.tree.ownership(path).zone;
+      return prefix === path && moved?.revision !== undefined;
+    },
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     numberingOf: (origin, incarnation) =>
       member.tree.authorities.numberings.of(origin, incarnation),

@@ -1,153 +1,92 @@
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { parseAddress } from "@meridian/input";
-import { type GroupMember, viewOf } from "@meridian/replica";
-import { mayInspect, type Pipeline } from "@meridian/serving";
-import type { InputBudget, OnRefusal, RenewedTls, Services } from "@meridian/transport";
-import { type AccessRules, shownAt } from "@meridian/tree";
-import type { Encodable, IDoorClient, IDoorStatus } from "@meridian/wire";
+import type { Services } from "@meridian/transport";
+import type { Encodable, IDoorClient, IDoorsResponse } from "@meridian/wire";
 
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
-import type { Channels } from "../node/channels.ts";
-import type { Log } from "../observability/log.ts";
-import { platformOf } from "./door-owner.ts";
+import { portRange } from "../config/port-range.ts";
+import { type DoorNode, type OpenDoor, openDoor } from "./door-opener.ts";
+import { unlistClosedDoors } from "./member-list.ts";
 import type { SaslUsers } from "./sasl-users.ts";
+import { StoreDoors } from "./store-doors.ts";
 
-/** The node services that the doors expose. */
-export interface DoorNode {
-  readonly services: Services;
-  readonly pipeline: Pipeline;
-  /** The local Raft member, or undefined for an edge. */
-  readonly member?: GroupMember | undefined;
-  /** The node's certificates, which its doors also present. */
-  readonly tls: RenewedTls | undefined;
-  /** Called for each caller that a door rejects. */
-  readonly onRefusal: OnRefusal;
-  /** The budget for incomplete client requests, shared by all of the node's ports. */
-  readonly input: InputBudget;
-  readonly lineTo: Channels["lineTo"];
-  /** Returns the platform id, or "" if there is none. */
-  readonly platformId: () => string;
-}
-
-/** The ZooKeeper and etcd listeners of a node. */
+/** The ZooKeeper and etcd listeners of a node: those in its file, and those of the stores. */
 export class Doors {
   readonly #config: NodeConfig;
-  readonly #log: Log;
-  readonly #rules: () => AccessRules | undefined;
-  #zookeeper: OpenDoor | undefined;
-  #etcd: OpenDoor | undefined;
+  readonly #configured: OpenDoor[] = [];
+  readonly #closed = new AbortController();
+  #stores: StoreDoors | undefined;
   #saslUsers: SaslUsers | undefined;
 
-  /** `rules` returns the current access rules. */
-  constructor(config: NodeConfig, log: Log, rules: () => AccessRules | undefined) {
+  constructor(config: NodeConfig) {
     this.#config = config;
-    this.#log = log;
-    this.#rules = rules;
   }
 
   /**
    * Opens the configured doors. Rejects if an address is in use; the caller must still call
    * `close`.
    */
-  async open({ services, pipeline, member, ...ports }: DoorNode): Promise<void> {
-    const { input, platformId, lineTo, ...security } = ports;
-    const [config, log] = [this.#config, this.#log];
-    const { doors, region } = config;
-    const { coordination } = services;
-    if (Object.keys(doors).length === 0) return;
-    // Load lazily to save memory: most nodes have no doors.
-    const { EtcdDoor, mirrorTest, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
-    if (doors.zookeeper !== undefined && coordination !== undefined) {
+  async open(node: DoorNode): Promise<void> {
+    const { doors, region } = this.#config;
+    if (doors.zookeeper !== undefined) {
+      const accounts = await this.#accounts(node);
       const place = placeOf(doors.zookeeper, region);
-      const door = await ZookeeperDoor.open({
-        node: new OwnNode(coordination, region),
-        platform:
-          member &&
-          platformOf(place.root, member, log, {
-            lineTo,
-            isMirrored: mirrorTest(member, place.root),
-          }),
-        ...place,
-        platformId,
-        accounts: await this.#accounts(),
-        status: () => stateOf(services, member),
-        contents: member?.tree,
-        mayInspect: (identities) => mayInspect(this.#rules(), identities),
-        security,
-        input,
-        admission: pipeline.admission,
-        log,
-      });
-      log.info({ listen: door.address, root: place.root }, "serving ZooKeeper clients");
-      this.#zookeeper = { system: "zookeeper", root: place.root, door };
+      this.#configured.push(await openDoor(node, { system: "zookeeper", ...place, accounts }));
     }
-    if (doors.etcd !== undefined && member !== undefined) {
-      const { advertise, progressMs, ...place } = doors.etcd;
-      const { host, port, root } = placeOf(place, region, "/etcd");
-      const random = Math.random;
-      const door = await EtcdDoor.open({
-        node: viewOf(member),
-        pipeline,
-        host,
-        port,
-        root,
-        advertise,
-        progressMs,
-        lineTo,
-        onRelayFailure: (error) =>
-          log.warn({ root, error: String(error) }, "no voter accepts the etcd door's connections"),
-        security,
-        input,
-        random,
-        clock: member.clock,
-      });
-      log.info({ listen: door.address, root }, "serving etcd clients");
-      this.#etcd = { system: "etcd", root, door };
+    if (doors.etcd !== undefined) {
+      const { advertise, progressMs } = doors.etcd;
+      const place = { ...placeOf(doors.etcd, region, "/etcd"), advertise, progressMs };
+      this.#configured.push(await openDoor(node, { system: "etcd", ...place }));
     }
+    if (doors.ports !== undefined)
+      this.#stores = new StoreDoors(this.#config, node, (root) => this.#unlist(node, [root]));
+    if (Object.keys(doors).length > 0) this.#unlist(node, []);
   }
 
-  /** The open doors, each with its clients. */
-  status(): readonly Encodable<IDoorStatus>[] {
-    return [this.#zookeeper, this.#etcd]
-      .filter((open) => open !== undefined)
-      .map(({ system, root, door }) => ({
-        system,
-        root,
-        address: door.address,
-        clients: door.clients(),
-      }));
+  /** The open doors, each with its clients, and those that could not be opened. */
+  status(): Encodable<IDoorsResponse> {
+    const [firstPort = 0, lastPort = 0] = portRange(this.#config.doors.ports ?? "") ?? [];
+    const doors = this.#all.map(({ plan: { system, root, store, advertise }, door, hasTls }) => {
+      const address = advertise ?? door.address;
+      return { system, root, store, address, hasTls, clients: door.clients() };
+    });
+    return { doors, closed: this.#stores?.closed, firstPort, lastPort };
   }
 
-  /** The clients of the etcd door. */
+  /** The clients of the etcd doors. */
   etcdClients(): readonly Encodable<IDoorClient>[] {
-    return this.#etcd?.door.clients() ?? [];
+    return this.#all.flatMap(({ plan, door }) => (plan.system === "etcd" ? door.clients() : []));
   }
 
   /** Disconnects the clients, which fail over to other nodes. */
   async close(): Promise<void> {
+    this.#closed.abort();
     this.#saslUsers?.close();
-    await Promise.all([this.#zookeeper?.door.close(), this.#etcd?.door.close()]);
+    await Promise.all([...this.#configured.map(({ door }) => door.close()), this.#stores?.close()]);
+  }
+
+  get #all(): readonly OpenDoor[] {
+    return [...this.#configured, ...(this.#stores?.open ?? [])];
+  }
+
+  #unlist({ member, log }: DoorNode, closed: readonly string[]): void {
+    const isServed = (root: string): boolean =>
+      this.#configured.some(({ plan }) => plan.system === "etcd" && plan.root === root) ||
+      this.#stores?.wanted.some((it) => it.protocol === "etcd" && it.root === root) === true;
+    unlistClosedDoors(member, isServed, this.#closed.signal, closed).catch((error: unknown) => {
+      log.error({ error: String(error) }, "failed to leave the member list of a store");
+    });
   }
 
   /** The users of the ZooKeeper door. */
-  async #accounts(): Promise<ZookeeperDoorOptions["accounts"]> {
+  async #accounts({ log }: DoorNode): Promise<ZookeeperDoorOptions["accounts"]> {
     const { saslUsers, superUser, superDigest } = this.#config.doors.zookeeper ?? {};
     if (saslUsers === undefined) return { superDigest };
     const { SaslUsers: Users } = await import("./sasl-users.ts");
-    const users = new Users(saslUsers, this.#log);
+    const users = new Users(saslUsers, log);
     this.#saslUsers = users;
     return { passwordOf: (user) => users.passwordOf(user), superUser, superDigest };
   }
-}
-
-interface OpenDoor {
-  readonly system: "zookeeper" | "etcd";
-  readonly root: string;
-  readonly door: {
-    readonly address: string;
-    clients(): readonly Encodable<IDoorClient>[];
-    close(): Promise<void>;
-  };
 }
 
 /**
@@ -168,18 +107,7 @@ export function withDoors(
     const connections = (own.connections ?? 0) + clients.length;
     return { ...own, connections, watches: (own.watches ?? 0) + held };
   };
-  return { ...services, admin: { ...admin, status, doors: () => ({ doors: doors.status() }) } };
-}
-
-/** The status that ZooKeeper monitoring tools read. */
-async function stateOf({ admin }: Services, member: GroupMember | undefined) {
-  const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
-  const status = await admin?.status(caller);
-  const { version = "", state = "", appliedIndex = 0, znodes: nodes = 0 } = status ?? {};
-  const { sessions = 0, uptimeMs = 0, members = [] } = status ?? {};
-  const followers = state === "leader" ? members.length : undefined;
-  const zxid = shownAt(member?.tree.jumps ?? [], appliedIndex);
-  return { version, state, zxid, nodes, sessions, uptimeMs, followers };
+  return { ...services, admin: { ...admin, status, doors: () => doors.status() } };
 }
 
 function placeOf({ listen, root = "" }: DoorConfig, region: string, below = "") {

@@ -4,9 +4,9 @@ import { systemClock } from "@meridian/serving";
 import { type FrameHandler, type Services } from "@meridian/transport";
 import { type IRelayFrame, MeridianError } from "@meridian/wire";
 
-import type { DoorNode } from "./doors.ts";
+import type { DoorNode } from "./door-opener.ts";
 
-/** Serves the etcd doors that other nodes relay to a global voter. */
+/** Serves the etcd doors that other nodes forward to a member of their store's home. */
 export class RelayedDoors {
   readonly #open: () => Promise<RelayHost>;
   /** Loaded on the first connection to save memory, because most voters never receive one. */

@@ -1,5 +1,5 @@
 import type { Meridian, ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
-import type { Caller, Channel, Services, ZoneHandlers } from "@meridian/transport";
+import type { AdminHandlers, Caller, Channel, Services, ZoneHandlers } from "@meridian/transport";
 import {
   type Encodable,
   type IMoveZoneRequest,
@@ -24,58 +24,64 @@ export interface ZoneWays {
 export function withZones(services: Services, ways: ZoneWays): Services {
   const { admin } = services;
   if (admin === undefined) return services;
-  /** Runs `work` with a client that acts on behalf of the caller. */
-  async function actingFor<T>(caller: Caller, work: (client: Meridian) => Promise<T>): Promise<T> {
-    // Load the client lazily to save memory: most nodes never receive a zone request.
-    const { connect } = await import("@meridian/client");
-    const { region, channelTo } = ways;
-    const { signal, deadlineMs, identities = [] } = caller;
-    const topology = await admin?.topology(caller);
-    const client = await connect({
-      topology,
-      region,
-      signal,
-      deadlineMs,
-      openChannel: (address) => visitorChannel(channelTo(address), identities),
-    });
-    try {
-      return await work(client);
-    } finally {
-      await client.close();
-    }
-  }
+  const acting = <T>(caller: Caller, work: (client: Meridian) => Promise<T>): Promise<T> =>
+    actingFor(admin, ways, caller, work);
   const zones: ZoneHandlers = {
     list: ({ path }, caller) =>
-      actingFor(caller, async (client) => {
+      acting(caller, async (client) => {
         const all = await client.zones.list();
         const found = path === "" ? all : [await client.zones.show(path)];
         return { zones: found.flatMap((zone) => (zone === undefined ? [] : [encodeZone(zone)])) };
       }),
     plan: ({ zone, remove }, caller) =>
-      actingFor(caller, async (client) => {
+      acting(caller, async (client) => {
         const { prefix, change } = changeOf(zone);
         return encodePlan(await client.zones.plan(prefix, remove ? undefined : change));
       }),
     put: ({ zone }, caller) =>
-      actingFor(caller, async (client) => {
+      acting(caller, async (client) => {
         const { prefix, change } = changeOf(zone);
         return encodePlan(await client.zones.put(prefix, change));
       }),
     remove: ({ prefix }, caller) =>
-      actingFor(caller, async (client) => {
+      acting(caller, async (client) => {
         return encodePlan(await client.zones.remove(changeOf({ prefix }).prefix));
       }),
-    move: (request, caller) => actingFor(caller, (client) => move(client, request)),
+    move: (request, caller) => acting(caller, (client) => move(client, request)),
     addGroup: ({ group, voters }, caller) =>
-      actingFor(caller, (client) => client.groups.add(group, voters)),
+      acting(caller, (client) => client.groups.add(group, voters)),
     removeGroup: ({ group, ...options }, caller) =>
-      actingFor(caller, (client) => client.groups.remove(group, options)),
+      acting(caller, (client) => client.groups.remove(group, options)),
     addRegion: ({ region, members }, caller) =>
-      actingFor(caller, (client) => client.regions.add(region, members)),
+      acting(caller, (client) => client.regions.add(region, members)),
     removeRegion: ({ region, ...options }, caller) =>
-      actingFor(caller, (client) => client.regions.remove(region, options)),
+      acting(caller, (client) => client.regions.remove(region, options)),
   };
   return { ...services, admin: { ...admin, zones } };
+}
+
+/** Runs `work` with a client that acts on behalf of the caller. */
+export async function actingFor<T>(
+  admin: AdminHandlers,
+  { region, channelTo }: ZoneWays,
+  caller: Caller,
+  work: (client: Meridian) => Promise<T>,
+): Promise<T> {
+  // Load the client lazily to save memory: most nodes never receive a zone request.
+  const { connect } = await import("@meridian/client");
+  const { signal, deadlineMs, identities = [] } = caller;
+  const client = await connect({
+    topology: await admin.topology(caller),
+    region,
+    signal,
+    deadlineMs,
+    openChannel: (address) => visitorChannel(channelTo(address), identities),
+  });
+  try {
+    return await work(client);
+  } finally {
+    await client.close();
+  }
 }
 
 async function move(

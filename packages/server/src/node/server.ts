@@ -20,6 +20,8 @@ import { Doors, withDoors } from "../listeners/doors.ts";
 import { serveAtOwnAddress } from "../listeners/own-address.ts";
 import { openMetrics } from "../listeners/metrics.ts";
 import { RelayedDoors } from "../listeners/relayed-doors.ts";
+import { createDeclaredStores } from "../listeners/declared-stores.ts";
+import { withStores } from "../listeners/store-calls.ts";
 import { withZones } from "../listeners/zones.ts";
 import { refusedOperator, withAudit } from "../observability/audit.ts";
 import { ConnectionAlarm } from "../observability/connection-alarm.ts";
@@ -80,15 +82,15 @@ export async function startServer(
   const events = watchEvents(journal, member, (it) => growth?.look(it, meter));
   const stopEvents = disposers.defer(() => events.stop());
 
-  const doors = new Doors(config, log, () => (tier.member ?? tier).tree?.rules);
+  const [doors, hasData] = [new Doors(config), config.role !== "witness"];
   const ports = { tls, onRefusal, input: new InputBudget() };
-  const relayed = member?.place.tier === "global" ? new RelayedDoors(member, ports) : undefined;
+  const relayed = member && new RelayedDoors(member, ports);
   const crowding = watchConnections(config, dependencies, disposers);
   const parts = { ...context, doors, relayed, events, storage: data?.storage };
   const services = crowding.reportedBy(servicesOf(config, tier, parts, disposers));
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
-    ...(relayed && config.role !== "witness" && { relay: relayed.accept }),
+    ...(relayed && hasData && { relay: relayed.accept }),
     ...ports,
     tokens,
     platformId,
@@ -103,7 +105,8 @@ export async function startServer(
 
   disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
-  await doors.open({ ...ports, services, pipeline, member, platformId, lineTo: channels.lineTo });
+  const ways = { security: { tls, onRefusal }, input: ports.input, lineTo: channels.lineTo, log };
+  if (member && hasData) await doors.open({ ...ways, services, pipeline, member, platformId });
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
@@ -169,6 +172,10 @@ function servicesOf(
   services = withRecipes(services, { ...means, ways, log: context.log });
   services = withDetours(services, means.node, ways);
   services = withZones(services, { region, channelTo: channels.to });
+  services = withStores(services, member, { region, channelTo: channels.to });
+  const [{ stores: declared }, { stores } = {}] = [config, services.admin];
+  if (declared && member && stores)
+    disposers.defer(createDeclaredStores(declared, member, stores, context.log));
   services = withDoors(services, doors, context.relayed);
   services = withEncryption(services, config);
   const { storage, log } = context;

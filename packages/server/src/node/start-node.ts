@@ -4,6 +4,7 @@ import type { Storage } from "@meridian/storage";
 import type { NodeConfig } from "../config/node-config.ts";
 import { tierOf } from "../config/role.ts";
 import { moveData, retireData, storedIncarnation } from "../data/member-data.ts";
+import { withMachineWildcards } from "../listeners/wildcards.ts";
 import { logCrashes } from "../observability/crash-log.ts";
 import type { Log } from "../observability/log.ts";
 import { loopDelay } from "../observability/loop-delay.ts";
@@ -44,7 +45,7 @@ export interface StartOptions {
 export async function startNode(config: NodeConfig, options: StartOptions): Promise<RunningNode> {
   const disposers = new Disposers();
   try {
-    return await start(config, options, disposers);
+    return await start(withMachineWildcards(config), options, disposers);
   } catch (error) {
     // The operator needs the cause of the failed start, not a cleanup error.
     await disposers.dispose().catch(() => {});

@@ -85,7 +85,7 @@ export function withAudit(services: Services, trail: AuditTrail, config: NodeCon
       return answer;
     };
   };
-  const { membership, roster, zones, changeAuthority, raiseRevisions } = admin;
+  const { membership, roster, zones, stores, changeAuthority, raiseRevisions } = admin;
   const audited: AdminHandlers = {
     ...admin,
     audit: (request) => trail.list(request),
@@ -103,6 +103,17 @@ export function withAudit(services: Services, trail: AuditTrail, config: NodeCon
     }),
     ...(raiseRevisions && { raiseRevisions: recorded("raiseRevisions", raiseRevisions) }),
     ...(admin.retireKey && { retireKey: recorded("retireKey", admin.retireKey, ({ key }) => key) }),
+    ...(stores && {
+      stores: {
+        ...stores,
+        create: recorded(
+          "createStore",
+          stores.create.bind(stores),
+          ({ store }) => store?.name ?? "",
+        ),
+        remove: recorded("removeStore", stores.remove.bind(stores), ({ name }) => name),
+      },
+    }),
     ...(zones && { zones: auditedZones(zones, recorded) }),
     ...(roster && {
       roster: {

@@ -34,7 +34,7 @@ export function withOperatorRules(
     };
   };
   // If certificates have no roles, calls between nodes have no identity either.
-  return { ...admin, ...changes(admin, guard(true)), ...views(admin, guard(false)) };
+  return { ...admin, ...changes(admin, guard(true)), ...views(admin, guard(false), guard(true)) };
 }
 
 /** Whether a caller may list a node's clients through a door's monitoring port. */
@@ -66,10 +66,18 @@ function changes(admin: AdminHandlers, guard: Guard): Partial<AdminHandlers> {
   };
 }
 
-/** Guards the calls that list clients and records. Nodes never make these calls to each other. */
-function views(admin: AdminHandlers, guard: Guard): Partial<AdminHandlers> {
-  const { roster, events } = admin;
+/** Guards the calls that list clients and records. */
+function views(admin: AdminHandlers, guard: Guard, amongNodes: Guard): Partial<AdminHandlers> {
+  const { roster, events, stores } = admin;
   return {
+    ...(stores && {
+      stores: {
+        list: guard("stores", stores.list.bind(stores)),
+        measure: amongNodes("measureStore", stores.measure.bind(stores)),
+        create: guard("createStore", stores.create.bind(stores)),
+        remove: guard("removeStore", stores.remove.bind(stores)),
+      },
+    }),
     ...(admin.doors && { doors: guard("doors", admin.doors.bind(admin)) }),
     ...(admin.audit && { audit: guard("audit", admin.audit.bind(admin)) }),
     ...(roster && {

@@ -30,18 +30,47 @@ export interface QueueCounts {
   readonly delayedSeconds: number;
 }
 
-/** One caller's waiting items, and its position in the queue of callers. */
+/** Items that wait under names: a store's, if they have one, and then their caller's. */
+interface Named {
+  add(names: readonly string[], waiting: Waiting): () => boolean;
+  peek(): Waiting | undefined;
+  take(): Waiting | undefined;
+}
+
+/** One caller's items, queued fairly across its flows. */
+class FlowsQueue implements Named {
+  readonly #items = new FairQueue<Waiting>();
+
+  add(_names: readonly string[], waiting: Waiting): () => boolean {
+    const place = this.#items.add(waiting.owner, waiting.bytes, waiting);
+    return () => {
+      if (place.item === undefined) return false;
+      this.#items.cancel(place);
+      return true;
+    };
+  }
+
+  peek(): Waiting | undefined {
+    return this.#items.peek();
+  }
+
+  take(): Waiting | undefined {
+    return this.#items.take();
+  }
+}
+
+/** The waiting items of a store or a caller, and its position in the queue. */
 interface CallerQueue {
   readonly name: string;
-  readonly items: FairQueue<Waiting>;
+  readonly items: Named;
   place: Place<CallerQueue> | undefined;
 }
 
 /**
- * Queues fairly across callers, and then across each caller's flows, so opening more connections
- * does not increase a caller's share.
+ * Queues fairly across stores and callers, then across each store's callers, and then across each
+ * caller's flows. More connections do not increase a caller's share, nor more callers a store's.
  */
-class CallersQueue {
+class CallersQueue implements Named {
   readonly #turns = new FairQueue<CallerQueue>();
   readonly #callers = new Map<string, CallerQueue>();
   size = 0;
@@ -52,15 +81,18 @@ class CallersQueue {
    * Adds an item. Returns a function that removes the item and reports whether it was still
    * waiting.
    */
-  add(name: string, waiting: Waiting): () => boolean {
-    const caller = this.#callers.get(name) ?? { name, items: new FairQueue(), place: undefined };
+  add([name = "", ...inner]: readonly string[], waiting: Waiting): () => boolean {
+    const caller = this.#callers.get(name) ?? {
+      name,
+      items: inner.length > 0 ? new CallersQueue() : new FlowsQueue(),
+      place: undefined,
+    };
     this.#callers.set(name, caller);
-    const place = caller.items.add(waiting.owner, waiting.bytes, waiting);
+    const remove = caller.items.add(inner, waiting);
     this.size += 1;
     this.#update(caller);
     return () => {
-      if (place.item === undefined) return false;
-      caller.items.cancel(place);
+      if (!remove()) return false;
       this.size -= 1;
       this.#update(caller);
       return true;
@@ -104,7 +136,7 @@ export class WorkQueues {
     memory: new CallersQueue(),
   };
   /** Flows with waiting items. */
-  readonly #flows = new Map<FlowOwner, { readonly caller: string; items: number }>();
+  readonly #flows = new Map<FlowOwner, { readonly names: readonly string[]; items: number }>();
 
   constructor(clock: Pick<Clock, "nowMs">) {
     this.#clock = clock;
@@ -130,12 +162,13 @@ export class WorkQueues {
   add(name: QueueName, owner: FlowOwner, bytes: number, start: () => void): () => void {
     let flow = this.#flows.get(owner);
     if (flow === undefined) {
-      flow = { caller: callerName(owner.identities, owner.address), items: 0 };
+      const caller = callerName(owner.identities, owner.address);
+      flow = { names: owner.store === undefined ? [caller] : [owner.store, caller], items: 0 };
       this.#flows.set(owner, flow);
     }
     flow.items += 1;
     const waiting = { owner, bytes, sinceMs: this.#clock.nowMs(), start };
-    const remove = this.#queues[name].add(flow.caller, waiting);
+    const remove = this.#queues[name].add(flow.names, waiting);
     return () => {
       if (remove()) this.#leave(waiting);
     };

@@ -3,6 +3,7 @@ import type { Encodable, IInventory, IWithheld } from "@meridian/wire";
 import { hiddenBy } from "../access/visibility.ts";
 import { isHeldAt } from "../residency.ts";
 import { positionOf, type ServingNode } from "../serving-node.ts";
+import { isGroupMember } from "../topology.ts";
 import type { StreamAccess } from "./stream-access.ts";
 
 /** Approximate size of the journal entries in one frame. */
@@ -26,6 +27,8 @@ export class Inventory {
   #hasMore = false;
   /** See `tornIn`; as of the last frame. */
   #torn = 0;
+  /** See `jumpsIn`; as of the last frame. */
+  #jumps = 0;
 
   constructor(member: ServingNode, access: StreamAccess) {
     this.#member = member;
@@ -35,19 +38,26 @@ export class Inventory {
   /** Whether `next` must be called before any further change is sent. */
   get isDue(): boolean {
     const { tree } = this.#member;
-    return this.#hasMore || this.#zones !== tree.zonesInForce || this.#torn !== tornIn(tree);
+    if (this.#hasMore || this.#zones !== tree.zonesInForce) return true;
+    return this.#torn !== tornIn(tree) || this.#jumps !== jumpsIn(tree);
   }
 
   /** The content of the next frame; undefined if the consumer is up to date. */
   next(): Encodable<IInventory> | undefined {
-    this.#torn = tornIn(this.#member.tree);
+    const { tree } = this.#member;
+    [this.#torn, this.#jumps] = [tornIn(tree), jumpsIn(tree)];
     const withheld = this.#withheld();
     const losses = this.#nextLosses();
-    const reached = [positionOf(this.#member), ...this.#member.tree.cursors().values()];
-    const told = JSON.stringify([withheld, reached.map(({ incarnation }) => incarnation)]);
+    const reached = [positionOf(this.#member), ...tree.cursors().values()];
+    const own = { origin: tree.cluster, incarnation: tree.incarnation, jumps: tree.jumps };
+    const numberings = [own, ...tree.authorities.numberings.all].filter(
+      ({ jumps }) => jumps.length > 0,
+    );
+    const incarnations = reached.map(({ incarnation }) => incarnation);
+    const told = JSON.stringify([withheld, incarnations, numberings]);
     if (told === this.#told && losses.length === 0) return undefined;
     this.#told = told;
-    return { withheld, reached, losses };
+    return { withheld, reached, losses, numberings };
   }
 
   #withheld(): readonly IWithheld[] {
@@ -74,7 +84,7 @@ export class Inventory {
     const ownership = tree.ownership(path);
     const { cluster: home } = ownership;
     if (isInGroup(ownership.zone) && !tree.holding.has(path)) return "group";
-    if (!tree.holding.has(path)) return "tier";
+    if (!tree.holding.has(path)) return isEmptyEverywhere(this.#member, home) ? undefined : "tier";
     if (!isHeldAt(place, ownership)) return "residency";
     if (!mayHold(ownership, this.#access.region)) return "caller";
     if (tree.copies.tornAt(path, false) !== undefined) return "uncopied";
@@ -114,4 +124,14 @@ function tornIn({ copies, ranges }: ServingNode["tree"]): number {
     (sum, { torn }) => sum + torn.length,
     ranges.lacks.all.length,
   );
+}
+
+/** The number of jumps that a tree knows, of all clusters. It only grows. */
+function jumpsIn({ jumps, authorities }: ServingNode["tree"]): number {
+  return authorities.numberings.all.reduce((sum, it) => sum + it.jumps.length, jumps.length);
+}
+
+/** Without a regional cluster, an eventual zone, which has no home, has no data anywhere. */
+function isEmptyEverywhere({ tree, topology }: ServingNode, home: string | undefined): boolean {
+  return home === undefined && tree.regions.length === 0 && topology?.every(isGroupMember) === true;
 }

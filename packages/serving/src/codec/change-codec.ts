@@ -37,7 +37,8 @@ function isPlain(stat: Stat): stat is Stat & { readonly vector?: undefined } {
  * a million Stats, and merging a backlog decodes tens of thousands.
  */
 export function decodeStat(stat: IStat): Stat {
-  const { origin, fencingToken } = stat;
+  const { origin, fencingToken, former } = stat;
+  if (former !== undefined) return { ...decodeStat({ ...stat, former: undefined }), former };
   if (origin !== "" && fencingToken === 0) {
     return {
       czxid: stat.czxid,

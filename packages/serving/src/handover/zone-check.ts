@@ -1,5 +1,11 @@
 import { utf8Text } from "@meridian/merge";
-import { type Position, stateIn, type ZoneFit, type ZoneViolation } from "@meridian/tree";
+import {
+  type Position,
+  stateIn,
+  type ZoneFit,
+  type ZoneViolation,
+  type Tree,
+} from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import {
   type ChangedRange,
@@ -73,6 +79,7 @@ export class ZoneCheck {
     const sites = sitesOf(topology(), regions);
     const ranges = planChange(holding.zones, table, regions);
     const refusals = ranges.flatMap((range) => refusalOf(range, holding.zones, sites) ?? []);
+    refusals.push(...homelessStores(member.tree, table));
     if (refusals.length > 0) return { ...nothing, misfits: refusals.slice(0, 1) };
     const isOther = (name: string): boolean =>
       name !== own && (regions.includes(name) || sites.groups.has(name));
@@ -255,6 +262,22 @@ function holdersOf(
     leaving: old.filter((it) => !now.includes(it)),
     remaining: old.filter((it) => now.includes(it)),
   };
+}
+
+/** A store's zone holds the record of its moves, so it lasts as long as the store. */
+function homelessStores({ stores, holding }: Tree, table: ZoneTable): readonly ZoneViolation[] {
+  const isHomed = (zones: ZoneTable, root: string): boolean => {
+    const { zone, cluster } = zones.ownership(root);
+    return zone.prefix === root && cluster !== undefined;
+  };
+  return stores.records
+    .filter(({ root }) => isHomed(holding.zones, root) && !isHomed(table, root))
+    .map(({ name, root }) => {
+      return {
+        path: root,
+        reason: `store ${name} needs this zone: run \`meridian store rm\` first`,
+      };
+    });
 }
 
 /** Refuses a range without a look at its data. An unchanged zone's sites were accepted before. */

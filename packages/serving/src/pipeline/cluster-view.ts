@@ -1,6 +1,7 @@
 import type { Lacking } from "@meridian/tree";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
+import type { Timings } from "../timings.ts";
 import type { TopologyNode } from "../topology.ts";
 
 type Shared =
@@ -29,6 +30,10 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   /** The platform id; "" while it is unknown. */
   readonly platform: string;
   readonly term: number;
+  /** Bytes of data that the node's memory still has room for; Infinity until that is measured. */
+  readonly memoryRoomBytes: number;
+  /** Durations of the log's writes to disk and, on a follower, of its reports to the leader. */
+  readonly timings: { readonly sync: Timings; readonly roundTrip: Timings };
   /** Index of the last entry in this node's log. */
   readonly lastIndex: number;
   /** The non-voting members. */
@@ -46,5 +51,5 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
    */
   transferLeadership(to: string): boolean;
   /** Calls `listener` whenever the node may have applied entries or changed its role. */
-  onTurnEnd(listener: () => void): void;
+  onTurnEnd(listener: () => void, until?: AbortSignal): void;
 }

@@ -15,6 +15,7 @@ import { takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { reachedBy, type RegionsAsked, type ZoneCopy } from "./regions-asked.ts";
 import type { Tables } from "./tables.ts";
+import { isStoreZone, lostRevisions } from "./store-moves.ts";
 
 /** A region's copy of a zone, and how far it has replicated from the lost home. */
 interface Candidate {
@@ -85,7 +86,9 @@ export async function moveLost(
       const { incarnation, index } = kept;
       const highest = { fence: member.tree.holding.zones.fenceIn(prefix) };
       const fence = fenceAfter(highest, { incarnation: incarnation + 1, index: 1 }, copy);
-      const moved = { from, incarnation, index, since: copy.index, fence, isLost: true, id };
+      const revision = Math.max(copy.storeRevision, known.moved?.revision ?? 0) + lostRevisions;
+      const numbers = { fence, ...(isStoreZone(member.tree, prefix) && { revision }) };
+      const moved = { from, incarnation, index, since: copy.index, ...numbers, isLost: true, id };
       return {
         [zonesPath]: zonesWith(tables.zones, prefix, {
           ...keepingAcks(known, from, home),

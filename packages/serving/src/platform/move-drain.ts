@@ -17,6 +17,9 @@ export interface Drained {
   readonly copy: ZoneCopy;
 }
 
+/** What makes a comparison of a zone costly. */
+export type Size = Pick<ZoneCopy, "nodes"> & Partial<Pick<ZoneCopy, "ephemerals" | "sessions">>;
+
 /** Maximum time for the new home to catch up. After that, the old home resumes accepting writes. */
 export const drainMaxMs = 10_000;
 /** Maximum lag of the new home behind the old one at which writes may be stopped. */
@@ -24,6 +27,8 @@ const behindMaxMs = 3_000;
 /** Minimum interval between comparisons of the two homes. It increases if comparisons are slow. */
 const comparedMs = 25;
 const nodesPerMs = 5_000;
+/** A comparison visits every session and ephemeral node, in a tenth to a fifth of this time. */
+const visitsPerMs = 100;
 /**
  * Maximum number of concurrent comparisons. Those that start in the first second may all block on
  * the seal.
@@ -48,10 +53,12 @@ export async function approach(
       const remedy = `run \`meridian backends switch meridian --region ${from}\` first`;
       throw new MeridianError("BAD_ARGUMENTS", `${old.backend} is the authority there: ${remedy}`);
     }
-    while (!isCaughtUp(await asked.copy(to, prefix, untilMs), old, from)) {
+    for (;;) {
+      const copy = await asked.copy(to, prefix, untilMs);
+      if (isCaughtUp(copy, old, from)) break;
       if (isOver()) return old;
       if (clock.nowMs() > untilMs) throw farBehind(to, clock.nowMs() - sinceMs);
-      await sleep(clock, comparedMs + old.nodes / nodesPerMs);
+      await sleep(clock, Math.max(pauseMsAfter(old), pauseMsAfter(copy)));
     }
     const behindMs = clock.nowMs() - sinceMs;
     if (behindMs <= behindMaxMs) return old;
@@ -62,16 +69,17 @@ export async function approach(
 /**
  * Compares the two homes' copies of a sealed zone until they match. Returns undefined once `isOver`
  * is true. Comparisons overlap, because a response may come from a distant region and writes are
- * blocked in the meantime. `nodes` is the size of the zone, if known.
+ * blocked in the meantime. `first` is the size of the zone, if known.
  */
 export function drain(
   { prefix, from, to, asked, clock }: Homes,
-  nodes: number,
+  first: Size,
   isOver: () => boolean,
+  isStore: boolean = false,
 ): Promise<Drained | undefined> {
   const untilMs = clock.nowMs() + drainMaxMs;
   return new Promise((resolve, reject) => {
-    let [open, size] = [0, nodes];
+    let [open, size, pauseMs] = [0, first.nodes, pauseMsAfter(first)];
     let cancel = (): void => undefined;
     const end = (settle: () => void): void => {
       cancel();
@@ -84,13 +92,16 @@ export function drain(
         asked.copy(to, prefix, untilMs),
       ]);
       [open, size] = [open - 1, old.nodes];
+      pauseMs = Math.max(pauseMsAfter(old), pauseMsAfter(copy));
       // The new home would delete ephemeral nodes whose sessions are unknown to it.
-      if (copy.strangers === 0 && old.digest === copy.digest) end(() => resolve({ old, copy }));
+      const hasSessions =
+        copy.strangers === 0 && (!isStore || old.storeDigest === copy.storeDigest);
+      if (hasSessions && old.digest === copy.digest) end(() => resolve({ old, copy }));
       else if (clock.nowMs() > untilMs) end(() => reject(unequal(from, to, { old, copy })));
     };
     const next = (): void => {
       if (isOver()) return resolve(undefined);
-      cancel = clock.after(comparedMs + size / nodesPerMs, next);
+      cancel = clock.after(pauseMs, next);
       if (open < (size === 0 ? 1 : comparisonsMax))
         compare().catch((error: unknown) => end(() => reject(error as Error)));
     };
@@ -104,8 +115,14 @@ export function drain(
  */
 export function refuseSplit({ splitsSession }: ZoneCopy): void {
   if (!splitsSession) return;
-  const cause = "a session of plain gRPC calls owns nodes both in this zone and in another";
+  const cause =
+    "a session of plain gRPC calls, or of a store, owns nodes both in this zone and in another";
   throw new MeridianError("BAD_ARGUMENTS", `${cause}: let its program open one for each zone`);
+}
+
+/** The interval that leaves a home time for other work, such as taking over sessions. */
+function pauseMsAfter({ nodes, ephemerals = 0, sessions = 0 }: Size): number {
+  return comparedMs + nodes / nodesPerMs + (ephemerals + sessions) / visitsPerMs;
 }
 
 /** Whether a copy has everything that the original had when it was queried. */
@@ -125,6 +142,10 @@ function farBehind(to: string, behindMs: number): MeridianError {
 }
 
 function unequal(from: string, to: string, { old, copy }: Drained): MeridianError {
+  if (copy.strangers === 0 && old.digest === copy.digest) {
+    const message = `${to} has not received the store's sessions, or their ids are in use there`;
+    return new MeridianError("REGION_UNAVAILABLE", message);
+  }
   const found = `${copy.nodes} of the ${old.nodes} nodes in ${from}`;
   const owners = `unknown sessions, or by leases whose ids are in use in ${to}`;
   const unknown = copy.strangers === 0 ? "" : `, ${copy.strangers} owned by ${owners}`;

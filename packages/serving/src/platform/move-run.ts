@@ -16,6 +16,9 @@ export interface SealedMove extends Pick<Homes, "prefix" | "from" | "to"> {
   readonly id: string;
   /** Number of znodes in the zone; 0 if unknown. */
   readonly nodes: number;
+  readonly ephemerals?: number;
+  /** Number of sessions in the old home. */
+  readonly sessions?: number;
 }
 
 /**
@@ -77,14 +80,18 @@ export class MoveRun {
     });
   }
 
+  get #isStore(): boolean {
+    return this.#context.member.tree.ownership(this.move.prefix).zone.moving?.isStore === true;
+  }
+
   async #run(): Promise<void> {
     const { clock, tables, member, log } = this.#context;
-    const { prefix, from, to, id, nodes } = this.move;
+    const { prefix, from, to, id } = this.move;
     const isOver = (): boolean => member.tree.ownership(prefix).zone.moving?.id !== id;
     let why = "the move was cancelled";
     try {
       if (from === to) throw new MeridianError("DEADLINE", "the client that closed it is gone");
-      const drained = await drain(this.#homes, nodes, isOver);
+      const drained = await drain(this.#homes, this.move, isOver, this.#isStore);
       if (drained !== undefined) await this.#switch(drained);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
@@ -125,7 +132,7 @@ export class MoveRun {
     const { tables, member } = this.#context;
     const { prefix, from, to, id } = this.move;
     const hasGroup = member.tree.isGroup(from) || member.tree.isGroup(to);
-    if (hasGroup) refuseSplit(drained.old);
+    if (hasGroup || this.#isStore) refuseSplit(drained.old);
     // See `EarlyTables`: this cluster gets the table first, and may have watches on its mirror.
     const { cluster, holding } = member.tree;
     if (cluster !== from && cluster !== to && holding.has(prefix)) {
@@ -178,19 +185,22 @@ export function switched(
   move: Omit<SealedMove, "nodes">,
   { old, copy }: Drained,
 ): ZoneEntry {
-  const { moving: _, ...zone } = sealed;
+  const { moving, ...zone } = sealed;
   const { prefix, from, to, id } = move;
   const { zones: table } = tree.holding;
   const fence = fenceAfter({ fence: table.fenceIn(prefix) }, old, copy);
   const fences = { fence, fenceBefore: table.fenceAt(prefix) };
   const { incarnation, index, digest } = old;
   const later = copy.incarnation > 1 && { sinceIncarnation: copy.incarnation };
-  const moved = { from, incarnation, index, since: copy.index, ...later, ...fences, id, digest };
+  const isStore = moving?.isStore === true;
+  const numbers = { ...later, ...fences, ...(isStore && { revision: old.storeRevision }) };
+  const moved = { from, incarnation, index, since: copy.index, ...numbers, id, digest };
+  const left = isStore ? { ...old, stores: [] } : old;
   // The tree may know nothing yet of a group without zones.
   const isGroup = !tree.regions.includes(to);
   const there =
     tree.isGroup(from) || isGroup
-      ? arrived({ ...table.placementAt(prefix)?.dormant, ...zone }, move, old, isGroup)
+      ? arrived({ ...table.placementAt(prefix)?.dormant, ...zone }, move, left, isGroup)
       : uncopied(keepingAcks(zone, from, to), to);
   return { ...there, home: to, moved };
 }

@@ -37,6 +37,9 @@ const noZone = {
   isInUse: false,
   splitsSession: false,
   arrivingNodes: 0,
+  storeDigest: "",
+  storeRevision: 0,
+  sessions: 0,
 };
 
 /** Queries regions and groups. Each responds once it has the current zone table. */

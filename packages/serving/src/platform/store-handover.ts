@@ -3,11 +3,10 @@ import { compactionMark, joinPath, revisionMax } from "@meridian/tree";
 import { Consistency, MeridianError } from "@meridian/wire";
 import type { PlatformContext } from "./platform-context.ts";
 import { silentMs } from "./regions-asked.ts";
+import { lostRevisions } from "./store-moves.ts";
 
 /** Covers the revisions that a cluster issues until it learns of its removal. */
 const margin = 2 ** 20;
-/** Stands for a lost cluster's last revision: a million writes a second for twelve days. */
-const lostRevision = 2 ** 40;
 
 /**
  * Prepares the homes of the etcd stores that stayed behind in a cluster for its removal. They will
@@ -25,7 +24,7 @@ export async function handOverStores(context: PlatformContext, cluster: string):
     if (!(error instanceof MeridianError)) throw error;
     // The cluster may itself have leapt at each earlier removal.
     const removed = member.tree.regionList.filter(({ state }) => state === "removed");
-    return lostRevision * 2 ** removed.length;
+    return lostRevisions * 2 ** removed.length;
   });
   for (const root of roots) {
     const { cluster: home = "" } = member.tree.ownership(root);

@@ -18,6 +18,7 @@ import { MoveRun, type SealedMove, switched, takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
 import { arrived, copiedTo, firstCopy } from "./move-copies.ts";
+import { checkStore, isStoreZone } from "./store-moves.ts";
 import { sitesOf } from "../writes/zone-sites.ts";
 
 /** Maximum time that a caller waits for the next step before receiving a response anyway. */
@@ -110,7 +111,8 @@ export class ZoneMoves {
     const homes = { prefix, from: zone.home, to };
     const old = await asking().copy(zone.home, prefix, untilMs);
     await this.#rehearse(homes, old);
-    if (!this.#hasGroup(homes)) return { ...homes, ...sizeOf(old) };
+    if (!this.#hasGroup(homes) || isStoreZone(member.tree, prefix))
+      return { ...homes, ...sizeOf(old) };
     const { stores } = arrived(zone, homes, old, member.tree.isGroup(to));
     return { ...homes, ...sizeOf(old), stores };
   }
@@ -120,7 +122,7 @@ export class ZoneMoves {
     const { member, tables } = this.#context;
     const { prefix, to } = homes;
     const { zones } = member.tree.holding;
-    if (this.#hasGroup(homes)) refuseSplit(old);
+    this.#refuseSplit(homes, old);
     const [zone, move] = [this.#movable(prefix, to), { ...homes, id: "rehearsal" }];
     if (zone.moving !== undefined || member.lacking?.has("handovers") === true) return;
     const entry = switched(member.tree, zone, move, { old, copy: old });
@@ -135,11 +137,17 @@ export class ZoneMoves {
     throw refused(`${prefix} cannot move to ${to}: ${reason}${remedy}`);
   }
 
+  #refuseSplit(homes: Pick<Homes, "prefix" | "from" | "to">, old: ZoneCopy): void {
+    if (this.#hasGroup(homes) || isStoreZone(this.#context.member.tree, homes.prefix))
+      refuseSplit(old);
+  }
+
   #movable(prefix: string, to: string): HomedZone {
     const { tables, member, topology } = this.#context;
     const { groups } = sitesOf(topology(), []);
     const zone = movableZone(tables.zones, prefix, to, member.tree.regions, groups);
     if (!zone.moving && this.#hasGroup({ from: zone.home, to })) checkQuotas(member.tree, zone);
+    if (!zone.moving) checkStore(member.tree, prefix);
     return zone;
   }
 
@@ -221,11 +229,13 @@ export class ZoneMoves {
       id = zone.moving?.id ?? id;
       if (zone.moving !== undefined) return undefined;
       const isNew = !zones.some((each) => each.prefix === prefix);
-      const sealed = { ...zone, moving: { to, id, isDriven: true, ...(isNew && { isNew }) } };
+      const isStore = isStoreZone(this.#context.member.tree, prefix);
+      const kind = { ...(isNew && { isNew }), ...(isStore && { isStore }) };
+      const sealed = { ...zone, moving: { to, id, isDriven: true, ...kind } };
       return { [zonesPath]: zonesWith(zones, prefix, sealed) };
     });
     const move = { prefix, from, to, id, ...sizeOf(old) };
-    const run = this.#runs.get(id) ?? this.#drive(move);
+    const run = this.#runs.get(id) ?? this.#drive({ ...move, sessions: old.sessions });
     if (id === request.id) run.sinceMs = sinceMs;
     return { ...move, step: "sealed" };
   }

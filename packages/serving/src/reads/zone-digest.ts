@@ -29,6 +29,8 @@ export function readZoneDigest(
     zoneDigest: {
       ...tree.zoneDigest(path),
       ...tree.usersOf(path),
+      ...tree.stores.digestOf(path),
+      sessions: tree.sessionCount,
       arrivingNodes: tree.copies.all.get(owner)?.nodes ?? lack?.nodes,
       zonesVersion: tree.zones().version,
       backend: member.backendIn?.(path),

@@ -98,9 +98,10 @@ export class SessionOpening {
    * any session is not open.
    */
   async keep(
-    { sessions, open, closed }: IKeepSessions,
+    { sessions, open, closed, deletedStore }: IKeepSessions,
     caller: Caller,
   ): Promise<Refusal | undefined> {
+    if (deletedStore) return await this.#closeAllOf(deletedStore, caller);
     const count = sessions.length + closed.length;
     if (count > keptMax) {
       const message = `expected at most ${keptMax} sessions per request, found ${count}`;
@@ -121,13 +122,17 @@ export class SessionOpening {
     const refusal = this.#refuse(kept);
     if (refusal !== undefined) return Promise.resolve(refusal);
     const known = this.#member.tree.session(session);
+    const store = mayBringVisitors(caller) ? kept.store : "";
     if (known !== undefined && isSameSecret(known.secret, secret)) {
-      this.#member.touch(session);
+      if (store === "") this.#member.touch(session);
       return Promise.resolve(undefined);
     }
     if (!isOpened) return Promise.resolve(undefined);
-    const granted = this.#timeoutOf(kept, caller);
-    const operation = { kind: "open-session", session, secret, timeoutMs: granted } as const;
+    const terms =
+      store === ""
+        ? { timeoutMs: this.#timeoutOf(kept, caller) }
+        : { timeoutMs: kept.timeoutMs, silentMs: kept.silentMs, store, isArriving: true };
+    const operation = { kind: "open-session", session, secret, ...terms } as const;
     return new Promise((resolve) => {
       this.#writes.submit(operation, (outcome) => {
         if (outcome.kind !== "applied") return resolve(noLeader(this.#member));
@@ -135,6 +140,23 @@ export class SessionOpening {
         resolve(result.kind === "failed" ? result : undefined);
       });
     });
+  }
+
+  async #closeAllOf(root: string, caller: Caller): Promise<Refusal | undefined> {
+    if (!mayBringVisitors(caller)) {
+      return { code: "PERMISSION_DENIED", message: "only a node may end the sessions of a store" };
+    }
+    if (!this.#member.vouches) return noLeader(this.#member);
+    const left = [...this.#member.tree.stores.sessionsOf(root)];
+    let refusal = this.refuseUnsettled(root);
+    while (left.length > 0 && refusal === undefined) {
+      const some = left.splice(-keptMax).map(({ id: sessionId, secret, timeoutMs }) => {
+        return this.#close({ sessionId, secret, timeoutMs, store: root, silentMs: 0 });
+      });
+      // oxlint-disable-next-line no-await-in-loop -- bounds the writes under way
+      refusal = (await Promise.all(some)).find(Boolean);
+    }
+    return refusal;
   }
 
   /** Ends a session that another cluster kept alive here, after its client closed it there. */
@@ -151,8 +173,18 @@ export class SessionOpening {
     });
   }
 
+  /** Only the home of a store that is not moving may confirm or deny one of its sessions. */
+  refuseUnsettled(store: string | undefined): Refusal | undefined {
+    if (!store || this.#member.tree.stores.passageOf(store) === "settled") return undefined;
+    return { code: "NOT_LEADER", message: `the store at ${store} is moving, or has moved` };
+  }
+
   #open(stream: SessionStream, hello: IHello): void {
-    const { tree, takesPart } = this.#member;
+    const { tree, takesPart, place } = this.#member;
+    if (hello.cluster && hello.cluster !== place.cluster) {
+      const message = `an address of ${hello.cluster} leads to ${place.node}: check its DNS record`;
+      return stream.farewell({ code: "REGION_UNAVAILABLE", message });
+    }
     if (!takesPart) return this.#redirect(stream, hello, notAdmitted(this.#member));
     if (hello.sessionId === 0) return this.#welcome(stream, hello);
     const refusal = this.#refuse(hello);
@@ -160,6 +192,8 @@ export class SessionOpening {
       if (isPassing(refusal)) return this.#redirect(stream, hello, refusal);
       return stream.farewell(refusal);
     }
+    const unsettled = this.refuseUnsettled(hello.store);
+    if (unsettled !== undefined) return stream.farewell(unsettled);
     if (tree.session(hello.sessionId) !== undefined) return this.#resume(stream, hello);
     if (hello.create) return this.#create(stream, hello);
     // This node may just be lagging, so check with the leader before declaring a session expired.
@@ -177,7 +211,10 @@ export class SessionOpening {
 
   #resume(stream: SessionStream, hello: IHello): void {
     const known = this.#member.tree.session(hello.sessionId);
-    if (known === undefined) return stream.farewell(expired(hello));
+    const unsettled = this.refuseUnsettled(known?.store || hello.store);
+    if (unsettled !== undefined) return stream.farewell(unsettled);
+    const isForeign = known?.store !== "" && hello.store !== "" && known?.store !== hello.store;
+    if (known === undefined || isForeign) return stream.farewell(expired(hello));
     if (isSameSecret(known.secret, hello.secret)) return this.#welcome(stream, hello);
     stream.farewell(wrongSecret(hello));
   }
@@ -188,6 +225,7 @@ export class SessionOpening {
       session: hello.sessionId,
       secret: hello.secret,
       timeoutMs: this.#timeoutOf(hello, stream.peer),
+      store: isCopy(hello) ? "" : hello.store,
     };
     // The stream's requests wait for the outcome: the session may already exist with another
     // secret, and this node may not have seen it yet.
@@ -197,7 +235,8 @@ export class SessionOpening {
       const { result } = outcome.applied;
       if (outcome.applied.isOpened === true) stream.onOpened();
       if (result.kind !== "failed") return this.#welcome(stream, hello);
-      stream.farewell(result.code === "BAD_ARGUMENTS" ? wrongSecret(hello) : result);
+      const refusal = result.code === "BAD_ARGUMENTS" ? wrongSecret(hello) : result;
+      stream.farewell(this.refuseUnsettled(hello.store) ?? refusal);
     });
   }
 
@@ -228,7 +267,7 @@ export class SessionOpening {
   }
 
   /** A copy must not expire before its original, and a lease may be longer than any session. */
-  #timeoutOf(session: IKeptSession, caller: Partial<Caller>): number {
+  #timeoutOf(session: IKeptSession | IHello, caller: Partial<Caller>): number {
     const least = isCopy(session) && mayBringVisitors(caller) ? session.timeoutMs : 0;
     return Math.max(least, this.grant(session.timeoutMs));
   }

@@ -196,9 +196,10 @@ export class SessionService implements StreamHost {
   endSession(stream: SessionStream): void {
     const { session } = stream;
     if (session === 0) return stream.farewell({ code: "SESSION_EXPIRED", message: "goodbye" });
-    this.writes.submit({ kind: "close-session", session, isWhole: true }, ({ kind }) => {
+    this.writes.submit({ kind: "close-session", session, isWhole: true }, (outcome) => {
       // The session may still exist, so the client must not be told that it has ended.
-      if (kind !== "applied") return stream.farewell(noLeader(this.member));
+      const isEnded = outcome.kind === "applied" && outcome.applied.result.kind !== "failed";
+      if (!isEnded) return stream.farewell(noLeader(this.member));
       stream.farewell({ code: "SESSION_EXPIRED", message: `session ${session} was closed` });
     });
   }
@@ -373,6 +374,12 @@ export class SessionService implements StreamHost {
   }
 
   #tellSealed(): void {
+    for (const stream of this.#streams) {
+      const unsettled = this.#opening.refuseUnsettled(
+        this.member.tree.session(stream.session)?.store,
+      );
+      if (unsettled !== undefined) stream.farewell(unsettled);
+    }
     const progress = progressAtHandovers(this.member);
     if (progress !== undefined) for (const stream of this.#allStreams()) stream.progress(progress);
   }

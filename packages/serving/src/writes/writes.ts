@@ -78,9 +78,24 @@ export class Writes {
 
   /** Rejects a write that adds data while the cluster is out of disk space or memory. */
   refuseGrowth(operation: Operation): Refusal | undefined {
-    const { growthRefusal: message, tree } = this.#member;
+    const { growthRefusal, lowMemoryShare, tree } = this.#member;
+    if ((growthRefusal ?? lowMemoryShare) === undefined) return undefined;
+    const ofStores = writtenPaths(operation).map((path) => this.refuseStoreGrowth(path));
+    const message = growthRefusal ?? ofStores.find((refusal) => refusal !== undefined);
     if (message === undefined || !tree.isGrowth(operation)) return undefined;
     return { code: "QUOTA_EXCEEDED", message, hint: "full" };
+  }
+
+  /**
+   * Why the store at a path may not grow. Once memory is low, no store may take more than is left,
+   * so the largest stops first and the others go on (Choudhury and Hahne, 1998).
+   */
+  refuseStoreGrowth(path: string): string | undefined {
+    const { lowMemoryShare: used, tree, place } = this.#member;
+    const root = used === undefined ? undefined : tree.stores.sharingAt(path);
+    if (used === undefined || root === undefined) return undefined;
+    if (used * tree.stores.shareOf(root) <= 1 - used) return undefined;
+    return `the store at ${root} takes more memory than ${place.node} has left: delete data`;
   }
 
   /** Creates a gate that rejects writes early when their quota is full. */

@@ -222,3 +222,15 @@ test.each(times(20, (seed) => seed + 1))(
     }
   },
 );
+
+test("a store with many callers gets no more turns than one with a single caller", async () => {
+  const { time, controller, work, order } = node();
+  const flow = (store: string, address: string) =>
+    controller.flow({ store, address, identities: [] });
+  for (const busy of times(20, (at) => flow("/stores/busy", `busy-${at}:1`)))
+    times(5, () => work(busy, "b"));
+  const quiet = flow("/stores/quiet", "quiet:1");
+  times(10, () => work(quiet, "q"));
+  await time.run(1_000);
+  expect(order().lastIndexOf("q")).toBeLessThan(25);
+});

@@ -5,6 +5,7 @@ import type {
   MembershipHandlers,
   PlatformHandlers,
   RosterHandlers,
+  StoreHandlers,
   ZoneHandlers,
 } from "../service.ts";
 import { unaryCall, type UnaryCall } from "./unary-call.ts";
@@ -22,6 +23,7 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
     ...(membership === undefined ? [] : membershipCalls(membership)),
     ...(roster === undefined ? [] : rosterCalls(roster)),
     ...(zones === undefined ? [] : zoneCalls(zones)),
+    ...(handlers.stores === undefined ? [] : storeCalls(handlers.stores)),
     unaryCall(AdminService.quotas, (_, caller) => {
       if (handlers.quotas !== undefined) return handlers.quotas(caller);
       throw new MeridianError("UNSUPPORTED", "this node is not a member of a group");
@@ -82,6 +84,16 @@ function zoneCalls(handlers: ZoneHandlers): readonly UnaryCall[] {
     unaryCall(removeRegion, (request, caller) => handlers.removeRegion(request, caller)),
     unaryCall(AdminService.addGroup, (request, caller) => handlers.addGroup(request, caller)),
     unaryCall(AdminService.removeGroup, (request, caller) => handlers.removeGroup(request, caller)),
+  ];
+}
+
+function storeCalls(handlers: StoreHandlers): readonly UnaryCall[] {
+  const { stores, measureStore, createStore, removeStore } = AdminService;
+  return [
+    unaryCall(stores, (request, caller) => handlers.list(request, caller)),
+    unaryCall(measureStore, (request, caller) => handlers.measure(request, caller)),
+    unaryCall(createStore, (request, caller) => handlers.create(request, caller)),
+    unaryCall(removeStore, (request, caller) => handlers.remove(request, caller)),
   ];
 }
 

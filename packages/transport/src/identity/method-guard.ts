@@ -6,8 +6,9 @@ const internal: ReadonlySet<string> = pathsOf(PeerService);
 
 /** The read-only methods of the Admin service. */
 const { status, topology, members, quotas, zones, sessions, doors, events, usage } = AdminService;
+const { stores } = AdminService;
 const observing: ReadonlySet<string> = new Set(
-  [status, topology, members, quotas, zones, sessions, doors, events, usage].map(
+  [status, topology, members, quotas, zones, sessions, doors, events, usage, stores].map(
     ({ path }) => path,
   ),
 );

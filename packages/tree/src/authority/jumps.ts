@@ -59,3 +59,12 @@ export function jumpsAbove(jumps: Jumps, index: number, revision: number): Jumps
   const shown = passed + Math.max(headroomMin, Math.floor(passed / 2));
   return [...jumps.filter((jump) => jump.index < index), { index, offset: shown - index }];
 }
+
+/**
+ * Like `jumpsAbove`, but without a margin. Stores may move any number of times, and each margin of
+ * half the revision would bring `revisionMax` closer.
+ */
+export function jumpsPast(jumps: Jumps, index: number, revision: number): Jumps {
+  if (shownAt(jumps, index) > revision) return jumps;
+  return [...jumps.filter((jump) => jump.index < index), { index, offset: revision + 1 - index }];
+}

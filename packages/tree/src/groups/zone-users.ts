@@ -9,12 +9,13 @@ export interface ZoneUsers {
   readonly stores: readonly string[];
   /** Whether the cluster serves an etcd store from the zone, or a session that follows no move. */
   readonly isInUse: boolean;
-  /** Whether a session of plain calls owns nodes both in the zone and outside of it. */
+  /** Whether a session that cannot be in two homes owns nodes in the zone and outside of it. */
   readonly splitsSession: boolean;
 }
 
 /** Finds a cluster's users of the zone that contains a path. */
-export function usersOf({ zones, nodes, sessions, holding }: State, path: string): ZoneUsers {
+export function usersOf(state: State, path: string, isStore: boolean): ZoneUsers {
+  const { zones, nodes, sessions, holding } = state;
   const { zone } = zones.ownership(path);
   const isInside = (other: string): boolean => zones.ownership(other).zone === zone;
   const roots = nodes.versioned.roots.filter((root) => nodes.get(joinPath(root, storeMark)));
@@ -27,7 +28,7 @@ export function usersOf({ zones, nodes, sessions, holding }: State, path: string
     const sides = new Set<boolean>();
     nodes.ownedBy(session.id).visit(undefined, (node) => sides.add(isInside(node.path)).size < 2);
     isInUse ||= sides.has(true);
-    splitsSession ||= sides.size === 2 && isPlainSession(session);
+    splitsSession ||= sides.size === 2 && (isStore || isPlainSession(session));
   }
   return { stores: roots.filter(isInside), isInUse, splitsSession };
 }

@@ -4,7 +4,8 @@ import type { Change, Position, Transaction } from "../change.ts";
 import { HistoryMarks } from "./history-marks.ts";
 import { KeptTransactions } from "./kept-transactions.ts";
 import type { PageArchive } from "./page-archive.ts";
-import type { HistoryEntry, PageSummary } from "./transaction-page.ts";
+import { StoreHistories } from "./store-histories.ts";
+import type { HistoryEntry, HistoryPart, PageSummary } from "./transaction-page.ts";
 
 /** A batch of the transactions after a position, or the reason the history cannot return them. */
 export type HistoryRead =
@@ -20,13 +21,6 @@ export type HistoryRead =
       readonly passed: readonly Position[];
     }
   | { readonly outcome: "compacted" | "forked" };
-
-/** Transactions that follow an index. */
-export interface HistoryPart {
-  readonly entries: readonly HistoryEntry[];
-  /** The local index after which the next part starts. */
-  readonly through: number;
-}
 
 /** A history that is stored entirely in an archive. It has all transactions after index `floor`. */
 export interface SealedHistory {
@@ -67,6 +61,7 @@ export interface HistoryLimits {
  * which any mirror of the same data can serve.
  */
 export class History {
+  readonly stores: StoreHistories = new StoreHistories();
   readonly #limits: HistoryLimits;
   readonly #kept: KeptTransactions;
   readonly #marks = new HistoryMarks();
@@ -192,6 +187,7 @@ export class History {
     if (pages.length === 0) this.#archive?.clear();
     this.#earlier = { kept: new KeptTransactions(1, this.#archive, pages), floor, end: index };
     this.#kept.clear();
+    this.stores.clear();
     this.#marks.clear();
     this.#lastMerged.clear();
     this.#bytes = 0;
@@ -431,7 +427,7 @@ export function isMerged({ kind, stat, stamp }: Change): boolean {
 }
 
 /** Approximate size of an encoded transaction, in bytes. */
-function sizeOf(transaction: Transaction): number {
+export function sizeOf(transaction: Transaction): number {
   let bytes = 96;
   for (const change of transaction.changes) {
     const { path, data, merged, acl = [] } = change;

@@ -4,7 +4,14 @@ import type { Change, Position, Stamp, Transaction } from "../change.ts";
 import type { ArchivedPage, PageArchive } from "./page-archive.ts";
 import { PathFilter } from "../nodes/path-filter.ts";
 import type { AccessList } from "../nodes/access-list.ts";
-import type { CreateMode, Revisions, Stat } from "../nodes/stat.ts";
+import type { CreateMode, FormerZxids, Revisions, Stat } from "../nodes/stat.ts";
+
+/** Transactions that follow an index. */
+export interface HistoryPart {
+  readonly entries: readonly HistoryEntry[];
+  /** The local index after which the next part starts. */
+  readonly through: number;
+}
 
 /** Size of a page. A larger transaction gets a page of its own. */
 export const pageBytes: number = 256 * 1024;
@@ -44,6 +51,7 @@ interface MergeTraits {
   readonly acl: AccessList | undefined;
   readonly fencingToken: number | undefined;
   readonly revisions: Revisions | undefined;
+  readonly former: FormerZxids | undefined;
 }
 
 /** Flag added to the first numeric field of a change with null data. */
@@ -63,7 +71,8 @@ type TraitsText = readonly [
   (ArchivedValue | null)?,
   (AccessList | null)?,
   (number | null)?,
-  Revisions?,
+  (Revisions | null)?,
+  FormerZxids?,
 ];
 
 /** A transaction with its index in the local history. */
@@ -129,7 +138,7 @@ export class TransactionPage {
     const page = new TransactionPage(bytes);
     const [texts, traits] = JSON.parse(text) as [string[], TraitsText[]];
     for (const one of texts) page.#texts.push(one);
-    for (const [stamp, origin, vector, merged, acl, fencingToken, revisions] of traits) {
+    for (const [stamp, origin, vector, merged, acl, fencingToken, revisions, former] of traits) {
       page.#traits.push({
         stamp: stamp ?? undefined,
         origin: origin ?? undefined,
@@ -137,7 +146,8 @@ export class TransactionPage {
         merged: merged === undefined || merged === null ? undefined : restoredValue(merged),
         acl: acl ?? undefined,
         fencingToken: fencingToken ?? undefined,
-        revisions,
+        revisions: revisions ?? undefined,
+        former,
       });
     }
     page.#findStarts();
@@ -161,11 +171,13 @@ export class TransactionPage {
   /** Stores the whole page in an archive and returns the number that the archive assigned to it. */
   archive(archive: PageArchive, isDear: boolean): number {
     const traits = this.#traits.map((trait): TraitsText => {
-      const { stamp, origin, vector, merged, acl, fencingToken, revisions } = trait;
+      const { stamp, origin, vector, merged, acl, fencingToken, revisions, former } = trait;
       const seen = vector === undefined ? null : [...vector];
       const known = [stamp ?? null, origin ?? null, seen] as const;
       const value = merged === undefined ? null : archivedValue(merged);
-      if (revisions) return [...known, value, acl ?? null, fencingToken ?? null, revisions];
+      const all = [...known, value, acl ?? null, fencingToken ?? null] as const;
+      if (former) return [...all, revisions ?? null, former];
+      if (revisions) return [...all, revisions];
       if (fencingToken !== undefined) return [...known, value, acl ?? null, fencingToken];
       if (acl !== undefined) return [...known, value, acl];
       return value === null ? known : [...known, value];
@@ -214,12 +226,12 @@ export class TransactionPage {
   #addChange(change: Change, at: number, kind: number): void {
     const { path, data, stat, mode, ttlMs, stamp, merged, acl } = change;
     const numbers = this.#numbers;
-    const { origin, vector, fencingToken, revisions } = stat;
+    const { origin, vector, fencingToken, revisions, former } = stat;
     const isMerged = stamp !== undefined || origin !== undefined || vector !== undefined;
-    const hasTraits = isMerged || (acl ?? fencingToken ?? revisions) !== undefined;
+    const hasTraits = isMerged || (acl ?? fencingToken ?? revisions ?? former) !== undefined;
     this.#texts.push(path);
     if (hasTraits)
-      this.#traits.push({ stamp, origin, vector, merged, acl, fencingToken, revisions });
+      this.#traits.push({ stamp, origin, vector, merged, acl, fencingToken, revisions, former });
     this.#bytesStart -= data.byteLength;
     if (data.byteLength > 0) this.#bytes.set(data, this.#bytesStart);
     numbers[at] = (modes.indexOf(mode) * 4 + kind) * 2 + (hasTraits ? 1 : 0);
@@ -384,7 +396,7 @@ export class TransactionPage {
   }
 
   #stat(at: number, traits: MergeTraits | undefined): Stat {
-    const { origin, vector, fencingToken, revisions } = traits ?? noTraits;
+    const { origin, vector, fencingToken, revisions, former } = traits ?? noTraits;
     if (origin !== undefined && vector !== undefined && fencingToken === undefined) {
       return {
         czxid: this.#number(at + 1),
@@ -420,6 +432,7 @@ export class TransactionPage {
       ...stat,
       ...(fencingToken === undefined ? {} : { fencingToken }),
       ...(revisions === undefined ? {} : { revisions }),
+      ...(former === undefined ? {} : { former }),
       ...(origin === undefined ? {} : { origin }),
       ...(vector === undefined ? {} : { vector }),
     };

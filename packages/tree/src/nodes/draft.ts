@@ -317,7 +317,7 @@ export class Draft {
   #wayBack(node: Znode): () => void {
     const { data, pzxid, mzxid, mtimeMs, version, cversion, nextSequence, stamp, vector } = node;
     const { czxid, ctimeMs, owner, mode, ttlMs } = node;
-    const { merged, acl, aversion, fencingToken, revisions } = node;
+    const { merged, acl, aversion, fencingToken, revisions, former } = node;
     return () => {
       this.#nodes.touch(node);
       if (node.data !== data) {
@@ -342,6 +342,7 @@ export class Draft {
       node.aversion = aversion;
       node.fencingToken = fencingToken;
       node.revisions = revisions;
+      node.former = former;
     };
   }
 }

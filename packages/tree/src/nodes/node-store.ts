@@ -14,6 +14,7 @@ import type { PlainNode } from "./plain-node.ts";
 import { QuotaMeter } from "../quotas/quota-meter.ts";
 import { Siblings } from "./siblings.ts";
 import { SlabFiller } from "./slab-filler.ts";
+import { StoreSizes } from "../stores/store-sizes.ts";
 import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
 import { VersionedRoots } from "../values/versioned-roots.ts";
 import { ViewTable } from "./view-table.ts";
@@ -35,6 +36,7 @@ export class NodeStore {
   givenVersions: ReadonlyMap<string, number> | undefined;
   /** Tracks quota usage. */
   readonly quotas: QuotaMeter = new QuotaMeter();
+  readonly sizes: StoreSizes = new StoreSizes();
   /** Orders children by their etcd keys. */
   readonly keyOrder: KeyOrder = new KeyOrder();
   /** The store for replaced values. */
@@ -170,6 +172,7 @@ export class NodeStore {
     invariant(node.numChildren === 0, "a node that is removed has no children");
     this.touch(node);
     if (!this.quotas.isEmpty) this.quotas.note(node, -1);
+    if (!this.sizes.isEmpty) this.sizes.note(node.path, -1, -node.path.length - node.dataLength);
     this.#digest.remove(node);
     this.#nodes.delete(node);
     if (node === this.#lastParent) this.#lastParent = undefined;
@@ -198,6 +201,7 @@ export class NodeStore {
     const growth = data.byteLength - node.dataLength;
     this.#dataBytes += growth;
     if (!this.quotas.isEmpty) this.quotas.noteGrowth(node, growth);
+    if (!this.sizes.isEmpty) this.sizes.note(node.path, 0, growth);
     this.#slabs.leave(node);
     node.data = data.byteLength === 0 ? sharedEmpty(data) : data;
     this.#fresh.add(node, node.data);
@@ -313,6 +317,7 @@ export class NodeStore {
     this.pathLength += path.length;
     node.touched = this.#moment;
     if (!this.quotas.isEmpty) this.quotas.note(node, 1);
+    if (!this.sizes.isEmpty) this.sizes.note(path, 1, path.length + node.dataLength);
   }
 
   /** Looks up a path by descending from the root. */

@@ -33,6 +33,7 @@ import { invariant } from "../invariant.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
 import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
+import { parseStores, storesPath } from "../stores/store-table.ts";
 import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
 import { faultOfStranded } from "../earlier/stranded-writes.ts";
@@ -44,7 +45,7 @@ import { faultOfStranded } from "../earlier/stranded-writes.ts";
  */
 const ancestorBytesMax = 64 * 1024 * 1024;
 
-const persistentTables: readonly string[] = [quotasPath, accessPath, revocationsPath];
+const persistentTables: readonly string[] = [quotasPath, accessPath, revocationsPath, storesPath];
 
 /** Maximum number of prefixes listed in a message. */
 const listedMax = 10;
@@ -415,7 +416,7 @@ function refuseData(
 ): Failure | undefined {
   const isTable =
     path === zonesPath || path === quotasPath || path === accessPath || path === revocationsPath;
-  return isTable || data.byteLength > firstBounds.dataBytesMax
+  return isTable || path === storesPath || data.byteLength > firstBounds.dataBytesMax
     ? refuseTable(state, issuer, path, data)
     : undefined;
 }
@@ -438,7 +439,9 @@ function refuseTable(
           ? faultOfAccess(data, issuer)
           : path === revocationsPath
             ? faultOfRevocations(data, issuer.identities ?? [])
-            : undefined;
+            : path === storesPath
+              ? faultOfStores(data)
+              : undefined;
   return fault === undefined ? undefined : { code: "BAD_ARGUMENTS", message: fault };
 }
 
@@ -542,6 +545,11 @@ function faultOfQuotas(data: Uint8Array): string | undefined {
   if (text === "" && data.byteLength > 0) return "the quota table must be JSON";
   const quotas = parseQuotas(text);
   return typeof quotas === "string" ? quotas : undefined;
+}
+
+function faultOfStores(data: Uint8Array): string | undefined {
+  const stores = parseStores(utf8Text(data));
+  return typeof stores === "string" ? stores : undefined;
 }
 
 /** Checks new access rules. They must be valid, and must not lock their writer out. */

@@ -7,7 +7,7 @@ import type { Stat } from "./stat.ts";
  */
 export interface PlainNode extends Omit<
   Stat,
-  "ephemeralOwner" | "numChildren" | "fencingToken" | "origin" | "vector"
+  "ephemeralOwner" | "numChildren" | "fencingToken" | "former" | "origin" | "vector"
 > {
   /** The path, which is ASCII only. */
   readonly path: string;

@@ -32,6 +32,8 @@ export interface Stat {
    * sent to followers.
    */
   readonly revisions?: Revisions | undefined;
+  /** What doors report for the zxids that the former homes of a store gave. */
+  readonly former?: FormerZxids | undefined;
   /** Region that wrote the current value. Eventual zones only. */
   readonly origin?: string;
   /**
@@ -40,6 +42,9 @@ export interface Stat {
    */
   readonly vector?: ReadonlyMap<string, number>;
 }
+
+/** The numbers that stand for a node's zxids. Each is 0 once the present home has replaced it. */
+export type FormerZxids = Pick<Stat, "czxid" | "mzxid" | "pzxid">;
 
 /**
  * Local log indexes at which a node was created and last written, or at which those changes

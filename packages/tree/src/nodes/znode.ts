@@ -4,7 +4,7 @@ import type { AccessList } from "./access-list.ts";
 import type { Slab } from "./data-slabs.ts";
 import { impliedSequence, withSequence } from "./sequence-numbers.ts";
 import type { Siblings } from "./siblings.ts";
-import type { CreateMode, Revisions, Stat } from "./stat.ts";
+import type { CreateMode, FormerZxids, Revisions, Stat } from "./stat.ts";
 
 /** Empty data, shared by all nodes without data. */
 export const nothing: Uint8Array = new Uint8Array(0);
@@ -26,6 +26,7 @@ export interface Traits {
   readonly fencingToken: number | undefined;
   /** See `Stat`. */
   readonly revisions: Revisions | undefined;
+  readonly former: FormerZxids | undefined;
   readonly stamp: Stamp | undefined;
   readonly vector: ReadonlyMap<string, number> | undefined;
   readonly merged: ReplicatedValue | undefined;
@@ -39,6 +40,7 @@ const plain: Traits = {
   owner: undefined,
   fencingToken: undefined,
   revisions: undefined,
+  former: undefined,
   stamp: undefined,
   vector: undefined,
   merged: undefined,
@@ -189,9 +191,9 @@ export class Znode {
 
   /** Whether the node meets the conditions of `PlainNode`, ignoring the conditions on its path. */
   get isPlain(): boolean {
-    const { mode, ttlMs, owner, stamp, vector, acl, revisions } = this.#traits;
+    const { mode, ttlMs, owner, stamp, vector, acl, revisions, former } = this.#traits;
     const isOwned = owner !== undefined || stamp !== undefined || vector !== undefined;
-    const isUsual = acl === undefined && revisions === undefined && this.#held !== nullData;
+    const isUsual = (acl ?? revisions ?? former) === undefined && this.#held !== nullData;
     return !isOwned && isUsual && mode === "persistent" && ttlMs === 0;
   }
 
@@ -265,6 +267,15 @@ export class Znode {
     if (revisions !== this.#traits.revisions) this.#traits = { ...this.#traits, revisions };
   }
 
+  /** See `Stat`. */
+  get former(): FormerZxids | undefined {
+    return this.#traits.former;
+  }
+
+  set former(former: FormerZxids | undefined) {
+    if (former !== this.#traits.former) this.#traits = { ...this.#traits, former };
+  }
+
   /** Stamp of the value in an eventual zone. Undefined if the node exists only for its children. */
   get stamp(): Stamp | undefined {
     return this.#traits.stamp;
@@ -299,7 +310,7 @@ export class Znode {
     // Update both fields in one step, because every write in such a zone calls this.
     const { mode, ttlMs, aversion, acl, owner, fencingToken } = this.#traits;
     const kept = { mode, ttlMs, aversion, acl, owner, fencingToken, revisions: undefined };
-    this.#traits = { ...kept, stamp, vector, merged: undefined };
+    this.#traits = { ...kept, former: undefined, stamp, vector, merged: undefined };
   }
 
   get children(): Siblings<Znode> | undefined {
@@ -347,7 +358,8 @@ export class Znode {
     this.version = this.version === versionMax ? 0 : this.version + 1;
     this.mzxid = zxid;
     this.mtimeMs = timeMs;
-    const { revisions } = this.#traits;
+    const { revisions, former } = this.#traits;
+    if (former?.mzxid) this.former = { ...former, mzxid: 0 };
     if (revisions !== undefined) this.revisions = { created: revisions.created, modified: zxid };
   }
 
@@ -355,6 +367,7 @@ export class Znode {
   begin(zxid: number, timeMs: number): void {
     this.fencingToken = undefined;
     this.revisions = undefined;
+    this.former &&= { ...this.former, czxid: 0, mzxid: 0 };
     this.czxid = zxid;
     this.mzxid = zxid;
     this.ctimeMs = timeMs;
@@ -366,11 +379,13 @@ export class Znode {
   countChild(zxid: number): void {
     this.cversion = (this.cversion + 1) >>> 0;
     this.pzxid = zxid;
+    const { former } = this.#traits;
+    if (former?.pzxid) this.former = { ...former, pzxid: 0 };
   }
 
   // Reads the fields directly, because this runs on every read and write.
   stat(mzxid: number = this.mzxid): Stat {
-    const { stamp, aversion, owner, fencingToken, revisions } = this.#traits;
+    const { stamp, aversion, owner, fencingToken, revisions, former } = this.#traits;
     if (stamp !== undefined) return eventualStatOf(this, mzxid, stamp);
     const held = this.#held;
     const stat = {
@@ -387,6 +402,7 @@ export class Znode {
       numChildren: this.#offspring?.children?.size ?? 0,
     };
     const fenced = fencingToken === undefined ? stat : { ...stat, fencingToken };
+    if (former !== undefined) return { ...fenced, former, ...(revisions && { revisions }) };
     return revisions === undefined ? fenced : { ...fenced, revisions };
   }
 
@@ -396,13 +412,25 @@ export class Znode {
    */
   take(change: Change, isExact: boolean): void {
     const { stat, mode, ttlMs, stamp, merged, acl } = change;
-    const { aversion, vector, fencingToken, revisions } = stat;
+    const { aversion, vector, fencingToken, revisions, former } = stat;
     const { owner } = this.#traits;
     const isPlain = mode === "persistent" && ttlMs === 0 && aversion === 0 && owner === undefined;
     this.#traits =
-      isPlain && (stamp ?? vector ?? acl ?? revisions) === undefined
+      isPlain && (stamp ?? vector ?? acl ?? revisions ?? former) === undefined
         ? plain
-        : { mode, ttlMs, aversion, acl, owner, fencingToken, revisions, stamp, vector, merged };
+        : {
+            mode,
+            ttlMs,
+            aversion,
+            acl,
+            owner,
+            fencingToken,
+            revisions,
+            former,
+            stamp,
+            vector,
+            merged,
+          };
     this.czxid = stat.czxid;
     this.mzxid = stat.mzxid;
     this.pzxid = stat.pzxid;

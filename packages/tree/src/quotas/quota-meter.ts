@@ -54,6 +54,8 @@ const exempt = parentOf(quotasPath);
 export class QuotaMeter {
   /** While true, nodes are still counted but no write is refused. */
   isWaived = false;
+  /** Whether a node is counted, but never refused. */
+  isSpared: (path: string) => boolean = () => false;
   #meters = new Map<string, Meter>();
   /** Usage before a multi whose parts are checked together. Undefined outside of such a multi. */
   #before: ReadonlyMap<string, Pick<Meter, "nodes" | "bytes">> | undefined;
@@ -147,7 +149,7 @@ export class QuotaMeter {
 
   /** Returns a refusal if adding this node would exceed a quota, otherwise undefined. */
   refuseNode(path: string, parent: Znode, dataBytes: number): Failure | undefined {
-    if (isWithin(path, exempt) || this.#isPutOff()) return undefined;
+    if (this.#isExempt(path) || this.#isPutOff()) return undefined;
     const bytes = utf8Length(path) + dataBytes;
     const own = this.#meters.get(path);
     const refusal = own === undefined ? undefined : refuse(own, path, 1, bytes);
@@ -156,7 +158,7 @@ export class QuotaMeter {
 
   /** Returns a refusal if growing a node's data would exceed a quota, otherwise undefined. */
   refuseGrowth(node: Znode, bytes: number): Failure | undefined {
-    if (bytes <= 0 || isWithin(node.path, exempt) || this.#isPutOff()) return undefined;
+    if (bytes <= 0 || this.#isExempt(node.path) || this.#isPutOff()) return undefined;
     return this.#refuse(node, node.path, 0, bytes);
   }
 
@@ -187,6 +189,10 @@ export class QuotaMeter {
       addHash(sum, hash);
     }
     return sum;
+  }
+
+  #isExempt(path: string): boolean {
+    return isWithin(path, exempt) || this.isSpared(path);
   }
 
   #isPutOff(): boolean {

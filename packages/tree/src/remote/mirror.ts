@@ -264,8 +264,8 @@ function lasting(state: State, change: Change): Change {
 
 /** Assigns local revisions to a key. An edge has no log of its own, and serves no keys. */
 function arrived(state: State, draft: Draft, change: Change, node?: Znode): Change {
-  const isKey = state.edgeRegion === undefined && state.nodes.versioned.isInStore(change.path);
-  return isKey ? arrivedAt(draft.index, change, node?.stat()) : change;
+  const root = state.edgeRegion === undefined && state.nodes.versioned.rootOf(change.path);
+  return root ? arrivedAt(draft.index, change, node?.stat()) : change;
 }
 
 function nodeOf({ nodes }: State, change: Change): Znode {
@@ -299,6 +299,10 @@ function isAlready(node: Znode, change: Change): boolean {
   );
 }
 
+function isSameFormer(one: Traits["former"], other: Traits["former"]): boolean {
+  return one?.czxid === other?.czxid && one?.mzxid === other?.mzxid && one?.pzxid === other?.pzxid;
+}
+
 /** Whether a node already has the rarely used fields that a change carries. */
 function hasAlready(traits: Traits, { stat, mode, ttlMs, acl }: Change): boolean {
   return (
@@ -307,6 +311,7 @@ function hasAlready(traits: Traits, { stat, mode, ttlMs, acl }: Change): boolean
     traits.ttlMs === ttlMs &&
     traits.aversion === stat.aversion &&
     traits.fencingToken === stat.fencingToken &&
+    (traits.former === stat.former || isSameFormer(traits.former, stat.former)) &&
     isSameAccess(traits.acl, acl) &&
     traits.stamp === undefined
   );

@@ -22,7 +22,6 @@ const copyMark = [0x6b, 0x65, 0x70, 0x74]; // "kept"
 export const plainMark = "call";
 const longLeaseMs = 30_000;
 const checkpointIntervalMsMax = 60_000;
-const markLength = copyMark.length;
 const marks = new Set<string>(Object.values(guestMarks));
 
 /** Whether a session belongs to an etcd or ZooKeeper client. */
@@ -81,5 +80,5 @@ export function isSameSecret(one: Uint8Array, other: Uint8Array): boolean {
 }
 
 function markOf(secret: Uint8Array): string {
-  return String.fromCharCode(...secret.subarray(0, markLength));
+  return String.fromCharCode(secret[0] ?? 0, secret[1] ?? 0, secret[2] ?? 0, secret[3] ?? 0);
 }

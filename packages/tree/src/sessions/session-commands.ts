@@ -3,6 +3,7 @@ import type { Draft } from "../nodes/draft.ts";
 import { failed } from "../failure.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
+import { passageOf, refuseUnsettled } from "../stores/store-move.ts";
 import { clearValue } from "../values/write.ts";
 import { isGuestOrCopy } from "./guests.ts";
 import type { Znode } from "../nodes/znode.ts";
@@ -15,7 +16,12 @@ const goneMax = 2_000;
 
 /** Opens a session, or confirms one that is already open with the same secret. */
 export function openSession(state: State, index: number, operation: OpenSession): Applied {
-  const { session, secret, timeoutMs } = operation;
+  const { session, secret, timeoutMs, store = "", isArriving, silentMs = 0 } = operation;
+  if (isArriving === true && passageOf(state, store) !== "arriving") {
+    return refused(index, `no store at ${store} is moving to ${state.cluster}`);
+  }
+  const unsettled = isArriving === true ? undefined : refuseUnsettled(state, store);
+  if (unsettled !== undefined) return unchanged(index, failed(unsettled));
   if (session <= 0) return refused(index, "a session id must be above 0");
   if (state.sessions.isEnding(session)) {
     const message = `session ${session} has ended, and its ephemeral nodes are still being deleted`;
@@ -24,6 +30,8 @@ export function openSession(state: State, index: number, operation: OpenSession)
   const known = state.sessions.get(session);
   if (known === undefined) {
     state.sessions.open(session, new Uint8Array(secret), timeoutMs);
+    if (store !== "") state.sessions.bind(session, store);
+    if (silentMs > 0) state.sessions.checkpoint({ session, silentMs });
     return { ...unchanged(index), isOpened: true };
   }
   if (!sameBytes(known.secret, secret)) {
@@ -51,6 +59,18 @@ export function endedBefore(session: number, index: number): Applied {
 export function movedOn(session: number, index: number): Applied {
   const message = `a newer stream holds session ${session}, on this node or another`;
   return unchanged(index, failed({ code: "SESSION_MOVED", message }));
+}
+
+/** Ends a session at a caller's request, unless its store is moving. */
+export function closeSession(
+  state: State,
+  index: number,
+  timeMs: number,
+  { session, isWhole }: Extract<Operation, { kind: "close-session" }>,
+): Applied {
+  const unsettled = refuseUnsettled(state, state.sessions.get(session)?.store);
+  if (unsettled !== undefined) return unchanged(index, failed(unsettled));
+  return endSessions(state, index, timeMs, [session], isWhole);
 }
 
 /**
@@ -87,7 +107,7 @@ export function endSessions(
 
 /**
  * Returns the sessions that an expiry may end, excluding those whose ephemeral nodes are moving to
- * this cluster.
+ * this cluster, and those of a moving store.
  *
  * Suppose a zone returns to B, which still has an idle copy of a session from when it was last the
  * home. The move reuses that copy. An expiry that B's leader proposed just before would release the
@@ -100,6 +120,7 @@ export function expirable(
 ): readonly number[] {
   if (isWhole !== true || !state.zones.isMoving) return sessions;
   return sessions.filter((id) => {
+    if (refuseUnsettled(state, state.sessions.get(id)?.store) !== undefined) return false;
     return state.nodes.ownedBy(id).visit(undefined, ({ path }) => {
       return state.zones.ownership(path).zone.moving?.to !== state.cluster;
     });

@@ -43,6 +43,8 @@ export interface Session {
    * expire it. No command depends on this and the digest omits it, since earlier releases lack it.
    */
   readonly isOusted: boolean;
+  /** Root of the store whose client has the session; "" if it has none, or that is not known. */
+  readonly store: string;
   /** Paths of the session's ephemeral nodes at the time of the call. */
   readonly ephemerals: ReadonlySet<string>;
 }
@@ -61,6 +63,8 @@ export interface SessionRecord {
   readonly silentMs?: number;
   /** See `Session.isOusted`. Defaults to false. */
   readonly isOusted?: boolean;
+  /** See `Session.store`. */
+  readonly store?: string;
 }
 
 /** A cached response with its write's sequence number. */
@@ -180,6 +184,14 @@ export class SessionTable {
     entry.silentMs = silentMs;
   }
 
+  /** Records the store that a session belongs to. */
+  bind(id: number, store: string): void {
+    const entry = this.#sessions.get(id);
+    if (entry === undefined) return;
+    this.#change(entry);
+    entry.store = store;
+  }
+
   /** Marks a session for expiry, if this cluster has it; see `Session.isOusted`. */
   oust(id: number): void {
     const entry = this.#sessions.get(id);
@@ -235,12 +247,13 @@ export class SessionTable {
       const { id: session, secret, timeoutMs, appliedSequence, attachment, branches } = entry;
       const answers = entry.answers();
       const record = { session, secret, timeoutMs, appliedSequence, attachment, answers };
-      const { silentMs, isOusted } = entry;
+      const { silentMs, isOusted, store } = entry;
       return {
         ...record,
         ...(branches.length > 0 && { branches }),
         ...(silentMs > 0 && { silentMs }),
         ...(isOusted && { isOusted }),
+        ...(store !== "" && { store }),
       };
     });
   }
@@ -254,6 +267,7 @@ export class SessionTable {
     entry.branches = record.branches ?? noBranches;
     entry.silentMs = record.silentMs ?? 0;
     entry.isOusted = record.isOusted ?? false;
+    entry.store = record.store ?? "";
     this.#add(entry);
   }
 
@@ -301,6 +315,7 @@ class Entry implements Session {
   attachment = 0;
   silentMs = 0;
   isOusted = false;
+  store = "";
   branches: readonly string[] = noBranches;
   /** Whether the entry is missing from the table's sum. */
   isUnhashed = false;
@@ -384,6 +399,7 @@ class Entry implements Session {
     hashNumber(hash, this.#digestOfAnswers());
     hashNumber(hash, this.attachment);
     if (this.silentMs !== 0) hashNumber(hash, this.silentMs);
+    if (this.store !== "") hashText(hash, this.store);
     for (const cluster of this.branches) hashText(hash, cluster);
     finishHash(hash);
     return hash;

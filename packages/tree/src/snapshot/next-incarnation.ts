@@ -6,6 +6,7 @@ import type { NodeRecord } from "../nodes/node-view.ts";
 import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
+import { jumpsPastStores } from "../stores/store-move.ts";
 import type { SnapshotRecord } from "./snapshot.ts";
 import { Holding } from "../groups/holding.ts";
 
@@ -40,7 +41,10 @@ export function* nextIncarnation(
   const zones = typeof table === "string" ? new ZoneTable([]) : table;
   const holding = new Holding(zones, founding);
   const roots = new Set(zones.roots(founding.regions));
-  yield { kind: "header", founding, ...header };
+  // The table may be newer than the jumps, and then names stores that have arrived since.
+  const own = zones.zones.filter(({ home }) => home === founding.cluster);
+  const jumps = jumpsPastStores(header.jumps ?? [], header.index, own);
+  yield { kind: "header", founding, ...header, ...(jumps.length > 0 && { jumps }) };
   yield* quotaRecords(quotas);
   for (const record of withRoots(copy, roots)) {
     if (isKeptBesideNodes(record, holding)) yield record;

@@ -66,8 +66,9 @@ function compare(state: State, step: Comparison): boolean | Failure {
  * home. Its zxids are not the revisions that doors show, and members need not agree on those.
  */
 function refuseUndecidable(state: State, { test }: Comparison, path: string): Failure | undefined {
-  const { cluster } = state.zones.ownership(path);
-  const hasMoved = state.zones.hasMovedAt(path);
+  const { cluster, zone } = state.zones.ownership(path);
+  // A store that moves whole has its revisions in its nodes.
+  const hasMoved = state.zones.hasMovedAt(path) && zone.moved?.revision === undefined;
   if (cluster === state.cluster && !(hasMoved && isOfRevision(test))) return undefined;
   return { code: "BAD_VERSION", message: `${state.cluster} cannot compare ${quote(path)}` };
 }

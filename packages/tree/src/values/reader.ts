@@ -5,7 +5,7 @@ import type { KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
-import type { HistoryPart } from "../history/history.ts";
+import type { HistoryPart } from "../history/transaction-page.ts";
 import type { Census, Span } from "./operation.ts";
 import { lastChange, takeCensus } from "./span.ts";
 import { hasValue, type Value, valueOf } from "./value.ts";
@@ -80,15 +80,10 @@ export class ValueReader {
     this.#state.nodes.versioned.add(root);
   }
 
-  /** Whether this cluster serves a key-value store other than the one at `root`. */
-  hasStoreBeside(root: string): boolean {
-    const { nodes, holding, cluster } = this.#state;
-    return nodes.versioned.roots.some((it) => it !== root && holding.storeOf(it) === cluster);
-  }
-
-  /** Lowest index after which `since` has all transactions. */
-  get floor(): number {
-    return this.#state.history.versionFloor;
+  /** Lowest index after which `since` has all transactions of the store at a root. */
+  floorAt(root: string): number {
+    const { history } = this.#state;
+    return Math.min(history.versionFloor, history.stores.floorAt(root));
   }
 
   /**
@@ -98,7 +93,8 @@ export class ValueReader {
    */
   since(index: number, path: string): HistoryPart | undefined {
     const { history, appliedIndex } = this.#state;
-    return history.versionsSince(index, path, appliedIndex);
+    const part = history.versionsSince(index, path, appliedIndex);
+    return part ?? history.stores.since(index, path, appliedIndex);
   }
 
   #valueOf(node: Znode): Value {

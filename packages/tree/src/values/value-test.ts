@@ -24,10 +24,11 @@ export function passes(
   }
   if (value === undefined) return isAmong(test.orders, -test.operand);
   if (test.target === "lease") return isAmong(test.orders, leaseIdOf(value) - test.operand);
-  const { version, czxid, mzxid } = value.stat;
+  const { version, czxid, mzxid, former } = value.stat;
   if (test.target === "version") return isAmong(test.orders, BigInt(version + 1) - test.operand);
   const index = revisions?.[test.target] ?? (test.target === "created" ? czxid : mzxid);
-  return isAmong(test.orders, BigInt(shownAt(jumps, index)) - test.operand);
+  const kept = test.target === "created" ? former?.czxid : former?.mzxid;
+  return isAmong(test.orders, BigInt(kept || shownAt(jumps, index)) - test.operand);
 }
 
 function isAmong(orders: number, difference: bigint | number): boolean {

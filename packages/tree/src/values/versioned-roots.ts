@@ -1,6 +1,8 @@
 import { utf8Text } from "@meridian/merge";
-import { isWithin, parentOf } from "@meridian/zones";
+import { parentOf } from "@meridian/zones";
 import type { Change } from "../change.ts";
+import { RootMap } from "../stores/root-map.ts";
+import { storesMax } from "../stores/store-table.ts";
 
 /**
  * Name of the node that marks its parent as the root of a key-value store. The mark is replicated,
@@ -24,53 +26,55 @@ export function compactionIn({
 }
 
 const markEnd = `/${storeMark}`;
-/** Maximum number of roots. Each write checks all of them. */
-const markedMax = 64;
+/** Maximum number of roots, including those of removed stores and of doors in nodes' files. */
+const markedMax = 4 * storesMax;
 
 /** The subtrees for which the history also retains the values that changes replace. */
 export class VersionedRoots {
   /** Whether this server honours the store marks below a path. */
   heeds: (root: string) => boolean = () => true;
+  /** Number of roots. */
+  count = 0;
   /** Maps each root to whether a reader on this server has requested it. */
-  readonly #roots = new Map<string, boolean>();
+  readonly #roots = new RootMap<boolean>();
+  readonly #isKept = (isAsked: boolean, root: string): boolean => isAsked || this.heeds(root);
 
   get isEmpty(): boolean {
     return this.#roots.size === 0;
   }
 
   get roots(): readonly string[] {
-    return [...this.#roots.keys()];
+    return [...this.#roots.entries()].map(([root]) => root);
   }
 
   /** Whether versions are kept anywhere. */
   get isInUse(): boolean {
-    return [...this.#roots].some(([root, isAsked]) => isAsked || this.heeds(root));
+    return [...this.#roots.entries()].some(([root, isAsked]) => this.#isKept(isAsked, root));
   }
 
   /** Starts keeping versions at and below a path. */
   add(root: string): void {
-    this.#roots.set(root, true);
+    this.#set(root, true);
   }
 
   /** Checks whether a new node is a store mark. Call this for each node added to the tree. */
   notice(path: string): void {
     if (!path.endsWith(markEnd) || this.#roots.size >= markedMax) return;
     const root = parentOf(path);
-    if (!this.#roots.has(root)) this.#roots.set(root, false);
+    if (this.#roots.get(root) === undefined) this.#set(root, false);
   }
 
-  /** Whether a path is in a key-value store, regardless of which cluster owns the store. */
-  isInStore(path: string): boolean {
-    if (this.#roots.size === 0) return false;
-    for (const root of this.#roots.keys()) if (isWithin(path, root)) return true;
-    return false;
+  /** The root of the key-value store at a path, regardless of which cluster owns the store. */
+  rootOf(path: string): string | undefined {
+    return this.count === 0 ? undefined : this.#roots.find(path);
   }
 
   covers(path: string): boolean {
-    if (this.#roots.size === 0) return false;
-    for (const [root, isAsked] of this.#roots) {
-      if (isWithin(path, root) && (isAsked || this.heeds(root))) return true;
-    }
-    return false;
+    return this.#roots.size > 0 && this.#roots.find(path, this.#isKept) !== undefined;
+  }
+
+  #set(root: string, isAsked: boolean): void {
+    this.#roots.set(root, isAsked);
+    this.count = this.#roots.size;
   }
 }

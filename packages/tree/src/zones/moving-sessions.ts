@@ -1,4 +1,5 @@
 import type { ZoneTable } from "@meridian/zones";
+import { passageOf } from "../stores/store-move.ts";
 import { isGuest } from "../sessions/guests.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import type { Session, SessionTable } from "../sessions/session-table.ts";
@@ -32,6 +33,7 @@ export function movingSessions({
     const session = sessions.get(owner);
     if (to === undefined || to === ownership.cluster || session === undefined) continue;
     if (ownership.cluster !== cluster && to !== cluster) continue;
+    if (movesWithStore({ zones, cluster }, session)) continue;
     const known = moving.get(to) ?? new Set();
     moving.set(to, known.add(session));
   }
@@ -51,7 +53,7 @@ export function departedSessions({
   const departed = new Map<string, Set<Session>>();
   if (!zones.hasMoved) return departed;
   for (const session of sessions.values()) {
-    if (!isGuest(session)) continue;
+    if (!isGuest(session) || movesWithStore({ zones, cluster }, session)) continue;
     nodes.ownedBy(session.id).visit(undefined, ({ path }) => {
       const { cluster: home = cluster } = zones.ownership(path);
       if (home !== cluster) departed.set(home, (departed.get(home) ?? new Set()).add(session));
@@ -87,6 +89,7 @@ export function branchesOf(
   for (const { region, state, isLost } of regionList) {
     if (state === "removed" && !isLost) clusters.delete(region);
   }
+  if (movesWithStore({ zones, cluster }, sessions.get(id))) return { clusters: [], coming: [] };
   if (isUnrecorded || zones.hasMoved || zones.isMoving) {
     nodes.ownedBy(id).visit(undefined, ({ path }) => {
       const { cluster: home = cluster, zone } = zones.ownership(path);
@@ -96,4 +99,12 @@ export function branchesOf(
     });
   }
   return { clusters: [...clusters], coming: [...coming] };
+}
+
+/** Whether a session changes its home with its store, and so needs no copy. */
+function movesWithStore(
+  home: Pick<SessionHome, "zones" | "cluster">,
+  session: Session | undefined,
+): boolean {
+  return !!session?.store && passageOf(home, session.store) !== "settled";
 }

@@ -72,6 +72,7 @@ function isStranger({ sessions, zones, cluster }: DigestedState, { path, owner }
   const session = sessions.get(owner ?? 0);
   if (session === undefined || !isLease(session)) return session === undefined;
   const { cluster: home, zone } = zones.ownership(path);
+  if (zone.moving?.isStore === true && session.store === zone.prefix) return false;
   const formers = zones.placementAt(path)?.released?.map((it) => it.cluster) ?? [];
   return ![home, zone.moved?.from, ...formers, ...Object.values(zone.stores ?? {})].includes(
     cluster,

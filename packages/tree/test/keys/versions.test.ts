@@ -93,7 +93,7 @@ test("the note of another snapshot is not believed", () => {
   const sealed = cluster.tree.sealHistory();
   put(cluster, "k", "z");
   const tree = restarted(cluster.tree, archive, sealed);
-  expect([tree.values.floor, archive.size]).toEqual([tree.appliedIndex, 0]);
+  expect([tree.values.floorAt("/"), archive.size]).toEqual([tree.appliedIndex, 0]);
 });
 
 test.each([false, true])("a lost page moves the floor beyond it; restarted: %s", (isRestarted) => {
@@ -109,5 +109,5 @@ test.each([false, true])("a lost page moves the floor beyond it; restarted: %s",
   expect(versions.slice(first).map(({ length }) => length)).toEqual(
     indexes.slice(first).map((_, at) => 19 - first - at),
   );
-  expect(tree.values.floor).toBeLessThanOrEqual(indexes[first]!);
+  expect(tree.values.floorAt("/")).toBeLessThanOrEqual(indexes[first]!);
 });

@@ -3662,6 +3662,12 @@ export function readDoorsRequest(r: Reader): IDoorsRequest {
 export interface IDoorsResponse {
   /** The open doors. */
   readonly doors: readonly IDoorStatus[];
+  /** The doors of stores that the node could not open. */
+  readonly closed: readonly IClosedDoor[];
+  /** First port that the node allows for the doors of stores, or 0 if it allows none. */
+  readonly firstPort: number;
+  /** Last port that it allows. */
+  readonly lastPort: number;
 }
 /** Codec of DoorsResponse. */
 export const DoorsResponse: Codec<IDoorsResponse> = codec(
@@ -3677,21 +3683,50 @@ export function writeDoorsResponse(m: Encodable<IDoorsResponse>, w: Writer): voi
       writeDoorStatus(item, w);
       w.end(start);
     }
+  if (m.closed !== undefined)
+    for (const item of m.closed) {
+      const start = w.begin(18);
+      writeClosedDoor(item, w);
+      w.end(start);
+    }
+  if (m.firstPort !== undefined && m.firstPort !== 0) {
+    w.uint32(24, m.firstPort);
+  }
+  if (m.lastPort !== undefined && m.lastPort !== 0) {
+    w.uint32(32, m.lastPort);
+  }
 }
 
 export function readDoorsResponse(r: Reader): IDoorsResponse {
   const doorsValue: IDoorStatus[] = [];
+  const closedValue: IClosedDoor[] = [];
+  let firstPortValue = 0;
+  let lastPortValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         doorsValue.push(readNested(r, readDoorStatus));
         break;
+      case 18:
+        closedValue.push(readNested(r, readClosedDoor));
+        break;
+      case 24:
+        firstPortValue = r.uint32();
+        break;
+      case 32:
+        lastPortValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { doors: doorsValue };
+  return {
+    doors: doorsValue,
+    closed: closedValue,
+    firstPort: firstPortValue,
+    lastPort: lastPortValue,
+  };
 }
 
 /** A listener for unmodified clients of another system. */
@@ -3704,6 +3739,10 @@ export interface IDoorStatus {
   readonly root: string;
   /** Connected clients. */
   readonly clients: readonly IDoorClient[];
+  /** Name of the door's store, or empty for a door in the node's file. */
+  readonly store: string;
+  /** Whether the door requires a client certificate. */
+  readonly hasTls: boolean;
 }
 /** Codec of DoorStatus. */
 export const DoorStatus: Codec<IDoorStatus> = codec("DoorStatus", writeDoorStatus, readDoorStatus);
@@ -3724,6 +3763,12 @@ export function writeDoorStatus(m: Encodable<IDoorStatus>, w: Writer): void {
       writeDoorClient(item, w);
       w.end(start);
     }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(42, m.store);
+  }
+  if (m.hasTls !== undefined && m.hasTls !== false) {
+    w.bool(48, m.hasTls);
+  }
 }
 
 export function readDoorStatus(r: Reader): IDoorStatus {
@@ -3731,6 +3776,8 @@ export function readDoorStatus(r: Reader): IDoorStatus {
   let addressValue = "";
   let rootValue = "";
   const clientsValue: IDoorClient[] = [];
+  let storeValue = "";
+  let hasTlsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3746,11 +3793,24 @@ export function readDoorStatus(r: Reader): IDoorStatus {
       case 34:
         clientsValue.push(readNested(r, readDoorClient));
         break;
+      case 42:
+        storeValue = readString(r);
+        break;
+      case 48:
+        hasTlsValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { system: systemValue, address: addressValue, root: rootValue, clients: clientsValue };
+  return {
+    system: systemValue,
+    address: addressValue,
+    root: rootValue,
+    clients: clientsValue,
+    store: storeValue,
+    hasTls: hasTlsValue,
+  };
 }
 
 /** A client of a door. */
@@ -5101,6 +5161,505 @@ export function readRemoveRegionRequest(r: Reader): IRemoveRegionRequest {
   return { region: regionValue, dryRun: dryRunValue, force: forceValue };
 }
 
+/** The door of a store that a node could not open. The node keeps trying. */
+export interface IClosedDoor {
+  /** Name of the store. */
+  readonly store: string;
+  /** The cause, for an operator. */
+  readonly reason: string;
+}
+/** Codec of ClosedDoor. */
+export const ClosedDoor: Codec<IClosedDoor> = codec("ClosedDoor", writeClosedDoor, readClosedDoor);
+
+export function writeClosedDoor(m: Encodable<IClosedDoor>, w: Writer): void {
+  if (m.store !== undefined && m.store !== "") {
+    w.string(10, m.store);
+  }
+  if (m.reason !== undefined && m.reason !== "") {
+    w.string(18, m.reason);
+  }
+}
+
+export function readClosedDoor(r: Reader): IClosedDoor {
+  let storeValue = "";
+  let reasonValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        storeValue = readString(r);
+        break;
+      case 18:
+        reasonValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { store: storeValue, reason: reasonValue };
+}
+
+/** An etcd or a ZooKeeper on the platform. */
+export interface IStore {
+  /** Name of the store. */
+  readonly name: string;
+  /** Protocol of its doors: etcd or zookeeper. */
+  readonly protocol: string;
+  /** Subtree that its clients see. Defaults to /stores/NAME. */
+  readonly root: string;
+  /** Port of its doors. Defaults to the first free one that the nodes allow. */
+  readonly port: number;
+  /** Region or group that owns its zone. Defaults to the one that owns the root already. */
+  readonly home: string;
+  /** Limit on the size of its paths and data, or 0 for none. */
+  readonly quotaBytes: number;
+  /** Common names or identities of the certificates that may connect. If empty, all may. */
+  readonly allow: readonly string[];
+  /** Whether its doors have a certificate and a client authority of their own. */
+  readonly ownTls: boolean;
+  /** host:port of its open doors. Ignored in requests. */
+  readonly endpoints: readonly string[];
+  /** Why nodes have not opened a door, each beginning with the node's name. Ignored in requests. */
+  readonly faults: readonly string[];
+  /** Its present figures. Absent if its home does not respond, and in a list of all stores. */
+  readonly facts: IStoreFacts | undefined;
+  /** Whether its doors require a client certificate. Ignored in requests. */
+  readonly hasTls: boolean;
+}
+/** Codec of Store. */
+export const Store: Codec<IStore> = codec("Store", writeStore, readStore);
+
+export function writeStore(m: Encodable<IStore>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.protocol !== undefined && m.protocol !== "") {
+    w.string(18, m.protocol);
+  }
+  if (m.root !== undefined && m.root !== "") {
+    w.string(26, m.root);
+  }
+  if (m.port !== undefined && m.port !== 0) {
+    w.uint32(32, m.port);
+  }
+  if (m.home !== undefined && m.home !== "") {
+    w.string(42, m.home);
+  }
+  if (m.quotaBytes !== undefined && m.quotaBytes !== 0) {
+    w.uint64(48, m.quotaBytes);
+  }
+  if (m.allow !== undefined)
+    for (const item of m.allow) {
+      w.string(58, item);
+    }
+  if (m.ownTls !== undefined && m.ownTls !== false) {
+    w.bool(64, m.ownTls);
+  }
+  if (m.endpoints !== undefined)
+    for (const item of m.endpoints) {
+      w.string(74, item);
+    }
+  if (m.faults !== undefined)
+    for (const item of m.faults) {
+      w.string(82, item);
+    }
+  if (m.facts !== undefined) {
+    const start = w.begin(90);
+    writeStoreFacts(m.facts, w);
+    w.end(start);
+  }
+  if (m.hasTls !== undefined && m.hasTls !== false) {
+    w.bool(96, m.hasTls);
+  }
+}
+
+export function readStore(r: Reader): IStore {
+  let nameValue = "";
+  let protocolValue = "";
+  let rootValue = "";
+  let portValue = 0;
+  let homeValue = "";
+  let quotaBytesValue = 0;
+  const allowValue: string[] = [];
+  let ownTlsValue = false;
+  const endpointsValue: string[] = [];
+  const faultsValue: string[] = [];
+  let factsValue: IStoreFacts | undefined;
+  let hasTlsValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 18:
+        protocolValue = readString(r);
+        break;
+      case 26:
+        rootValue = readString(r);
+        break;
+      case 32:
+        portValue = r.uint32();
+        break;
+      case 42:
+        homeValue = readString(r);
+        break;
+      case 48:
+        quotaBytesValue = readUint64(r);
+        break;
+      case 58:
+        allowValue.push(readString(r));
+        break;
+      case 64:
+        ownTlsValue = r.uint32() !== 0;
+        break;
+      case 74:
+        endpointsValue.push(readString(r));
+        break;
+      case 82:
+        faultsValue.push(readString(r));
+        break;
+      case 90:
+        factsValue = readNested(r, readStoreFacts);
+        break;
+      case 96:
+        hasTlsValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    name: nameValue,
+    protocol: protocolValue,
+    root: rootValue,
+    port: portValue,
+    home: homeValue,
+    quotaBytes: quotaBytesValue,
+    allow: allowValue,
+    ownTls: ownTlsValue,
+    endpoints: endpointsValue,
+    faults: faultsValue,
+    facts: factsValue,
+    hasTls: hasTlsValue,
+  };
+}
+
+/** Lists the stores. */
+export interface IStoresRequest {
+  /** Name of the only store to list, or empty for all. */
+  readonly name: string;
+}
+/** Codec of StoresRequest. */
+export const StoresRequest: Codec<IStoresRequest> = codec(
+  "StoresRequest",
+  writeStoresRequest,
+  readStoresRequest,
+);
+
+export function writeStoresRequest(m: Encodable<IStoresRequest>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+}
+
+export function readStoresRequest(r: Reader): IStoresRequest {
+  let nameValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { name: nameValue };
+}
+
+/** The stores of the platform. */
+export interface IStoresResponse {
+  /** The stores, by name. */
+  readonly stores: readonly IStore[];
+}
+/** Codec of StoresResponse. */
+export const StoresResponse: Codec<IStoresResponse> = codec(
+  "StoresResponse",
+  writeStoresResponse,
+  readStoresResponse,
+);
+
+export function writeStoresResponse(m: Encodable<IStoresResponse>, w: Writer): void {
+  if (m.stores !== undefined)
+    for (const item of m.stores) {
+      const start = w.begin(10);
+      writeStore(item, w);
+      w.end(start);
+    }
+}
+
+export function readStoresResponse(r: Reader): IStoresResponse {
+  const storesValue: IStore[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        storesValue.push(readNested(r, readStore));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { stores: storesValue };
+}
+
+/** Creates a store. */
+export interface ICreateStoreRequest {
+  /** The store. It needs a name and a protocol. */
+  readonly store: IStore | undefined;
+}
+/** Codec of CreateStoreRequest. */
+export const CreateStoreRequest: Codec<ICreateStoreRequest> = codec(
+  "CreateStoreRequest",
+  writeCreateStoreRequest,
+  readCreateStoreRequest,
+);
+
+export function writeCreateStoreRequest(m: Encodable<ICreateStoreRequest>, w: Writer): void {
+  if (m.store !== undefined) {
+    const start = w.begin(10);
+    writeStore(m.store, w);
+    w.end(start);
+  }
+}
+
+export function readCreateStoreRequest(r: Reader): ICreateStoreRequest {
+  let storeValue: IStore | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        storeValue = readNested(r, readStore);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { store: storeValue };
+}
+
+/** Removes a store. */
+export interface IRemoveStoreRequest {
+  /** Name of the store. */
+  readonly name: string;
+  /** Whether its data, zone and quota are deleted too. */
+  readonly deleteData: boolean;
+}
+/** Codec of RemoveStoreRequest. */
+export const RemoveStoreRequest: Codec<IRemoveStoreRequest> = codec(
+  "RemoveStoreRequest",
+  writeRemoveStoreRequest,
+  readRemoveStoreRequest,
+);
+
+export function writeRemoveStoreRequest(m: Encodable<IRemoveStoreRequest>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.deleteData !== undefined && m.deleteData !== false) {
+    w.bool(16, m.deleteData);
+  }
+}
+
+export function readRemoveStoreRequest(r: Reader): IRemoveStoreRequest {
+  let nameValue = "";
+  let deleteDataValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 16:
+        deleteDataValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { name: nameValue, deleteData: deleteDataValue };
+}
+
+/** Asks for the figures of a store. */
+export interface IStoreFactsRequest {
+  /** Root of the store. */
+  readonly root: string;
+  /** Whether to list the ephemeral nodes. */
+  readonly withPaths: boolean;
+}
+/** Codec of StoreFactsRequest. */
+export const StoreFactsRequest: Codec<IStoreFactsRequest> = codec(
+  "StoreFactsRequest",
+  writeStoreFactsRequest,
+  readStoreFactsRequest,
+);
+
+export function writeStoreFactsRequest(m: Encodable<IStoreFactsRequest>, w: Writer): void {
+  if (m.root !== undefined && m.root !== "") {
+    w.string(10, m.root);
+  }
+  if (m.withPaths !== undefined && m.withPaths !== false) {
+    w.bool(16, m.withPaths);
+  }
+}
+
+export function readStoreFactsRequest(r: Reader): IStoreFactsRequest {
+  let rootValue = "";
+  let withPathsValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        rootValue = readString(r);
+        break;
+      case 16:
+        withPathsValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { root: rootValue, withPaths: withPathsValue };
+}
+
+/** The figures of a store. */
+export interface IStoreFacts {
+  /** Number of its nodes. */
+  readonly nodes: number;
+  /** Size of their paths and data. */
+  readonly bytes: number;
+  /** The revision or zxid that its doors report now. */
+  readonly revision: number;
+  /** Number of its sessions or leases. */
+  readonly sessions: number;
+  /** Number of its ephemeral nodes. */
+  readonly ephemerals: number;
+  /** The sessions that own ephemeral nodes, if they were asked for. */
+  readonly owners: readonly IEphemeralOwner[];
+}
+/** Codec of StoreFacts. */
+export const StoreFacts: Codec<IStoreFacts> = codec("StoreFacts", writeStoreFacts, readStoreFacts);
+
+export function writeStoreFacts(m: Encodable<IStoreFacts>, w: Writer): void {
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    w.uint64(8, m.nodes);
+  }
+  if (m.bytes !== undefined && m.bytes !== 0) {
+    w.uint64(16, m.bytes);
+  }
+  if (m.revision !== undefined && m.revision !== 0) {
+    w.uint64(24, m.revision);
+  }
+  if (m.sessions !== undefined && m.sessions !== 0) {
+    w.uint64(32, m.sessions);
+  }
+  if (m.ephemerals !== undefined && m.ephemerals !== 0) {
+    w.uint64(40, m.ephemerals);
+  }
+  if (m.owners !== undefined)
+    for (const item of m.owners) {
+      const start = w.begin(50);
+      writeEphemeralOwner(item, w);
+      w.end(start);
+    }
+}
+
+export function readStoreFacts(r: Reader): IStoreFacts {
+  let nodesValue = 0;
+  let bytesValue = 0;
+  let revisionValue = 0;
+  let sessionsValue = 0;
+  let ephemeralsValue = 0;
+  const ownersValue: IEphemeralOwner[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        nodesValue = readUint64(r);
+        break;
+      case 16:
+        bytesValue = readUint64(r);
+        break;
+      case 24:
+        revisionValue = readUint64(r);
+        break;
+      case 32:
+        sessionsValue = readUint64(r);
+        break;
+      case 40:
+        ephemeralsValue = readUint64(r);
+        break;
+      case 50:
+        ownersValue.push(readNested(r, readEphemeralOwner));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    nodes: nodesValue,
+    bytes: bytesValue,
+    revision: revisionValue,
+    sessions: sessionsValue,
+    ephemerals: ephemeralsValue,
+    owners: ownersValue,
+  };
+}
+
+/** A session and its ephemeral nodes in a store. */
+export interface IEphemeralOwner {
+  /** ID of the session. */
+  readonly session: number;
+  /** Paths of the nodes. */
+  readonly paths: readonly string[];
+}
+/** Codec of EphemeralOwner. */
+export const EphemeralOwner: Codec<IEphemeralOwner> = codec(
+  "EphemeralOwner",
+  writeEphemeralOwner,
+  readEphemeralOwner,
+);
+
+export function writeEphemeralOwner(m: Encodable<IEphemeralOwner>, w: Writer): void {
+  if (m.session !== undefined && m.session !== 0) {
+    w.uint64(8, m.session);
+  }
+  if (m.paths !== undefined)
+    for (const item of m.paths) {
+      w.string(18, item);
+    }
+}
+
+export function readEphemeralOwner(r: Reader): IEphemeralOwner {
+  let sessionValue = 0;
+  const pathsValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        sessionValue = readUint64(r);
+        break;
+      case 18:
+        pathsValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { session: sessionValue, paths: pathsValue };
+}
+
 /**
  * Inspects and operates a platform. Every node serves this API, and clients use it to discover
  * nodes.
@@ -5180,6 +5739,14 @@ export const AdminService: {
   readonly finalizeUpgrade: Method<IFinalizeUpgradeRequest, IFinalizeUpgradeResponse>;
   /** Lists this node's ZooKeeper and etcd listeners, and their clients. */
   readonly doors: Method<IDoorsRequest, IDoorsResponse>;
+  /** Lists the stores. `MoveZone` with its root moves a store. */
+  readonly stores: Method<IStoresRequest, IStoresResponse>;
+  /** Measures a store, at a member of the cluster that serves it. */
+  readonly measureStore: Method<IStoreFactsRequest, IStoreFacts>;
+  /** Creates a store with its zone and its quota, and waits for its doors. */
+  readonly createStore: Method<ICreateStoreRequest, IStore>;
+  /** Removes a store, which closes its doors. */
+  readonly removeStore: Method<IRemoveStoreRequest, IStore>;
   /**
    * Lists the events that this node recorded: elections, partitions, node failures, operator
    * actions and alarms. Events survive restarts.
@@ -5358,6 +5925,34 @@ export const AdminService: {
     path: "/meridian.v1.Admin/Doors",
     request: DoorsRequest,
     response: DoorsResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  stores: {
+    path: "/meridian.v1.Admin/Stores",
+    request: StoresRequest,
+    response: StoresResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  measureStore: {
+    path: "/meridian.v1.Admin/MeasureStore",
+    request: StoreFactsRequest,
+    response: StoreFacts,
+    requestStream: false,
+    responseStream: false,
+  },
+  createStore: {
+    path: "/meridian.v1.Admin/CreateStore",
+    request: CreateStoreRequest,
+    response: Store,
+    requestStream: false,
+    responseStream: false,
+  },
+  removeStore: {
+    path: "/meridian.v1.Admin/RemoveStore",
+    request: RemoveStoreRequest,
+    response: Store,
     requestStream: false,
     responseStream: false,
   },

@@ -553,6 +553,8 @@ export interface IInventory {
   readonly reached: readonly IPosition[];
   /** Entries of the conflict journal that this stream has not sent yet, oldest first. */
   readonly losses: readonly ILoss[];
+  /** The jumps of the doors' revisions, for each of those clusters that has any. */
+  readonly numberings: readonly INumbering[];
 }
 /** Codec of Inventory. */
 export const Inventory: Codec<IInventory> = codec("Inventory", writeInventory, readInventory);
@@ -576,12 +578,19 @@ export function writeInventory(m: Encodable<IInventory>, w: Writer): void {
       writeLoss(item, w);
       w.end(start);
     }
+  if (m.numberings !== undefined)
+    for (const item of m.numberings) {
+      const start = w.begin(34);
+      writeNumbering(item, w);
+      w.end(start);
+    }
 }
 
 export function readInventory(r: Reader): IInventory {
   const withheldValue: IWithheld[] = [];
   const reachedValue: IPosition[] = [];
   const lossesValue: ILoss[] = [];
+  const numberingsValue: INumbering[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -594,11 +603,19 @@ export function readInventory(r: Reader): IInventory {
       case 26:
         lossesValue.push(readNested(r, readLoss));
         break;
+      case 34:
+        numberingsValue.push(readNested(r, readNumbering));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { withheld: withheldValue, reached: reachedValue, losses: lossesValue };
+  return {
+    withheld: withheldValue,
+    reached: reachedValue,
+    losses: lossesValue,
+    numberings: numberingsValue,
+  };
 }
 
 /** A zone that a stream omits. */

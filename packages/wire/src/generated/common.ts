@@ -113,7 +113,7 @@ export const ErrorCode = {
   OVERLOADED: 23,
   /**
    * The deadline passed, and the operation had no effect. Try again, with a longer deadline if
-   * needed.
+   * needed. A gRPC deadline that passes without this code leaves the effect open.
    */
   DEADLINE: 24,
   /** The write may or may not have been applied. Read the node before deciding whether to repeat it. */
@@ -286,6 +286,8 @@ export interface IStat {
    * token is derived from `czxid`.
    */
   readonly fencingToken: number;
+  /** Set only in a store that has moved, for a node that a former home wrote. */
+  readonly former: IFormerZxids | undefined;
 }
 /** Codec of Stat. */
 export const Stat: Codec<IStat> = codec("Stat", writeStat, readStat);
@@ -336,6 +338,11 @@ export function writeStat(m: Encodable<IStat>, w: Writer): void {
   if (m.fencingToken !== undefined && m.fencingToken !== 0) {
     w.uint64(112, m.fencingToken);
   }
+  if (m.former !== undefined) {
+    const start = w.begin(122);
+    writeFormerZxids(m.former, w);
+    w.end(start);
+  }
 }
 
 export function readStat(r: Reader): IStat {
@@ -353,6 +360,7 @@ export function readStat(r: Reader): IStat {
   let originValue = "";
   const vectorValue: IVectorEntry[] = [];
   let fencingTokenValue = 0;
+  let formerValue: IFormerZxids | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -398,6 +406,9 @@ export function readStat(r: Reader): IStat {
       case 112:
         fencingTokenValue = readUint64(r);
         break;
+      case 122:
+        formerValue = readNested(r, readFormerZxids);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -417,7 +428,62 @@ export function readStat(r: Reader): IStat {
     origin: originValue,
     vector: vectorValue,
     fencingToken: fencingTokenValue,
+    former: formerValue,
   };
+}
+
+/**
+ * The numbers that a store's doors report for zxids of its former homes. Each is 0 once the present
+ * home has replaced that zxid.
+ */
+export interface IFormerZxids {
+  /** Stands for `Stat.czxid`. */
+  readonly czxid: number;
+  /** Stands for `Stat.mzxid`. */
+  readonly mzxid: number;
+  /** Stands for `Stat.pzxid`. */
+  readonly pzxid: number;
+}
+/** Codec of FormerZxids. */
+export const FormerZxids: Codec<IFormerZxids> = codec(
+  "FormerZxids",
+  writeFormerZxids,
+  readFormerZxids,
+);
+
+export function writeFormerZxids(m: Encodable<IFormerZxids>, w: Writer): void {
+  if (m.czxid !== undefined && m.czxid !== 0) {
+    w.uint64(8, m.czxid);
+  }
+  if (m.mzxid !== undefined && m.mzxid !== 0) {
+    w.uint64(16, m.mzxid);
+  }
+  if (m.pzxid !== undefined && m.pzxid !== 0) {
+    w.uint64(24, m.pzxid);
+  }
+}
+
+export function readFormerZxids(r: Reader): IFormerZxids {
+  let czxidValue = 0;
+  let mzxidValue = 0;
+  let pzxidValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        czxidValue = readUint64(r);
+        break;
+      case 16:
+        mzxidValue = readUint64(r);
+        break;
+      case 24:
+        pzxidValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { czxid: czxidValue, mzxid: mzxidValue, pzxid: pzxidValue };
 }
 
 /**

@@ -275,6 +275,13 @@ export interface IHello {
   readonly takesOver: boolean;
   /** Whether the client can follow MOVED to a group. If false, it gets UNSUPPORTED instead. */
   readonly knowsGroups: boolean;
+  /** Root of the door that sends the hello. A session can be resumed only at doors of its root. */
+  readonly store: string;
+  /**
+   * The cluster that the client means, or empty. A member of another one refuses the hello: it may
+   * have taken over an address that DNS still gives for the right node.
+   */
+  readonly cluster: string;
 }
 /** Codec of Hello. */
 export const Hello: Codec<IHello> = codec("Hello", writeHello, readHello);
@@ -312,6 +319,12 @@ export function writeHello(m: Encodable<IHello>, w: Writer): void {
   if (m.knowsGroups !== undefined && m.knowsGroups !== false) {
     w.bool(80, m.knowsGroups);
   }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(90, m.store);
+  }
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(98, m.cluster);
+  }
 }
 
 export function readHello(r: Reader): IHello {
@@ -325,6 +338,8 @@ export function readHello(r: Reader): IHello {
   let awaitsAttachmentValue = false;
   let takesOverValue = false;
   let knowsGroupsValue = false;
+  let storeValue = "";
+  let clusterValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -358,6 +373,12 @@ export function readHello(r: Reader): IHello {
       case 80:
         knowsGroupsValue = r.uint32() !== 0;
         break;
+      case 90:
+        storeValue = readString(r);
+        break;
+      case 98:
+        clusterValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -373,6 +394,8 @@ export function readHello(r: Reader): IHello {
     awaitsAttachment: awaitsAttachmentValue,
     takesOver: takesOverValue,
     knowsGroups: knowsGroupsValue,
+    store: storeValue,
+    cluster: clusterValue,
   };
 }
 
@@ -1209,6 +1232,8 @@ export interface IKeepSessions {
   readonly open: boolean;
   /** Sessions to end because their clients have closed them. */
   readonly closed: readonly IKeptSession[];
+  /** Root of a deleted store, all of whose sessions end. Only nodes may set it. */
+  readonly deletedStore: string;
 }
 /** Codec of KeepSessions. */
 export const KeepSessions: Codec<IKeepSessions> = codec(
@@ -1233,12 +1258,16 @@ export function writeKeepSessions(m: Encodable<IKeepSessions>, w: Writer): void 
       writeKeptSession(item, w);
       w.end(start);
     }
+  if (m.deletedStore !== undefined && m.deletedStore !== "") {
+    w.string(34, m.deletedStore);
+  }
 }
 
 export function readKeepSessions(r: Reader): IKeepSessions {
   const sessionsValue: IKeptSession[] = [];
   let openValue = false;
   const closedValue: IKeptSession[] = [];
+  let deletedStoreValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1251,11 +1280,19 @@ export function readKeepSessions(r: Reader): IKeepSessions {
       case 26:
         closedValue.push(readNested(r, readKeptSession));
         break;
+      case 34:
+        deletedStoreValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { sessions: sessionsValue, open: openValue, closed: closedValue };
+  return {
+    sessions: sessionsValue,
+    open: openValue,
+    closed: closedValue,
+    deletedStore: deletedStoreValue,
+  };
 }
 
 /** A session, as recorded by its own cluster. */
@@ -1266,6 +1303,10 @@ export interface IKeptSession {
   readonly secret: Uint8Array;
   /** Session timeout granted to the client. */
   readonly timeoutMs: number;
+  /** Root of the store with which the session moves, or empty if it gets a copy. */
+  readonly store: string;
+  /** The checkpoint of a lease that moves with its store. */
+  readonly silentMs: number;
 }
 /** Codec of KeptSession. */
 export const KeptSession: Codec<IKeptSession> = codec(
@@ -1284,12 +1325,20 @@ export function writeKeptSession(m: Encodable<IKeptSession>, w: Writer): void {
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
     w.uint32(24, m.timeoutMs);
   }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(34, m.store);
+  }
+  if (m.silentMs !== undefined && m.silentMs !== 0) {
+    w.uint32(40, m.silentMs);
+  }
 }
 
 export function readKeptSession(r: Reader): IKeptSession {
   let sessionIdValue = 0;
   let secretValue: Uint8Array = EMPTY;
   let timeoutMsValue = 0;
+  let storeValue = "";
+  let silentMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1302,11 +1351,23 @@ export function readKeptSession(r: Reader): IKeptSession {
       case 24:
         timeoutMsValue = r.uint32();
         break;
+      case 34:
+        storeValue = readString(r);
+        break;
+      case 40:
+        silentMsValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { sessionId: sessionIdValue, secret: secretValue, timeoutMs: timeoutMsValue };
+  return {
+    sessionId: sessionIdValue,
+    secret: secretValue,
+    timeoutMs: timeoutMsValue,
+    store: storeValue,
+    silentMs: silentMsValue,
+  };
 }
 
 /** Checks whether the data is compatible with a proposed zone table. */
@@ -3554,6 +3615,12 @@ export interface IZoneDigest {
   readonly splitsSession: boolean;
   /** Number of nodes received of a snapshot of the zone's home that has not ended. */
   readonly arrivingNodes: number;
+  /** Summary of the sessions of the store at the path while it moves, and of its numbering. */
+  readonly storeDigest: string;
+  /** A revision of the zone's home that is at or after its last change of a sealed zone. */
+  readonly storeRevision: number;
+  /** Number of the cluster's sessions. Each of these answers visits them all. */
+  readonly sessions: number;
 }
 /** Codec of ZoneDigest. */
 export const ZoneDigest: Codec<IZoneDigest> = codec("ZoneDigest", writeZoneDigest, readZoneDigest);
@@ -3596,6 +3663,15 @@ export function writeZoneDigest(m: Encodable<IZoneDigest>, w: Writer): void {
   if (m.arrivingNodes !== undefined && m.arrivingNodes !== 0) {
     w.uint64(96, m.arrivingNodes);
   }
+  if (m.storeDigest !== undefined && m.storeDigest !== "") {
+    w.string(106, m.storeDigest);
+  }
+  if (m.storeRevision !== undefined && m.storeRevision !== 0) {
+    w.uint64(112, m.storeRevision);
+  }
+  if (m.sessions !== undefined && m.sessions !== 0) {
+    w.uint64(120, m.sessions);
+  }
 }
 
 export function readZoneDigest(r: Reader): IZoneDigest {
@@ -3611,6 +3687,9 @@ export function readZoneDigest(r: Reader): IZoneDigest {
   let isInUseValue = false;
   let splitsSessionValue = false;
   let arrivingNodesValue = 0;
+  let storeDigestValue = "";
+  let storeRevisionValue = 0;
+  let sessionsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3650,6 +3729,15 @@ export function readZoneDigest(r: Reader): IZoneDigest {
       case 96:
         arrivingNodesValue = readUint64(r);
         break;
+      case 106:
+        storeDigestValue = readString(r);
+        break;
+      case 112:
+        storeRevisionValue = readUint64(r);
+        break;
+      case 120:
+        sessionsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3667,6 +3755,9 @@ export function readZoneDigest(r: Reader): IZoneDigest {
     isInUse: isInUseValue,
     splitsSession: splitsSessionValue,
     arrivingNodes: arrivingNodesValue,
+    storeDigest: storeDigestValue,
+    storeRevision: storeRevisionValue,
+    sessions: sessionsValue,
   };
 }
 

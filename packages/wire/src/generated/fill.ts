@@ -81,6 +81,7 @@ import type {
   IRegionMember,
   IGroupVoter,
   IVectorEntry,
+  IFormerZxids,
   IAccessEntry,
   IUsedRoot,
   ICheck,
@@ -189,6 +190,8 @@ function fillHello(m: Encodable<IHello>): IHello {
     awaitsAttachment: m.awaitsAttachment ?? false,
     takesOver: m.takesOver ?? false,
     knowsGroups: m.knowsGroups ?? false,
+    store: m.store ?? "",
+    cluster: m.cluster ?? "",
   };
 }
 
@@ -371,6 +374,9 @@ function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
     isInUse: m.isInUse ?? false,
     splitsSession: m.splitsSession ?? false,
     arrivingNodes: m.arrivingNodes === undefined ? 0 : integerWithin(m.arrivingNodes, 0, Infinity),
+    storeDigest: m.storeDigest ?? "",
+    storeRevision: m.storeRevision === undefined ? 0 : integerWithin(m.storeRevision, 0, Infinity),
+    sessions: m.sessions === undefined ? 0 : integerWithin(m.sessions, 0, Infinity),
   };
 }
 
@@ -566,6 +572,7 @@ function fillKeepSessions(m: Encodable<IKeepSessions>): IKeepSessions {
     sessions: m.sessions?.map(fillKeptSession) ?? [],
     open: m.open ?? false,
     closed: m.closed?.map(fillKeptSession) ?? [],
+    deletedStore: m.deletedStore ?? "",
   };
 }
 
@@ -650,6 +657,7 @@ function fillStat(m: Encodable<IStat>): IStat {
     origin: m.origin ?? "",
     vector: m.vector?.map(fillVectorEntry) ?? [],
     fencingToken: m.fencingToken === undefined ? 0 : integerWithin(m.fencingToken, 0, Infinity),
+    former: m.former && fillFormerZxids(m.former),
   };
 }
 
@@ -775,6 +783,8 @@ function fillKeptSession(m: Encodable<IKeptSession>): IKeptSession {
     sessionId: m.sessionId === undefined ? 0 : integerWithin(m.sessionId, 0, Infinity),
     secret: m.secret?.length ? m.secret : EMPTY,
     timeoutMs: m.timeoutMs === undefined ? 0 : integerWithin(m.timeoutMs, 0, 0xffff_ffff),
+    store: m.store ?? "",
+    silentMs: m.silentMs === undefined ? 0 : integerWithin(m.silentMs, 0, 0xffff_ffff),
   };
 }
 
@@ -806,6 +816,14 @@ function fillVectorEntry(m: Encodable<IVectorEntry>): IVectorEntry {
   return {
     region: m.region ?? "",
     counter: m.counter === undefined ? 0 : integerWithin(m.counter, 0, Infinity),
+  };
+}
+
+function fillFormerZxids(m: Encodable<IFormerZxids>): IFormerZxids {
+  return {
+    czxid: m.czxid === undefined ? 0 : integerWithin(m.czxid, 0, Infinity),
+    mzxid: m.mzxid === undefined ? 0 : integerWithin(m.mzxid, 0, Infinity),
+    pzxid: m.pzxid === undefined ? 0 : integerWithin(m.pzxid, 0, Infinity),
   };
 }
 

@@ -2130,6 +2130,12 @@ export interface IOpenSession {
   readonly secret: Uint8Array;
   /** The granted session timeout. */
   readonly timeoutMs: number;
+  /** Root of the store whose client has the session, or empty. */
+  readonly store: string;
+  /** Whether the session comes with its store from another home. */
+  readonly isArriving: boolean;
+  /** The checkpoint of an arriving lease. See `LeaseCheckpoint.silent_ms`. */
+  readonly silentMs: number;
 }
 /** Codec of OpenSession. */
 export const OpenSession: Codec<IOpenSession> = codec(
@@ -2148,12 +2154,24 @@ export function writeOpenSession(m: Encodable<IOpenSession>, w: Writer): void {
   if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
     w.uint32(24, m.timeoutMs);
   }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(34, m.store);
+  }
+  if (m.isArriving !== undefined && m.isArriving !== false) {
+    w.bool(40, m.isArriving);
+  }
+  if (m.silentMs !== undefined && m.silentMs !== 0) {
+    w.uint32(48, m.silentMs);
+  }
 }
 
 export function readOpenSession(r: Reader): IOpenSession {
   let sessionValue = 0;
   let secretValue: Uint8Array = EMPTY;
   let timeoutMsValue = 0;
+  let storeValue = "";
+  let isArrivingValue = false;
+  let silentMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2166,11 +2184,27 @@ export function readOpenSession(r: Reader): IOpenSession {
       case 24:
         timeoutMsValue = r.uint32();
         break;
+      case 34:
+        storeValue = readString(r);
+        break;
+      case 40:
+        isArrivingValue = r.uint32() !== 0;
+        break;
+      case 48:
+        silentMsValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { session: sessionValue, secret: secretValue, timeoutMs: timeoutMsValue };
+  return {
+    session: sessionValue,
+    secret: secretValue,
+    timeoutMs: timeoutMsValue,
+    store: storeValue,
+    isArriving: isArrivingValue,
+    silentMs: silentMsValue,
+  };
 }
 
 /** Attaches a session to another stream. Has no effect if the session does not exist. */
@@ -4347,6 +4381,8 @@ export interface ISnapshotSession {
   readonly silentMs: number;
   /** Whether the session is due to expire because a takeover has ended one of its nodes. */
   readonly isOusted: boolean;
+  /** See `OpenSession.store`. */
+  readonly store: string;
 }
 /** Codec of SnapshotSession. */
 export const SnapshotSession: Codec<ISnapshotSession> = codec(
@@ -4390,6 +4426,9 @@ export function writeSnapshotSession(m: Encodable<ISnapshotSession>, w: Writer):
   if (m.isOusted !== undefined && m.isOusted !== false) {
     w.bool(176, m.isOusted);
   }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(186, m.store);
+  }
 }
 
 export function readSnapshotSession(r: Reader): ISnapshotSession {
@@ -4403,6 +4442,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
   const branchesValue: string[] = [];
   let silentMsValue = 0;
   let isOustedValue = false;
+  let storeValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4436,6 +4476,9 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
       case 176:
         isOustedValue = r.uint32() !== 0;
         break;
+      case 186:
+        storeValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4451,6 +4494,7 @@ export function readSnapshotSession(r: Reader): ISnapshotSession {
     branches: branchesValue,
     silentMs: silentMsValue,
     isOusted: isOustedValue,
+    store: storeValue,
   };
 }
 

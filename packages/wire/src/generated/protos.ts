@@ -58,6 +58,10 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   responseType: "FinalizeUpgradeResponse",
                 },
                 Doors: { requestType: "DoorsRequest", responseType: "DoorsResponse" },
+                Stores: { requestType: "StoresRequest", responseType: "StoresResponse" },
+                MeasureStore: { requestType: "StoreFactsRequest", responseType: "StoreFacts" },
+                CreateStore: { requestType: "CreateStoreRequest", responseType: "Store" },
+                RemoveStore: { requestType: "RemoveStoreRequest", responseType: "Store" },
                 Events: { requestType: "EventsRequest", responseType: "EventsResponse" },
                 NoteEvent: { requestType: "NoteEventRequest", responseType: "NoteEventResponse" },
                 Usage: { requestType: "UsageRequest", responseType: "UsageResponse" },
@@ -444,13 +448,22 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             },
             EndSessionResponse: { fields: { ended: { type: "bool", id: 1 } } },
             DoorsRequest: { fields: {} },
-            DoorsResponse: { fields: { doors: { rule: "repeated", type: "DoorStatus", id: 1 } } },
+            DoorsResponse: {
+              fields: {
+                doors: { rule: "repeated", type: "DoorStatus", id: 1 },
+                closed: { rule: "repeated", type: "ClosedDoor", id: 2 },
+                firstPort: { type: "uint32", id: 3, protoName: "first_port" },
+                lastPort: { type: "uint32", id: 4, protoName: "last_port" },
+              },
+            },
             DoorStatus: {
               fields: {
                 system: { type: "string", id: 1 },
                 address: { type: "string", id: 2 },
                 root: { type: "string", id: 3 },
                 clients: { rule: "repeated", type: "DoorClient", id: 4 },
+                store: { type: "string", id: 5 },
+                hasTls: { type: "bool", id: 6, protoName: "has_tls" },
               },
             },
             DoorClient: {
@@ -604,6 +617,56 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 force: { type: "bool", id: 3 },
               },
             },
+            ClosedDoor: {
+              fields: { store: { type: "string", id: 1 }, reason: { type: "string", id: 2 } },
+            },
+            Store: {
+              fields: {
+                name: { type: "string", id: 1 },
+                protocol: { type: "string", id: 2 },
+                root: { type: "string", id: 3 },
+                port: { type: "uint32", id: 4 },
+                home: { type: "string", id: 5 },
+                quotaBytes: { type: "uint64", id: 6, protoName: "quota_bytes" },
+                allow: { rule: "repeated", type: "string", id: 7 },
+                ownTls: { type: "bool", id: 8, protoName: "own_tls" },
+                endpoints: { rule: "repeated", type: "string", id: 9 },
+                faults: { rule: "repeated", type: "string", id: 10 },
+                facts: { type: "StoreFacts", id: 11 },
+                hasTls: { type: "bool", id: 12, protoName: "has_tls" },
+              },
+            },
+            StoresRequest: { fields: { name: { type: "string", id: 1 } } },
+            StoresResponse: { fields: { stores: { rule: "repeated", type: "Store", id: 1 } } },
+            CreateStoreRequest: { fields: { store: { type: "Store", id: 1 } } },
+            RemoveStoreRequest: {
+              fields: {
+                name: { type: "string", id: 1 },
+                deleteData: { type: "bool", id: 2, protoName: "delete_data" },
+              },
+            },
+            StoreFactsRequest: {
+              fields: {
+                root: { type: "string", id: 1 },
+                withPaths: { type: "bool", id: 2, protoName: "with_paths" },
+              },
+            },
+            StoreFacts: {
+              fields: {
+                nodes: { type: "uint64", id: 1 },
+                bytes: { type: "uint64", id: 2 },
+                revision: { type: "uint64", id: 3 },
+                sessions: { type: "uint64", id: 4 },
+                ephemerals: { type: "uint64", id: 5 },
+                owners: { rule: "repeated", type: "EphemeralOwner", id: 6 },
+              },
+            },
+            EphemeralOwner: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                paths: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
             Position: {
               fields: {
                 cluster: { type: "string", id: 1 },
@@ -681,6 +744,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 origin: { type: "string", id: 12 },
                 vector: { rule: "repeated", type: "VectorEntry", id: 13 },
                 fencingToken: { type: "uint64", id: 14, protoName: "fencing_token" },
+                former: { type: "FormerZxids", id: 15 },
+              },
+            },
+            FormerZxids: {
+              fields: {
+                czxid: { type: "uint64", id: 1 },
+                mzxid: { type: "uint64", id: 2 },
+                pzxid: { type: "uint64", id: 3 },
               },
             },
             Jump: {
@@ -855,6 +926,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 withheld: { rule: "repeated", type: "Withheld", id: 1 },
                 reached: { rule: "repeated", type: "Position", id: 2 },
                 losses: { rule: "repeated", type: "Loss", id: 3 },
+                numberings: { rule: "repeated", type: "Numbering", id: 4 },
               },
             },
             Withheld: {
@@ -1211,6 +1283,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 session: { type: "uint64", id: 1 },
                 secret: { type: "bytes", id: 2 },
                 timeoutMs: { type: "uint32", id: 3, protoName: "timeout_ms" },
+                store: { type: "string", id: 4 },
+                isArriving: { type: "bool", id: 5, protoName: "is_arriving" },
+                silentMs: { type: "uint32", id: 6, protoName: "silent_ms" },
               },
             },
             AttachSession: {
@@ -1501,6 +1576,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 branches: { rule: "repeated", type: "string", id: 20 },
                 silentMs: { type: "uint32", id: 21, protoName: "silent_ms" },
                 isOusted: { type: "bool", id: 22, protoName: "is_ousted" },
+                store: { type: "string", id: 23 },
               },
             },
             SnapshotAnswer: {
@@ -1579,6 +1655,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 awaitsAttachment: { type: "bool", id: 8, protoName: "awaits_attachment" },
                 takesOver: { type: "bool", id: 9, protoName: "takes_over" },
                 knowsGroups: { type: "bool", id: 10, protoName: "knows_groups" },
+                store: { type: "string", id: 11 },
+                cluster: { type: "string", id: 12 },
               },
             },
             Visitor: { fields: { identities: { rule: "repeated", type: "string", id: 1 } } },
@@ -1699,6 +1777,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sessions: { rule: "repeated", type: "KeptSession", id: 1 },
                 open: { type: "bool", id: 2 },
                 closed: { rule: "repeated", type: "KeptSession", id: 3 },
+                deletedStore: { type: "string", id: 4, protoName: "deleted_store" },
               },
             },
             KeptSession: {
@@ -1706,6 +1785,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sessionId: { type: "uint64", id: 1, protoName: "session_id" },
                 secret: { type: "bytes", id: 2 },
                 timeoutMs: { type: "uint32", id: 3, protoName: "timeout_ms" },
+                store: { type: "string", id: 4 },
+                silentMs: { type: "uint32", id: 5, protoName: "silent_ms" },
               },
             },
             FitZones: {
@@ -1988,6 +2069,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isInUse: { type: "bool", id: 10, protoName: "is_in_use" },
                 splitsSession: { type: "bool", id: 11, protoName: "splits_session" },
                 arrivingNodes: { type: "uint64", id: 12, protoName: "arriving_nodes" },
+                storeDigest: { type: "string", id: 13, protoName: "store_digest" },
+                storeRevision: { type: "uint64", id: 14, protoName: "store_revision" },
+                sessions: { type: "uint64", id: 15 },
               },
             },
             ZoneFit: {

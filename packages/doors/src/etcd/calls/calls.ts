@@ -25,6 +25,8 @@ export interface Permit {
 export class EtcdCalls {
   readonly #pipeline: Pipeline;
   readonly #node: ClusterView;
+  /** Set once the store has moved away. Every call is then turned back with it. */
+  turnedBack: Error | undefined;
   readonly #guard: Guard;
   readonly #protocol: Protocol<EtcdRequest, EtcdOutcome>;
   #authority: readonly unknown[] = [];
@@ -59,6 +61,7 @@ export class EtcdCalls {
     const call = this.#pipeline.begin(this.#protocol, principal, request, caller.traceparent);
     let result: T;
     try {
+      if (this.turnedBack !== undefined) throw this.turnedBack;
       if (call.refusal !== undefined) throw errorOfRefusal(call.refusal);
       const isLed = this.#node.leader !== undefined && this.#node.serving;
       // As in etcd, an open stream accepts new watches during an election.

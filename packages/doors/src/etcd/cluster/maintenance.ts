@@ -1,11 +1,9 @@
 import { createHash } from "node:crypto";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
-import { bigintOf, bitsOf, type Int64, numberOf } from "../protocol/integers.ts";
+import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
 import { EtcdError, refusal, StatusCode, unsupported } from "../protocol/status.ts";
-import type { StreamCall } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
-import { identifierOf } from "../store/identifier.ts";
 import type { Store } from "../store/store.ts";
 import type { Members } from "./members.ts";
 import { clusterVersion, serverVersion } from "./version.ts";
@@ -33,18 +31,19 @@ export class MaintenanceService {
   }
 
   status(): object {
-    const { node, tree } = this.#store;
+    const { node, tree, space } = this.#store;
     const { leader = "", lastIndex, term, learners, place } = node;
     const errors = leader === "" ? ["etcdserver: no leader"] : [];
-    if (node.growthRefusal !== undefined) errors.push(`alarm:NOSPACE ${node.growthRefusal}`);
+    if (space.alarm !== undefined) errors.push(`alarm:NOSPACE ${space.alarm}`);
     return {
       header: this.#store.header(),
       version: serverVersion,
       storageVersion: clusterVersion,
       downgradeInfo: {},
-      dbSize: tree.dataBytes,
-      dbSizeInUse: tree.dataBytes,
-      leader: leader === "" ? 0 : bitsOf(identifierOf(leader)),
+      dbSize: space.bytes,
+      dbSizeInUse: space.bytes,
+      dbSizeQuota: space.quotaBytes ?? 0,
+      leader: leader === "" ? 0 : this.#store.memberIdOf(leader),
       raftIndex: lastIndex,
       raftTerm: term,
       raftAppliedIndex: tree.appliedIndex,
@@ -62,7 +61,7 @@ export class MaintenanceService {
   /** Reports NOSPACE while writes that add data are rejected. The alarm ends by itself. */
   alarm({ action = list, memberID, alarm = 0 }: AlarmRequest): object {
     const header = this.#store.header();
-    const isFull = this.#store.node.growthRefusal !== undefined;
+    const isFull = this.#store.space.alarm !== undefined;
     if (action === list) {
       const isListed = isFull && (alarm === 0 || alarm === noSpace);
       return { header, alarms: isListed ? [{ memberID: header.member_id, alarm: noSpace }] : [] };
@@ -71,7 +70,7 @@ export class MaintenanceService {
       throw unsupported("raising an alarm", "a node raises its own");
     }
     if (isFull && alarm === noSpace && bigintOf(memberID) === bigintOf(header.member_id)) {
-      throw unsupported("disarming an alarm", "it ends when the node has space again");
+      throw unsupported("disarming an alarm", "it ends when the store has space again");
     }
     return { header };
   }
@@ -112,19 +111,14 @@ export class MaintenanceService {
     if (node.leader !== node.place.node) throw refusal("notLeader");
     const target = this.#members.nameOf(bigintOf(request.targetID));
     if (target === node.leader) return { header: this.#store.header() };
+    if (target !== undefined && this.#store.isRecorded) {
+      throw unsupported("moving the leader of a store", "all stores of its home share that leader");
+    }
     if (target === undefined || !node.transferLeadership(target)) {
       throw refusal("badTransferee");
     }
     await this.#store.conditions.until(() => node.leader === target, call.request.caller.signal);
     return { header: this.#store.header() };
-  }
-
-  /**
-   * Fails with UNIMPLEMENTED: etcd's tools expect an etcd database file, which Meridian does not
-   * have.
-   */
-  snapshot(call: StreamCall<object, object>): void {
-    call.end(unsupported("snapshot", "use `meridian backup create`"));
   }
 
   *#hashAt(revision: number): Steps<number> {

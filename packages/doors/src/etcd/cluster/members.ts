@@ -1,13 +1,12 @@
 import { storeMark, type Tree, type ValueOperation } from "@meridian/tree";
 import type { Store } from "../store/store.ts";
-import { identifierOf } from "../store/identifier.ts";
-import { bitsOf } from "../protocol/integers.ts";
+import { bigintOf, type LongBits } from "../protocol/integers.ts";
 
 const membersMax = 1_000;
 
 /** A cluster member in etcd's format. */
 export interface MemberEntry {
-  readonly ID: ReturnType<typeof bitsOf>;
+  readonly ID: LongBits;
   readonly name: string;
   readonly peerURLs: readonly string[];
   readonly clientURLs: readonly string[];
@@ -71,7 +70,7 @@ export class Members {
     return tree.values.list(this.#pathOf(""), "", membersMax).map(({ name, value }) => {
       const url = Buffer.from(value?.data ?? []).toString();
       return {
-        ID: bitsOf(identifierOf(name)),
+        ID: this.#store.memberIdOf(name),
         name,
         peerURLs: [url],
         clientURLs: [url],
@@ -84,7 +83,7 @@ export class Members {
   nameOf(id: bigint): string | undefined {
     const { tree } = this.#store;
     const listed = tree.values.list(this.#pathOf(""), "", membersMax);
-    return listed.find(({ name }) => identifierOf(name) === BigInt.asUintN(64, id))?.name;
+    return listed.find(({ name }) => bigintOf(this.#store.memberIdOf(name)) === id)?.name;
   }
 
   #pathOf(node: string): string {

@@ -1,15 +1,24 @@
 import { largeMessageBytes } from "@meridian/transport";
 import type { Encodable, IRelayedCaller } from "@meridian/wire";
+import { admissionOf } from "../../store-admission.ts";
 import { isRead } from "../calls/meaning.ts";
+import { serverVersion } from "../cluster/version.ts";
 import type { MirrorMember } from "../mirror/mirror-member.ts";
 import { isForMirror } from "../mirror/mirror-reads.ts";
 import { encode } from "../protocol/encode.ts";
 import type { RangeRequest } from "../protocol/messages.ts";
 import { loadMethods, type Method } from "../protocol/protocol.ts";
-import { EtcdError, refusal } from "../protocol/status.ts";
+import { EtcdError, meridianCodeOf, refusal } from "../protocol/status.ts";
 import { refusedPages } from "../relay/refusing.ts";
-import { type Caller, Encoded, type StreamHandler, type UnaryHandler } from "../server/call.ts";
-import type { Page, PageAnswer } from "../server/gateway.ts";
+import {
+  type Caller,
+  Encoded,
+  type Handlers,
+  type StreamHandler,
+  type UnaryHandler,
+} from "../server/call.ts";
+import type { PortBounds } from "../server/client-connection.ts";
+import type { Page, PageAnswer, Pages } from "../server/gateway.ts";
 import { type Connection, Protocols } from "../server/protocols.ts";
 import type { ClientUse, EtcdNode } from "../service.ts";
 import type { LineShare } from "./call-line.ts";
@@ -32,15 +41,19 @@ const ofMember = /\.(?:Maintenance\/Status|Cluster\/MemberList|Health\/Check)$/;
 /** Other methods that may be repeated. A contender finds its own key again. */
 const repeatable = /\/(?:LeaseTimeToLive|LeaseLeases|Lock|Campaign|Authenticate|AuthStatus)$/;
 const pageMs = 3_000;
+const statusPath = "/etcdserverpb.Maintenance/Status";
 
 /**
  * Ends etcd's protocol at the door's node, and has the group that owns the store serve each call.
  * A client keeps its connection and its streams when a member of that group is lost.
  */
 export class ForwardingService {
+  readonly handlers: Handlers;
+  readonly pages: Pages;
   readonly #lines: OwnerLines;
   readonly #mirror: MirrorMember | undefined;
-  readonly #protocols: Protocols;
+  readonly #bounds: PortBounds;
+  #protocols: Protocols | undefined;
   readonly #watches = new SharedWatches();
   readonly #uses = new Map<string, { requests: number; readonly streams: Set<ResumedWatches> }>();
   #openBytes = 0;
@@ -54,20 +67,28 @@ export class ForwardingService {
       if (method.isResponseStream) streams.set(method.path, this.#stream(method));
       else unary.set(method.path, (request, caller) => this.#call(method, request, caller));
     }
+    const status = loadMethods().get(statusPath);
+    if (status) unary.set(statusPath, (request, caller) => this.#status(status, request, caller));
     const pages = Object.entries(refusedPages(() => refusal("noLeader"))).map(([path, own]) => {
       return [path, path === "/version" ? own : this.#page(path, own)] as const;
     });
-    const bounds = { input: options.input, admission: options.pipeline.admission, isFar: true };
-    this.#protocols = new Protocols({ unary, streams }, Object.fromEntries(pages), bounds);
+    const admission = admissionOf(options.pipeline.admission, options.root);
+    this.#bounds = { input: options.input, admission, isFar: true };
+    [this.handlers, this.pages] = [{ unary, streams }, Object.fromEntries(pages)];
     void this.#lines.announce([]);
   }
 
   adopt(connection: Connection): void {
-    const { stream, client } = connection;
-    if (stream.destroyed) return;
+    if (connection.stream.destroyed) return;
+    this.track(connection);
+    this.#protocols ??= new Protocols(this.handlers, this.pages, this.#bounds);
+    this.#protocols.adopt(connection);
+  }
+
+  /** Begins to count the use of a connection. */
+  track({ stream, client }: Connection): void {
     this.#uses.set(client.address, { requests: 0, streams: new Set() });
     stream.once("close", () => this.#uses.delete(client.address));
-    this.#protocols.adopt(connection);
   }
 
   /** Requests that the doors of removed members be deleted from the member list. */
@@ -88,10 +109,15 @@ export class ForwardingService {
   close(): void {
     this.#lines.close();
     this.#mirror?.close();
-    this.#protocols.close();
+    this.#protocols?.close();
   }
 
-  async #call({ path, request: type }: Method, message: object, caller: Caller): Promise<Encoded> {
+  async #call(
+    { path, request: type }: Method,
+    message: object,
+    caller: Caller,
+    requiresLeader: boolean = caller.requiresLeader,
+  ): Promise<Encoded> {
     this.#count(caller);
     const bytes = encode(type, message);
     const cost = Math.max(bytes.byteLength, 1_024);
@@ -100,7 +126,7 @@ export class ForwardingService {
     const isLocal = ofMember.test(path) || (message as RangeRequest).serializable === true;
     const isRepeatable = isLocal || repeatable.test(path) || isRead({ name, message, caller });
     const lane = bytes.byteLength < largeMessageBytes ? "calls" : "values";
-    const { requiresLeader, signal } = caller;
+    const { signal } = caller;
     const mirror = isForMirror(path, message)
       ? (isAlone: boolean) => this.#mirror?.lineOf("calls", isAlone && !requiresLeader)
       : undefined;
@@ -110,6 +136,18 @@ export class ForwardingService {
       return new Encoded(await this.#ask(errand, callerOf(path, caller), bytes));
     } finally {
       this.#openBytes -= cost;
+    }
+  }
+
+  /** A member's status or, as at an etcd that is cut off, the door's own without a leader. */
+  async #status(method: Method, request: object, caller: Caller): Promise<object> {
+    try {
+      return await this.#call(method, request, caller, true);
+    } catch (error) {
+      if (this.#mirror === undefined || meridianCodeOf(error) !== "NOT_LEADER") throw error;
+      const { revision, term: raftTerm } = this.#watches;
+      const header = { ...this.#mirror.ids, revision, raft_term: raftTerm };
+      return { header, version: serverVersion, raftTerm, errors: [refusal("noLeader").message] };
     }
   }
 

@@ -6,7 +6,6 @@ import {
 } from "@meridian/transport";
 import type { Encodable, IRelayedCaller, IRelayedRequest, IRelayFrame } from "@meridian/wire";
 import { encodeInSteps } from "../protocol/encode.ts";
-import { bitsOf, type LongBits } from "../protocol/integers.ts";
 import type { Header } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
@@ -14,12 +13,14 @@ import { admitted, type Caller, type StreamCall, type StreamListener } from "../
 import { statusOf } from "../server/grpc.ts";
 import { inTurns } from "../server/turns.ts";
 import type { EtcdService } from "../service.ts";
-import { identifierOf } from "../store/identifier.ts";
 import { LineOutbox } from "./line-outbox.ts";
 
 /** What a member needs to serve a door's calls. */
 export interface HostParts {
-  readonly service: Pick<EtcdService, "handlers" | "pages" | "revision" | "term" | "reach">;
+  readonly service: Pick<
+    EtcdService,
+    "handlers" | "pages" | "revision" | "term" | "reach" | "memberIdOf"
+  >;
   readonly methods: ReadonlyMap<string, Method>;
   readonly admission: AdmissionControl;
   /** The door's node. Responses name it as their member, as the member list does. */
@@ -46,7 +47,6 @@ export class HostedLine {
   readonly #parts: HostParts;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
   readonly #outbox: LineOutbox;
-  readonly #memberId: LongBits;
   readonly #calls = new Map<number, Hosted>();
   /** The streams that were told to pause. */
   readonly #paused = new Set<Hosted>();
@@ -61,7 +61,6 @@ export class HostedLine {
   constructor(frames: FrameStream<Encodable<IRelayFrame>>, parts: HostParts) {
     this.#parts = parts;
     this.#frames = frames;
-    this.#memberId = bitsOf(identifierOf(parts.node));
     this.#outbox = new LineOutbox(frames, parts.service, () => this.#resume());
     frames.send({ takesCalls: true, revision: parts.service.revision, term: parts.service.term });
   }
@@ -184,7 +183,9 @@ export class HostedLine {
 
   #ofDoor(response: { readonly header?: Header }): object {
     const { header } = response;
-    return header ? { ...response, header: { ...header, member_id: this.#memberId } } : response;
+    if (!header) return response;
+    const { service, node } = this.#parts;
+    return { ...response, header: { ...header, member_id: service.memberIdOf(node) } };
   }
 
   #hasRoom({ untakenBytes }: Hosted): boolean {

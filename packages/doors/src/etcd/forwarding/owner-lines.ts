@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterMember, ClusterView } from "@meridian/serving";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
-import { EtcdError, errorOfRefusal, refusal, StatusCode } from "../protocol/status.ts";
+import { EtcdError, errorOfRefusal, moved, refusal, StatusCode } from "../protocol/status.ts";
 import type { EtcdNode, EtcdSettings } from "../service.ts";
 import { CallLine, type LineShare, type Wire } from "./call-line.ts";
 
@@ -92,6 +92,7 @@ export class OwnerLines {
       return await serve(line, limits.signal);
     };
     for (;;) {
+      this.#refuseAtHome();
       const mirror = errand.mirror?.(this.#isAlone);
       // oxlint-disable-next-line no-await-in-loop -- as below
       const served = mirror && (await serve(mirror, signal).then((value) => ({ value }), passOn));
@@ -103,6 +104,7 @@ export class OwnerLines {
         if (!(error instanceof MeridianError)) throw error;
         if (this.#closed.signal.aborted || signal.aborted) throw refusal("stopped");
         if (!isRepeatable && error.code === "UNKNOWN") throw refusal("leaderFailed");
+        this.#refuseAtHome();
         if (!this.#isAlone) void this.announce([], true);
         // oxlint-disable-next-line no-await-in-loop -- as above
         await pause(pauseMs);
@@ -139,6 +141,11 @@ export class OwnerLines {
     for (const line of this.#lines.values()) line.close();
   }
 
+  /** @throws {EtcdError} once the store has moved to the door's own cluster. */
+  #refuseAtHome(): void {
+    if (this.#options.group() === this.#options.node.place.cluster) throw moved();
+  }
+
   /** @throws {EtcdError} if a call that has waited since `sinceMs` must not wait any longer. */
   #refuseWhenLate({ requiresLeader, isStream }: Errand, sinceMs: number, reason: Error): void {
     const { clock, node, group, onFailure } = this.#options;
@@ -149,8 +156,9 @@ export class OwnerLines {
     const isLong = nowMs - this.#outage.sinceMs >= leaderlessMs;
     if (isLong && !this.#outage.isTold) onFailure?.(reason);
     this.#outage.isTold ||= isLong;
-    // The mirror's age tells for how long no leader has been heard of.
-    const isLeaderless = isLong || node.ageMs(group()) > leaderlessMs;
+    // A mirror's age tells for how long no leader has been heard of. Only regions always have one.
+    const isMirrored = node.place.tier !== "global";
+    const isLeaderless = isLong || (isMirrored && node.ageMs(group()) > leaderlessMs);
     if (requiresLeader ? !isLeaderless : nowMs - sinceMs < patienceMs) return;
     // On `no leader`, etcd's Go client abandons a watch.
     if (requiresLeader || isStream !== true) throw refusal("noLeader");

@@ -16,15 +16,28 @@ interface Chunk {
 }
 
 /** Serves one `Range` request, with the checks and limits of its caller. */
-type ReadPage = (request: RangeRequest, caller: Caller) => RangeResponse | Promise<RangeResponse>;
+export type ReadPage = (
+  request: RangeRequest,
+  caller: Caller,
+) => RangeResponse | Promise<RangeResponse>;
 
 /** etcd's `RangeStream`: the pages of one revision, read as fast as the client takes them. */
 export function streamRange(call: StreamCall<RangeRequest, Chunk>, read: ReadPage): void {
+  sendAll(call, async function* (request) {
+    for await (const chunk of chunksOf(request, call.caller, read)) yield { range_response: chunk };
+  });
+}
+
+/** Answers the one request of a stream with messages, made as fast as the client takes them. */
+export function sendAll<Request, Response>(
+  call: StreamCall<Request, Response>,
+  messagesOf: (request: Request) => AsyncIterable<Response>,
+): void {
   let [isAsked, isClosed] = [false, false];
   let resume = (): void => undefined;
-  const send = async (request: RangeRequest): Promise<void> => {
-    for await (const chunk of chunksOf(request, call.caller, read)) {
-      const hasRoom = call.send({ range_response: chunk });
+  const send = async (request: Request): Promise<void> => {
+    for await (const message of messagesOf(request)) {
+      const hasRoom = call.send(message);
       if (!hasRoom && !isClosed) await new Promise<void>((resolve) => (resume = resolve));
       if (isClosed) return;
     }
@@ -46,7 +59,8 @@ export function streamRange(call: StreamCall<RangeRequest, Chunk>, read: ReadPag
   });
 }
 
-async function* chunksOf(
+/** The pages of a range, all of one revision. */
+export async function* chunksOf(
   request: RangeRequest,
   caller: Caller,
   read: ReadPage,

@@ -1,4 +1,4 @@
-import { type Key, type KeyRange, revisionsOf, type Value } from "@meridian/tree";
+import { type Key, type KeyRange, type Value } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { KeyValue, RangeRequest } from "../protocol/messages.ts";
@@ -143,39 +143,41 @@ function* select(store: Store, request: RangeRequest, keys: PastKeys) {
   const entries = all.filter(({ value }) => tests.every((test) => test(value)));
   const last = isWhole ? undefined : entries[limit - 1];
   if (last !== undefined) keys.noteRest(`${last.key}\0`, count - limit);
-  if (!isByKey) entries.sort(comparison(target, order === 2));
+  if (!isByKey) entries.sort(comparison(store, target, order === 2));
   const more = limit > 0 && entries.length > limit;
   return { entries: more ? entries.slice(0, limit) : entries, more, count };
 }
 
-function testsOf({ revisions }: Store, request: RangeRequest): ((value: Value) => boolean)[] {
+function testsOf(store: Store, request: RangeRequest): ((value: Value) => boolean)[] {
   const [minMod, maxMod] = [request.min_mod_revision, request.max_mod_revision].map(numberOf);
   const [minMade, maxMade] = [request.min_create_revision, request.max_create_revision].map(
     numberOf,
   );
   const tests: ((value: Value) => boolean)[] = [];
-  if (maxMod) tests.push((value) => revisions.shown(modified(value)) <= maxMod);
-  if (minMod) tests.push((value) => revisions.shown(modified(value)) >= minMod);
-  if (maxMade) tests.push((value) => revisions.shown(created(value)) <= maxMade);
-  if (minMade) tests.push((value) => revisions.shown(created(value)) >= minMade);
+  if (maxMod) tests.push(({ stat }) => store.modifiedOf(stat) <= maxMod);
+  if (minMod) tests.push(({ stat }) => store.modifiedOf(stat) >= minMod);
+  if (maxMade) tests.push(({ stat }) => store.createdOf(stat) <= maxMade);
+  if (minMade) tests.push(({ stat }) => store.createdOf(stat) >= minMade);
   return tests;
 }
 
-function comparison(target: number, isDescending: boolean): (a: Entry, b: Entry) => number {
+function comparison(
+  store: Store,
+  target: number,
+  isDescending: boolean,
+): (a: Entry, b: Entry) => number {
   const sign = isDescending ? -1 : 1;
   const compare = comparisons[target] ?? byKey;
-  return (a, b) => sign * compare(a, b);
+  return (a, b) => sign * compare(a, b, store);
 }
 
-const created = ({ stat }: Value): number => revisionsOf(stat).created;
-const modified = ({ stat }: Value): number => revisionsOf(stat).modified;
 const byKey = (a: Entry, b: Entry): number => (a.key < b.key ? -1 : Number(a.key > b.key));
 
 /** Comparators, indexed by etcd's sort target. */
-const comparisons = [
+const comparisons: readonly ((a: Entry, b: Entry, store: Store) => number)[] = [
   byKey,
-  (a: Entry, b: Entry): number => a.value.stat.version - b.value.stat.version,
-  (a: Entry, b: Entry): number => created(a.value) - created(b.value),
-  (a: Entry, b: Entry): number => modified(a.value) - modified(b.value),
-  (a: Entry, b: Entry): number => Buffer.compare(a.value.data, b.value.data),
+  (a, b) => a.value.stat.version - b.value.stat.version,
+  (a, b, store) => store.createdOf(a.value.stat) - store.createdOf(b.value.stat),
+  (a, b, store) => store.modifiedOf(a.value.stat) - store.modifiedOf(b.value.stat),
+  (a, b) => Buffer.compare(a.value.data, b.value.data),
 ];

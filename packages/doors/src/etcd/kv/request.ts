@@ -2,8 +2,7 @@ import type { ValueOperation } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { bigintOf } from "../protocol/integers.ts";
 import type { PutRequest, TxnRequest } from "../protocol/messages.ts";
-import { refusal } from "../protocol/status.ts";
-import { sessionOf } from "../store/lease-id.ts";
+import { moved, refusal } from "../protocol/status.ts";
 import type { Store } from "../store/store.ts";
 
 type Put = Extract<ValueOperation, { kind: "put" }>;
@@ -21,11 +20,12 @@ export function leasesOf({ success, failure }: Pick<TxnRequest, "success" | "fai
  */
 export function putOf(store: Store, request: PutRequest): Put {
   const id = bigintOf(request.lease);
-  if (id !== 0n && store.lease(id) === undefined) throw refusal("leaseNotFound");
+  const owner = id === 0n ? 0 : store.lease(id)?.session.id;
+  if (owner === undefined) throw store.hasLeft ? moved() : refusal("leaseNotFound");
   return {
     kind: "put",
     path: store.pathOf(keyOf(request.key)),
     data: request.ignore_value === true ? undefined : request.value,
-    owner: request.ignore_lease === true ? undefined : id === 0n ? 0 : sessionOf(id),
+    owner: request.ignore_lease === true ? undefined : owner,
   };
 }

@@ -4,14 +4,11 @@ import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { refusal } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
-import { sessionOf } from "../store/lease-id.ts";
 import { readNow } from "../store/present-keys.ts";
 import { refuse, type Store } from "../store/store.ts";
 
 /** Name of the znode under which lease owners are stored. No key maps to it. */
 const ownersName = "%!leases";
-/** Name of the znode under which leases without an owner are bound to their store. */
-const grantsName = "%!granted";
 
 /**
  * Decides which callers may keep a lease alive or attach keys to it. The platform's access rules
@@ -28,19 +25,12 @@ export class LeaseAccess {
   }
 
   /**
-   * Records the owner of a new lease in an ephemeral znode attached to the lease. Beside
-   * another store, a lease always gets a znode, which hides it from that store before it has keys.
+   * Records the owner of a new lease in an ephemeral znode attached to the lease's session.
    * @throws {EtcdError}
    */
-  async claim(id: bigint, { request }: EtcdCall): Promise<void> {
-    const { tree, root, moved } = this.#store;
-    const isOwned = this.#guard.rules !== undefined;
-    if (!isOwned && !tree.values.hasStoreBeside(root)) return;
-    const owner = sessionOf(id);
-    const path = this.#pathOf(owner, isOwned ? ownersName : grantsName);
-    // A grant must not depend on the region to which the store's keys have moved.
-    if (!isOwned && moved.zones.clusterOf(path) !== undefined) return;
-    const data = Buffer.from(isOwned ? this.#guard.nameOf(request.caller) : "");
+  async claim(owner: number, { request }: EtcdCall): Promise<void> {
+    if (this.#guard.rules === undefined) return;
+    const [path, data] = [this.#pathOf(owner), Buffer.from(this.#guard.nameOf(request.caller))];
     refuse(await this.#store.write([{ kind: "put", path, data, owner }]));
   }
 
@@ -92,7 +82,7 @@ export class LeaseAccess {
     return value && Buffer.from(value.data).toString();
   }
 
-  #pathOf(session: number, name: string = ownersName): string {
-    return `${joinPath(this.#store.root, name)}/${session}`;
+  #pathOf(session: number): string {
+    return `${joinPath(this.#store.root, ownersName)}/${session}`;
   }
 }

@@ -10,8 +10,8 @@ import type {
   LeaseRequest,
   LeaseTimeToLiveRequest,
 } from "../protocol/messages.ts";
-import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
-import { leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
+import { EtcdError, isMoved, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
+import { chosenSessionOf, leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
 import { refuse, type Store } from "../store/store.ts";
 import type { LeaseAccess } from "./lease-access.ts";
 
@@ -54,20 +54,20 @@ export class LeaseService {
   async grant(request: LeaseGrantRequest, call: EtcdCall): Promise<LeaseGrantResponse> {
     const wanted = numberOf(request.TTL);
     if (wanted > ttlSecondsMax) throw refusal("leaseTooLong");
-    if (this.#store.node.growthRefusal !== undefined) throw refusal("noSpace");
+    const { root, node, pipeline } = this.#store;
+    if (node.growthRefusal ?? pipeline.writes.refuseStoreGrowth(root)) throw refusal("noSpace");
     const ttlSeconds = Math.min(Math.max(wanted, ttlSecondsMin), sessionSecondsMax);
-    const id = bigintOf(request.ID) || BigInt(1 + Math.floor(this.#random() * 2 ** 52));
-    const { isOpened, index } = await this.#store.submit(
-      {
-        kind: "open-session",
-        session: sessionOf(id),
-        secret: secretOf({ id, ttlSeconds }),
-        timeoutMs: ttlSeconds * 1_000,
-      },
-      call,
-    );
+    const chosen = bigintOf(request.ID);
+    const id = chosen || BigInt(1 + Math.floor(this.#random() * 2 ** 52));
+    const isApart = chosen !== 0n && !node.lacking.has("stores");
+    if (isApart) await this.#store.catchUp();
+    if (isApart && this.#store.lease(id) !== undefined) throw refusal("leaseExists");
+    const session = isApart ? chosenSessionOf(root, id) : sessionOf(id);
+    const terms = { secret: secretOf({ id, ttlSeconds }), timeoutMs: ttlSeconds * 1_000 };
+    const opening = { kind: "open-session", session, store: root, ...terms } as const;
+    const { isOpened, index } = await this.#store.submit(opening, call);
     if (isOpened !== true) throw refusal("leaseExists");
-    await this.#access.claim(id, call);
+    await this.#access.claim(session, call);
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
   }
 
@@ -85,7 +85,7 @@ export class LeaseService {
       throw new EtcdError(StatusCode.FAILED_PRECONDITION, message);
     }
     if (isEnforcing) this.#guard.checkKeys("erase", this.#access.keysOf(found.session), caller);
-    const session = sessionOf(id);
+    const session = found.session.id;
     const { endedSessions, index } = await this.#store.submit(
       { kind: "close-session", session, isWhole: true },
       call,
@@ -119,8 +119,9 @@ export class LeaseService {
   async timeToLive(request: LeaseTimeToLiveRequest, call: EtcdCall): Promise<object> {
     const id = bigintOf(request.ID);
     // A lagging member may still list an ended lease, or be missing some of a lease's keys.
+    if (this.#store.lease(id) === undefined) await this.#store.catchUp();
     const [silenceMs] = await Promise.all([
-      this.#store.silenceMs(sessionOf(id)),
+      this.#store.silenceMs(this.#store.lease(id)?.session.id ?? sessionOf(id)),
       this.#store.catchUp(),
     ]);
     if (silenceMs === undefined) throw refusal("timeout");
@@ -145,7 +146,7 @@ export class LeaseService {
     await this.#store.catchUp();
     const sessions = [...this.#store.tree.sessions()].filter((session) => {
       const lease = leaseOf(session);
-      return lease !== undefined && this.#store.lease(lease.id) !== undefined;
+      return lease !== undefined && this.#store.lease(lease.id)?.session === session;
     });
     if (this.#guard.accounts.enabled && !this.#guard.mayManage(caller)) {
       const keys = sessions.flatMap((session) => this.#access.keysOf(session));
@@ -161,6 +162,7 @@ export class LeaseService {
    */
   async #renew(id: bigint, caller: Caller): Promise<object> {
     const { node } = this.#store;
+    if (this.#store.isSealed) await this.#store.settled();
     // A leader whose process was paused finds out whether it still leads.
     if (!node.vouches && node.leader === node.place.node) {
       await this.#store.catchUp(renewalMs).catch(() => undefined);
@@ -169,7 +171,7 @@ export class LeaseService {
     if (!node.vouches) throw refusal("leaderFailed");
     await this.#access.check([id], caller, renewalMs)?.catch((error: unknown) => {
       const isDenied = ["PERMISSION_DENIED", "UNAUTHENTICATED"].includes(meridianCodeOf(error));
-      throw isDenied ? error : refusal("leaderFailed");
+      throw isDenied || isMoved(error) ? error : refusal("leaderFailed");
     });
     if (!this.#store.moved.zones.isEmpty) await this.#renewAbroad(id);
     if (!node.vouches) throw refusal("leaderFailed");
@@ -182,6 +184,9 @@ export class LeaseService {
       // new TTL immediately.
       else await this.#store.silenceMs(found.session.id, reportMs);
     }
+    // The new home of a moving store does not hear of renewals.
+    if (this.#store.isSealed)
+      return await this.#store.settled().then(() => this.#renew(id, caller));
     const TTL = this.#store.lease(id)?.lease.ttlSeconds ?? 0;
     return { header: this.#store.header(), ID: bitsOf(id), TTL };
   }
@@ -216,7 +221,7 @@ export class LeaseService {
       const leases = [{ session: session.id, silentMs: 0 }];
       refuse(await store.submit({ kind: "checkpoint-leases", leases }));
     } catch (error) {
-      throw error instanceof EtcdError ? refusal("leaderFailed") : error;
+      throw error instanceof EtcdError && !isMoved(error) ? refusal("leaderFailed") : error;
     }
   }
 }

@@ -1,9 +1,10 @@
 import { mirrorTest } from "../../node/mirror-test.ts";
+import { admissionOf } from "../../store-admission.ts";
 import { CallLine, type LineShare } from "../forwarding/call-line.ts";
 import { HostedLine } from "../forwarding/hosted-line.ts";
 import { type Lane, leaderlessMs } from "../forwarding/owner-lines.ts";
 import { hasMovedBelow } from "../moved/foreign-zones.ts";
-import type { WatchResponse } from "../protocol/messages.ts";
+import type { Header, WatchResponse } from "../protocol/messages.ts";
 import { loadMethods } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
 import type { StreamCall, StreamHandler } from "../server/call.ts";
@@ -33,7 +34,7 @@ export class MirrorMember {
   /** Whether the mirror has the whole store with its numbers, and whether it is also young. */
   #isWhole = false;
   #isYoung = false;
-  #isClosed = false;
+  readonly #closed = new AbortController();
   /** A revision that the mirror did not reach in time. It takes no calls until it has. */
   #missed = 0;
 
@@ -45,7 +46,7 @@ export class MirrorMember {
     this.#isMirrored = (ageMaxMs) => isMirrored(owner, ageMaxMs);
     this.#store = new MirrorStore(options, { cluster: owner, term: () => share.term });
     // This listener precedes the service's, which reports the turn's events.
-    node.onTurnEnd(() => this.#follow());
+    node.onTurnEnd(() => this.#follow(), this.#closed.signal);
     this.#service = new EtcdService(options, options, this.#store);
   }
 
@@ -54,6 +55,9 @@ export class MirrorMember {
    * answers, and any age will do, as at a member of etcd that is cut off.
    */
   lineOf(lane: Lane, isAlone: boolean): CallLine | undefined {
+    // Only a member of its home can hand a watch over when a store moves.
+    const { tree, root } = this.#store;
+    if (lane === "watches" && tree.stores.at(root) !== undefined) return;
     // The first member to answer tells the door which revision its clients may have seen.
     const isFit = this.#isYoung && this.#share.term > 0 && this.#isMirrored(leaderlessMs);
     if (!(isAlone ? this.#isWhole : isFit) || this.#service.revision < this.#missed) return;
@@ -61,8 +65,13 @@ export class MirrorMember {
     return this.#lines.get(lane);
   }
 
+  /** The ids with which the door names its cluster and itself. */
+  get ids(): Pick<Header, "cluster_id" | "member_id"> {
+    return this.#store.idsIn(this.#store.tree.holding.storeOf(this.#options.root) ?? "");
+  }
+
   close(): void {
-    this.#isClosed = true;
+    this.#closed.abort();
     this.#follow();
     this.#service.close();
   }
@@ -73,7 +82,7 @@ export class MirrorMember {
     if (zonesInForce !== this.#zones) this.#hasMoved = hasMovedBelow(this.#store);
     this.#zones = zonesInForce;
     const { revisions } = this.#store;
-    const isKnown = !this.#isClosed && !this.#hasMoved && revisions.position > 0;
+    const isKnown = !this.#closed.signal.aborted && !this.#hasMoved && revisions.position > 0;
     this.#isYoung = isKnown && this.#isMirrored(leaderlessMs);
     this.#isWhole = this.#isYoung || (isKnown && this.#isMirrored(Infinity));
     if (this.#isYoung) return revisions.note();
@@ -92,6 +101,7 @@ export class MirrorMember {
       handlers: { unary, streams: new Map([[watchPath, watch]]) },
       pages: {},
       term: 0,
+      memberIdOf: (name: string) => own.memberIdOf(name),
       get revision() {
         return own.revision;
       },
@@ -103,7 +113,8 @@ export class MirrorMember {
       },
     };
     const member = { node: node.place.node, heard: () => undefined };
-    const parts = { ...member, service, methods: this.#methods, admission: pipeline.admission };
+    const admission = admissionOf(pipeline.admission, this.#options.root);
+    const parts = { ...member, service, methods: this.#methods, admission };
     const wire = ownWire((frames) => new HostedLine(frames, parts));
     const line = new CallLine(wire, member, {}, this.#share);
     return line;

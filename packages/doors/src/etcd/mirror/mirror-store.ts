@@ -36,6 +36,11 @@ export class MirrorStore extends Store {
     this.revisions = new MirrorRevisions(this, owner.cluster);
   }
 
+  /** The mirror of a store that has moved serves nothing, so no call waits here. */
+  override get hasLeft(): boolean {
+    return false;
+  }
+
   override header(revision?: number): Header {
     return { ...super.header(revision), raft_term: this.#owner.term() };
   }

@@ -30,7 +30,7 @@ export class ForeignZones {
 
   /** Whether znodes below the root may have zxids from another cluster, including a former home. */
   get hasForeignIndexes(): boolean {
-    return !this.isEmpty || hasMovedBelow(this.#place);
+    return !this.isEmpty || hasMovedBelow(this.#place, false);
   }
 
   /** The other cluster that owns a path; undefined if the path is local or has no single owner. */
@@ -93,7 +93,9 @@ export class ForeignZones {
     const zones = tree.zonesInForce;
     if (zones === this.#zones) return this.#foreign;
     this.#zones = zones;
-    this.#foreign = zoneRoots(this.#place).flatMap((path) => {
+    // A store that has moved whole is served by its new home alone.
+    const roots = tree.stores.passageOf(root) === "settled" ? zoneRoots(this.#place) : [];
+    this.#foreign = roots.flatMap((path) => {
       const { cluster } = tree.ownership(path);
       const range = rangeBelow(root, path);
       const isForeign = cluster !== undefined && cluster !== tree.cluster && range !== undefined;
@@ -103,11 +105,13 @@ export class ForeignZones {
   }
 }
 
-/** Whether a zone at or below a door's root has ever moved. */
-export function hasMovedBelow({ tree, root }: KeyPlace): boolean {
+/** Whether a zone at or below a door's root has ever moved; with `orWhole`, also as a store. */
+export function hasMovedBelow({ tree, root }: KeyPlace, orWhole: boolean = true): boolean {
   const { zones } = tree.holding;
   const hasMoved = ({ prefix }: Pick<Zone, "prefix">) =>
-    isWithin(prefix, root) && zones.hasMovedAt(prefix);
+    isWithin(prefix, root) &&
+    zones.hasMovedAt(prefix) &&
+    (orWhole || zones.ownership(prefix).zone.moved?.revision === undefined);
   return [{ prefix: root }, ...zones.zones, ...zones.placements.ranges].some(hasMoved);
 }
 

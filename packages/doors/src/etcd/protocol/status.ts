@@ -181,3 +181,15 @@ export function unreadable(node: ClusterView): EtcdError {
 export function meridianCodeOf(error: unknown): MeridianErrorCode {
   return error instanceof EtcdError ? error.meridianCode : "UNKNOWN";
 }
+
+const movedText = "meridian: the store has moved: try again";
+
+/** The error for a call that was not carried out, because its store has moved to another home. */
+export function moved(): EtcdError {
+  return new EtcdError(UNAVAILABLE, movedText, { meridianCode: "NOT_LEADER" });
+}
+
+/** Whether an error comes from `moved`. */
+export function isMoved(error: unknown): boolean {
+  return error instanceof EtcdError && error.message === movedText;
+}

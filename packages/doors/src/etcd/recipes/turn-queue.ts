@@ -1,4 +1,4 @@
-import { type Key, type KeyRange, revisionsOf } from "@meridian/tree";
+import type { Key, KeyRange } from "@meridian/tree";
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
@@ -190,6 +190,6 @@ export class TurnQueue {
   }
 
   #createdOf({ value }: Entry): number {
-    return this.#store.revisions.shown(revisionsOf(value.stat).created);
+    return this.#store.createdOf(value.stat);
   }
 }

@@ -1,12 +1,13 @@
 import { refuseOutside } from "@meridian/serving";
 import type { FrameHandler, FrameStream } from "@meridian/transport";
-import { isWithin, validatePath } from "@meridian/tree";
+import { isWithin, storesMax, validatePath } from "@meridian/tree";
 import {
   type Encodable,
   type IRelayFrame,
   type IRelayOpening,
   MeridianError,
 } from "@meridian/wire";
+import { admissionOf } from "../../store-admission.ts";
 import { HostedLine } from "../forwarding/hosted-line.ts";
 import { loadMethods } from "../protocol/protocol.ts";
 import { type EtcdNode, EtcdService } from "../service.ts";
@@ -15,7 +16,7 @@ import { RelayedBytes } from "./relayed-bytes.ts";
 type Frames = FrameStream<Encodable<IRelayFrame>>;
 
 /** Maximum number of doors with different roots or settings that one member serves. */
-const servicesMax = 64;
+const servicesMax = 2 * storesMax;
 /** Interval at which a member checks that it can still serve its relayed connections. */
 const checkMs = 500;
 
@@ -26,7 +27,7 @@ const leavingMs = 1_000;
 export class RelayHost {
   readonly #options: EtcdNode;
   readonly #services = new Map<string, EtcdService>();
-  readonly #open = new Map<Frames, IRelayOpening>();
+  readonly #open = new Map<Frames, { opening: IRelayOpening; service: EtcdService }>();
   readonly #lines = new Set<HostedLine>();
   readonly #methods = loadMethods();
   #onNoLines: (() => void) | undefined;
@@ -94,9 +95,9 @@ export class RelayHost {
     const { node, url, isHttp2, address, certified, identities } = opening;
     service.register(node, url);
     service.unregister(opening.departed);
-    this.#open.set(frames, opening);
+    this.#open.set(frames, { opening, service });
     if (opening.hasCalls) {
-      const { admission } = this.#options.pipeline;
+      const admission = admissionOf(this.#options.pipeline.admission, opening.root);
       const line = new HostedLine(frames, { service, methods: this.#methods, admission, node });
       this.#lines.add(line);
       return line;
@@ -110,7 +111,7 @@ export class RelayHost {
   #serviceFor({ root, progressMs }: IRelayOpening): EtcdService | MeridianError {
     const name = `${progressMs} ${root}`;
     const known = this.#services.get(name);
-    if (known !== undefined) return known;
+    if (known?.hasLeft === false) return known;
     if (this.#services.size >= servicesMax) {
       const message = `a member can serve etcd doors with at most ${servicesMax} different roots`;
       return new MeridianError("OVERLOADED", message);
@@ -127,7 +128,7 @@ export class RelayHost {
     if (!serving || !isReadable) {
       return new MeridianError("NOT_LEADER", `${place.node} has no leader`);
     }
-    if (tree.holding.storeOf(root) !== place.cluster) {
+    if (tree.holding.storeOf(root) !== place.cluster || tree.stores.hasLeft(root)) {
       return new MeridianError("MOVED", `${root} does not belong to cluster ${place.cluster}`);
     }
     const outside = refuseOutside(tree, region, () => {
@@ -142,7 +143,10 @@ export class RelayHost {
    */
   #endRefused(): void {
     const earlier = new Set(this.#refused);
-    const refused = [...this.#open].filter(([, opening]) => this.#refusalOf(opening));
+    for (const [name, { hasLeft }] of this.#services) if (hasLeft) this.#services.delete(name);
+    const refused = [...this.#open].filter(([, { opening, service }]) => {
+      return service.hasLeft || this.#refusalOf(opening);
+    });
     this.#refused = refused.map(([frames]) => frames);
     const error = new MeridianError("NOT_LEADER", "this member no longer serves the door");
     for (const frames of this.#refused) if (earlier.has(frames)) frames.close(error);

@@ -7,6 +7,7 @@ import {
   type Flow,
   largeMessageBytes,
 } from "@meridian/transport";
+import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import {
@@ -250,6 +251,7 @@ class HttpStream implements StreamCall<object, object> {
   readonly #input: StreamInput;
   #unread = "";
   #isClosed = false;
+  #delivered = 0;
 
   constructor({ request, response, method, caller, unread }: Exchange) {
     this.#counted = unread;
@@ -290,7 +292,11 @@ class HttpStream implements StreamCall<object, object> {
     const result = isLarge
       ? [...toJsonPieces(response, message)].join("")
       : toJson(response, message);
-    return this.#response.write(`{"result":${result}}\n`);
+    const hasRoom = this.#response.write(`{"result":${result}}\n`);
+    // Patroni overlooks the compaction of its only watch, and would wait for ever.
+    const { compact_revision: compacted } = message as { readonly compact_revision?: Int64 };
+    if (this.#delivered === 1 && numberOf(compacted) > 0) this.end();
+    return hasRoom;
   }
 
   end(error?: Error): void {
@@ -336,6 +342,7 @@ class HttpStream implements StreamCall<object, object> {
 
   #deliver(listener: StreamListener<object>, request: () => object): void {
     if (this.#isClosed || this.#response.writableEnded) return;
+    this.#delivered += 1;
     try {
       listener.onMessage(request());
     } catch (error) {

@@ -20,6 +20,7 @@ import {
   type StreamListener,
   type UnaryHandler,
 } from "./call.ts";
+import type { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
@@ -74,7 +75,7 @@ export class GrpcServer {
   readonly #methods: ReadonlyMap<string, Method>;
   readonly #handlers: Handlers;
   readonly #others: StreamTaker;
-  readonly #bounds: PortBounds;
+  readonly #bounds: PortBounds & { readonly meter?: CallMeter };
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
 
@@ -82,7 +83,7 @@ export class GrpcServer {
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    bounds: PortBounds,
+    bounds: PortBounds & { readonly meter?: CallMeter },
     others: StreamTaker,
   ) {
     this.#others = others;
@@ -125,6 +126,7 @@ export class GrpcServer {
     if (!type.startsWith("application/grpc")) return this.#others(stream, head, connection);
     const method = this.#methods.get(path);
     if (method === undefined) return fail(stream, this.#unknown(path));
+    if (this.#bounds.meter?.isRead === true) this.#bounds.meter.watch(stream, method);
     const unread = new UnreadInput(stream, connection.account, () => {
       stream.close(http2.constants.NGHTTP2_ENHANCE_YOUR_CALM);
     });

@@ -31,22 +31,34 @@ export function pagesOf(store: Store, connections: () => number): Pages {
   };
 }
 
-/** Exports a few metrics under etcd's names. The rest are on the node's own metrics page. */
-function metricsOf({ node, tree }: Store, connections: () => number): string {
-  const rows: [name: string, help: string, value: number][] = [
+/** The store and its member under etcd's names. The node's own metrics page has the rest. */
+function metricsOf(store: Store, connections: () => number): string {
+  const { node, space, failedWrites } = store;
+  store.isScraped = true;
+  store.noteLeader();
+  const rows: [name: string, help: string, value: number | undefined][] = [
     ["etcd_server_has_leader", "Whether a leader exists.", Number(node.leader !== undefined)],
     [
       "etcd_server_is_leader",
       "Whether this member is the leader.",
       Number(node.leader === node.place.node),
     ],
-    ["etcd_mvcc_db_total_size_in_bytes", "Bytes of data in all nodes.", tree.dataBytes],
+    ["etcd_server_leader_changes_seen_total", "Number of leaders seen.", store.leaderChanges],
+    ["etcd_server_proposals_failed_total", "Number of writes without a result.", failedWrites],
+    ["etcd_mvcc_db_total_size_in_bytes", "Size of the store's keys and values.", space.bytes],
+    ["etcd_mvcc_db_total_size_in_use_in_bytes", "Equals the total size.", space.bytes],
+    ["etcd_server_quota_backend_bytes", "Size that the store may reach.", space.quotaBytes],
     ["etcd_network_client_connections", "Number of client connections.", connections()],
     ["process_resident_memory_bytes", "Resident memory of the node.", process.memoryUsage.rss()],
   ];
-  return rows
-    .map(
-      ([name, help, value]) => `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${value}\n`,
-    )
-    .join("");
+  const lines = rows.map(([name, help, value]) => {
+    const type = name.endsWith("_total") ? "counter" : "gauge";
+    if (value === undefined) return "";
+    return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${name} ${value}\n`;
+  });
+  const histograms = Object.entries({
+    etcd_disk_wal_fsync_duration_seconds: node.timings.sync,
+    etcd_network_peer_round_trip_time_seconds: node.timings.roundTrip,
+  }).map(([name, timings]) => `# TYPE ${name} histogram\n${timings.lines(name)}`);
+  return [...lines, ...histograms].join("");
 }

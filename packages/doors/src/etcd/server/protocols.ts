@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream";
 import { loadMethods } from "../protocol/protocol.ts";
 import type { Handlers } from "./call.ts";
+import { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
 import type { PortBounds } from "./client-connection.ts";
 import { Gateway, type Pages } from "./gateway.ts";
@@ -20,9 +21,15 @@ export class Protocols {
 
   constructor(handlers: Handlers, pages: Pages, bounds: PortBounds) {
     const methods = loadMethods();
-    const gateway = new Gateway(methods, handlers, bounds, pages);
+    const meter = new CallMeter(methods.values());
+    const gateway = new Gateway(methods, handlers, bounds, withCalls(pages, meter));
     this.#gateway = gateway;
-    this.#grpc = new GrpcServer(methods, handlers, bounds, gateway.adoptStream.bind(gateway));
+    this.#grpc = new GrpcServer(
+      methods,
+      handlers,
+      { ...bounds, meter },
+      gateway.adoptStream.bind(gateway),
+    );
   }
 
   adopt({ stream, isHttp2, client }: Connection): void {
@@ -33,4 +40,15 @@ export class Protocols {
   close(): void {
     this.#grpc.close();
   }
+}
+
+/** Adds the door's own calls to the metrics of the member that serves it. */
+function withCalls(pages: Pages, meter: CallMeter): Pages {
+  const { "/metrics": page } = pages;
+  if (page === undefined) return pages;
+  const metrics: typeof page = async (query) => {
+    const answer = await page(query);
+    return { ...answer, text: answer.text + meter.lines() };
+  };
+  return { ...pages, "/metrics": metrics };
 }

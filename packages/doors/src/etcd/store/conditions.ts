@@ -9,6 +9,7 @@ interface Waiting {
 /** Tracks calls that are waiting for a condition on the node's state. */
 export class Conditions {
   readonly #waiting = new Set<Waiting>();
+  #closedBy: Error | undefined;
 
   /** Resolves when a condition holds at the end of a turn. Rejects if the caller disconnects. */
   until(holds: () => boolean, signal: AbortSignal): Promise<void> {
@@ -27,6 +28,7 @@ export class Conditions {
         },
       };
       if (signal.aborted) return gone();
+      if (this.#closedBy !== undefined) return reject(this.#closedBy);
       signal.addEventListener("abort", gone, { once: true });
       this.#waiting.add(waiting);
     });
@@ -47,8 +49,9 @@ export class Conditions {
   }
 
   /** Ends all waits, because the state will not change again. */
-  close(): void {
-    for (const { reject } of this.#waiting) reject(refusal("stopped"));
+  close(error: Error): void {
+    this.#closedBy = error;
+    for (const { reject } of this.#waiting) reject(error);
     this.#waiting.clear();
   }
 }

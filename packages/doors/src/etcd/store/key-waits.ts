@@ -79,8 +79,8 @@ export class KeyWaits {
   }
 
   /** Ends all waits, because the keys will not change again. */
-  close(): void {
-    this.#wakeAll(refusal("stopped"));
+  close(error: Error): void {
+    this.#wakeAll(error);
   }
 
   #wakeAll(error?: Error): void {

@@ -1,4 +1,5 @@
 import { guestMarks, type Session } from "@meridian/tree";
+import { identifierOf } from "./identifier.ts";
 
 /**
  * The prefix of a session's secret that marks the session as a lease. The lease's id and TTL follow
@@ -22,6 +23,11 @@ export function sessionOf(lease: bigint): number {
   if (lease > 0n && lease <= 2n ** BigInt(idBits)) return Number(lease);
   const mixed = BigInt.asUintN(64, lease) * 0x9e37_79b9_7f4a_7c15n;
   return Number(BigInt.asUintN(64, mixed) >> BigInt(64 - idBits)) + 1;
+}
+
+/** The session of a lease whose id a client has chosen. Each store may have a lease of that id. */
+export function chosenSessionOf(root: string, lease: bigint): number {
+  return Number(identifierOf(`${lease} ${root}`) >> BigInt(64 - idBits)) + 1;
 }
 
 /** The secret of a lease's session. As in etcd, any client that knows the lease id may renew it. */

@@ -5,6 +5,7 @@ import {
   joinPath,
   type KeyRange,
   shownAt,
+  type Value,
   type ValueOperation,
 } from "@meridian/tree";
 import { refusal } from "../protocol/status.ts";
@@ -33,6 +34,24 @@ export class Revisions {
     this.#foundPath = joinPath(place.root, "%!compacted-at");
   }
 
+  /**
+   * The store's latest move to this cluster. The index `since` stands for its state at the
+   * handover, and nothing earlier can be read.
+   */
+  get #arrival(): { readonly since: number; readonly revision: number } | undefined {
+    const { tree, root } = this.#place;
+    if (!tree.holding.zones.hasMoved) return undefined;
+    const { prefix, home, moved: { since = 0, revision } = {} } = tree.ownership(root).zone;
+    const isOwn = prefix === root && home === tree.cluster && revision !== undefined;
+    return isOwn ? { since, revision } : undefined;
+  }
+
+  /** A record of the door, unless it holds indexes of a former home. */
+  #recordAt(path: string): Value | undefined {
+    const value = this.#place.tree.values.get(path);
+    return value?.stat.former?.mzxid ? undefined : value;
+  }
+
   /** The applied index. A compaction is also a log entry, but does not consume a revision. */
   get current(): number {
     return this.afterCompaction(this.#place.tree.appliedIndex, false);
@@ -45,7 +64,7 @@ export class Revisions {
 
   /** The revision at the last index of this log or, with `isMirrored`, of the mirrored one. */
   protected afterCompaction(last: number, isMirrored: boolean): number {
-    const found = this.#place.tree.values.get(this.#foundPath);
+    const found = this.#recordAt(this.#foundPath);
     // The zxids of a mirrored znode are indexes of another log.
     if (found?.stat.mzxid !== last || (found.stat.revisions && !isMirrored)) return last;
     const [index, revision = 0] = textOf(found.data).split(" ").map(Number);
@@ -54,14 +73,14 @@ export class Revisions {
 
   /** Revision of the last compaction; 0 if there was none. */
   get compacted(): number {
-    const value = this.#place.tree.values.get(this.#compactedPath);
-    return value === undefined ? 0 : Number(textOf(value.data));
+    const value = this.#recordAt(this.#compactedPath);
+    return value === undefined ? (this.#arrival?.since ?? 0) : Number(textOf(value.data));
   }
 
   /** Revision of the last compaction that ended before a readable revision; 0 if there is none. */
   compactedBefore(revision: number): number {
     if (revision !== this.compacted) return this.compacted;
-    const found = this.#place.tree.values.get(this.#foundPath);
+    const found = this.#recordAt(this.#foundPath);
     return found === undefined ? 0 : Number(textOf(found.data).split(" ")[2] ?? 0);
   }
 
@@ -73,12 +92,14 @@ export class Revisions {
 
   /** The oldest revision that can still be read. */
   get first(): number {
-    return Math.max(this.compacted, this.#place.tree.values.floor);
+    return Math.max(this.compacted, this.#place.tree.values.floorAt(this.#place.root));
   }
 
   /** Converts a revision to the number that clients see. */
   shown(revision: number): number {
-    return shownAt(this.#place.tree.jumps, revision);
+    const shown = shownAt(this.#place.tree.jumps, revision);
+    const arrival = this.#arrival;
+    return arrival && revision >= arrival.since ? Math.max(shown, arrival.revision + 1) : shown;
   }
 
   /**
@@ -86,7 +107,9 @@ export class Revisions {
    * result is valid only until the next revision jump, so it must not be cached.
    */
   upTo(shown: number): number {
-    return indexUpTo(this.#place.tree.jumps, shown);
+    const [index, arrival] = [indexUpTo(this.#place.tree.jumps, shown), this.#arrival];
+    if (arrival === undefined) return index;
+    return shown < arrival.revision ? -1 : Math.max(index, arrival.since);
   }
 
   /** Rejects a compacted or future revision; 0 means the current one. @throws {EtcdError} */

@@ -17,8 +17,8 @@ import {
   type Operation,
   pathOf,
   type Refused,
-  revisionsOf,
   type Session,
+  type Stat,
   type Tree,
   type Value,
   type ValueOperation,
@@ -32,6 +32,7 @@ import {
   EtcdError,
   errorOfRefusal,
   meridianCodeOf,
+  moved,
   refusal,
   StatusCode,
 } from "../protocol/status.ts";
@@ -41,8 +42,9 @@ import { Conditions } from "./conditions.ts";
 import { identifierOf } from "./identifier.ts";
 import type { KeyVersions } from "./key-changes.ts";
 import { KeyWaits } from "./key-waits.ts";
-import { type Lease, leaseOf, sessionOf } from "./lease-id.ts";
+import { chosenSessionOf, type Lease, leaseOf, sessionOf } from "./lease-id.ts";
 import { Revisions } from "./revisions.ts";
+import { Space } from "./space.ts";
 
 /** The door's dependencies other than the node. */
 export interface StoreOptions {
@@ -85,12 +87,22 @@ export class Store {
   /** Keys that other clusters own. */
   readonly moved: MovedKeys;
   readonly revisions: Revisions;
+  readonly space: Space = new Space(this);
+  /** Number of writes that found no leader, or timed out. */
+  failedWrites = 0;
+  /** Whether the store's metrics have been read. */
+  isScraped = false;
+  /** Number of leaders that this member has seen since then. */
+  leaderChanges = 0;
+  #ledTerm = 0;
   readonly #options: StoreOptions;
   readonly #cluster: string;
   #clusterId: LongBits;
   /** The platform id from which `#clusterId` was derived. */
   #platform = "";
-  readonly #memberId: LongBits;
+  /** The member ids of nodes, by name. */
+  readonly #memberIds = new Map<string, LongBits>();
+  #isRecorded = false;
   #tree: Tree;
   /** Number of writes that are waiting for a leader. */
   #leaderless = 0;
@@ -104,7 +116,6 @@ export class Store {
     this.root = root;
     this.#cluster = cluster;
     this.#clusterId = bitsOf(identifierOf(`${cluster} ${root}`));
-    this.#memberId = bitsOf(identifierOf(node.place.node));
     this.moved = new MovedKeys(this);
     this.#tree = node.tree;
     this.#tree.values.keepVersions(root);
@@ -123,18 +134,51 @@ export class Store {
     return this.revisions.current;
   }
 
+  /** Counts a new leader. Call this at the end of each turn. */
+  noteLeader(): void {
+    const { term } = this.node;
+    if (term === this.#ledTerm || this.node.leader === undefined) return;
+    this.#ledTerm = term;
+    this.leaderChanges += 1;
+  }
+
   /** The header of every response. */
   header(revision: number = this.revision): Header {
     if (this.#platform !== this.node.platform) {
       this.#platform = this.node.platform;
-      this.#clusterId = bitsOf(identifierOf(`${this.#platform} ${this.#cluster} ${this.root}`));
+      this.#clusterId = this.idsIn(this.#cluster).cluster_id;
     }
     return {
       cluster_id: this.#clusterId,
-      member_id: this.#memberId,
+      member_id: this.memberIdOf(this.node.place.node),
       revision: this.revisions.shown(revision),
       raft_term: this.node.term,
     };
+  }
+
+  /** The ids in a header, if a cluster serves the store. */
+  idsIn(cluster: string): Record<"cluster_id" | "member_id", LongBits> {
+    const id = identifierOf(`${this.node.platform} ${cluster} ${this.root}`);
+    return { cluster_id: bitsOf(id), member_id: this.memberIdOf(this.node.place.node) };
+  }
+
+  /** Whether the table of stores has the root. A member may learn this after its first call. */
+  get isRecorded(): boolean {
+    if (!this.#isRecorded && this.node.tree.stores.at(this.root) !== undefined) {
+      this.#isRecorded = true;
+      this.#memberIds.clear();
+    }
+    return this.#isRecorded;
+  }
+
+  /** A node's member id. It differs from one recorded store to the next, as between clusters. */
+  memberIdOf(node: string): LongBits {
+    const { isRecorded } = this;
+    const known = this.#memberIds.get(node);
+    if (known !== undefined) return known;
+    const id = bitsOf(identifierOf(isRecorded ? `${this.root} member ${node}` : node));
+    this.#memberIds.set(node, id);
+    return id;
   }
 
   /** The revision that clients see for an entry of the history; undefined if it has none. */
@@ -151,14 +195,33 @@ export class Store {
     return isWithin(path, this.root) ? keyAt(this.root, path) : undefined;
   }
 
-  /**
-   * Looks up a lease and its session in local state. Stores in one cluster share its sessions, so a
-   * lease whose keys are all outside the root is ignored, as are sessions that are not leases.
-   */
+  /** Whether the store has left this cluster. Its service then ends. */
+  get hasLeft(): boolean {
+    return this.tree.stores.hasLeft(this.root);
+  }
+
+  /** Whether the store is moving or has left, so that this cluster must not speak for it. */
+  get isSealed(): boolean {
+    return this.tree.stores.passageOf(this.root) !== "settled";
+  }
+
+  /** Waits for a move of the store to be taken back. @throws {EtcdError} if it completes. */
+  settled(waitMs: number = deadlineMs): Promise<void> {
+    if (this.hasLeft) return Promise.reject(moved());
+    return this.conditions.until(() => !this.isSealed, AbortSignal.timeout(waitMs));
+  }
+
+  /** Looks up a lease of this store, and its session, in local state. */
   lease(id: bigint): { readonly session: Session; readonly lease: Lease } | undefined {
-    const session = this.tree.session(sessionOf(id));
+    return this.#leaseIn(sessionOf(id), id) ?? this.#leaseIn(chosenSessionOf(this.root, id), id);
+  }
+
+  /** A lease of an earlier release names no store, and belongs to the first that gives it a key. */
+  #leaseIn(number: number, id: bigint): ReturnType<Store["lease"]> {
+    const session = this.tree.session(number);
     const lease = session && leaseOf(session);
     if (session === undefined || lease?.id !== id) return undefined;
+    if (session.store !== "") return session.store === this.root ? { session, lease } : undefined;
     const hasKeys = this.tree.values.ownsSome(session.id, (path) => isWithin(path, this.root));
     return hasKeys || !this.hasKeysOutside(session) ? { session, lease } : undefined;
   }
@@ -179,15 +242,24 @@ export class Store {
   keyValue(key: Key, value: Value, isKeyOnly = false): KeyValue {
     const { data, stat, acl } = value;
     if (isHidden(acl)) throw refusal("permissionDenied");
-    const { created, modified } = revisionsOf(stat);
     return {
       key: bytesOf(key),
-      create_revision: this.shownOf(created, stat.czxid),
-      mod_revision: this.shownOf(modified, stat.mzxid),
+      create_revision: this.createdOf(stat),
+      mod_revision: this.modifiedOf(stat),
       version: stat.version + 1,
       value: isKeyOnly ? nothing : data,
       lease: stat.ephemeralOwner === 0 ? 0 : bitsOf(leaseIdOf(value)),
     };
+  }
+
+  /** The create revision that clients see for a key. */
+  createdOf({ former, revisions, czxid }: Stat): number {
+    return former?.czxid || this.shownOf(revisions?.created ?? czxid, czxid);
+  }
+
+  /** The mod revision that clients see for a key. */
+  modifiedOf({ former, revisions, mzxid }: Stat): number {
+    return former?.mzxid || this.shownOf(revisions?.modified ?? mzxid, mzxid);
   }
 
   /** The revision that clients see for a write, given its local index and its zxid. */
@@ -216,7 +288,9 @@ export class Store {
   ): Promise<void> {
     return new Promise((resolve, reject) => {
       const done = (passed: boolean): void => {
-        if (passed) resolve(next?.());
+        const again = (): Promise<void> => this.catchUp(waitMs, paths, next);
+        if (this.isSealed) resolve(this.settled(waitMs).then(again));
+        else if (passed) resolve(next?.());
         else reject(refusal(this.node.leader === undefined ? "noLeader" : "timeout"));
       };
       this.node.barrier(this.#options.clock.nowMs() + waitMs, done, paths);
@@ -273,9 +347,12 @@ export class Store {
   }
 
   /** Opens or closes the session of a lease. The result may be a refusal. */
-  submit(operation: Operation, call?: EtcdCall): Promise<Applied> {
+  async submit(operation: Operation, call?: EtcdCall): Promise<Applied> {
     const identities = call?.caller.identities ?? ownIdentities;
-    return this.#audited(this.#propose({ operation, identities, call }), [], call);
+    const applied = await this.#audited(this.#propose({ operation, identities, call }), [], call);
+    if (applied.result.kind !== "failed" || !this.isSealed) return applied;
+    await this.settled();
+    return await this.submit(operation, call);
   }
 
   /** Reports to the audit log which keys a write has changed, or may have changed. */
@@ -319,6 +396,11 @@ export class Store {
       const code = applied.result.kind === "failed" ? applied.result.code : undefined;
       const isOvertaken = code === "BAD_VERSION" && !isExpecting;
       if (code !== "MOVED" && !isOvertaken) return applied;
+      if (code === "MOVED" && this.isSealed) {
+        // oxlint-disable-next-line no-await-in-loop -- as above
+        await this.settled();
+        continue;
+      }
       // A draft forwards the one branch that is taken.
       if (hasBranches && applied.result.kind === "failed") {
         return { ...applied, result: { ...applied.result, code: "BAD_VERSION" } };
@@ -348,8 +430,10 @@ export class Store {
     return new Promise((resolve, reject) => {
       this.pipeline.writes.propose(write, untilMs, (outcome) => {
         const applied = appliedOf(outcome, this.revision);
-        if (applied instanceof Error) reject(applied);
-        else resolve(applied);
+        if (isOverQuota(applied)) this.space.noteRefusal();
+        if (!(applied instanceof Error)) return resolve(applied);
+        if (applied.code === StatusCode.UNAVAILABLE) this.failedWrites += 1;
+        reject(applied);
       });
     });
   }
@@ -395,4 +479,9 @@ function appliedOf(outcome: UnnumberedOutcome, index: number): Applied | EtcdErr
  */
 export function refuse({ result }: Applied): void {
   if (result.kind === "failed") throw errorOfRefusal(result);
+}
+
+function isOverQuota(outcome: Applied | EtcdError): boolean {
+  if (outcome instanceof Error) return outcome.meridianCode === "QUOTA_EXCEEDED";
+  return outcome.result.kind === "failed" && outcome.result.code === "QUOTA_EXCEEDED";
 }

@@ -194,6 +194,11 @@ export class WatchHub implements WatchFeed {
     }
   }
 
+  /** Tells each stream how far it has come, so that its client resumes from there. */
+  handOver(): void {
+    for (const stream of this.#streams) stream.handOver();
+  }
+
   close(error: Error): void {
     for (const stream of this.#streams) stream.close(error);
     this.#streams.clear();
@@ -242,7 +247,7 @@ export class WatchHub implements WatchFeed {
   #read(after: number, last: number, within: string): Read {
     const { values } = this.#store.tree;
     const part = values.since(after, within);
-    if (part === undefined) return { floor: values.floor };
+    if (part === undefined) return { floor: values.floorAt(this.#store.root) };
     const events: KeyEvent[] = [];
     for (const entry of part.entries) {
       const found = entry.index > last ? [] : eventsOf(this.#store, entry, within, this.#hidden);

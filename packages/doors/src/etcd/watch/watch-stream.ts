@@ -186,9 +186,18 @@ export class WatchStream implements CallerStream {
   /** Sends progress notifications to the watches that requested them. */
   progress(): void {
     this.#inSteps((watch) => {
-      const isLevel = !this.isBlocked && !this.#behind.has(watch) && this.#hasBegun(watch);
-      if (watch.wantsProgress && isLevel) this.#send({ watch_id: watch.id });
+      if (watch.wantsProgress && !this.isBlocked && this.#isLevel(watch))
+        this.#send({ watch_id: watch.id });
     });
+  }
+
+  /**
+   * Tells each watch where to resume at its store's next home. Progress of the whole stream would
+   * do, but some clients fail on that if they have not asked for it.
+   */
+  handOver(): void {
+    for (const watch of this.watches.values())
+      if (this.#isLevel(watch)) this.#send({ watch_id: watch.id }, this.#feed.next - 1);
   }
 
   /** Cancels a watch if its caller no longer has permission. */
@@ -244,6 +253,10 @@ export class WatchStream implements CallerStream {
     this.#send({ watch_id: watch.id, created: true }, now - 1);
     this.#leaveBehind(watch, watch.next);
     this.#resume();
+  }
+
+  #isLevel(watch: OpenWatch): boolean {
+    return !this.#behind.has(watch) && this.#hasBegun(watch);
   }
 
   /** Whether all revisions before the first one that a watch accepts have been handled. */

@@ -58,6 +58,8 @@ export interface Translator {
   readonly arrivalOf: (path: string) => number;
   /** Converts a client's last seen zxid to a log index of the session's home cluster. */
   readonly indexOf: (zxid: number) => number;
+  /** A Stat as clients see it, if the store has moved whole. */
+  readonly movedStat?: (stat: IStat) => IStat | undefined;
 }
 
 /** Thrown when the node cannot serve a request, so that the client fails over to another node. */

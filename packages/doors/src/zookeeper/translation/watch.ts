@@ -1,4 +1,10 @@
-import { Consistency, type Encodable, type IRequest, type IResponse } from "@meridian/wire";
+import {
+  Consistency,
+  type Encodable,
+  type IRequest,
+  type IResponse,
+  type IStat,
+} from "@meridian/wire";
 import type { JuteReader } from "../jute/reader.ts";
 import { errorCode } from "../protocol/error-code.ts";
 import {
@@ -139,8 +145,9 @@ function resume(translator: Translator, once: Once, lasting: Lasting): Plan {
       const { list, path, keep, drop } = restored;
       const isSet = (codeOfLimit(answer) || codeOf(answer)) === 0;
       // Writes from the zone's former home have that cluster's zxids, which may be lower.
-      const since = seen < arrivalOf(path) ? -1 : seen;
-      const type = isSet ? missedBy(list, answer, since) : changeOf(list);
+      const moved = answer.exists?.stat && translator.movedStat?.(answer.exists.stat);
+      const since = moved ? once.relativeZxid : seen < arrivalOf(path) ? -1 : seen;
+      const type = isSet ? missedBy(list, answer, since, moved) : changeOf(list);
       if (type !== undefined) missed.push({ type, path });
       if (isSet) (type === undefined ? keep : drop)();
     };
@@ -151,9 +158,13 @@ function resume(translator: Translator, once: Once, lasting: Lasting): Plan {
   return planFrom(0, []);
 }
 
-/** The type of the event that a watch has missed since the given index. */
-function missedBy(list: Named["list"], answer: IResponse, since: number): number | undefined {
-  const stat = answer.exists?.stat;
+/** The type of the event that a watch has missed since an index, or since a zxid of `stat`. */
+function missedBy(
+  list: Named["list"],
+  answer: IResponse,
+  since: number,
+  stat: IStat | undefined = answer.exists?.stat,
+): number | undefined {
   if (list === "persistent" || list === "recursive") return undefined;
   if (list === "exist") return stat && eventTypes.created;
   if (stat === undefined) return eventTypes.deleted;

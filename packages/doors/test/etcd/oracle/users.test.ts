@@ -166,8 +166,8 @@ async function answerOf(client: RawClient, [name, message]: Request, token: stri
     ownAnswers.test(name) ? "served" : JSON.stringify({ ...answer, header: undefined });
   if (!/Watch|KeepAlive/.test(name)) {
     const answer = await client.call(name, message, token);
-    // The door tells admins what to use instead of these two.
-    if (!answer.ok && /(?:snapshot|downgrade) is not supported/.test(answer.text)) return "served";
+    // The door tells admins what to use instead.
+    if (!answer.ok && answer.text.includes("downgrade is not supported")) return "served";
     return answer.ok ? shown(answer.message) : `${answer.code} ${answer.text}`;
   }
   const stream = client.exchange(name, token);

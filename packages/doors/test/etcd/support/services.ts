@@ -8,6 +8,7 @@ import { KeyValueService } from "../../../src/etcd/kv/kv.ts";
 import { LeaseAccess } from "../../../src/etcd/lease/lease-access.ts";
 import { LeaseService } from "../../../src/etcd/lease/lease.ts";
 import { WithheldKeys } from "../../../src/etcd/moved/withheld-keys.ts";
+import { secretOf } from "../../../src/etcd/store/lease-id.ts";
 import { Store } from "../../../src/etcd/store/store.ts";
 import { callerAt, nodeOf } from "./door-node.ts";
 
@@ -20,7 +21,15 @@ export function servicesAt(group: Group, member: GroupMember, root = "/regions/u
   const access = new LeaseAccess(store, guard);
   const kv = new KeyValueService(store, access);
   const leases = new LeaseService(store, guard, access, Math.random);
-  return { store, kv, leases, guard, call: callAs([]) };
+  /** Grants a lease as earlier releases did: its session has its id, and names no store. */
+  const grantUnbound = (id: number, ttlSeconds: number) => {
+    const terms = {
+      secret: secretOf({ id: BigInt(id), ttlSeconds }),
+      timeoutMs: ttlSeconds * 1_000,
+    };
+    return store.submit({ kind: "open-session", session: id, ...terms });
+  };
+  return { store, kv, leases, guard, grantUnbound, call: callAs([]) };
 }
 
 /** Creates a call context for a client authenticated as the given identities. */

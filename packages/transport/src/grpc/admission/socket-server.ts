@@ -25,6 +25,10 @@ export interface SocketServerOptions {
   /** Called with each accepted connection. */
   readonly onSocket: (socket: Socket) => void;
   readonly onRefusal: OnRefusal;
+  /** Common names or identities of the certificates that may connect. By default, all may. */
+  readonly allow?: readonly string[] | undefined;
+  /** Replaces the identities in certificates, if the platform does not trust their authority. */
+  readonly actAs?: readonly string[] | undefined;
   /** Whether callers may use HTTP/2 over TLS. Defaults to true. */
   readonly takesHttp2?: boolean;
   /** The port's share of the connection account. By default, it serves clients only. */
@@ -42,6 +46,8 @@ function unguardedServer({
   tls,
   onSocket,
   onRefusal,
+  allow,
+  actAs,
   takesHttp2 = true,
 }: SocketServerOptions): Server {
   if (tls === undefined) return createServer({ noDelay: true }, onSocket);
@@ -52,9 +58,11 @@ function unguardedServer({
   const server = createTlsServer({ ...contextOf(tls.current), ...settings, ...protocols });
   server.on("secureConnection", (socket) => {
     socket.on("error", () => socket.destroy());
-    const { identity, fault = foreignFault(identity, tls) } = judge(socket, tls);
+    const { identity, fault: unproved = foreignFault(identity, tls) } = judge(socket, tls);
+    const subject = unproved === undefined ? subjectOf(socket) : "";
+    const fault = unproved ?? (allow && unlistedFault(socket, provedBy(identity), allow));
     if (fault === undefined) {
-      owners.set(socket, { subject: subjectOf(socket), identities: provedBy(identity) });
+      owners.set(socket, { subject, identities: actAs ?? provedBy(identity) });
       terms.add(socket, () => socket.destroy());
       return onSocket(socket);
     }
@@ -68,7 +76,7 @@ function unguardedServer({
     end();
     terms.close();
   });
-  const { onPlain: report } = tls;
+  const report = allow === undefined ? tls.onPlain : undefined;
   const onPlain =
     report &&
     ((socket: Socket, from: string) => {
@@ -77,6 +85,17 @@ function unguardedServer({
     });
   new TlsPort(server, SERVER_LIMITS, { onRefusal, explainer, onPlain });
   return server;
+}
+
+function unlistedFault(
+  socket: TLSSocket,
+  identities: readonly string[],
+  allow: readonly string[],
+): string | undefined {
+  // A subject may be empty, or have several common names.
+  const names = [(socket.getPeerCertificate().subject as { CN?: string } | undefined)?.CN ?? []];
+  if ([...names.flat(), ...identities].some((name) => allow.includes(name))) return undefined;
+  return "this store does not allow the certificate; see `meridian store show`";
 }
 
 /** The HTTP response to every request from a rejected caller. */

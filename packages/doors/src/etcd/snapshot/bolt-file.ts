@@ -1,0 +1,155 @@
+import { batchesOf } from "@meridian/tree";
+
+/** A key of a bucket. Its value is made only when its page is. */
+export interface BoltEntry {
+  readonly key: Uint8Array;
+  readonly valueBytes: number;
+  readonly value: () => Uint8Array;
+}
+
+/** A file's size, and its content in order. */
+export interface BoltFile {
+  readonly bytes: number;
+  readonly pages: Iterable<Buffer>;
+}
+
+/** A page of a B+ tree, with the pages that it overflows into. */
+interface Node {
+  readonly id: number;
+  readonly firstKey: Uint8Array;
+  readonly write: () => Buffer;
+}
+
+const pageBytes = 4_096;
+/** A page has a header, then one header for each element, then the keys and values. */
+const [headerBytes, elementBytes] = [16, 16];
+const pageKind = { branch: 0x01, leaf: 0x02, meta: 0x04, freelist: 0x10 } as const;
+/** Two meta pages and the list of free pages come first. */
+const freelistPage = 2;
+const branchChildrenMax = 64;
+
+/**
+ * Lays out a bbolt database, version 2, as etcd stores its state. The entries of each bucket must
+ * be sorted by key.
+ */
+export function boltFile(buckets: Readonly<Record<string, readonly BoltEntry[]>>): BoltFile {
+  const layout = new Layout();
+  const names = Object.keys(buckets).sort();
+  const roots = names.map((name) => {
+    const header = Buffer.alloc(16);
+    header.writeBigUInt64LE(BigInt(layout.tree(buckets[name] ?? [], false)));
+    return boltEntry(name, header);
+  });
+  const root = layout.tree(roots, true);
+  function* pages(): Generator<Buffer> {
+    for (const id of [0, 1]) yield metaPage(id, root, layout.end);
+    yield newPage(freelistPage, pageKind.freelist, 0, 0);
+    for (const { write } of layout.nodes) yield write();
+  }
+  return { bytes: layout.end * pageBytes, pages: pages() };
+}
+
+/** An entry whose value exists already. */
+export function boltEntry(key: string | Uint8Array, value: Uint8Array): BoltEntry {
+  return { key: Buffer.from(key), valueBytes: value.byteLength, value: () => value };
+}
+
+/** Gives the nodes of trees their page numbers. */
+class Layout {
+  readonly nodes: Node[] = [];
+  end = freelistPage + 1;
+
+  /** Adds a tree, and returns its root page. */
+  tree(entries: readonly BoltEntry[], holdsBuckets: boolean): number {
+    const bytesMax = pageBytes - headerBytes;
+    const leaves = batchesOf(entries, { countMax: Infinity, bytesMax, bytesOf: sizeOf });
+    let level = (leaves.length > 0 ? leaves : [[]]).map((it) => this.#leaf(it, holdsBuckets));
+    while (level.length > 1) {
+      // Equal parts leave no branch with a single child, which bbolt does not allow.
+      const [children, count] = [level, Math.ceil(level.length / branchChildrenMax)];
+      const startOf = (part: number): number => Math.floor((part * children.length) / count);
+      level = Array.from({ length: count }, (_, part) => {
+        return this.#branch(children.slice(startOf(part), startOf(part + 1)));
+      });
+    }
+    return level[0]?.id ?? 0;
+  }
+
+  #leaf(entries: readonly BoltEntry[], holdsBuckets: boolean): Node {
+    const bytes = entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
+    return this.#add(entries[0]?.key, bytes, pageKind.leaf, entries.length, (page, element, at) => {
+      const { key, valueBytes, value } = entries[
+        (element - headerBytes) / elementBytes
+      ] as BoltEntry;
+      const fields = [Number(holdsBuckets), at - element, key.byteLength, valueBytes];
+      for (const [place, field] of fields.entries()) page.writeUInt32LE(field, element + 4 * place);
+      page.set(key, at);
+      page.set(value(), at + key.byteLength);
+      return key.byteLength + valueBytes;
+    });
+  }
+
+  #branch(children: readonly Node[]): Node {
+    const bytes = children.reduce((sum, it) => sum + elementBytes + it.firstKey.byteLength, 0);
+    const first = children[0]?.firstKey;
+    return this.#add(first, bytes, pageKind.branch, children.length, (page, element, at) => {
+      const { id, firstKey } = children[(element - headerBytes) / elementBytes] as Node;
+      page.writeUInt32LE(at - element, element);
+      page.writeUInt32LE(firstKey.byteLength, element + 4);
+      page.writeBigUInt64LE(BigInt(id), element + 8);
+      page.set(firstKey, at);
+      return firstKey.byteLength;
+    });
+  }
+
+  /** `put` writes one element's header, and its data at `at`. It returns the size of the data. */
+  #add(
+    firstKey: Uint8Array | undefined,
+    bytes: number,
+    kind: number,
+    count: number,
+    put: (page: Buffer, element: number, at: number) => number,
+  ): Node {
+    const [id, length] = [this.end, Math.ceil((headerBytes + bytes) / pageBytes)];
+    const write = (): Buffer => {
+      const page = newPage(id, kind, count, length - 1);
+      let at = headerBytes + count * elementBytes;
+      for (let place = 0; place < count; place += 1)
+        at += put(page, headerBytes + place * elementBytes, at);
+      return page;
+    };
+    const node = { id, firstKey: firstKey ?? new Uint8Array(0), write };
+    this.end += length;
+    this.nodes.push(node);
+    return node;
+  }
+}
+
+function sizeOf({ key, valueBytes }: BoltEntry): number {
+  return elementBytes + key.byteLength + valueBytes;
+}
+
+function newPage(id: number, kind: number, count: number, overflow: number): Buffer {
+  const page = Buffer.alloc((1 + overflow) * pageBytes);
+  page.writeBigUInt64LE(BigInt(id));
+  page.writeUInt16LE(kind, 8);
+  page.writeUInt16LE(count, 10);
+  page.writeUInt32LE(overflow, 12);
+  return page;
+}
+
+/** The magic number, version, page size and flags; then five numbers, and their FNV-1a checksum. */
+function metaPage(id: number, root: number, end: number): Buffer {
+  const page = newPage(id, pageKind.meta, 0, 0);
+  const meta = page.subarray(headerBytes);
+  for (const [at, field] of [0xed0cdaed, 2, pageBytes, 0].entries())
+    meta.writeUInt32LE(field, 4 * at);
+  const [sequence, transaction] = [0, id];
+  for (const [at, field] of [root, sequence, freelistPage, end, transaction].entries())
+    meta.writeBigUInt64LE(BigInt(field), 16 + 8 * at);
+  let sum = 0xcbf29ce484222325n;
+  for (const byte of meta.subarray(0, 56))
+    sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
+  meta.writeBigUInt64LE(sum, 56);
+  return page;
+}

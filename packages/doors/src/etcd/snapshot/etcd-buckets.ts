@@ -1,0 +1,120 @@
+import protobuf from "protobufjs";
+import type { Accounts } from "../auth/accounts.ts";
+import { bigintOf, bitsOf, type Int64 } from "../protocol/integers.ts";
+import type { KeyValue } from "../protocol/messages.ts";
+import { type BoltEntry, boltEntry } from "./bolt-file.ts";
+
+/** A store at one revision. */
+export interface StoreState {
+  readonly revision: number;
+  readonly keys: readonly KeyValue[];
+  readonly leases: readonly {
+    readonly id: bigint;
+    readonly ttlSeconds: number;
+    /** Time left at the lease's last checkpoint, or 0 if it has none. */
+    readonly leftSeconds: number;
+  }[];
+  readonly accounts: Accounts;
+}
+
+/** A field of a protobuf message: its number, and a number or bytes. */
+type Field = readonly [number, Int64 | Uint8Array | undefined];
+
+/**
+ * The buckets of etcd's database for a store. It is compacted at its revision. etcd cannot check
+ * the hashes of the passwords, so the users have none, and authentication is off.
+ */
+export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly BoltEntry[]>> {
+  const { revision, keys, leases, accounts } = state;
+  const users = Object.entries(accounts.users).map(([name, { roles, password }]) => {
+    const options: Field = [4, message([1, Number(password === "")])];
+    const held = roles.toSorted().map((role): Field => [3, Buffer.from(role)]);
+    return boltEntry(name, message([1, Buffer.from(name)], ...held, options));
+  });
+  const roles = Object.entries(accounts.roles).map(([name, grants]) => {
+    const ranges = grants.map(({ permType, key, range_end: end }) => {
+      return { permType, key: Buffer.from(key, "base64"), end: Buffer.from(end, "base64") };
+    });
+    const permissions = ranges.sort(byKey).map(({ permType, key, end }): Field => {
+      return [2, message([1, permType], [2, key], [3, end.byteLength > 0 ? end : undefined])];
+    });
+    return boltEntry(name, message([1, Buffer.from(name)], ...permissions));
+  });
+  const granted = leases.map(({ id, ttlSeconds, leftSeconds }) => {
+    return boltEntry(bigEndian(id), message([1, bitsOf(id)], [2, ttlSeconds], [3, leftSeconds]));
+  });
+  const marks = ["finishedCompactRev", "scheduledCompactRev"];
+  return {
+    key: versionsOf(keys),
+    lease: granted.sort(byKey),
+    meta: marks.map((name) => boltEntry(name, revisionKey(revision, 0))),
+    auth: [
+      boltEntry("authEnabled", Buffer.of(0)),
+      boltEntry("authRevision", bigEndian(BigInt(accounts.revision))),
+    ],
+    authUsers: users.sort(byKey),
+    authRoles: roles.sort(byKey),
+    alarm: [],
+    cluster: [],
+    members: [],
+    members_removed: [],
+  };
+}
+
+/** etcd stores each version under its revision and its place in the transaction. */
+function versionsOf(keys: readonly KeyValue[]): readonly BoltEntry[] {
+  let [last, place] = [0, 0];
+  return keys
+    .toSorted((a, b) => a.mod_revision - b.mod_revision)
+    .map(({ key, create_revision, mod_revision, version, value, lease }) => {
+      [last, place] = [mod_revision, mod_revision === last ? place + 1 : 0];
+      const stat = [
+        [2, create_revision],
+        [3, mod_revision],
+        [4, version],
+      ] as const;
+      const head = (): Uint8Array =>
+        writerOf([[1, key], ...stat, [6, lease]])
+          .uint32(tagOf(5, true))
+          .uint32(value.byteLength)
+          .finish();
+      const valueBytes = head().byteLength + value.byteLength;
+      return {
+        key: revisionKey(last, place),
+        valueBytes,
+        value: () => Buffer.concat([head(), value]),
+      };
+    });
+}
+
+function revisionKey(revision: number, place: number): Buffer {
+  return Buffer.concat([bigEndian(BigInt(revision)), Buffer.from("_"), bigEndian(BigInt(place))]);
+}
+
+function bigEndian(value: bigint): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigInt64BE(value);
+  return bytes;
+}
+
+function message(...fields: readonly Field[]): Uint8Array {
+  return writerOf(fields).finish();
+}
+
+function writerOf(fields: readonly Field[]): protobuf.Writer {
+  const writer = protobuf.Writer.create();
+  for (const [number, value] of fields) {
+    if (value instanceof Uint8Array) writer.uint32(tagOf(number, true)).bytes(value);
+    else if (value !== undefined)
+      writer.uint32(tagOf(number, false)).int64(bitsOf(bigintOf(value)) as protobuf.Long);
+  }
+  return writer;
+}
+
+function tagOf(number: number, isSized: boolean): number {
+  return number * 8 + (isSized ? 2 : 0);
+}
+
+function byKey(a: Pick<BoltEntry, "key">, b: Pick<BoltEntry, "key">): number {
+  return Buffer.compare(a.key, b.key);
+}

@@ -1,0 +1,94 @@
+import { createHash } from "node:crypto";
+import { isWithin } from "@meridian/tree";
+import type { AccountBook } from "../auth/accounts.ts";
+import { chunksOf, type ReadPage, sendAll } from "../kv/range-stream.ts";
+import type { KeyValue } from "../protocol/messages.ts";
+import { refusal } from "../protocol/status.ts";
+import { admitted, type Caller, type StreamCall } from "../server/call.ts";
+import { leaseOf } from "../store/lease-id.ts";
+import type { Store } from "../store/store.ts";
+import { boltFile } from "./bolt-file.ts";
+import { etcdBuckets, type StoreState } from "./etcd-buckets.ts";
+
+/** A part of the file. The last one is its SHA-256. */
+interface Blob {
+  readonly remaining_bytes: number;
+  readonly blob: Uint8Array;
+}
+
+const blobBytes = 256 * 1024;
+/** Each snapshot holds an entry for every key in memory. */
+const snapshotsMax = 2;
+const everything = { key: Buffer.of(0), range_end: Buffer.of(0) };
+
+/** etcd's `Maintenance/Snapshot`: the store as a database file from which etcd restores. */
+export class Snapshots {
+  readonly #store: Store;
+  readonly #book: AccountBook;
+  readonly #read: ReadPage;
+  #count = 0;
+
+  /** `read` checks the caller's right to the keys, so a snapshot has all of them or fails. */
+  constructor(store: Store, book: AccountBook, read: ReadPage) {
+    this.#store = store;
+    this.#book = book;
+    this.#read = read;
+  }
+
+  serve(call: StreamCall<object, Blob>): void {
+    sendAll(call, () => this.#blobs(call.caller));
+  }
+
+  async *#blobs(caller: Caller): AsyncGenerator<Blob, void, void> {
+    if (this.#count >= snapshotsMax) throw refusal("tooManyRequests");
+    this.#count += 1;
+    try {
+      const { bytes, pages } = boltFile(etcdBuckets(await this.#state(caller)));
+      const [hash, unsent] = [createHash("sha256"), pages[Symbol.iterator]()];
+      for (let left = bytes; left > 0;) {
+        // oxlint-disable-next-line no-await-in-loop -- other clients are served between two blobs
+        const some = await admitted(caller, blobBytes, () => nextPages(unsent));
+        hash.update(some);
+        left -= some.byteLength;
+        yield { remaining_bytes: left, blob: some };
+      }
+      yield { remaining_bytes: 0, blob: hash.digest() };
+    } finally {
+      this.#count -= 1;
+    }
+  }
+
+  async #state(caller: Caller): Promise<StoreState> {
+    const store = this.#store;
+    await store.catchUpWith(() => [{ from: "", to: undefined }]);
+    const [{ revision }, leases, accounts] = [store.header(), this.#leases(), this.#book.present];
+    const keys: KeyValue[] = [];
+    const request = { ...everything, revision, serializable: true };
+    for await (const { kvs = [] } of chunksOf(request, caller, this.#read)) keys.push(...kvs);
+    return { revision, keys, leases, accounts };
+  }
+
+  /** The store's leases. A session of another kind that owns keys becomes a lease too. */
+  #leases(): StoreState["leases"] {
+    const { tree, root } = this.#store;
+    return [...tree.sessions()].flatMap((session) => {
+      const { timeoutMs, silentMs } = session;
+      const id = leaseOf(session)?.id ?? BigInt(session.id);
+      const hasKeys = tree.values.ownsSome(session.id, (path) => isWithin(path, root));
+      if (!hasKeys && this.#store.lease(id)?.session !== session) return [];
+      const leftSeconds = silentMs > 0 ? Math.ceil((timeoutMs - silentMs) / 1_000) : 0;
+      return { id, ttlSeconds: Math.ceil(timeoutMs / 1_000), leftSeconds };
+    });
+  }
+}
+
+function nextPages(pages: Iterator<Buffer>): Buffer {
+  const some: Buffer[] = [];
+  for (let bytes = 0; bytes < blobBytes;) {
+    const next = pages.next();
+    if (next.done === true) break;
+    some.push(next.value);
+    bytes += next.value.byteLength;
+  }
+  return Buffer.concat(some);
+}

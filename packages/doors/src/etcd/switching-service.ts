@@ -1,0 +1,67 @@
+import { loadMethods } from "./protocol/protocol.ts";
+import { isMoved } from "./protocol/status.ts";
+import type { Caller, Handlers, StreamHandler, UnaryHandler } from "./server/call.ts";
+import type { PortBounds } from "./server/client-connection.ts";
+import type { Pages } from "./server/gateway.ts";
+import { type Connection, Protocols } from "./server/protocols.ts";
+
+/** What serves a store's calls: the door's own node, or its lines to another cluster. */
+export interface Way {
+  readonly handlers: Handlers;
+  readonly pages: Pages;
+  /** Begins to count the use of a connection. */
+  track(connection: Connection): void;
+}
+
+/**
+ * Keeps a door's connections while its store moves to or from the door's cluster. A call that the
+ * old home has turned back goes to the new one. A stream ends, and its client opens it again.
+ */
+export class SwitchingService {
+  readonly #protocols: Protocols;
+  readonly #connections = new Set<Connection>();
+  #way: Way;
+
+  constructor(way: Way, bounds: PortBounds) {
+    this.#way = way;
+    const unary = new Map<string, UnaryHandler>();
+    const streams = new Map<string, StreamHandler>();
+    for (const { path } of loadMethods().values()) {
+      if (way.handlers.unary.has(path))
+        unary.set(path, (request, caller) => this.#call(path, request, caller));
+      if (way.handlers.streams.has(path))
+        streams.set(path, (call) => this.#way.handlers.streams.get(path)?.(call));
+    }
+    const pages = Object.entries(way.pages).map(([path, first]) => {
+      return [path, (query: URLSearchParams) => (this.#way.pages[path] ?? first)(query)] as const;
+    });
+    this.#protocols = new Protocols({ unary, streams }, Object.fromEntries(pages), bounds);
+  }
+
+  switchTo(way: Way): void {
+    this.#way = way;
+    for (const connection of this.#connections) way.track(connection);
+  }
+
+  adopt(connection: Connection): void {
+    if (connection.stream.destroyed) return;
+    this.#connections.add(connection);
+    connection.stream.once("close", () => this.#connections.delete(connection));
+    this.#way.track(connection);
+    this.#protocols.adopt(connection);
+  }
+
+  close(): void {
+    this.#protocols.close();
+  }
+
+  #call(path: string, request: never, caller: Caller): unknown {
+    const way = this.#way;
+    const answer = way.handlers.unary.get(path)?.(request, caller);
+    if (!(answer instanceof Promise)) return answer;
+    return answer.catch((error: unknown) => {
+      if (!isMoved(error) || this.#way === way) throw error;
+      return this.#call(path, request, caller);
+    });
+  }
+}

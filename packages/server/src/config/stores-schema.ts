@@ -1,0 +1,46 @@
+import { bytesOf, sizeForm } from "@meridian/input";
+import * as z from "zod";
+
+import { pathPrefix } from "./path-schema.ts";
+
+/** A store that a configuration declares. The keys are the flags of `meridian store create`. */
+export interface StoreConfig {
+  readonly protocol: "etcd" | "zookeeper";
+  readonly port: number;
+  readonly home?: string | undefined;
+  readonly quota?: string | undefined;
+  readonly root?: string | undefined;
+  readonly allow?: readonly string[] | undefined;
+  readonly ownTls?: boolean | undefined;
+}
+
+const name = z
+  .string()
+  .refine(
+    (text) => /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(text),
+    "a name of lower-case letters, digits and dashes (at most 63)",
+  )
+  .meta({ title: "name" });
+
+/** The `stores` section of a node's configuration. */
+export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.record(
+  name,
+  z.strictObject({
+    protocol: z.enum(["etcd", "zookeeper"]).describe("What its clients speak."),
+    port: z.int().min(1).max(65_535).describe("Port of its doors, one of `doors.ports`."),
+    home: z.string().optional().describe("Its first home: a region, a group or `global`."),
+    quota: z
+      .union([z.string(), z.number().transform(String)])
+      .refine((text) => (bytesOf(text) ?? 0) > 0, sizeForm)
+      .optional()
+      .describe("Maximum size of its keys and values, such as `2GiB`."),
+    root: pathPrefix
+      .optional()
+      .describe("Subtree that holds its data. Defaults to `/stores/NAME`."),
+    allow: z
+      .array(z.string().min(1))
+      .optional()
+      .describe("Common names or identities of the certificates that may connect."),
+    ownTls: z.boolean().optional().describe("Whether it uses the files in `doors.certificates`."),
+  }),
+);

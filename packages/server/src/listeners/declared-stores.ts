@@ -1,0 +1,56 @@
+import { bytesOf } from "@meridian/input";
+import type { GroupMember } from "@meridian/replica";
+import { inStep } from "@meridian/serving";
+import type { StoreHandlers } from "@meridian/transport";
+import { storesPath } from "@meridian/tree";
+import { Store } from "@meridian/wire";
+
+import type { StoreConfig } from "../config/stores-schema.ts";
+import type { Log } from "../observability/log.ts";
+
+const lookMs = 2_000;
+const deadlineMs = 30_000;
+
+/**
+ * Creates the stores of a node's file that the platform lacks, while the node leads the cluster
+ * that has the table. It changes no store that exists. Returns a function that stops it.
+ */
+export function createDeclaredStores(
+  declared: Readonly<Record<string, StoreConfig>>,
+  member: GroupMember,
+  { create }: Pick<StoreHandlers, "create">,
+  log: Log,
+): () => void {
+  const stopped = new AbortController();
+  const caller = { address: "", identities: ["super:node"], signal: stopped.signal, deadlineMs };
+  /** The last error of each store, so that it is logged once. */
+  const faults = new Map<string, string>();
+  let isBusy = false;
+  const isDue = (name: string): boolean => {
+    const { tree, place, leader, vouches } = member;
+    const { cluster = place.cluster } = tree.ownership(storesPath);
+    const leads = leader === place.node && vouches && cluster === place.cluster;
+    return leads && !stopped.signal.aborted && !tree.stores.records.some((it) => it.name === name);
+  };
+  const createMissing = async (): Promise<void> => {
+    for (const [name, { quota = "", ...settings }] of Object.entries(declared)) {
+      if (!isDue(name)) continue;
+      const store = Store.decode(Store.encode({ name, ...settings, quotaBytes: bytesOf(quota) }));
+      try {
+        // oxlint-disable-next-line no-await-in-loop -- each one edits the same tables
+        await create({ store }, caller);
+        log.info({ store: name }, "created a store of the configuration");
+      } catch (cause) {
+        const error = String(cause);
+        if (faults.get(name) !== error) log.error({ store: name, error }, "cannot create a store");
+        faults.set(name, error);
+      }
+    }
+  };
+  const stop = inStep(member.clock, lookMs, () => {
+    if (isBusy) return;
+    isBusy = true;
+    void createMissing().finally(() => (isBusy = false));
+  });
+  return () => (stopped.abort(), stop());
+}

@@ -1,0 +1,101 @@
+import type { ZookeeperDoorOptions } from "@meridian/doors";
+import { type GroupMember, viewOf } from "@meridian/replica";
+import { mayInspect, type Pipeline } from "@meridian/serving";
+import type { InputBudget, Services, SocketServerOptions } from "@meridian/transport";
+import type { Encodable, IDoorClient } from "@meridian/wire";
+
+import type { Channels } from "../node/channels.ts";
+import type { Log } from "../observability/log.ts";
+import { platformOf } from "./door-owner.ts";
+import { zookeeperState } from "./zookeeper-state.ts";
+
+/** The node services that the doors expose. */
+export interface DoorNode {
+  readonly services: Services;
+  readonly pipeline: Pipeline;
+  readonly member: GroupMember;
+  /** The node's certificates, which its doors also present, and a callback for rejected callers. */
+  readonly security: Pick<SocketServerOptions, "tls" | "onRefusal">;
+  /** The budget for incomplete client requests, shared by all of the node's ports. */
+  readonly input: InputBudget;
+  readonly lineTo: Channels["lineTo"];
+  /** Returns the platform id, or "" if there is none. */
+  readonly platformId: () => string;
+  readonly log: Log;
+}
+
+/** Where a door listens, and what it serves. */
+export interface DoorPlan {
+  readonly system: "zookeeper" | "etcd";
+  /** Name of the store; undefined for a door in the node's file. */
+  readonly store?: string;
+  readonly root: string;
+  readonly host: string;
+  readonly port: number;
+  /** The host:port at which clients reach the door, if it differs from the listen address. */
+  readonly advertise?: string | undefined;
+  readonly progressMs?: number | undefined;
+  readonly accounts?: ZookeeperDoorOptions["accounts"];
+  /** Replaces parts of the node's `security`. */
+  readonly security?: Partial<Pick<SocketServerOptions, "tls" | "allow" | "actAs">>;
+}
+
+/** A door that listens. */
+export interface OpenDoor {
+  readonly plan: DoorPlan;
+  readonly hasTls: boolean;
+  readonly door: {
+    readonly address: string;
+    clients(): readonly Encodable<IDoorClient>[];
+    close(): Promise<void>;
+  };
+}
+
+/** Opens a door. Rejects if its address is in use. */
+export async function openDoor(node: DoorNode, plan: DoorPlan): Promise<OpenDoor> {
+  const security = { ...node.security, ...plan.security };
+  const open = plan.system === "etcd" ? openEtcd : openZookeeper;
+  const door = await open({ ...node, security }, plan);
+  const { store, root, system } = plan;
+  const name = system === "etcd" ? "etcd" : "ZooKeeper";
+  node.log.info({ listen: door.address, root, store }, `serving ${name} clients`);
+  return { plan, door, hasTls: security.tls !== undefined };
+}
+
+async function openEtcd(
+  { member, pipeline, lineTo, security, input, log }: DoorNode,
+  { store, root, host, port, advertise, progressMs }: DoorPlan,
+): Promise<OpenDoor["door"]> {
+  // Load lazily to save memory: most nodes have no doors.
+  const { EtcdDoor } = await import("@meridian/doors");
+  const place = { host, port, root, advertise, progressMs, isRecorded: store !== undefined };
+  const ways = { node: viewOf(member), pipeline, lineTo, security, input };
+  const onRelayFailure = (error: Error): void =>
+    log.warn({ root, error: String(error) }, "no voter accepts the etcd door's connections");
+  const world = { random: Math.random, clock: member.clock };
+  return await EtcdDoor.open({ ...place, ...ways, ...world, onRelayFailure });
+}
+
+async function openZookeeper(
+  { services, member, pipeline, lineTo, platformId, security, input, log }: DoorNode,
+  { root, host, port, accounts }: DoorPlan,
+): Promise<OpenDoor["door"]> {
+  const { mirrorTest, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
+  const { coordination, admin } = services;
+  if (coordination === undefined) throw new Error("this node serves no clients");
+  return await ZookeeperDoor.open({
+    node: new OwnNode(coordination, member.place.region),
+    platform: platformOf(root, member, log, { lineTo, isMirrored: mirrorTest(member, root) }),
+    host,
+    port,
+    root,
+    platformId,
+    accounts,
+    status: (withPaths = false) => zookeeperState(admin, member, { root, withPaths }),
+    mayInspect: (identities) => mayInspect(member.tree.rules, identities),
+    security,
+    input,
+    admission: pipeline.admission,
+    log,
+  });
+}

@@ -1,0 +1,53 @@
+import type { ZookeeperDoorOptions } from "@meridian/doors";
+import type { GroupMember } from "@meridian/replica";
+import { storeFacts } from "@meridian/serving";
+import type { AdminHandlers } from "@meridian/transport";
+import { type IStoreFacts, type IStoreFactsRequest, MeridianError } from "@meridian/wire";
+
+/** How long monitoring waits for the home of a store. */
+const answerMs = 2_000;
+
+/**
+ * The status that ZooKeeper's monitoring tools read. A door whose store is in another cluster is an
+ * observer while that cluster has a leader and responds, and is `looking` otherwise.
+ */
+export async function zookeeperState(
+  admin: AdminHandlers | undefined,
+  member: GroupMember,
+  request: IStoreFactsRequest,
+): ReturnType<ZookeeperDoorOptions["status"]> {
+  const caller = { address: "", signal: new AbortController().signal, deadlineMs: undefined };
+  const {
+    version = "",
+    state = "",
+    uptimeMs = 0,
+    members = [],
+  } = (await admin?.status(caller)) ?? {};
+  const { cluster = member.place.cluster } = member.tree.ownership(request.root);
+  if (cluster === member.place.cluster || member.tree.cluster === "") {
+    const followers = state === "leader" ? members.length : undefined;
+    return { version, uptimeMs, state, followers, store: storeFacts(member.tree, request) };
+  }
+  const store = await measureStore(member, cluster, request);
+  return { version, uptimeMs, state: store ? "learner" : "looking", followers: undefined, store };
+}
+
+/** Asks the home of a store for its figures. Returns undefined if no member with a leader does. */
+export async function measureStore(
+  { others, clock }: Pick<GroupMember, "others" | "clock">,
+  cluster: string,
+  request: IStoreFactsRequest,
+): Promise<IStoreFacts | undefined> {
+  const kind = { isRepeatable: true, isRead: true, isLocal: true, isOwnWork: true };
+  try {
+    return await others.call(
+      cluster,
+      ({ channel }, bounds) =>
+        channel.admin("measureStore", request, bounds) as Promise<IStoreFacts>,
+      { ...kind, deadlineAtMs: clock.nowMs() + answerMs },
+    );
+  } catch (error) {
+    if (!(error instanceof MeridianError)) throw error;
+    return undefined;
+  }
+}

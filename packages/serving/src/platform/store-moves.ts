@@ -1,0 +1,30 @@
+import { isWithin, type Tree } from "@meridian/tree";
+import { refused } from "./move-refusal.ts";
+
+/** Stands for the writes that a lost home may still make: a million a second for twelve days. */
+export const lostRevisions: number = 2 ** 40;
+
+/** Whether a zone is the root of a store whose sessions and revisions move with it. */
+export function isStoreZone(tree: Tree, prefix: string): boolean {
+  const { zones } = tree.holding;
+  const { moved } = zones.ownership(prefix).zone;
+  if (moved?.revision !== undefined) return true;
+  // The keys of a zone that has moved by itself have other revisions in each cluster.
+  const hasMoved = moved !== undefined || zones.placementAt(prefix)?.hasMoved === true;
+  return !hasMoved && tree.stores.at(prefix) !== undefined;
+}
+
+/**
+ * Checks the move of a zone that is the root of a store.
+ * @throws {MeridianError} BAD_ARGUMENTS if the store cannot move whole.
+ */
+export function checkStore(tree: Tree, prefix: string): void {
+  const { name } = tree.stores.at(prefix) ?? {};
+  if (name !== undefined && !isStoreZone(tree, prefix)) {
+    const cause = `the data of store ${name} has moved before it was a store`;
+    throw refused(`${cause}, and cannot keep its revisions: copy it with \`meridian migrate\``);
+  }
+  const inner = tree.zonesInForce.find((it) => it.prefix !== prefix && isWithin(it.prefix, prefix));
+  if (inner === undefined || !isStoreZone(tree, prefix)) return;
+  throw refused(`a store moves whole, but ${inner.prefix} is a zone of its own: remove that first`);
+}

@@ -1,0 +1,23 @@
+import { guestMarks, isWithin, type Session, shownAt, type Tree } from "@meridian/tree";
+import type { IStoreFacts, IStoreFactsRequest } from "@meridian/wire";
+
+/** Measures the store at a root, in the tree of the cluster that serves it. */
+export function storeFacts(tree: Tree, { root, withPaths }: IStoreFactsRequest): IStoreFacts {
+  const owners = [...tree.sessions()].flatMap((session) => {
+    const paths = [...session.ephemerals].filter((path) => isWithin(path, root));
+    return paths.length > 0 || isOf(session, root) ? { session: session.id, paths } : [];
+  });
+  return {
+    ...tree.stores.sizeOf(root),
+    revision: shownAt(tree.jumps, tree.appliedIndex),
+    sessions: owners.length,
+    ephemerals: owners.reduce((sum, { paths }) => sum + paths.length, 0),
+    owners: withPaths ? owners.filter(({ paths }) => paths.length > 0) : [],
+  };
+}
+
+/** A ZooKeeper session of an earlier release names no store, and counts for each. */
+function isOf({ store, secret }: Session, root: string): boolean {
+  if (store !== "") return store === root;
+  return String.fromCharCode(...secret.subarray(0, 4)) === guestMarks.zookeeper;
+}

@@ -1,0 +1,41 @@
+import { visitBelow } from "../nodes/subtree-walk.ts";
+import type { Znode } from "../nodes/znode.ts";
+import { RootMap } from "./root-map.ts";
+
+/** The nodes of a store, and the size of their paths and data. */
+export interface StoreSize {
+  nodes: number;
+  bytes: number;
+}
+
+/** Measures the stores that were asked about. The first question visits a store's nodes. */
+export class StoreSizes {
+  /** Whether no store is measured, so that changes need not be noted. */
+  isEmpty = true;
+  readonly #sizes = new RootMap<StoreSize>();
+
+  /** `top` is the node at `root`, if it exists. */
+  of(root: string, top: Znode | undefined): Readonly<StoreSize> {
+    const known = this.#sizes.get(root);
+    if (known !== undefined) return known;
+    const size = { nodes: 0, bytes: 0 };
+    const count = (node: Znode): boolean => {
+      size.nodes += 1;
+      size.bytes += node.path.length + node.dataLength;
+      return true;
+    };
+    if (top !== undefined && count(top)) visitBelow(top, count);
+    this.#sizes.set(root, size);
+    this.isEmpty = false;
+    return size;
+  }
+
+  /** Adds to the size of every store that contains a path. */
+  note(path: string, nodes: number, bytes: number): void {
+    this.#sizes.find(path, (size) => {
+      size.nodes += nodes;
+      size.bytes += bytes;
+      return false;
+    });
+  }
+}

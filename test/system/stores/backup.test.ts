@@ -1,0 +1,33 @@
+/** Restores a whole platform on which a store has moved. */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+
+import { until } from "../support/condition.ts";
+import { Gateway } from "./gateway.ts";
+import { StorePlatform, threeHomes } from "./store-platform.ts";
+
+test("a store's keys keep their revisions through a restore, and the move after it", async () => {
+  await using platform = await StorePlatform.start(threeHomes);
+  const door = new Gateway((await platform.create("moved", "etcd"))("us-1"));
+  for (const home of ["america", "eu"]) {
+    await door.put(`/own/before-${home}`, "");
+    await platform.must("store", "move", "moved", "--to", home);
+  }
+  const last = await door.put("/own/last", "");
+  const keys = await door.list("/own/");
+  const place = join(platform.scratch.path, "backups/{region}");
+  await platform.must("backup", "create", "--to", place);
+
+  const processes = Object.entries(threeHomes.processes);
+  await Promise.all(processes.map(([name]) => platform.stop(name)));
+  for (const [name, nodes] of processes) {
+    for (const node of nodes) rmSync(join(platform.scratch.path, node), { recursive: true });
+    platform.run(name, "--restore", place);
+  }
+  await until("all is restored", 60_000, () => platform.must("status"));
+  expect(await until("the door serves", 30_000, () => door.list("/own/"))).toEqual(keys);
+  expect(await door.put("/after", "")).toBeGreaterThan(last);
+  await platform.must("store", "move", "moved", "--to", "global");
+  expect(await door.list("/own/")).toEqual(keys);
+}, 300_000);
