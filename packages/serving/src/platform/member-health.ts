@@ -65,6 +65,11 @@ export class MemberHealth {
     return this.#isProbed && !this.isLost;
   }
 
+  /** When the last probe began; Infinity while one is under way. */
+  get idleSinceMs(): number {
+    return this.#isProbed ? Infinity : this.#probedAtMs;
+  }
+
   /** The member's place in the order of preference; 0 if nothing speaks against it. */
   get rank(): number {
     if (this.isSuspected) return 3;

@@ -93,6 +93,8 @@ export class OtherClusters {
   readonly #health = new Map<string, MemberHealth>();
   /** The clusters in use, each with the time at which its probes stop. */
   readonly #warm = new Map<string, number>();
+  /** Like `#warm`, without the calls that this node only passes on: those need no detours. */
+  readonly #wanted = new Map<string, number>();
   /** The clusters whose detours are being probed. */
   readonly #cut = new Set<string>();
   /** Since when no member of a cluster has been fit. */
@@ -150,7 +152,7 @@ export class OtherClusters {
     const tried = new Set(isOwnWork === true ? [] : [this.#options.node]);
     let last: MeridianError | undefined;
     let doubt: MeridianError | undefined;
-    if (isOwnWork !== true || !isRepeatable) this.#use(cluster);
+    if (isOwnWork !== true || !isRepeatable) this.#use(cluster, options.isDirect);
     for (;;) {
       // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
       const member = await this.#next(cluster, tried, options);
@@ -184,7 +186,7 @@ export class OtherClusters {
     cluster: string,
     { health }: Known,
     error: unknown,
-    { signal, isOwnWork }: ClusterCallOptions,
+    { signal, isOwnWork, isDirect }: ClusterCallOptions,
   ): MeridianError {
     if (signal?.aborted === true || !(error instanceof MeridianError)) throw error;
     const isLeaderless = ["NOT_LEADER", "GLOBAL_UNAVAILABLE"].includes(error.code);
@@ -192,7 +194,7 @@ export class OtherClusters {
     const isFailing = ["REGION_UNAVAILABLE", "UNKNOWN", ...slow].includes(error.code);
     if (isLeaderless) health.demote();
     if (isFailing) health.shun();
-    if (isLeaderless || isFailing) this.#use(cluster);
+    if (isLeaderless || isFailing) this.#use(cluster, isDirect);
     if (!isLeaderless && !isSilence(error)) throw error;
     return error;
   }
@@ -203,17 +205,20 @@ export class OtherClusters {
     tried: ReadonlySet<string>,
     options: ClusterCallOptions,
   ): Promise<Known | undefined> {
-    const { deadlineAtMs, signal, isSilent } = options;
+    const { deadlineAtMs, signal, isSilent, isDirect } = options;
     const { clock } = this.#options;
     const sinceMs = clock.nowMs();
     for (let isFirst = true; ; isFirst = false) {
       if (this.#isClosed || signal?.aborted === true || clock.nowMs() >= deadlineAtMs) return;
-      const left = this.#ranked(cluster, options).filter(({ node }) => !tried.has(node));
-      const best = bestOf(left, options);
+      const untried = () => this.#ranked(cluster, options).filter(({ node }) => !tried.has(node));
+      const best = bestOf(untried(), options);
       if (best !== undefined) return best;
       // A member that has just come back gets its chance before the call is refused.
-      if (isFirst) this.#use(cluster);
-      for (const member of left) if (isFirst || member.health.isNew) this.#probe(member);
+      if (isFirst) this.#use(cluster, isDirect);
+      const left = untried();
+      const isDue = (it: Known): boolean =>
+        it.health.isNew || (isFirst && isDirect !== true && !isDeadEnd(it));
+      for (const member of left.filter(isDue)) this.#probe(member);
       const isAwaited = ({ health }: Known): boolean => {
         const isOverdue = health.isSuspected && clock.nowMs() - sinceMs >= delayedMs;
         return health.isAwaited && !(isOverdue && isSilent?.() === true);
@@ -249,7 +254,7 @@ export class OtherClusters {
       const cancel = (): void => abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
       const stop = this.#watch(() => {
         const { isLost, isUnfit } = member.health;
-        if (clock.nowMs() - sinceMs >= delayedMs) this.#use(cluster);
+        if (clock.nowMs() - sinceMs >= delayedMs) this.#use(cluster, options.isDirect);
         if (clock.nowMs() >= deadlineAtMs) {
           abandon(new MeridianError("DEADLINE", `${member.node} did not respond in time`));
         } else if (this.#isClosed || isLost || (isRepeatable && isUnfit && hasBetter())) {
@@ -320,6 +325,7 @@ export class OtherClusters {
     const nowMs = this.#options.clock.nowMs();
     const sinceMs = this.#unfitAtMs.get(cluster) ?? nowMs;
     this.#unfitAtMs.set(cluster, sinceMs);
+    if (nowMs >= (this.#wanted.get(cluster) ?? -Infinity)) return false;
     return nowMs - sinceMs >= silentMs || members.every(({ health }) => health.isSuspected);
   }
 
@@ -362,10 +368,12 @@ export class OtherClusters {
     };
   }
 
-  #use(cluster: string): void {
+  #use(cluster: string, isDirect = false): void {
     if (this.#isClosed) return;
     const wasWarm = this.#warm.has(cluster);
-    this.#warm.set(cluster, this.#options.clock.nowMs() + warmMs);
+    const untilMs = this.#options.clock.nowMs() + warmMs;
+    this.#warm.set(cluster, untilMs);
+    if (!isDirect) this.#wanted.set(cluster, untilMs);
     if (wasWarm) return;
     this.#startTicks();
     for (const [key, health] of this.#health) if (key.startsWith(`${cluster} `)) health.forget();
@@ -401,10 +409,14 @@ export class OtherClusters {
         this.#warm.delete(cluster);
         continue;
       }
+      let oldest: Known | undefined;
       for (const member of this.#known(cluster)) {
         member.health.tick();
-        this.#probe(member);
+        if (!isDeadEnd(member)) this.#probe(member);
+        else if (member.health.idleSinceMs < (oldest?.health.idleSinceMs ?? Infinity))
+          oldest = member;
       }
+      if (oldest !== undefined) this.#probe(oldest);
     }
     this.#wake();
     if (this.#warm.size > 0 || this.#waiting.size > 0) return;
@@ -416,6 +428,14 @@ export class OtherClusters {
 /** Whether a member can take a request. A detour that ends at no leader only adds a hop. */
 function isReady({ isDetour, isFit, health }: Known): boolean {
   return isDetour ? isFit : health.isAnswering;
+}
+
+/**
+ * Whether a detour has led to no leader. Such detours take turns, one probe a tick. When a region
+ * is lost, every other region has dead ends through all the rest, and each probe busies two nodes.
+ */
+function isDeadEnd({ isDetour, health }: Known): boolean {
+  return isDetour && health.isUnfit;
 }
 
 /** The member that says it leads or, until that one has answered, the one that another names. */

@@ -7,14 +7,15 @@ import { NodeClock, VirtualClock } from "../harness/index.ts";
 /** The global tier as a node in `eu` sees it. A member's name begins with its region. */
 function platform(
   roundTripsMs: Record<string, number> = { ap1: 200, us1: 80, eu1: 2, eu2: 4 },
-  { leader = "eu1", mayPass = false } = {},
+  { leader = "eu1", mayPass = false, vias = ["sa"] } = {},
 ) {
   const time = new VirtualClock();
   const [clock, far] = [new NodeClock(time, 0), new NodeClock(time, 0)];
   const frozen = new Set<string>();
+  const dead = new Set<string>();
   const leaderless = new Set<string>();
   const refusals = new Map<string, MeridianErrorCode>();
-  const seen = { probes: 0, requests: [] as string[] };
+  const seen = { probes: 0, detourProbes: 0, requests: [] as string[] };
   const reach = async (node: string, { deadlineMs = 0 }: CallOptions): Promise<void> => {
     const isFrozen = frozen.has(node);
     await sleep(far, isFrozen ? deadlineMs : (roundTripsMs[node] ?? 0));
@@ -24,6 +25,8 @@ function platform(
   const channelTo = (node: string) => {
     const members = async (options: CallOptions) => {
       seen.probes += 1;
+      if (node.includes(">")) seen.detourProbes += 1;
+      if (dead.has(node)) throw new MeridianError("REGION_UNAVAILABLE", "connection refused");
       await reach(node, options);
       return { membership: { leader: leaderless.has(node) ? "" : leader } };
     };
@@ -33,7 +36,14 @@ function platform(
     const place = { node, region: node.slice(0, 2), cluster: "global", group: "" };
     return { ...place, role: "global-voter" as const, address: node, addressFrom: {} };
   });
-  nodes.push({ ...nodes[0]!, node: "sa1", address: "sa1", region: "sa", cluster: "sa" });
+  for (const region of vias)
+    nodes.push({
+      ...nodes[0]!,
+      node: `${region}1`,
+      address: `${region}1`,
+      region,
+      cluster: region,
+    });
   const own = { clock, node: "door", region: "eu", mayPass: () => mayPass };
   const others = new OtherClusters({ ...own, topology: () => nodes, channelTo });
   const call = (options: Partial<ClusterCallOptions> = {}): Promise<string> => {
@@ -53,7 +63,7 @@ function platform(
   };
   const order = (): string[] => others.membersOf("global").map(({ node }) => node);
   const warm = (forMs = 1_000): Promise<void> => (order(), time.run(forMs));
-  return { others, time, clock, frozen, leaderless, refusals, seen, call, order, warm };
+  return { others, time, clock, frozen, dead, leaderless, refusals, seen, call, order, warm };
 }
 
 test("members rank by health, then region, then distance", async () => {
@@ -109,6 +119,29 @@ test("a detour that served an earlier cut gets no write before it has answered a
   frozen.add("us1").add("sa1>global");
   await warm(2_000);
   expect([await call(), seen.requests]).toEqual(["GLOBAL_UNAVAILABLE", ["sa1>global"]]);
+});
+
+test("the detours to a dead cluster are probed in turn, however many calls fail", async () => {
+  const vias = ["aa", "bb", "cc", "dd", "ee", "ff", "gg", "hh"];
+  const { call, warm, dead, seen } = platform({ us1: 80 }, { leader: "us1", mayPass: true, vias });
+  for (const address of ["us1", ...vias.map((it) => `${it}1>global`)]) dead.add(address);
+  for (let tick = 0; tick < 40; tick += 1) {
+    expect(await call()).toBe("GLOBAL_UNAVAILABLE");
+    await warm(250);
+  }
+  expect(seen.detourProbes).toBeLessThanOrEqual(vias.length + 40);
+  dead.delete("cc1>global");
+  await warm(250 * (vias.length + 1));
+  expect(await call()).toBe("cc1>global");
+});
+
+test("a node that only carries detours probes none of its own", async () => {
+  const { call, time, dead, seen } = platform({ us1: 80 }, { leader: "us1", mayPass: true });
+  dead.add("us1");
+  expect(await call({ isDirect: true })).toBe("GLOBAL_UNAVAILABLE");
+  await time.run(10_000);
+  expect(seen.detourProbes).toBe(0);
+  expect(await call()).toBe("sa1>global");
 });
 
 test("a write is not sent to a frozen member, even on first use", async () => {
