@@ -16,9 +16,14 @@ const files = ["mvcc", "permission", "kv", "cluster", "auth", "lock", "election"
 const directory = new URL("../../../protos/etcd/", import.meta.url);
 const noBytes = Buffer.alloc(0);
 const httpOption = "(google.api.http).post";
+const methods = new Map<string, Method>();
 
-/** Loads the methods of all etcd services, indexed by gRPC path. */
+/**
+ * The methods of all etcd services, indexed by gRPC path. They are parsed once and shared: a copy
+ * takes more memory than all the rest of a door, and has codecs of its own to optimize.
+ */
 export function loadMethods(): ReadonlyMap<string, Method> {
+  if (methods.size > 0) return methods;
   const root = new protobuf.Root();
   for (const name of files) {
     const text = readFileSync(new URL(`${name}.proto`, directory), "utf8");
@@ -26,7 +31,6 @@ export function loadMethods(): ReadonlyMap<string, Method> {
   }
   root.resolveAll();
   for (const type of typesOf(root)) giveDefaults(type);
-  const methods = new Map<string, Method>();
   for (const service of servicesOf(root)) {
     for (const method of service.methodsArray) {
       const { resolvedRequestType: request, resolvedResponseType: response } = method;
