@@ -24,6 +24,10 @@ const directoriesMax = 32;
 const ordinary = /^[\x20-\x24\x26-\x2e\x30-\x7e][\x20-\x2e\x30-\x7e]*$/;
 // eslint-disable-next-line no-control-regex -- it looks for bytes that no name may have
 const ascii = /^[\0-\x7f]*$/;
+// eslint-disable-next-line no-control-regex -- control characters, and bytes that UTF-8 never has
+const binary = /[\0-\x1f\x7f\xc0\xc1\xf5-\xff]/;
+/** The escape of each byte. */
+const escapes = Array.from({ length: 256 }, (_, code) => escapeOfCode(code));
 
 /** Path of a key's node. It may violate the path rules if the key is too long. */
 export function pathOf(root: string, key: Key): string {
@@ -91,6 +95,7 @@ function bytesOfText(text: string): string {
 
 /** Decodes a segment as UTF-8, or returns undefined if it needs escaping. */
 function textOf(part: string): string | undefined {
+  if (binary.test(part)) return undefined;
   try {
     const text = decodeURIComponent(part.replaceAll(/[%\x80-\xff]/g, escapeOf));
     // oxlint-disable-next-line no-control-regex -- these characters may not be in a name
@@ -109,7 +114,12 @@ function escaped(part: string): string {
 }
 
 function escapeOf(byte: string): string {
-  return `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
+  const code = byte.charCodeAt(0);
+  return escapes[code] ?? escapeOfCode(code);
+}
+
+function escapeOfCode(code: number): string {
+  return `%${code.toString(16).toUpperCase().padStart(2, "0")}`;
 }
 
 /** Decodes a `%XX` escape or a run to its bytes. */
