@@ -12,6 +12,11 @@ export function isLoopback(address: string): boolean {
   return host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 }
 
+/** Joins a host and a port, with brackets around an IPv6 address. */
+export function formatAddress(host: string, port: number): string {
+  return isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
 /**
  * Splits "host:port". IPv6 hosts are in brackets.
  * @throws {RangeError} if the text is not an address.

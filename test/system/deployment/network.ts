@@ -1,6 +1,8 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 
+type Family = "IPv4" | "IPv6";
+
 /** Whether this process may create network namespaces. */
 export function permitsNetworks(): boolean {
   const bridge = ["ip", "link", "add", "centre", "type", "bridge"];
@@ -12,8 +14,8 @@ export class Network implements Disposable {
   /** Processes that keep the namespaces alive: the bridge's, then the machines'. */
   readonly #holders: ChildProcess[] = [];
 
-  /** Creates `count` machines, numbered from 0. */
-  static async of(count: number): Promise<Network> {
+  /** Creates `count` machines, numbered from 0. Beside loopback, they have only one family. */
+  static async of(count: number, family: Family = "IPv4"): Promise<Network> {
     const network = new Network();
     for (let made = 0; made <= count; made += 1) {
       // The holder exits when its stdin closes, which is when this process exits at the latest.
@@ -27,7 +29,8 @@ export class Network implements Disposable {
     for (const [machine, { pid }] of network.#holders.slice(1).entries()) {
       network.ip(centre, `link add port${machine} type veth peer name eth0 netns ${pid}`);
       network.ip(centre, `link set port${machine} master centre up`);
-      network.ip(machine, `address add ${addressOf(machine)}/24 dev eth0`);
+      const prefix = family === "IPv4" ? "24" : "64 nodad";
+      network.ip(machine, `address add ${addressOf(machine, family)}/${prefix} dev eth0`);
       network.ip(machine, "link set eth0 up");
       network.ip(machine, "link set lo up");
     }
@@ -50,6 +53,6 @@ export class Network implements Disposable {
 }
 
 /** The IP address of a machine. */
-export function addressOf(machine: number): string {
-  return `10.77.0.${machine + 1}`;
+export function addressOf(machine: number, family: Family = "IPv4"): string {
+  return `${family === "IPv4" ? "10.77.0." : "fd77::"}${machine + 1}`;
 }

@@ -108,66 +108,71 @@ function start(pod: Pod, scratch: string, place: Pick<Surroundings, "network" | 
   return { process, probe, untilReady, type };
 }
 
-test("pods take writes as their user, and keep them when all are replaced", async ({ skip }) => {
-  const canSwitch = spawnSync("setpriv", ["--reuid=10001", "true"]).status === 0;
-  skip(!permitsNetworks() || !canSwitch, "namespaces and other users are not permitted here");
-  skip((statSync(root).mode & 0o005) !== 0o005, "other users may not read this checkout");
-  skip(spawnSync("etcdctl", ["version"]).status !== 0, "needs etcdctl: apt install etcd-client");
-  await using scratch = new Scratch("pods");
-  using network = await Network.of(9);
-  const home = join(scratch.path, "operator");
-  mkdirSync(home);
-  writeFileSync(join(home, "fleet.yaml"), fleet);
-  execFileSync("chown", ["-R", "1000", home]);
-  const machine = join(scratch.path, "operator-root");
-  const operator = sandbox(machine, {
-    network: network.enter(8),
-    hosts: "",
-    user: 1_000,
-    group: 1_000,
-    mounts: [{ source: home, target: "/home", isWritable: true }],
-    environment: { HOME: "/home" },
-  });
-  const type = (script: string) => run([...operator, "sh", "-ec", `cd; ${script}`]);
-  await type(steps.prepare);
-  const pods = podsIn(home);
-  expect(pods).toHaveLength(8);
-  const hosts = pods.map(({ host }, index) => `${addressOf(index)} ${host}\n`).join("");
-  writeFileSync(join(machine, "etc/hosts"), hosts);
+const families = ["IPv4", "IPv6"] as const;
 
-  const running: ReturnType<typeof start>[] = [];
-  const startPods = (count: number): void => {
-    for (const pod of pods.slice(running.length, count)) {
-      running.push(start(pod, scratch.path, { network: network.enter(running.length), hosts }));
-    }
-  };
-  const stopPods = () =>
-    Promise.all(running.splice(0).map(({ process }) => process.stop("SIGTERM")));
-  try {
-    // The first pod is a global voter, which responds but has no quorum.
-    startPods(1);
-    await until("the probe finds a member that is not ready", 30_000, async () => {
-      await expect(running[0]?.probe()).rejects.toMatchObject({
-        code: 1,
-        stdout: expect.stringContaining("is not ready: waiting for it to") as string,
-      });
-      return true;
+test.for(families)(
+  "pods on %s take writes as their user, and keep them when all are replaced",
+  async (family, { skip }) => {
+    const canSwitch = spawnSync("setpriv", ["--reuid=10001", "true"]).status === 0;
+    skip(!permitsNetworks() || !canSwitch, "namespaces and other users are not permitted here");
+    skip((statSync(root).mode & 0o005) !== 0o005, "other users may not read this checkout");
+    skip(spawnSync("etcdctl", ["version"]).status !== 0, "needs etcdctl: apt install etcd-client");
+    await using scratch = new Scratch("pods");
+    using network = await Network.of(9, family);
+    const home = join(scratch.path, "operator");
+    mkdirSync(home);
+    writeFileSync(join(home, "fleet.yaml"), fleet);
+    execFileSync("chown", ["-R", "1000", home]);
+    const machine = join(scratch.path, "operator-root");
+    const operator = sandbox(machine, {
+      network: network.enter(8),
+      hosts: "",
+      user: 1_000,
+      group: 1_000,
+      mounts: [{ source: home, target: "/home", isWritable: true }],
+      environment: { HOME: "/home" },
     });
-    startPods(pods.length);
-    for (const { untilReady } of running) await untilReady();
-    await type(steps.write);
-    // The pod's user has no home directory.
-    expect(await running[0]?.type("meridian context list -o json")).toContain("contexts");
+    const type = (script: string) => run([...operator, "sh", "-ec", `cd; ${script}`]);
+    await type(steps.prepare);
+    const pods = podsIn(home);
+    expect(pods).toHaveLength(8);
+    const hosts = pods.map(({ host }, index) => `${addressOf(index, family)} ${host}\n`).join("");
+    writeFileSync(join(machine, "etc/hosts"), hosts);
 
-    await stopPods();
-    startPods(pods.length);
-    const read = steps.write
-      .replace(/^meridian context add.*\n.*\n/m, "")
-      .replace("put /global/motto hello", "get /global/motto")
-      .replace("put greeting hello", "get greeting");
-    const values = await until("the new pods answer", 60_000, () => type(read));
-    expect(values).toBe("hellogreeting\nhello\n");
-  } finally {
-    await stopPods();
-  }
-});
+    const running: ReturnType<typeof start>[] = [];
+    const startPods = (count: number): void => {
+      for (const pod of pods.slice(running.length, count)) {
+        running.push(start(pod, scratch.path, { network: network.enter(running.length), hosts }));
+      }
+    };
+    const stopPods = () =>
+      Promise.all(running.splice(0).map(({ process }) => process.stop("SIGTERM")));
+    try {
+      // The first pod is a global voter, which responds but has no quorum.
+      startPods(1);
+      await until("the probe finds a member that is not ready", 30_000, async () => {
+        await expect(running[0]?.probe()).rejects.toMatchObject({
+          code: 1,
+          stdout: expect.stringContaining("is not ready: waiting for it to") as string,
+        });
+        return true;
+      });
+      startPods(pods.length);
+      for (const { untilReady } of running) await untilReady();
+      await type(steps.write);
+      // The pod's user has no home directory.
+      expect(await running[0]?.type("meridian context list -o json")).toContain("contexts");
+
+      await stopPods();
+      startPods(pods.length);
+      const read = steps.write
+        .replace(/^meridian context add.*\n.*\n/m, "")
+        .replace("put /global/motto hello", "get /global/motto")
+        .replace("put greeting hello", "get greeting");
+      const values = await until("the new pods answer", 60_000, () => type(read));
+      expect(values).toBe("hellogreeting\nhello\n");
+    } finally {
+      await stopPods();
+    }
+  },
+);

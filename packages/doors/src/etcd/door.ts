@@ -1,4 +1,5 @@
 import { InputBudget } from "@meridian/transport";
+import { formatAddress } from "@meridian/transport/address";
 import { admissionOf } from "../store-admission.ts";
 import type { LineShare } from "./forwarding/call-line.ts";
 import { type ForwardingOptions, ForwardingService } from "./forwarding/forwarding-service.ts";
@@ -76,7 +77,7 @@ export class EtcdDoor {
   static async open(options: EtcdDoorOptions): Promise<EtcdDoor> {
     const door = new EtcdDoor(options);
     const listened = await door.#port.listen(options.host, options.port);
-    door.#address = options.advertise ?? `${options.host}:${listened}`;
+    door.#address = options.advertise ?? formatAddress(options.host, listened);
     // Register this listener before the services' listeners, so that no service notifies a watch in
     // the turn that ends the watch.
     options.node.onTurnEnd(() => door.#follow(), door.#isOpen.signal);

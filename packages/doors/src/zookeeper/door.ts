@@ -5,6 +5,7 @@ import {
   InputBudget,
   type SocketServerOptions,
 } from "@meridian/transport";
+import { formatAddress } from "@meridian/transport/address";
 import { AbsentClusters } from "../node/absent-clusters.ts";
 import type { NodeAccess } from "../node/access.ts";
 import { Clusters, type PlatformView } from "../node/clusters.ts";
@@ -131,7 +132,7 @@ export class ZookeeperDoor {
   get address(): string {
     const address = this.#server.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
-    return `${this.#options.host}:${port}`;
+    return formatAddress(this.#options.host, port);
   }
 
   /** The connected clients. */

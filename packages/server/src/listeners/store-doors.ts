@@ -1,4 +1,5 @@
 import { parseAddress } from "@meridian/input";
+import { formatAddress } from "@meridian/transport/address";
 import type { WatchedCertificates } from "@meridian/security";
 import { inStep } from "@meridian/serving";
 import { identityOfPem, identityUri } from "@meridian/transport";
@@ -150,5 +151,5 @@ function placeOf({ doors, listen, advertise }: NodeConfig, port: number) {
   const host = doors.host ?? parseAddress(listen)?.host ?? "127.0.0.1";
   const isEverywhere = ["0.0.0.0", "::"].includes(host);
   const named = doors.advertise ?? (isEverywhere ? parseAddress(advertise)?.host : host) ?? host;
-  return { host, advertise: `${named.includes(":") ? `[${named}]` : named}:${port}` };
+  return { host, advertise: formatAddress(named, port) };
 }
