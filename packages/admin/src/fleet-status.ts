@@ -53,7 +53,8 @@ export async function fleetStatus(
   options: FleetStatusOptions,
 ): Promise<FleetStatus> {
   const places = (topology.nodes ?? []).map((node) => placeOf(node, options.region));
-  const views = underPresentNames(await Promise.all(places.map((place) => look(place, options))));
+  const seen = await Promise.all(places.map((place) => look(place, options)));
+  const views = underPresentNames(seen.map((view) => unlessMisled(view, places)));
   const names = Object.values(clusterStatuses(views)).map(({ leader }) => leader);
   const leaders = views.filter(({ node, status }) => {
     return status?.state === "leader" && names.includes(node);
@@ -106,6 +107,14 @@ function placeOf(
     cluster: node.cluster ?? "",
     address: addressFor(node, region),
   };
+}
+
+/** Discards the status of a node that has taken over the IP address behind another's name. */
+function unlessMisled(view: NodeView, places: readonly Place[]): NodeView {
+  const other = places.find(({ node }) => node === view.status?.node && node !== view.node);
+  if (other === undefined || other.address === view.address) return view;
+  const reason = `its address leads to ${other.node}: check its DNS record`;
+  return { ...view, status: undefined, error: new MeridianError("REGION_UNAVAILABLE", reason) };
 }
 
 /** Other clusters go on listing `a` after `a.2` has replaced it at the same address. */

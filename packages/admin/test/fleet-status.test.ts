@@ -124,6 +124,15 @@ test("nodes are asked at the address that is meant for the observer's region", a
   expect(opened[0]).toBe("g1.proxy:2");
 });
 
+test("a node whose address leads to another node counts as unreachable", async () => {
+  const fleet = await fleetStatus(
+    topology,
+    saying({ ...healthy, g2: { ...healthy.r1, node: "r1" } }),
+  );
+  expect(fleet.unreachable).toEqual(["g2"]);
+  expect(fleet.nodes[1]?.error?.description).toBe("its address leads to r1: check its DNS record");
+});
+
 test("members that came and went since are known from the leader", async () => {
   const r2 = { state: "follower", leader: "r3", term: 2 };
   const r3 = { state: "leader", leader: "r3", term: 2 };

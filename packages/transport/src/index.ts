@@ -1,5 +1,6 @@
 export type { CallOptions, Channel, PlatformCalls } from "./channel.ts";
 export type { TransportClock } from "./clock.ts";
+export { machineNames } from "./names/machine-names.ts";
 export { openChannel, type ChannelOptions } from "./grpc/channel.ts";
 export type { ClientTls, RenewedTls, Tls } from "./grpc/credentials/certificates.ts";
 export { machineClock } from "./clock.ts";

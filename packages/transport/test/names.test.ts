@@ -46,6 +46,40 @@ test("a new name waits for a slow answer that only the system has", async () => 
   expect(await names.resolve("short")).toEqual({ addresses: ["10.0.0.1"], trouble: "" });
 });
 
+test("only the first dial waits for a silent DNS", async () => {
+  const { state, names } = book(answering("10.0.0.1"), silent);
+  await names.resolve("a.test");
+  state.system = silent;
+  await names.resolve("a.test");
+  const late = new Promise((resolve) => setImmediate(resolve, "late"));
+  const resolution = await Promise.race([names.resolve("a.test"), late]);
+  expect(resolution).toEqual({ addresses: ["10.0.0.1"], trouble: "DNS does not answer" });
+});
+
+test("a listener hears once that a name fails, and once that it resolves again", async () => {
+  const { state, names } = book(silent);
+  const heard: string[] = [];
+  names.onTrouble((host, { trouble }) => heard.push(`${host}: ${trouble}`));
+  const sound = answering("10.0.0.1");
+  for (state.system of [sound, failing, failing, sound, sound]) await names.resolve("a.test");
+  expect(heard).toEqual(["a.test: the host name does not resolve", "a.test: "]);
+});
+
+test("calls and streams that run out of time while DNS is silent name it", async () => {
+  vi.spyOn(machineNames, "resolve").mockReturnValue(new Promise(() => undefined));
+  vi.spyOn(machineNames, "troubleWith").mockReturnValue("DNS does not answer");
+  const channel = openChannel("a.test:1", { connectMs: 100 });
+  try {
+    for (const deadlineMs of [1, 60_000]) {
+      await expect(channel.status({ deadlineMs })).rejects.toThrow("DNS does not answer");
+    }
+    const end = await new Promise((onClose) => channel.session({ onFrame() {}, onClose }));
+    expect(end).toMatchObject({ description: "no connection: DNS does not answer" });
+  } finally {
+    channel.close();
+  }
+});
+
 test("a channel leaves the node that a stale answer led it to", async () => {
   const start = (listen: string, node: string) => {
     const coordination = { ...echo, execute: () => ({ response: {}, servedBy: { node } }) };

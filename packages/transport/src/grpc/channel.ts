@@ -8,6 +8,7 @@ import { RefusedConnector } from "../refused-connector.ts";
 import { ConnectedChannel, givenUp } from "../connected-channel.ts";
 import { DetourConnector, parseDetour } from "../detours/detour-connector.ts";
 import { SERVER_LIMITS } from "../limits.ts";
+import { dnsTroubleWith } from "../names/name-resolver.ts";
 import { CallResets } from "./call-resets.ts";
 import { type ClientTls, newClient, type RenewedTls } from "./credentials/certificates.ts";
 import { ClientBytes } from "./client-bytes.ts";
@@ -70,7 +71,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   }
   const connector = new GrpcConnector(
     () => newClient(via, tls, settings),
-    { connectMs, messageBytesMax: 2 * messageBytesMax, bearer, platformId, isNode },
+    { address: via, connectMs, messageBytesMax: 2 * messageBytesMax, bearer, platformId, isNode },
     new ClientLife(keepalive, windowBytes),
   );
   const way = cluster === undefined ? connector : new DetourConnector(connector, cluster);
@@ -79,6 +80,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
 
 /** The connection settings of a connector, and the metadata of its calls. */
 interface Connecting {
+  readonly address: string;
   readonly connectMs: number;
   readonly messageBytesMax: number;
   readonly bearer?: (() => string) | undefined;
@@ -101,6 +103,7 @@ export class GrpcConnector implements ChannelConnector {
   readonly #bearer: (() => string) | undefined;
   readonly #platformId: (() => string) | undefined;
   readonly #isNode: boolean;
+  readonly #dnsTrouble: () => string;
   readonly #calls = new Set<Call>();
   readonly #resets = new CallResets();
   #client: grpc.Client;
@@ -109,9 +112,13 @@ export class GrpcConnector implements ChannelConnector {
   /** `messageBytesMax` is the maximum message size accepted on a stream. */
   constructor(
     newClient: () => grpc.Client,
-    { connectMs, messageBytesMax, bearer, platformId, isNode = false }: Connecting,
+    { address, connectMs, messageBytesMax, bearer, platformId, isNode = false }: Connecting,
     life: ClientLife,
   ) {
+    this.#dnsTrouble = () => {
+      const isConnected = this.#client.getChannel().getConnectivityState(false) === READY;
+      return isConnected ? "" : dnsTroubleWith(address);
+    };
     this.#bearer = bearer;
     this.#platformId = platformId;
     this.#isNode = isNode;
@@ -133,7 +140,7 @@ export class GrpcConnector implements ChannelConnector {
     this.#calls.add(call);
     this.#life.begun(call);
     call.once("status", () => this.#calls.delete(call));
-    return new ClientBytes(call, this.#messageBytesMax);
+    return new ClientBytes(call, this.#messageBytesMax, this.#dnsTrouble);
   }
 
   call(path: string, request: Buffer, options: UnaryOptions): Promise<Buffer> {
@@ -157,12 +164,13 @@ export class GrpcConnector implements ChannelConnector {
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
         if (error === null && answer !== undefined) resolve(answer);
-        else reject(failure(error, once));
+        else reject(failure(error, once, this.#dnsTrouble()));
       };
       // This timer enforces the deadline. grpc-js would reset each call at its deadline, just when
       // the server, which also knows the deadline, is about to end it.
       const timer = afterAtMost(deadlineMs, () => {
-        giveUp(new MeridianError("DEADLINE", `no response within ${deadlineMs} ms`));
+        const causes = [`no response within ${deadlineMs} ms`, this.#dnsTrouble()];
+        giveUp(new MeridianError("DEADLINE", causes.filter(Boolean).join(", and ")));
         setTimeout(() => this.#calls.has(call) && this.#resets.cancel(call), LATE_MS).unref();
       });
       const call = this.#client.makeUnaryRequest(path, asIs, asIs, request, metadata, done);
@@ -228,9 +236,9 @@ function timeoutMetadata(deadlineMs: number): grpc.Metadata {
   return metadata;
 }
 
-function failure(error: ServiceError | null, once: boolean): MeridianError {
+function failure(error: ServiceError | null, once: boolean, dnsTrouble: string): MeridianError {
   if (error === null) return new MeridianError("CORRUPT", "the server sent no response");
-  const found = errorOfStatus(error);
+  const found = errorOfStatus(error, dnsTrouble);
   if (!once || found.code !== "REGION_UNAVAILABLE" || neverSent(error)) return found;
   const description =
     "the connection was lost, " + `and the request may have been applied: ${error.details}`;

@@ -17,9 +17,15 @@ export class ClientBytes implements ByteStream {
   readonly #call: ClientDuplexStream<Buffer, Buffer>;
   readonly #writer: ByteWriter;
   readonly #messageBytesMax: number;
+  readonly #dnsTrouble: () => string;
   #direct: MessageStream | undefined;
 
-  constructor(call: ClientDuplexStream<Buffer, Buffer>, messageBytesMax: number) {
+  constructor(
+    call: ClientDuplexStream<Buffer, Buffer>,
+    messageBytesMax: number,
+    dnsTrouble: () => string,
+  ) {
+    this.#dnsTrouble = dnsTrouble;
     this.#call = call;
     this.#messageBytesMax = messageBytesMax;
     this.#writer = new ByteWriter(call);
@@ -35,7 +41,7 @@ export class ClientBytes implements ByteStream {
     this.#call.on("data", (bytes: Buffer) => events.received(bytes));
     this.#call.once("metadata", () => this.#goDirect(events));
     this.#call.once("status", (status: StatusObject) => {
-      events.ended(status.code === 0 ? undefined : errorOfStatus(status));
+      events.ended(status.code === 0 ? undefined : errorOfStatus(status, this.#dnsTrouble()));
     });
   }
 

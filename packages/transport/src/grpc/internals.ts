@@ -172,16 +172,20 @@ type Connect = experimental.SecureConnector["connect"];
 /** Wraps the step in which credentials turn a new TCP socket into a client's connection. */
 export function wrapConnect(
   credentials: ChannelCredentials,
-  wrap: (connect: Connect) => Connect,
+  wrap: (connect: Connect, abandoned: AbortSignal) => Connect,
 ): void {
   const newConnector = credentials._createSecureConnector.bind(credentials);
   credentials._createSecureConnector = (...connecting) => {
     const secure = newConnector(...connecting);
+    const abandoned = new AbortController();
     return {
-      connect: wrap((socket) => secure.connect(socket)),
+      connect: wrap((socket) => secure.connect(socket), abandoned.signal),
       waitForReady: () => secure.waitForReady(),
       getCallCredentials: () => secure.getCallCredentials(),
-      destroy: () => secure.destroy(),
+      destroy() {
+        abandoned.abort();
+        secure.destroy();
+      },
     };
   };
 }

@@ -113,7 +113,7 @@ export class GrpcPeerConnector implements PeerConnector {
     const { messageBytesMax } = this.#limits;
     return new GrpcConnector(
       () => newClient(address, this.#tls, clientOptions(messageBytesMax)),
-      { connectMs: PATIENT_CONNECT_MS, messageBytesMax },
+      { address, connectMs: PATIENT_CONNECT_MS, messageBytesMax },
       new ClientLife(this.#limits, WINDOW_BYTES),
     );
   }

@@ -43,7 +43,7 @@ const handshakeReasons: readonly (readonly [RegExp, string])[] = [
  * Explains why a call failed, without grpc-js's internal terminology. A server's own message is
  * left unchanged.
  */
-export function inPlainWords(details: string): string {
+export function inPlainWords(details: string, dnsTrouble = ""): string {
   if (details.startsWith("No connection established")) {
     const [, note] = /Resolution note: (.+)$/.exec(details) ?? [];
     return unconnected(details) + (note ? ` (its last known address; ${note})` : "");
@@ -52,7 +52,7 @@ export function inPlainWords(details: string): string {
     /^Name resolution failed for target (?:dns:)?(\S+)(?: \((.+)\))?/.exec(details) ?? [];
   if (name !== undefined) return `${withoutConnection} to ${name}: ${trouble}`;
   if (/^(Channel closed|Failed to parse DNS address)/.test(details)) {
-    return `${withoutConnection}: ${details}`;
+    return `${withoutConnection}: ${dnsTrouble || details}`;
   }
   if (details.startsWith("Deadline exceeded")) return "no response before the deadline";
   if (/^(The server does not implement the method|unknown (service|method)) /.test(details)) {
@@ -71,7 +71,7 @@ function unconnected(details: string): string {
   const [, asked, found] = misnamed.exec(details) ?? [];
   if (asked !== undefined && found !== undefined) {
     const names = found.trim() === "" ? "no host" : found.trim();
-    const advice = `issue one with \`--host ${asked}\``;
+    const advice = `issue one with \`--host ${asked}\`, unless DNS leads to the wrong node`;
     const fault = `the node's certificate is valid for ${names}, not for ${asked}`;
     return `${withoutConnection}: ${fault}; ${advice}`;
   }

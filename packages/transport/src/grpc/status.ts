@@ -50,8 +50,11 @@ const CODES: ReadonlyMap<number, MeridianErrorCode> = new Map([
   [grpc.status.CANCELLED, "REGION_UNAVAILABLE"],
 ]);
 
-/** Converts a gRPC status to an error: the server's own if present, or else the closest match. */
-export function errorOfStatus(status: GrpcStatus): MeridianError {
+/**
+ * Converts a gRPC status to an error: the server's own if present, or else the closest match.
+ * `dnsTrouble` explains a connection attempt that was abandoned.
+ */
+export function errorOfStatus(status: GrpcStatus, dnsTrouble = ""): MeridianError {
   const [details] = status.metadata?.get(STATUS_DETAILS_KEY) ?? [];
   const cause = new Error(`gRPC status ${status.code}: ${status.details}`);
   if (Buffer.isBuffer(details)) {
@@ -62,7 +65,7 @@ export function errorOfStatus(status: GrpcStatus): MeridianError {
       // Treat unreadable details as missing.
     }
   }
-  return new MeridianError(codeOf(status), inPlainWords(status.details), { cause });
+  return new MeridianError(codeOf(status), inPlainWords(status.details, dnsTrouble), { cause });
 }
 
 function codeOf({ code, details }: GrpcStatus): MeridianErrorCode {

@@ -2,7 +2,8 @@ import { lookup, Resolver } from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NameBook } from "./name-book.ts";
 
-const directMs = 2_000;
+/** As long as the system's resolver waits for one answer: see resolv.conf(5). */
+const directMs = 5_000;
 
 /** The host names that this process dials. */
 export const machineNames: NameBook = new NameBook({

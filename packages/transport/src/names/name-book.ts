@@ -19,9 +19,13 @@ export interface Resolution {
   readonly trouble: string;
 }
 
+type TroubleListener = (host: string, resolution: Resolution) => void;
+
 interface Entry {
   addresses: readonly string[];
   trouble: string;
+  /** The trouble that listeners last heard of. */
+  told: string;
   answeredAtMs: number;
   /** The system's lookup, until it ends. */
   asking: Promise<void> | undefined;
@@ -43,6 +47,7 @@ const silence = "DNS does not answer";
 export class NameBook {
   readonly #sources: NameSources;
   readonly #entries = new Map<string, Entry>();
+  readonly #listeners = new Set<TroubleListener>();
 
   constructor(sources: NameSources) {
     this.#sources = sources;
@@ -54,12 +59,23 @@ export class NameBook {
     entry.resolving ??= this.#resolve(host, entry).finally(() => {
       entry.resolving = undefined;
     });
-    return entry.resolving;
+    const { addresses, trouble } = entry;
+    const isFutile = trouble === silence && addresses.length > 0;
+    return isFutile ? Promise.resolve({ addresses, trouble }) : entry.resolving;
   }
 
   /** Why a name's addresses are unknown or not confirmed, or "". */
   troubleWith(host: string): string {
     return this.#entries.get(host)?.trouble ?? "";
+  }
+
+  /**
+   * Calls `listener` when the system's resolver begins to fail for a name, and when it succeeds
+   * again. The returned function removes the listener.
+   */
+  onTrouble(listener: TroubleListener): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   async #resolve(host: string, entry: Entry): Promise<Resolution> {
@@ -74,7 +90,7 @@ export class NameBook {
       };
       const asking = (entry.asking ??= system(host)
         .then(take, fail)
-        .finally(() => (entry.asking = undefined)));
+        .finally(() => this.#conclude(host, entry)));
       await Promise.race([asking, pause(patienceMs)]);
       if (entry.asking === asking) {
         entry.trouble = silence;
@@ -90,10 +106,18 @@ export class NameBook {
     return { addresses: entry.addresses, trouble: entry.trouble };
   }
 
+  #conclude(host: string, entry: Entry): void {
+    const { addresses, trouble, told } = entry;
+    Object.assign(entry, { asking: undefined, told: trouble });
+    if (trouble === told) return;
+    for (const listener of this.#listeners) listener(host, { addresses, trouble });
+  }
+
   #entryOf(host: string): Entry {
     const entry = this.#entries.get(host) ?? {
       addresses: [],
       trouble: "",
+      told: "",
       answeredAtMs: -Infinity,
       asking: undefined,
       resolving: undefined,

@@ -71,13 +71,25 @@ export function newClient(
   return probingClient(address, credentials, settings);
 }
 
-/** Creates a client whose connections have TCP keepalive. */
+/**
+ * Creates a client whose connections have TCP keepalive, and whose handshakes end with it. grpc-js
+ * would complete each attempt that was abandoned during a cut, just when the network returns.
+ */
 function probingClient(
   address: string,
   credentials: grpc.ChannelCredentials,
   options: ChannelOptions,
 ): grpc.Client {
-  wrapConnect(credentials, (secure) => (socket) => secure(keepAlive(socket)));
+  wrapConnect(credentials, (secure, abandoned) => async (socket) => {
+    abandoned.throwIfAborted();
+    const end = (): void => void socket.destroy();
+    abandoned.addEventListener("abort", end);
+    try {
+      return await secure(keepAlive(socket));
+    } finally {
+      abandoned.removeEventListener("abort", end);
+    }
+  });
   return new grpc.Client(targetOf(address), credentials, options);
 }
 
