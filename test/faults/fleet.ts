@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { fleetStatus, type FleetStatus, type NodeView } from "@meridian/admin";
 import type { TopologySnapshot } from "@meridian/client";
-import { openChannel } from "@meridian/transport";
+import { openChannel, type Tls } from "@meridian/transport";
 
 /** A cluster's leader and its region. */
 export interface Leader {
@@ -17,22 +17,28 @@ const lookMs = 500;
 const answerMsMax = 3_000;
 /** Maximum number of nodes listed in a message. */
 const lacksShown = 3;
-/** The region that the observer runs in. */
-const observerRegion = "eu-west";
+
+/** The region and the certificates of the process that looks at the fleet. */
+interface Observer {
+  readonly region: string;
+  readonly tls?: Tls;
+}
 
 /** Queries a platform's status without spawning a process. */
 export class Fleet {
   readonly #topology: TopologySnapshot;
+  readonly #observer: Observer;
 
-  private constructor(topology: TopologySnapshot) {
+  private constructor(topology: TopologySnapshot, observer: Observer) {
+    this.#observer = observer;
     this.#topology = topology;
   }
 
   /** Returns the fleet known to the node at `address`. */
-  static async at(address: string): Promise<Fleet> {
-    const channel = openChannel(address);
+  static async at(address: string, observer: Observer): Promise<Fleet> {
+    const channel = openChannel(address, { tls: observer.tls });
     try {
-      return new Fleet(await channel.topology({ deadlineMs: answerMsMax }));
+      return new Fleet(await channel.topology({ deadlineMs: answerMsMax }), observer);
     } finally {
       channel.close();
     }
@@ -70,8 +76,12 @@ export class Fleet {
   }
 
   #look(): Promise<FleetStatus> {
-    const options = { openChannel, region: observerRegion, deadlineMs: answerMsMax };
-    return fleetStatus(this.#topology, options);
+    const { region, tls } = this.#observer;
+    return fleetStatus(this.#topology, {
+      openChannel: (address) => openChannel(address, { tls }),
+      region,
+      deadlineMs: answerMsMax,
+    });
   }
 }
 

@@ -1,6 +1,8 @@
 import { parseArgs } from "node:util";
 
 import { Scratch } from "../system/support/scratch.ts";
+import { faults } from "./network/faults.ts";
+import { runNetworkScenario, whyNoNetworkScenario } from "./network/scenario.ts";
 import { describeReport } from "./report.ts";
 import { run } from "./run.ts";
 
@@ -8,13 +10,16 @@ const usage = `Runs checked reads and writes on a local platform while faults go
 the clients saw.
 
   npm run faults -- [--seconds N] [--seed N] [--profile full|compact] [--keep]
+  npm run faults -- --scenario network [--seconds N] [--seed N] [--fault NAME]... [--keep]
 
+  --scenario processes, by default; network: faults of packets, addresses, DNS and disks
+  --fault    only this fault of the network; by default all, each at least once
   --seconds  how long faults begin, 300 by default; the end takes up to two minutes more
   --seed     decides the faults; by default another one each time, printed at the beginning
   --profile  full, by default: a process for every node; compact: one for every site
   --keep     keep data, logs, history and report; after a failure they are kept in any case
 
-Exit code: 0 everything as promised, 1 not, 2 wrong arguments.
+Exit code: 0 everything as promised, 1 not, 2 wrong arguments or a missing program.
 
 Examples:
   npm run faults -- --seconds 300
@@ -28,24 +33,20 @@ async function main(): Promise<number> {
     console.error(options);
     return options === usage ? 0 : 2;
   }
-  const { seconds, seed, profile, keep } = options;
+  const { seconds, seed, profile, keep, scenario, kinds } = options;
   // The scratch directory's exit handler stops the platform when this process exits.
   for (const signal of ["SIGINT", "SIGTERM"] as const)
     process.once(signal, () => process.exit(130));
   await using scratch = new Scratch("faults");
   console.info(`seed ${seed}, ${seconds} s, in ${scratch.path}`);
   let isKept = keep;
+  if (keep) scratch.keep();
   try {
-    const report = await run({
-      seed,
-      seconds,
-      profile,
-      scratch,
-      say: (line) => console.info(line),
-    });
-    console.info(describeReport(report));
-    isKept ||= report.broken.length > 0;
-    return report.broken.length > 0 ? 1 : 0;
+    const hasPassed = await (scenario === "network"
+      ? runNetworkScenario(scratch.path, { seed, seconds, kinds })
+      : runProcesses(scratch, { seed, seconds, profile }));
+    isKept ||= !hasPassed;
+    return hasPassed ? 0 : 1;
   } catch (error) {
     isKept = true;
     throw error;
@@ -53,13 +54,24 @@ async function main(): Promise<number> {
     if (isKept) {
       scratch.keep();
       console.info(`kept: ${scratch.path}
-judge again: npm run judge -- ${scratch.path}/history.jsonl ${scratch.path}/locks.jsonl
-same faults: npm run faults -- --seconds ${seconds} --seed ${seed} --profile ${profile}`);
+judge again: npm run judge -- ${scratch.path}/*.jsonl
+same faults: npm run faults -- ${[...process.argv.slice(2), "--seed", seed].join(" ")}`);
     }
   }
 }
 
+async function runProcesses(
+  scratch: Scratch,
+  options: Pick<Options, "profile" | "seconds" | "seed">,
+): Promise<boolean> {
+  const report = await run({ ...options, scratch, say: (line) => console.info(line) });
+  console.info(describeReport(report));
+  return report.broken.length === 0;
+}
+
 interface Options {
+  readonly scenario: "network" | "processes";
+  readonly kinds: readonly string[];
   readonly seconds: number;
   readonly seed: number;
   readonly profile: "compact" | "full";
@@ -70,6 +82,8 @@ function optionsOf(): Options | string {
   try {
     const { values } = parseArgs({
       options: {
+        scenario: { type: "string", default: "processes" },
+        fault: { type: "string", multiple: true },
         seconds: { type: "string", default: "300" },
         seed: { type: "string", default: String(Date.now() % 1_000_000) },
         profile: { type: "string", default: "full" },
@@ -84,8 +98,23 @@ function optionsOf(): Options | string {
     if (!Number.isSafeInteger(seed)) return `--seed ${values.seed}: expected a whole number`;
     const { profile, keep } = values;
     if (profile !== "full" && profile !== "compact") return `--profile ${profile}: full or compact`;
-    return { seconds, seed, profile, keep };
+    const chosen = scenarioOf(values.scenario, values.fault);
+    return typeof chosen === "string" ? chosen : { seconds, seed, profile, keep, ...chosen };
   } catch (error) {
     return `${(error as Error).message}\n\n${usage}`;
   }
+}
+
+function scenarioOf(
+  scenario: string,
+  kinds: readonly string[] | undefined,
+): Pick<Options, "kinds" | "scenario"> | string {
+  if (scenario === "processes") {
+    return kinds === undefined ? { scenario, kinds: [] } : "--fault needs --scenario network";
+  }
+  if (scenario !== "network") return `--scenario ${scenario}: processes or network`;
+  const all = Object.keys(faults);
+  const unknown = kinds?.find((kind) => !all.includes(kind));
+  if (unknown !== undefined) return `--fault ${unknown}: one of ${all.join(", ")}`;
+  return whyNoNetworkScenario() ?? { scenario, kinds: kinds ?? all };
 }

@@ -47,7 +47,7 @@ export class RegisterClient {
     const found = this.#found.get(path);
     const dice = random.next();
     if (dice < 0.45) return await this.read(path);
-    if (dice < 0.7 || found === undefined) return await this.#write(path);
+    if (dice < 0.7 || found === undefined) return await this.write(path);
     return await this.#exchange(path, found);
   }
 
@@ -65,7 +65,8 @@ export class RegisterClient {
     return false;
   }
 
-  async #write(path: string): Promise<boolean> {
+  /** Writes a new value. Returns true if the write was acknowledged. */
+  async write(path: string): Promise<boolean> {
     const value = this.#newValue();
     const outcome = await this.#process.perform(
       { f: "write", key: path, value },

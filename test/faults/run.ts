@@ -72,7 +72,7 @@ export async function run(options: RunOptions): Promise<Report> {
   using recorder = new Recorder(history);
   using locks = new Recorder(join(options.scratch.path, "locks.jsonl"));
   const [address = ""] = platform.endpoints["regional"]?.["eu-west"] ?? [];
-  const fleet = await Fleet.at(address);
+  const fleet = await Fleet.at(address, { region: "eu-west" });
   const report = await new Run(options, { platform, fleet }, { recorder, locks, history }).run();
   writeFileSync(join(options.scratch.path, "report.json"), `${JSON.stringify(report, null, 2)}\n`);
   return report;

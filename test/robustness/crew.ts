@@ -37,6 +37,8 @@ const overtaken = { ms: 3 * sessionTimeoutMs, steps: 50 };
 
 /** Runs tasks concurrently, and detects those that hang or always fail. */
 export class Crew implements Disposable {
+  /** The name of a task that the latest wait was the longest for. */
+  slowest = "";
   readonly #workers: readonly Worker[];
   readonly #findings: Findings;
   #isOver = false;
@@ -53,8 +55,8 @@ export class Crew implements Disposable {
     }
   }
 
-  /** Waits until every task has started a step and succeeded. Returns whether all did. */
-  advances(): Promise<boolean> {
+  /** Waits until every chosen task has started a step and succeeded. Returns whether all did. */
+  advances(isChosen = (_: Task): boolean => true): Promise<boolean> {
     const begun = new Map(this.#workers.map((worker) => [worker, worker.begun]));
     const stepsOf = (worker: Worker): number => worker.succeeded - (begun.get(worker) ?? 0);
     const startedMs = performance.now();
@@ -62,7 +64,7 @@ export class Crew implements Disposable {
       const ahead = this.#workers.filter((worker) => stepsOf(worker) > overtaken.steps);
       return performance.now() - startedMs > overtaken.ms && ahead.length > begun.size / 2;
     };
-    return this.#untilAll((worker) => stepsOf(worker) > 0, isOvertaken);
+    return this.#untilAll((worker) => !isChosen(worker.task) || stepsOf(worker) > 0, isOvertaken);
   }
 
   /** Stops starting steps and waits for those in flight. Returns whether all finished. */
@@ -96,7 +98,9 @@ export class Crew implements Disposable {
     isLate = (): boolean => false,
   ): Promise<boolean> {
     await until("all tasks get on", stepMsMax, () => {
-      return this.#error !== undefined || this.#workers.every(isDone) || isLate() || undefined;
+      const awaited = this.#workers.find((worker) => !isDone(worker));
+      this.slowest = awaited?.task.name ?? this.slowest;
+      return this.#error !== undefined || awaited === undefined || isLate() || undefined;
     }).catch(() => {});
     if (this.#error !== undefined) throw this.#error;
     const stuck = this.#workers.filter((worker) => !isDone(worker));

@@ -1,5 +1,8 @@
-"""Runs driver.ts requests in one kazoo session. Arguments: addresses, session timeout in ms."""
-import json, logging, os, sys, threading, time
+"""Runs driver.ts requests in one kazoo session. Arguments: addresses, session timeout in ms.
+
+DRIVER_TLS may name the files of authority, certificate and key, with commas between them.
+"""
+import json, logging, os, socket, sys, threading, time
 from concurrent.futures import ThreadPoolExecutor
 
 from kazoo import exceptions
@@ -14,8 +17,19 @@ REFUSALS = {
 EVENTS = {"CREATED": "created", "CHANGED": "changed", "DELETED": "deleted", "CHILD": "children"}
 
 retry = {"max_tries": -1, "max_delay": 0.3}
-client = KazooClient(sys.argv[1], timeout=int(sys.argv[2]) / 1000, connection_retry=retry)
+files = os.environ.get("DRIVER_TLS")
+tls = dict(zip(["ca", "certfile", "keyfile"], files.split(",")), use_ssl=True) if files else {}
+client = KazooClient(sys.argv[1], timeout=int(sys.argv[2]) / 1000, connection_retry=retry, **tls)
 locks, output = {}, threading.Lock()
+
+
+def resolve(*args, once=socket.getaddrinfo):
+    """kazoo stops connecting for good if none of its hosts resolves."""
+    while True:
+        try:
+            return once(*args)
+        except socket.gaierror:
+            time.sleep(0.3)
 
 
 def send(**message):
@@ -118,6 +132,7 @@ def serve(request):
         send(id=request["id"], error=REFUSALS.get(type(error), "UNKNOWN"), message=repr(error))
 
 
+socket.getaddrinfo = resolve
 client.start(None)
 pool = ThreadPoolExecutor(16)
 for line in sys.stdin:

@@ -2,7 +2,11 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
+	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -32,9 +36,27 @@ func openEtcd(addresses []string, timeout time.Duration) client {
 	soon := backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, MaxDelay: time.Second}
 	dial := grpc.WithConnectParams(grpc.ConnectParams{Backoff: soon, MinConnectTimeout: timeout})
 	config := clientv3.Config{Endpoints: addresses, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{dial}}
+	// Without pings, a connection waits out TCP's backoff after a cut.
+	config.DialKeepAliveTime, config.DialKeepAliveTimeout = timeout, timeout/2
+	config.TLS = certificates()
 	own, err := clientv3.New(config)
 	must(err)
 	return &etcd{Client: own, timeout: timeout}
+}
+
+// certificates reads the files that DRIVER_TLS may name: authority,certificate,key.
+func certificates() *tls.Config {
+	files := strings.Split(os.Getenv("DRIVER_TLS"), ",")
+	if files[0] == "" {
+		return nil
+	}
+	authority, err := os.ReadFile(files[0])
+	must(err)
+	own, err := tls.LoadX509KeyPair(files[1], files[2])
+	must(err)
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(authority)
+	return &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{own}}
 }
 
 func (e *etcd) codeOf(err error) string {
