@@ -80,6 +80,28 @@ test("calls and streams that run out of time while DNS is silent name it", async
   }
 });
 
+test("a name whose address refuses connections does not starve the event loop", async () => {
+  const gone = await serve({ listen: "127.0.0.1:0", coordination: echo });
+  await gone.close();
+  const asked = { inAll: 0, inTurn: 0, inTurnMax: 0 };
+  vi.spyOn(machineNames, "resolve").mockImplementation(() => {
+    asked.inAll += 1;
+    asked.inTurnMax = Math.max(asked.inTurnMax, (asked.inTurn += 1));
+    setImmediate(() => (asked.inTurn = 0));
+    // An endless loop would also keep the test from failing.
+    if (asked.inTurn > 100) return new Promise(() => undefined);
+    return Promise.resolve({ addresses: ["127.0.0.1"], trouble: "" });
+  });
+  const channel = openChannel(`a.test:${gone.port}`);
+  try {
+    await expect(channel.status()).rejects.toThrow("connection refused");
+    await expect.poll(() => asked.inAll, { timeout: 20_000 }).toBeGreaterThan(4);
+    expect(asked.inTurnMax).toBe(1);
+  } finally {
+    channel.close();
+  }
+}, 60_000);
+
 test("a channel leaves the node that a stale answer led it to", async () => {
   const start = (listen: string, node: string) => {
     const coordination = { ...echo, execute: () => ({ response: {}, servedBy: { node } }) };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Tls } from "@meridian/transport";
 
 import { LoggedProcess } from "../../programs/logged-process.ts";
-import { settlesWithin } from "../../system/support/condition.ts";
+import { settlesWithin, until } from "../../system/support/condition.ts";
 import { meridianOk, program } from "../../system/support/program.ts";
 import type { Wan } from "../../wan/wan.ts";
 import type { NameServer } from "./name-server.ts";
@@ -24,6 +24,7 @@ export class Deployment implements AsyncDisposable {
   readonly #running = new Map<string, LoggedProcess>();
   /** The present site of each occupant that has moved. */
   readonly #moved = new Map<string, string>();
+  #starts = 0;
 
   constructor(folder: string, wan: Wan<string>, names: NameServer) {
     this.#folder = folder;
@@ -68,10 +69,18 @@ export class Deployment implements AsyncDisposable {
   }
 
   start(node: string): void {
+    this.#starts += 1;
     const config = join(this.#folder, "out/config", `${node}.yaml`);
     const server = [process.execPath, program, "server", "--config", config];
     const command = [...this.#wan.launcher(this.#siteOf(node)), ...server];
     this.#running.set(node, new LoggedProcess(join(this.#folder, `${node}.log`), command));
+  }
+
+  /** Waits until all nodes listen. */
+  async untilStarted(): Promise<void> {
+    await until("the nodes have started", 30_000, () => {
+      return this.countLogged('"msg":"started"') >= this.#starts || undefined;
+    });
   }
 
   /** @throws {Error} if a node has ended by itself, which its next start would hide. */

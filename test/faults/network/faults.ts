@@ -29,6 +29,7 @@ export const faults: Readonly<Record<string, (scene: Scene) => Promise<void>>> =
     deployment.swap(ours[0], theirs[0]);
     deployment.swap(ours[1], theirs[1]);
     for (const node of [...ours, ...theirs]) deployment.start(node);
+    await deployment.untilStarted();
     await sleep(staleMs);
     deployment.publish();
   },
@@ -39,6 +40,7 @@ export const faults: Readonly<Record<string, (scene: Scene) => Promise<void>>> =
     await deployment.kill(leader);
     deployment.swap(leader, spare);
     deployment.start(leader);
+    await deployment.untilStarted();
     await sleep(staleMs);
     await untilSdkServed("while DNS is stale");
     deployment.publish();
@@ -50,6 +52,7 @@ export const faults: Readonly<Record<string, (scene: Scene) => Promise<void>>> =
       await deployment.kill(node);
       deployment.start(node);
     }
+    await deployment.untilStarted();
     await untilSdkServed("after a restart, while DNS is slow");
   },
 

@@ -6,6 +6,11 @@ import type { Resolution } from "./name-book.ts";
 const scheme = "meridian";
 /** Bounds of the pause after which the name of a connection is resolved again. */
 const checkMs = { min: 2_000, max: 60_000 };
+/**
+ * Minimum time between two requested resolutions. While an address refuses connections, grpc-js
+ * replies to each answer with a new request, so immediate answers would starve the event loop.
+ */
+const requestGapMs = 500;
 
 /** The grpc-js target for host:port. Host names are resolved through the process's name book. */
 export function targetOf(address: string): string {
@@ -33,6 +38,7 @@ class NameResolver implements experimental.Resolver {
   #timer: NodeJS.Timeout | undefined;
   /** Counts the requests of grpc-js. The answer to an earlier one is dropped. */
   #round = 0;
+  #resolvedAtMs = -Infinity;
 
   static getDefaultAuthority({ path }: experimental.GrpcUri): string {
     return path;
@@ -45,7 +51,13 @@ class NameResolver implements experimental.Resolver {
 
   updateResolution(): void {
     this.destroy();
-    void this.#check(this.#round, performance.now(), undefined);
+    const resolve = (): void => {
+      this.#resolvedAtMs = performance.now();
+      void this.#check(this.#round, this.#resolvedAtMs, undefined);
+    };
+    const waitMs = this.#resolvedAtMs + requestGapMs - performance.now();
+    if (waitMs > 0) this.#timer = setTimeout(resolve, waitMs).unref();
+    else resolve();
   }
 
   destroy(): void {

@@ -42,6 +42,9 @@ export function currentTls(tls: Tls | RenewedTls): Tls {
 /** Server name sent instead of an IP address, which TLS does not allow as a name (RFC 6066). */
 const unnamedHost = "meridian";
 
+/** How long an abandoned handshake may go on. A server logs an aborted one as a refusal. */
+const handshakeGraceMs = 3_000;
+
 /** Stands in for certificates that are read when a connection needs them. */
 const trustingNobody: ClientTls = { authority: Buffer.alloc(0) };
 
@@ -82,11 +85,15 @@ function probingClient(
 ): grpc.Client {
   wrapConnect(credentials, (secure, abandoned) => async (socket) => {
     abandoned.throwIfAborted();
-    const end = (): void => void socket.destroy();
+    let timer: NodeJS.Timeout | undefined;
+    const end = (): void => {
+      timer = setTimeout(() => socket.destroy(), handshakeGraceMs).unref();
+    };
     abandoned.addEventListener("abort", end);
     try {
       return await secure(keepAlive(socket));
     } finally {
+      clearTimeout(timer);
       abandoned.removeEventListener("abort", end);
     }
   });
