@@ -67,7 +67,7 @@ export class GlobalMember {
     });
     const { replica, leaderHeard } = this.member;
     this.#mirrors = follow && new GroupMirrors(this.member, { ...options, follow });
-    if (failbackMs !== undefined) this.#failback = new Failback(replica, failbackMs, options);
+    if (failbackMs !== undefined) this.#failback = new Failback(this.member, failbackMs, options);
     const onChange = (change: IncarnationChange): void => {
       this.stop();
       onIncarnation?.(change);

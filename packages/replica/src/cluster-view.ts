@@ -14,7 +14,7 @@ export function viewOf(member: ViewedMember): ClusterView {
   return {
     place,
     others: member.others,
-    timings: { sync: replica.syncTimings, roundTrip: replica.contact.roundTrips },
+    timings: { sync: replica.diskPace.timings, roundTrip: replica.contact.roundTrips },
     ageMs: (origin) => member.ageMs(origin),
     get tree() {
       return replica.tree;

@@ -261,7 +261,8 @@ export class GroupMember implements ServingNode {
       finalization: (configuration) => this.#abilities.plan(configuration),
     });
     this.#transfer = new LeadershipTransfer(this.replica, this.#membership, options);
-    const handOver = (unfit: readonly string[]): Promise<void> => this.handOver(unfit);
+    const handOver = (unfit: readonly string[]): Promise<boolean> =>
+      this.#transfer.handOver(unfit, this.health.poorDisks);
     this.health = new MemberHealth(this.replica, { ...options, handOver });
     this.#admission = new Admission({
       ...options,
@@ -538,8 +539,8 @@ export class GroupMember implements ServingNode {
   }
 
   /** Transfers leadership before `stop`, if this member is the leader; see `LeadershipTransfer`. */
-  handOver(leaving?: readonly string[]): Promise<void> {
-    return this.#transfer.handOver(leaving);
+  async handOver(leaving: readonly string[] = []): Promise<void> {
+    await this.#transfer.handOver(leaving, this.health.poorDisks);
   }
 
   /** Stops the member. Its storage may be closed afterwards. */

@@ -1,6 +1,7 @@
 import type { Message, Persist, PersistMark } from "@meridian/consensus";
-import { invariant, Timings } from "@meridian/serving";
+import { invariant } from "@meridian/serving";
 import { type Storage, StorageError, type Write } from "@meridian/storage";
+import type { DiskPace } from "./health/disk-pace.ts";
 
 /**
  * Maximum size of the entries in one disk write. Checksumming and copying them blocks the event
@@ -35,9 +36,7 @@ export interface DurableBatch {
  * busy goes into the next write, so one fsync serves all of it (group commit).
  */
 export class Persister {
-  /** Durations of the writes, each with its sync. */
-  readonly timings: Timings = new Timings();
-  readonly #nowMs: () => number;
+  readonly #pace: DiskPace | undefined;
   readonly #storage: Storage;
   readonly #onDurable: (batch: DurableBatch) => void;
   readonly #onFailure: (error: unknown) => void;
@@ -56,9 +55,9 @@ export class Persister {
     onDurable: (batch: DurableBatch) => void,
     onFailure: (error: unknown) => void,
     later: (task: () => void) => void,
-    nowMs: () => number = () => 0,
+    pace?: DiskPace,
   ) {
-    this.#nowMs = nowMs;
+    this.#pace = pace;
     this.#storage = storage;
     this.#onDurable = onDurable;
     this.#onFailure = onFailure;
@@ -116,6 +115,7 @@ export class Persister {
   /** Stops all callbacks. */
   stop(): void {
     this.#stopped = true;
+    this.#pace?.cancel();
   }
 
   /** Starts the next disk write. Batches before it that have nothing to write are durable now. */
@@ -131,15 +131,18 @@ export class Persister {
   /** Performs a write. A write refused for lack of space has not started, so it can be retried. */
   #write(batch: Batch): void {
     if (this.#stopped) return;
-    const sinceMs = this.timings.isRead ? this.#nowMs() : undefined;
+    // A write without entries has no sync, or several for a vote.
+    const pace = batch.write.entries.length > 0 ? this.#pace : undefined;
+    pace?.begin();
     this.#storage.write(batch.write).then(
       () => {
-        if (sinceMs !== undefined) this.timings.add(this.#nowMs() - sinceMs);
+        pace?.end(batch.bytes);
         this.#stalled = false;
         this.#report(batch);
         return this.#next();
       },
       (error: unknown) => {
+        pace?.cancel();
         if (this.#stopped) return;
         if (!(error instanceof StorageError && error.retryable)) return this.#onFailure(error);
         this.#stalled = true;

@@ -32,6 +32,7 @@ import { departedFrom } from "./membership/member-note.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
 import type { Capacity } from "./health/capacity.ts";
+import { DiskPace } from "./health/disk-pace.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import { isRoutine } from "./peers/routine-frame.ts";
@@ -65,6 +66,8 @@ export class Replica implements PeerHandler {
   readonly #raft: Raft;
   /** Connections to the other members. */
   readonly peers: PeerTransport;
+  /** How long the disk takes to sync the log. */
+  readonly diskPace: DiskPace;
   readonly #persister: Persister;
   readonly #queue: WriteQueue;
   readonly #writes: WritePath;
@@ -132,12 +135,13 @@ export class Replica implements PeerHandler {
     this.#barriers = new ReadBarriers(Math.floor(options.random() * 2 ** 40), (index, askedAtMs) =>
       this.contact.onProof(index, askedAtMs),
     );
+    this.diskPace = new DiskPace(clock);
     this.#persister = new Persister(
       storage,
       (batch) => this.#onDurable(batch),
       fail,
       (task) => clock.after(fullDiskPauseMs, task),
-      () => clock.nowMs(),
+      this.diskPace,
     );
     this.traced =
       options.traces &&
@@ -233,10 +237,6 @@ export class Replica implements PeerHandler {
   /** Whether the disk has not completed a write for several seconds. */
   get isDiskFailing(): boolean {
     return this.#persister.isFailing;
-  }
-
-  get syncTimings(): Persister["timings"] {
-    return this.#persister.timings;
   }
 
   /** Adapts log retention and the write queue's limit to the remaining disk space and memory. */
@@ -595,6 +595,7 @@ export class Replica implements PeerHandler {
     this.contact.onSweep(nowMs);
     this.#expiry.run();
     this.#persister.check();
+    this.diskPace.check(nowMs);
     this.#raft.reportStalled(this.#persister.isFailing);
     for (const listener of this.#listeners.all) listener.onSweep?.();
     this.#applier.sweep(this.#persister.stalled);

@@ -160,6 +160,23 @@ test("the lead returns to a steady primary, and not to one that flaps", async ()
   expect(led()).toBe("eu-west");
 });
 
+test("the lead leaves a primary with a slow disk, and returns once that is sound", async () => {
+  const { stage, client, done } = await staged([inEurope], { failbackMs: 1_000 });
+  const group = stage.group("europe");
+  await stage.scene.until("the primary leads", () => group.leader?.place.region === "eu-west");
+  const { node, soft } = group.leader!.replica;
+  const afterWrites = async (delayMs: number) => {
+    group.trouble(node, { delayMs });
+    for (let count = 0; count < 60; count += 1) {
+      await done(client.create("/z/n", "", { sequential: true }));
+      await stage.scene.run(500);
+    }
+    return [group.leader?.place.region, group.leader!.replica.soft.term - soft.term];
+  };
+  expect(await afterWrites(300)).toEqual(["us-west", 1]);
+  expect(await afterWrites(1)).toEqual(["eu-west", 2]);
+});
+
 test("without failback, the lead stays where it went", async () => {
   const { stage } = await staged();
   stage.cut("eu-west", true);

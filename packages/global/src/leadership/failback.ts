@@ -1,4 +1,4 @@
-import type { Replica } from "@meridian/replica";
+import type { GroupMember, Replica } from "@meridian/replica";
 import { type Clock, every, type Log } from "@meridian/serving";
 
 const lookPeriodMs = 250;
@@ -10,10 +10,12 @@ const penaltyMax = 16;
 /**
  * Returns the lead to the primary voter group once a majority of it has been current, without a
  * break, for the dwell time. Each time that the primary loses the lead again, the dwell doubles.
+ * A voter with a slow or full disk does not count as current, since it would hand the lead back.
  */
 export class Failback {
   readonly stop: () => void;
   readonly #replica: Replica;
+  readonly #health: GroupMember["health"];
   readonly #dwellMs: number;
   readonly #log: Log;
   /** The commit indexes at the last looks, oldest first. */
@@ -25,8 +27,9 @@ export class Failback {
   #isAway = false;
   #returnedAtMs = -Infinity;
 
-  constructor(replica: Replica, dwellMs: number, { clock, log }: { clock: Clock; log: Log }) {
-    this.#replica = replica;
+  constructor(member: GroupMember, dwellMs: number, { clock, log }: { clock: Clock; log: Log }) {
+    this.#replica = member.replica;
+    this.#health = member.health;
     this.#dwellMs = dwellMs;
     this.#log = log;
     this.stop = every(clock, lookPeriodMs, () => this.#look(clock.nowMs()));
@@ -61,7 +64,9 @@ export class Failback {
   #current(voters: readonly string[]): readonly string[] {
     const { progress, commitIndex } = this.#replica.status();
     this.#commits = [...this.#commits.slice(-lagLooks), commitIndex];
+    const { poorDisks } = this.#health;
     return voters.filter((voter) => {
+      if (poorDisks.includes(voter)) return false;
       const known = progress.get(voter);
       return known?.active === true && known.match >= (this.#commits[0] ?? 0);
     });

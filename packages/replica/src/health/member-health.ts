@@ -17,6 +17,10 @@ import { ClusterAlarms, fullDisk, healthy, type Verdict } from "./cluster-alarms
  * applied.
  */
 const measuredBytes = 256 * 1024;
+/** Alarms that make a member a poor choice as the leader. */
+const poorDisk: readonly string[] = [...fullDisk, "disk-slow"];
+/** Bounds of the pause between a member's handovers for a slow disk. */
+const restMs = { min: 60_000, max: 3_600_000 };
 const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 
 /** The dependencies of `MemberHealth`. */
@@ -26,14 +30,15 @@ export interface HealthOptions {
   readonly memoryBudget?: MemoryBudget | undefined;
   readonly clock: Clock;
   readonly log: Log;
-  /** Transfers leadership to a voter that is not in `unfit`. */
-  readonly handOver: (unfit: readonly NodeId[]) => Promise<void>;
+  /** Transfers leadership to a voter that is not in `unfit`. Resolves with whether it tried. */
+  readonly handOver: (unfit: readonly NodeId[]) => Promise<boolean>;
 }
 
 /**
  * Monitors a member's disk and memory. Alarms are sent to the leader in the member's reports, and
  * the responses carry the leader's verdict. A leader that is, or soon will be, unable to write to
- * disk transfers leadership if the other voters can continue without it.
+ * disk transfers leadership if the other voters can continue without it. So does a leader whose
+ * disk stays slow.
  */
 export class MemberHealth {
   /** The member's own alarms. */
@@ -47,6 +52,8 @@ export class MemberHealth {
   #kinds: readonly AlarmKind[] = [];
   #measuredAtBytes = 0;
   #isHandingOver = false;
+  /** The pause after the last handover for a slow disk. */
+  #rest = { forMs: 0, untilMs: -Infinity };
 
   constructor(replica: Replica, options: HealthOptions) {
     this.#replica = replica;
@@ -77,6 +84,11 @@ export class MemberHealth {
     return this.#kinds.includes("disk-stalled");
   }
 
+  /** On the leader: the members whose disks are slow, stalled or full. */
+  get poorDisks(): readonly NodeId[] {
+    return this.#members.having(poorDisk, this.#replica.configuration, this.#options.clock.nowMs());
+  }
+
   /** The bounds at which this member refuses growth. */
   get bounds(): readonly IGrowthBound[] {
     const { footprint, nodeCount } = this.#replica.tree;
@@ -92,6 +104,7 @@ export class MemberHealth {
     replica.fit(this.capacity);
     const { disk, memory } = this.capacity;
     const kinds: AlarmKind[] = replica.isDiskFailing ? ["disk-stalled"] : [];
+    if (replica.diskPace.state !== "sound") kinds.push("disk-slow");
     if (disk !== "ample") kinds.push(`disk-${disk}`);
     if (memory !== "ample") kinds.push(`memory-${memory}`);
     if (storage.damage !== undefined) kinds.push("files-damaged");
@@ -99,6 +112,27 @@ export class MemberHealth {
     if (hadAlarms || kinds.length > 0) this.#raise(kinds);
     if (replica.isLeader) this.#decide();
     else if (hadAlarms || kinds.length > 0) replica.report();
+    if (replica.diskPace.state === "lasting" && replica.isLeader) void this.#leaveSlowDisk();
+  }
+
+  /**
+   * Hands over if a quorum has sound disks; otherwise writes would be as slow under any leader. The
+   * pause doubles, because the load of leading may be what slows each leader's disk in turn.
+   */
+  async #leaveSlowDisk(): Promise<void> {
+    const { clock, log, handOver } = this.#options;
+    const nowMs = clock.nowMs();
+    if (this.#isHandingOver || nowMs < this.#rest.untilMs) return;
+    if (!this.#members.hasQuorumWithout(poorDisk, this.#replica.configuration, nowMs)) return;
+    this.#isHandingOver = true;
+    const hasTried = await handOver(this.poorDisks);
+    this.#isHandingOver = false;
+    if (!hasTried) return;
+    const isRepeated = nowMs - this.#rest.untilMs < restMs.max;
+    const forMs = isRepeated ? Math.min(2 * this.#rest.forMs, restMs.max) : restMs.min;
+    this.#rest = { forMs, untilMs: nowMs + forMs };
+    const { leader } = this.#replica.soft;
+    log.info({ leader, pauseMs: forMs }, "offered leadership to a voter with a faster disk");
   }
 
   #raise(kinds: readonly AlarmKind[]): void {

@@ -71,11 +71,12 @@ export class LeadershipTransfer {
 
   /**
    * Transfers leadership before this member stops, preferably to a voter in the same region. The
-   * members in `leaving` are also stopping. Resolves when another member is the leader, or when
-   * none can take over soon.
+   * members in `leaving` are also stopping, and those in `lastResort` come after all others.
+   * Resolves when another member is the leader, or when none can take over soon, with whether a
+   * transfer began.
    */
-  async handOver(leaving: readonly string[] = []): Promise<void> {
-    if (!this.#replica.isLeader) return;
+  async handOver(leaving: readonly string[], lastResort: readonly string[]): Promise<boolean> {
+    if (!this.#replica.isLeader) return false;
     const { configuration, progress } = this.#replica.status();
     const region = this.#regionOf(this.#node);
     const successors = configuration.groups
@@ -83,13 +84,15 @@ export class LeadershipTransfer {
       .filter((voter) => progress.get(voter)?.active === true && voter !== this.#node)
       .filter((voter) => !configuration.witnesses.includes(voter) && !leaving.includes(voter));
     const rank = (voter: string): number => {
-      return (this.#regionOf(voter) === region ? 2 ** 52 : 0) + (progress.get(voter)?.match ?? 0);
+      const place = (lastResort.includes(voter) ? 0 : 2) + Number(this.#regionOf(voter) === region);
+      return place * 2 ** 51 + (progress.get(voter)?.match ?? 0);
     };
     successors.sort((a, b) => rank(b) - rank(a));
     const isStarted = successors.some((voter) => {
       return this.#replica.transferLeadership(voter) === "started";
     });
     if (isStarted) await this.#nextLeader(this.#clock.nowMs(), handOverMaxMs);
+    return isStarted;
   }
 
   /** Rejects the calls that are waiting for a transfer. */
