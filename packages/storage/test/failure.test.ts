@@ -17,9 +17,9 @@ import {
   seeded,
 } from "./samples.ts";
 
-/** The method that every table batch ultimately calls. Level's types omit it. */
+/** The overload of `batch` that a table calls. */
 const level = Level.prototype as unknown as {
-  _batch(operations: unknown, options: { readonly sync: boolean }): Promise<void>;
+  batch(operations: unknown, options: { readonly sync: boolean }): Promise<void>;
 };
 
 afterEach(() => {
@@ -71,7 +71,7 @@ describe("a failed write", () => {
     const storage = await openAt(directory, { create: true });
     await storage.write(append(1, 4));
     const batch = vi
-      .spyOn(level, "_batch")
+      .spyOn(level, "batch")
       .mockRejectedValueOnce(
         Object.assign(new Error("IO error: fsync: Input/output error"), { code: "LEVEL_IO_ERROR" }),
       );
@@ -87,7 +87,7 @@ describe("a failed write", () => {
     const directory = join(await temporaryDirectory(), "member");
     const storage = await openAt(directory, { create: true });
     const error = new Error("IO error: 000003.log: No space left on device");
-    vi.spyOn(level, "_batch").mockRejectedValueOnce(
+    vi.spyOn(level, "batch").mockRejectedValueOnce(
       Object.assign(error, { code: "LEVEL_IO_ERROR" }),
     );
     expect(await refusal(storage.write(append(1, 3)))).toBe("FULL");
@@ -117,7 +117,7 @@ describe("a nearly full disk", () => {
 describe("durability", () => {
   test("every batch of level that a member must not lose is synced", async () => {
     const directory = join(await temporaryDirectory(), "member");
-    const batch = vi.spyOn(level, "_batch");
+    const batch = vi.spyOn(level, "batch");
     const synced = (): unknown[] => batch.mock.calls.splice(0).map((call: unknown[]) => call[1]);
     const storage = await openAt(directory, { create: true });
     const sync = { sync: true };

@@ -88,8 +88,7 @@ export class LevelTable implements Table {
    */
   async batch(operations: readonly TableOperation[]): Promise<void> {
     try {
-      if (this.#level.status !== "open") throw new Error("the table is not open");
-      await this.#implementation()._batch(operations, synced);
+      await this.#level.batch([...operations], synced);
       const last = operations.at(-1);
       this.#newest = last?.type === "put" ? last.value : undefined;
       const changedMs = this.#changedMs();
@@ -192,16 +191,10 @@ interface Range {
   readonly limit?: number;
 }
 
-/** Methods that are missing from the `level` package's type declarations. */
+/** A public method of LevelDB that is missing from the `level` package's type declarations. */
 interface Implementation {
   /** Compacts a key range. Not available in browsers. */
   compactRange(from: Buffer, to: Buffer): Promise<void>;
-  /**
-   * The internal step that `batch` runs after copying every operation for hooks, events and
-   * encodings. This package uses none of these, and the copies cost as much as the batch. The
-   * database must be open.
-   */
-  _batch(operations: readonly TableOperation[], options: typeof synced): Promise<void>;
 }
 
 /** A key that sorts before every other key. */
