@@ -34,6 +34,27 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot write to its disk"
           description: The disk is full or hangs. The node neither leads nor serves until it works again.
+      - alert: MeridianDiskSlow
+        expr: meridian_alarm{kind="disk-slow"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} has a slow disk"
+          description: Stop other work on the disk, or move to a faster one.
+      - alert: MeridianSyncsSlow
+        expr: histogram_quantile(0.99, rate(meridian_disk_sync_duration_seconds_bucket[5m])) > 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} takes over 0.5 s for one sync in a hundred"
+          description: Its disk pauses, or it lacks processor time.
+      - alert: MeridianDnsFailing
+        expr: meridian_alarm{kind="dns-failing"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} cannot resolve the names of other nodes"
+          description: It dials their last known addresses; `meridian status` has the cause.
       - alert: MeridianGrowthRefused
         expr: max by (cluster) (meridian_growth_refused) == 1
         labels: { severity: critical }
@@ -41,7 +62,7 @@ groups:
           summary: "{{ $labels.cluster }} takes no more data"
           description: "`meridian status` names the disk or memory that is full. Deletes still work."
       - alert: MeridianRunningFull
-        expr: meridian_alarm{kind!="disk-stalled", kind!~"connections-.*|files-.*"} == 1
+        expr: meridian_alarm{kind=~"(disk|memory)-(low|full|exhausted)"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:

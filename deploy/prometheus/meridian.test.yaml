@@ -25,7 +25,49 @@ tests:
         values: 0x4 1x20
       - series: meridian_problem{kind="clock",node="apac-1"}
         values: 1x24
+      - series: meridian_alarm{kind="disk-slow",node="apac-3"}
+        values: 1x24
+      - series: meridian_alarm{kind="dns-failing",node="apac-3"}
+        values: 1x24
+      - series: meridian_alarm{kind="disk-low",node="apac-3"}
+        values: 1x24
+      - series: meridian_disk_sync_duration_seconds_bucket{le="0.512",node="apac-3"}
+        values: 0+90x24
+      - series: meridian_disk_sync_duration_seconds_bucket{le="+Inf",node="apac-3"}
+        values: 0+100x24
+      - series: meridian_disk_sync_duration_seconds_bucket{le="0.256",node="apac-1"}
+        values: 0+100x24
+      - series: meridian_disk_sync_duration_seconds_bucket{le="+Inf",node="apac-1"}
+        values: 0+100x24
     alert_rule_test:
+      - eval_time: 6m
+        alertname: MeridianDiskSlow
+        exp_alerts:
+          - exp_labels: { kind: disk-slow, node: apac-3, severity: warning }
+            exp_annotations:
+              summary: apac-3 has a slow disk
+              description: Stop other work on the disk, or move to a faster one.
+      - eval_time: 6m
+        alertname: MeridianSyncsSlow
+        exp_alerts:
+          - exp_labels: { node: apac-3, severity: warning }
+            exp_annotations:
+              summary: apac-3 takes over 0.5 s for one sync in a hundred
+              description: Its disk pauses, or it lacks processor time.
+      - eval_time: 6m
+        alertname: MeridianDnsFailing
+        exp_alerts:
+          - exp_labels: { kind: dns-failing, node: apac-3, severity: warning }
+            exp_annotations:
+              summary: apac-3 cannot resolve the names of other nodes
+              description: It dials their last known addresses; `meridian status` has the cause.
+      - eval_time: 6m
+        alertname: MeridianRunningFull
+        exp_alerts:
+          - exp_labels: { kind: disk-low, node: apac-3, severity: warning }
+            exp_annotations:
+              summary: apac-3 is running full (disk-low)
+              description: Delete data, or give the node more disk space or memory.
       - eval_time: 4m
         alertname: MeridianCopiesOld
         exp_alerts:

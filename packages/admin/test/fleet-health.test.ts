@@ -228,6 +228,14 @@ const cases: Readonly<Record<string, Case>> = {
     says: ["a2 has disk-stalled"],
   },
   "a disk that runs low": { said: { a2: alarm("disk-low") }, says: ["a2 has disk-low"] },
+  "a slow disk": { said: { a2: alarm("disk-slow") }, bad: "a2", says: ["a2 has disk-slow"] },
+  "DNS that fails": { said: { a2: alarm("dns-failing") }, says: ["a2 has dns-failing"] },
+  "DNS that leaves a member behind": {
+    said: { a2: { ...alarm("dns-failing"), ageMs: 25_000 } },
+    bad: "a2",
+    unready: "a2",
+    says: ["a2 has dns-failing", "a2 is 25 s behind a"],
+  },
   "a full memory": {
     said: { a: { writeRefusal: "a is full" }, a2: alarm("memory-full") },
     bad: "a2 a /a",

@@ -3,6 +3,7 @@ import {
   alarmKinds,
   durationBoundsSeconds,
   type OperationMeter,
+  type Timings,
 } from "@meridian/serving";
 import { errorCodeName, type Encodable, type IStatusResponse } from "@meridian/wire";
 import { transferPrices } from "./cost/transfer-prices.ts";
@@ -17,6 +18,8 @@ export interface ProcessFacts {
   readonly cpuSeconds: number;
   /** Free space on the data volume, or undefined if the node has no data directory. */
   readonly diskFreeBytes?: number | undefined;
+  /** Durations of the log's synced writes, or undefined if the node has no log. */
+  readonly syncs?: Timings | undefined;
   /** Expiry of the node's certificate in Unix seconds, or undefined without TLS. */
   readonly certificateEndSeconds?: number | undefined;
   /** Whether the node accepts remote plaintext connections without an explicit opt-in. */
@@ -67,6 +70,12 @@ export function nodeFamilies(
     ...(facts.admission === undefined ? [] : admissionFamilies(facts.admission)),
     ...healthFamilies(facts.health),
     ...consensusFamilies(status, facts),
+    {
+      name: "meridian_disk_sync_duration_seconds",
+      help: "Time to write and sync a batch of log entries, including any delay of the event loop.",
+      type: "histogram",
+      samples: facts.syncs === undefined ? [] : histogramOf(facts.syncs),
+    },
     ...propagationFamilies(status),
     ...backendFamilies(status),
     ...linkFamilies(facts.links ?? []),
@@ -423,6 +432,19 @@ function limitFamilies({ connections, droppedLogLines = 0 }: ProcessFacts): read
       type: "counter",
       samples: [{ value: droppedLogLines }],
     },
+  ];
+}
+
+function histogramOf(timings: Timings): readonly Sample[] {
+  const { buckets, seconds, count } = timings.read();
+  return [
+    ...buckets.map(({ le, count: value }): Sample => ({
+      labels: { le },
+      value,
+      suffix: "_bucket",
+    })),
+    { value: seconds, suffix: "_sum" },
+    { value: count, suffix: "_count" },
   ];
 }
 

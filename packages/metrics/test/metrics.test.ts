@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { OperationMeter } from "@meridian/serving";
+import { OperationMeter, Timings } from "@meridian/serving";
 import { errorCodeNumber } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { expose, nodeFamilies, serveMetrics } from "../src/index.ts";
@@ -36,6 +36,17 @@ function measured(): OperationMeter {
   meter.refuse(errorCodeNumber("NO_NODE"));
   return meter;
 }
+
+test("sync times are a histogram", async () => {
+  const syncs = Object.assign(new Timings(), { isRead: true });
+  for (const ms of [2, 800, 9_000]) syncs.add(ms);
+  const { text } = await expose(
+    nodeFamilies(status, measured(), { ...facts, syncs }),
+    "prometheus",
+  );
+  const rows = ['bucket{le="0.512"} 1', 'bucket{le="1.024"} 2', 'bucket{le="+Inf"} 3', "sum 9.802"];
+  for (const row of rows) expect(text).toContain(`meridian_disk_sync_duration_seconds_${row}\n`);
+});
 
 test("operations are counted all, and timed once in sixteen", async () => {
   const { text } = await expose(nodeFamilies(status, measured(), facts), "prometheus");

@@ -38,7 +38,7 @@ test.each([
 
 test.each([
   [1, "slow"],
-  [20, "sound"],
+  [10, "sound"],
 ])("a disk with %i fast writes after each slow one is %s", (fast, state) => {
   const { pace, write } = paced();
   for (let count = 0; count < 20; count += 1) {

@@ -11,6 +11,7 @@ export const alarmKinds = [
   "connections-low",
   "connections-full",
   "files-damaged",
+  "dns-failing",
 ] as const;
 
 /** The name of an alarm condition. */
@@ -22,8 +23,8 @@ export interface Alarm {
   readonly text: string;
 }
 
-/** Describes an alarm of a node. */
-export function alarmOf(kind: AlarmKind, node: string): Alarm {
+/** Describes an alarm of a node. `names` are those that it cannot resolve. */
+export function alarmOf(kind: AlarmKind, node: string, names: string = "its peers"): Alarm {
   const disk = "delete data or enlarge the disk";
   const memory = "delete data or add memory";
   const connections = "look for a client that leaks connections, or raise the limit of open files";
@@ -39,6 +40,7 @@ export function alarmOf(kind: AlarmKind, node: string): Alarm {
     "connections-low": `${node} is running out of room for connections: ${connections}`,
     "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
+    "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
   };
   return { kind, text: texts[kind] };
 }

@@ -15,18 +15,20 @@ export class Timings {
     this.#sumMs += ms;
   }
 
-  /** The series in Prometheus's text format. `labels` is empty, or ends with a comma. */
-  lines(name: string, labels: string = ""): string {
+  /** The cumulative count for each upper bound, and the totals. */
+  read(): { buckets: { le: number | "+Inf"; count: number }[]; seconds: number; count: number } {
     this.isRead = true;
     let below = 0;
-    const buckets = this.#bounds.map((seconds, bucket) => {
-      below += this.#counts[bucket] ?? 0;
-      return `${name}_bucket{${labels}le="${seconds}"} ${below}\n`;
-    });
+    const bounded = this.#bounds.map((le, at) => ({ le, count: (below += this.#counts[at] ?? 0) }));
+    const count = this.#count;
+    return { buckets: [...bounded, { le: "+Inf", count }], seconds: this.#sumMs / 1_000, count };
+  }
+
+  /** The series in Prometheus's text format. `labels` is empty, or ends with a comma. */
+  lines(name: string, labels: string = ""): string {
+    const { buckets, seconds, count } = this.read();
+    const rows = buckets.map((it) => `${name}_bucket{${labels}le="${it.le}"} ${it.count}\n`);
     const own = labels === "" ? "" : `{${labels.slice(0, -1)}}`;
-    return (
-      `${buckets.join("")}${name}_bucket{${labels}le="+Inf"} ${this.#count}\n` +
-      `${name}_sum${own} ${this.#sumMs / 1_000}\n${name}_count${own} ${this.#count}\n`
-    );
+    return `${rows.join("")}${name}_sum${own} ${seconds}\n${name}_count${own} ${count}\n`;
   }
 }

@@ -18,6 +18,7 @@ export type { IdentityRule } from "./identity/identity-mapping.ts";
 export type { TokenVerifier } from "./identity/token-verifier.ts";
 export type { OnRefusal, Refusal } from "./grpc/admission/refusal.ts";
 export { serve, type ServeOptions, type Server } from "./grpc/server.ts";
+export type { NameBook } from "./names/name-book.ts";
 export type { ConnectionAccount } from "./ports/connection-account.ts";
 export { connectionAccount, guardPort, httpPortRules } from "./ports/guarded-port.ts";
 export { openFilesMax } from "./ports/open-files.ts";

@@ -117,6 +117,7 @@ test("a leader whose disk fills up hands over, and catches up later", async (con
   expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining("its disk")]);
   const metrics = await (await fetch(`http://${listen}/metrics`)).text();
   expect(metrics).toContain('meridian_alarm{kind="disk-stalled"} 1');
+  expect(metrics).toMatch(/^meridian_disk_sync_duration_seconds_count [1-9]/m);
   rmSync(filler);
   await typeBlock(section, 1, runner(cluster));
   await writes.stop();

@@ -32,10 +32,11 @@ export function ownHealth(status: IStatusResponse): OwnHealth {
   const [kind, standing] = role === "edge" ? edgeStanding(status) : memberStanding(status);
   const isStalled = alarms.some((alarm) => alarm.kind === "disk-stalled");
   const purging = `${node} is still purging data that is no longer permitted in ${region}`;
+  // A node dials the last known addresses, so failing DNS is only a warning while it keeps up.
+  const isWarning = (alarm: string): boolean =>
+    alarm === "dns-failing" ? standing.verdict !== "bad" : alarm.endsWith("-low");
   const findings = [
-    ...alarms.map(({ kind, text }) =>
-      (kind.endsWith("-low") ? notice : fault)("alarm", node, text),
-    ),
+    ...alarms.map(({ kind, text }) => (isWarning(kind) ? notice : fault)("alarm", node, text)),
     ...(standing.verdict === "bad" ? findingsOf(kind, node, standing) : []),
     ...clockFindings(status),
     ...partitionFindings(status),

@@ -11,6 +11,8 @@ const pollMs = slowMs / 10;
  * no `alarm`. At `lasting`, a member whose disk slowed down at the same time has raised its own.
  */
 const lostMs = { write: 2_000, alarm: 4_000, lasting: 10_000 };
+/** Writes that are polled after a long one: enough fast ones to make up for it. */
+const suspectedWrites = lostMs.write / slowMs + 1;
 /** Time without a slow write that clears a disk: if the last write was fast, and otherwise. */
 const clearMs = { fast: 5_000, idle: 60_000 };
 
@@ -28,8 +30,9 @@ export class DiskPace {
   state: "sound" | "slow" | "lasting" = "sound";
   readonly #clock: Clock;
   #beganAtMs = 0;
-  #longAtMs = -Infinity;
-  #slowAtMs = -Infinity;
+  /** Number of writes that are still to be polled. */
+  #suspected = 0;
+  #slowAtMs: number | undefined;
   #wasSlow = false;
   #polledMs = 0;
   #stopPolls: (() => void) | undefined;
@@ -43,7 +46,8 @@ export class DiskPace {
   /** Starts timing a write. `end` or `cancel` must follow before the next. */
   begin(): void {
     this.#beganAtMs = this.#clock.nowMs();
-    if (this.#beganAtMs - this.#longAtMs > clearMs.idle) return;
+    if (this.#suspected === 0) return;
+    this.#suspected -= 1;
     this.#polledMs = 0;
     this.#stopPolls = every(this.#clock, pollMs, () => (this.#polledMs += pollMs));
   }
@@ -54,7 +58,7 @@ export class DiskPace {
     const tookMs = nowMs - this.#beganAtMs;
     if (this.timings.isRead) this.timings.add(tookMs);
     if (this.#stopPolls !== undefined) this.#judge(this.#polledMs - bytes / bytesPerMs, nowMs);
-    if (tookMs >= slowMs) this.#longAtMs = nowMs;
+    if (tookMs >= slowMs) this.#suspected = suspectedWrites;
   }
 
   /** Stops timing a write. */
@@ -65,11 +69,13 @@ export class DiskPace {
 
   /** Clears the verdict once it is outdated. Call this several times a second. */
   check(nowMs: number): void {
+    if (this.#slowAtMs === undefined) return;
     // The write in progress may be slow too.
     const sinceMs = (this.#stopPolls === undefined ? nowMs : this.#beganAtMs) - this.#slowAtMs;
     if (sinceMs < (this.#wasSlow ? clearMs.idle : clearMs.fast)) return;
     this.state = "sound";
     this.#lostMs = 0;
+    this.#slowAtMs = undefined;
   }
 
   #judge(waitedMs: number, nowMs: number): void {

@@ -9,7 +9,7 @@ import {
   serveMetrics,
   type ProcessFacts,
 } from "@meridian/metrics";
-import type { OperationMeter, Pipeline } from "@meridian/serving";
+import type { OperationMeter, Pipeline, Timings } from "@meridian/serving";
 import {
   connectionAccount,
   createSocketServer,
@@ -31,6 +31,8 @@ export interface MeasuredNode {
   readonly services: Services;
   readonly meter: OperationMeter;
   readonly pipeline: Pipeline;
+  /** Durations of the log's synced writes; undefined for an edge. */
+  readonly syncs: Timings | undefined;
   readonly tls: RenewedTls | undefined;
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
@@ -46,6 +48,7 @@ export async function openMetrics(
 ): Promise<{ close(): Promise<void> }> {
   const { metrics } = config;
   if (metrics === undefined) return { close: () => Promise.resolve() };
+  if (node.syncs !== undefined) node.syncs.isRead = true;
   const { host = "127.0.0.1", port = 0 } = parseAddress(metrics.listen) ?? {};
   return serveMetrics(
     { host: host.replace(/^\[|\]$/g, ""), port },
@@ -65,6 +68,7 @@ export async function openMetrics(
           hasSecondSite:
             config.memberOf !== undefined &&
             config.cluster.some(({ region }) => region !== config.region),
+          syncs: node.syncs,
           links: usage?.links,
           admission: node.pipeline.admission.counts(),
         };

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { MemberData } from "@meridian/replica";
 import {
+  addressFor,
   inStep,
   mayPass,
   OperationMeter,
@@ -8,7 +9,7 @@ import {
   systemClock,
   withOperatorRules,
 } from "@meridian/serving";
-import { connectionAccount, InputBudget, type Services } from "@meridian/transport";
+import { connectionAccount, InputBudget, machineNames, type Services } from "@meridian/transport";
 import { platformOf } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -24,8 +25,9 @@ import { createDeclaredStores } from "../listeners/declared-stores.ts";
 import { withStores } from "../listeners/store-calls.ts";
 import { withZones } from "../listeners/zones.ts";
 import { refusedOperator, withAudit } from "../observability/audit.ts";
-import { ConnectionAlarm } from "../observability/connection-alarm.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
+import { PeerNames } from "../observability/peer-names.ts";
+import { crowdingOf, ProcessAlarm } from "../observability/process-alarm.ts";
 import { withUsage } from "../observability/usage.ts";
 import { withRecipes } from "../recipes/recipes.ts";
 import { withDetours } from "../router/detours.ts";
@@ -52,8 +54,8 @@ export interface Server {
 /** Interval at which the gRPC health service polls the tier's readiness. */
 const readyPollMs = 100;
 
-/** Interval at which the connection account is checked against the limit of open files. */
-const connectionsPollMs = 1_000;
+/** Interval at which the alarms of the process are checked. */
+const alarmsPollMs = 1_000;
 
 /** Opens a node's storage, starts its tier and then its listeners. `disposers` closes them all. */
 export async function startServer(
@@ -85,9 +87,9 @@ export async function startServer(
   const [doors, hasData] = [new Doors(config), config.role !== "witness"];
   const ports = { tls, onRefusal, input: new InputBudget() };
   const relayed = member && new RelayedDoors(member, ports);
-  const crowding = watchConnections(config, dependencies, disposers);
+  const withAlarms = watchProcess(config, tier, dependencies, disposers);
   const parts = { ...context, doors, relayed, events, storage: data?.storage };
-  const services = crowding.reportedBy(servicesOf(config, tier, parts, disposers));
+  const services = withAlarms(servicesOf(config, tier, parts, disposers));
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
     ...(relayed && hasData && { relay: relayed.accept }),
@@ -110,7 +112,8 @@ export async function startServer(
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady });
+  const syncs = member?.replica.diskPace.timings;
+  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady, syncs });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
@@ -127,15 +130,23 @@ export async function startServer(
   };
 }
 
-/** Starts the alarm for a process that runs out of room for connections. */
-function watchConnections(
+/** Starts the alarms for connections and DNS. The result adds them to the services' status. */
+function watchProcess(
   config: NodeConfig,
+  tier: Tier,
   outlets: Pick<TierContext, "log" | "journal">,
   disposers: Disposers,
-): ConnectionAlarm {
-  const alarm = new ConnectionAlarm(connectionAccount, config, outlets);
-  disposers.defer(inStep(systemClock, connectionsPollMs, () => alarm.look()));
-  return alarm;
+): (services: Services) => Services {
+  const crowding = new ProcessAlarm("connections", config, outlets);
+  const dns = new ProcessAlarm("dns", config, outlets);
+  const names = new PeerNames(machineNames, config.node);
+  const look = (): void => {
+    crowding.set(crowdingOf(connectionAccount, config.node));
+    const nodes = (tier.member ?? tier).topology ?? [];
+    dns.set(names.look(nodes.map((node) => addressFor(node, config.region))));
+  };
+  disposers.defer(inStep(systemClock, alarmsPollMs, look));
+  return (services) => dns.reportedBy(crowding.reportedBy(services));
 }
 
 /** Returns the id of a tier's platform. An edge retains the id while it recopies its tree. */

@@ -587,8 +587,8 @@ export function readStatusResponse(r: Reader): IStatusResponse {
 /** A condition on a node that needs an operator's attention. */
 export interface IAlarm {
   /**
-   * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, memory-low, memory-full,
-   * memory-exhausted, connections-low, connections-full or files-damaged.
+   * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, disk-slow, memory-low,
+   * memory-full, memory-exhausted, connections-low, connections-full, files-damaged or dns-failing.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */
