@@ -20,7 +20,7 @@ const clearMs = { fast: 5_000, idle: 60_000 };
  * Times the log's synced writes, and judges whether the disk is slow.
  *
  * A process that lacks processor time also sees long writes, because it notices their end late. So
- * a long write only raises a suspicion. Those after it are measured in polls of a timer, which fires
+ * a long write only raises a suspicion. Later ones are measured in polls of a timer, which fires
  * at most once in a turn of the event loop, however long that turn takes.
  */
 export class DiskPace {

@@ -19,10 +19,10 @@ async function started(plan: GroupPlan = { cluster: "us-west", voters: 3 }) {
         const { alarms = [] } = group.member(name).status();
         return alarms.some(({ kind }) => kind === "disk-slow");
       }),
-    delay(delayMs: number, ...names: readonly string[]) {
+    delay: (delayMs: number, ...names: readonly string[]) => {
       for (const name of names) group.trouble(name, { delayMs });
     },
-    async write(forMs: number, everyMs = 200) {
+    write: async (forMs: number, everyMs = 200) => {
       for (let ms = 0; ms < forMs; ms += everyMs) {
         const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0, operation };
         group.leader?.replica.propose(command);

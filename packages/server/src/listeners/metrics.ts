@@ -9,7 +9,8 @@ import {
   serveMetrics,
   type ProcessFacts,
 } from "@meridian/metrics";
-import type { OperationMeter, Pipeline, Timings } from "@meridian/serving";
+import type { GroupMember } from "@meridian/replica";
+import type { OperationMeter, Pipeline } from "@meridian/serving";
 import {
   connectionAccount,
   createSocketServer,
@@ -31,8 +32,8 @@ export interface MeasuredNode {
   readonly services: Services;
   readonly meter: OperationMeter;
   readonly pipeline: Pipeline;
-  /** Durations of the log's synced writes; undefined for an edge. */
-  readonly syncs: Timings | undefined;
+  /** Undefined for an edge. */
+  readonly member: GroupMember | undefined;
   readonly tls: RenewedTls | undefined;
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
@@ -48,7 +49,8 @@ export async function openMetrics(
 ): Promise<{ close(): Promise<void> }> {
   const { metrics } = config;
   if (metrics === undefined) return { close: () => Promise.resolve() };
-  if (node.syncs !== undefined) node.syncs.isRead = true;
+  const syncs = node.member?.replica.diskPace.timings;
+  if (syncs !== undefined) syncs.isRead = true;
   const { host = "127.0.0.1", port = 0 } = parseAddress(metrics.listen) ?? {};
   return serveMetrics(
     { host: host.replace(/^\[|\]$/g, ""), port },
@@ -68,7 +70,7 @@ export async function openMetrics(
           hasSecondSite:
             config.memberOf !== undefined &&
             config.cluster.some(({ region }) => region !== config.region),
-          syncs: node.syncs,
+          syncs,
           links: usage?.links,
           admission: node.pipeline.admission.counts(),
         };

@@ -112,8 +112,7 @@ export async function startServer(
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const syncs = member?.replica.diskPace.timings;
-  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady, syncs });
+  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady, member });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
