@@ -1,4 +1,5 @@
 import type { Meridian } from "@meridian/client";
+import { hasCode } from "@meridian/input";
 import type { Manifest } from "./archive/format.ts";
 import { BehindError, Recording, type RecordingOptions } from "./recording.ts";
 import type { BackupStore } from "./store/store.ts";
@@ -16,8 +17,9 @@ export interface CreateOptions extends RecordingOptions {
   readonly onRenewalFailed?: (error: Error) => void;
   /**
    * Called when a backup cannot continue and a new one must start, which leaves a gap in coverage.
+   * The new one starts once the result resolves, so that the caller can back off.
    */
-  readonly onGap?: (error: Error) => void;
+  readonly onGap?: (error: Error) => unknown;
 }
 
 /**
@@ -46,7 +48,8 @@ export async function createBackup(
     } catch (error) {
       const isLast = !options.follow && attempt === attemptsMax;
       if (!(error instanceof BehindError) || isLast) throw error;
-      options.onGap?.(error);
+      await options.onGap?.(error);
+      if (options.signal?.aborted === true) throw error;
     }
   }
 }
@@ -75,10 +78,10 @@ async function record(
     }
     return await current.finish();
   } catch (error) {
-    // A backup cut short by an unreadable node is useless, and scheduled runs would pile them up.
-    const isDenied = (error as { readonly code?: string }).code === "PERMISSION_DENIED";
+    // A backup cut short by a denial or a timeout is useless, and scheduled runs would pile them up.
+    const isCut = hasCode(error, "PERMISSION_DENIED") || hasCode(error, "DEADLINE");
     const isBehind = error instanceof BehindError;
-    if ((isDenied || isBehind) && !current.manifest.isWhole) await current.discard();
+    if ((isCut || isBehind) && !current.manifest.isWhole) await current.discard();
     else if (isBehind) await current.finish();
     throw error;
   } finally {

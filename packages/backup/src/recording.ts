@@ -8,7 +8,7 @@ import {
 } from "@meridian/client";
 import { OperatorError } from "@meridian/input";
 import { zonesPath } from "@meridian/tree";
-import { Loss } from "@meridian/wire";
+import { Loss, MeridianError } from "@meridian/wire";
 import { deleteBackup } from "./archive/deletion.ts";
 import type { Manifest, NodeRecord, Transaction } from "./archive/format.ts";
 import { BackupWriter, type WriterOptions } from "./archive/writer.ts";
@@ -24,6 +24,10 @@ export interface RecordingOptions extends WriterOptions {
   readonly cluster?: string | undefined;
   /** Stops the recording. Changes received so far are kept. */
   readonly signal?: AbortSignal;
+  /** Fails the recording with DEADLINE once the cluster is silent for this long. */
+  readonly silenceMsMax?: number | undefined;
+  /** Called every second during a shorter silence, with its length. */
+  readonly onSilence?: (silentMs: number) => void;
   /** Called after each periodic flush and after the final one. */
   readonly onProgress?: (manifest: Manifest) => void;
 }
@@ -54,6 +58,7 @@ export class Recording {
   /** Last position received from the followed cluster. */
   #place: Position | undefined;
   #hasBegun = false;
+  #timeout: MeridianError | undefined;
   /** Inventories that the node has reported since the last event. */
   readonly #inventories: Inventory[] = [];
   /** The zones that the node currently omits. */
@@ -76,6 +81,7 @@ export class Recording {
       complete: true,
       cluster,
       onInventory: (inventory) => this.#inventories.push(inventory),
+      onSilence: (silentMs) => this.#onSilence(silentMs),
       ...(path === "/" ? {} : { prefix: path }),
       ...(signal === undefined ? {} : { signal }),
     });
@@ -111,6 +117,7 @@ export class Recording {
     try {
       for (;;) {
         const { done, value } = await this.#events.next();
+        if (done === true && this.#timeout !== undefined) throw this.#timeout;
         if (done === true) return false;
         await this.#takeInventories();
         await this.#take(value);
@@ -143,6 +150,14 @@ export class Recording {
   /** Closes the stream. */
   async close(): Promise<void> {
     await this.#stream[Symbol.asyncDispose]();
+  }
+
+  #onSilence(silentMs: number): void {
+    const { silenceMsMax = Infinity, onSilence } = this.#options;
+    if (silentMs < silenceMsMax) return onSilence?.(silentMs);
+    const message = `${this.#stream.cluster} has not responded for ${silenceMsMax} ms`;
+    this.#timeout = new MeridianError("DEADLINE", `${message}; see \`meridian status\``);
+    this.#stream.close();
   }
 
   async #flush(): Promise<void> {

@@ -76,6 +76,16 @@ test("a continuous backup that falls behind the history is followed by a new one
   expect(gaps).toHaveLength(1);
 });
 
+test("a backup that is stopped in the pause before its restart begins no new one", async () => {
+  const store = new MemoryStore();
+  const client = clientWith([...snapshot("/a"), start], snapshot("/b"));
+  const stop = new AbortController();
+  const onGap = () => new Promise(setImmediate).then(() => stop.abort());
+  const creating = createBackup(client, store, { ...options(true), onGap, signal: stop.signal });
+  await expect(creating).rejects.toThrow("cannot resume");
+  expect(await listBackups(store)).toHaveLength(1);
+});
+
 test("prune keeps an earlier backup in place of one that is damaged or lacks a zone", async () => {
   const store = new MemoryStore();
   const common = options();

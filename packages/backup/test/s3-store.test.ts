@@ -180,10 +180,23 @@ test.each<[string, Answer]>([
     (to) => void to.writeHead(200, { "content-length": 7 }).write("con", () => to.destroy()),
   ],
 ])("a read outlasts %s", async (_, fault) => {
-  await s3(fault, whole);
+  await s3(ok, fault, whole);
   withKeys();
   const store = await openStore("s3://copies", { silenceMs: 500 });
+  await store.write("a", content);
   expect(await store.read("a")).toEqual(content);
+});
+
+test.each([
+  ["never answers", 0],
+  ["stops answering", 1],
+])("the time limit ends the retries at a store that %s", async (_, answers) => {
+  const requests = await s3(...Array.from({ length: answers }, () => ok), () => undefined);
+  withKeys();
+  const store = await openStore("s3://copies", { silenceMs: 1_000 });
+  if (answers > 0) await store.write("a", content);
+  await expect(store.read("a")).rejects.toThrow("is not responding");
+  expect(requests.filter(({ method }) => method === "GET")).toHaveLength(1 + answers);
 });
 
 test("a continuous backup retries whatever fails, until it is stopped", async () => {

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { afterDelay } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
 
 /**
@@ -23,22 +24,11 @@ export interface Runtime {
   randomBytes(length: number): Uint8Array;
 }
 
-/** Longest delay of a Node timer, 24.8 days. A timer with a longer delay fires immediately. */
-const timerMsMax = 2 ** 31 - 1;
-
 /** The machine's clock, event loop and random numbers. */
 export const systemRuntime: Runtime = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
-  after(delayMs, callback) {
-    let timer: NodeJS.Timeout | undefined;
-    const wait = (leftMs: number): void => {
-      const partMs = Math.min(leftMs, timerMsMax);
-      timer = setTimeout(() => (leftMs > partMs ? wait(leftMs - partMs) : callback()), partMs);
-    };
-    wait(delayMs);
-    return () => clearTimeout(timer);
-  },
+  after: afterDelay,
   defer(callback) {
     setImmediate(callback);
   },

@@ -15,6 +15,8 @@ export interface CutoverOptions {
   /** Proceeds even if leases or sessions in the source still own nodes. */
   readonly abandonsSessions: boolean;
   readonly signal: AbortSignal;
+  /** How long a failing source or target is retried. By default, there is no limit. */
+  readonly awayMsMax?: number | undefined;
   /**
    * Called once the copy is current. Resolves when all writers to the source have stopped.
    * Undefined if the writers have already stopped.
@@ -88,7 +90,8 @@ export class Cutover {
       onKept: () => undefined,
       onAway: (reason: string) => this.#options.onAway(reason),
     };
-    await followSource(this.#meridian, this.#move, listener, this.#options.signal);
+    const { signal, awayMsMax } = this.#options;
+    await followSource(this.#meridian, this.#move, listener, signal, awayMsMax);
     if (nodes === undefined) {
       throw new MigrationError("INTERRUPTED", "interrupted: the cutover was not performed");
     }

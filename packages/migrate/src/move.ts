@@ -49,7 +49,7 @@ const awayCodes = [
 
 /**
  * Syncs the target with the source until the listener or `signal` stops it. A failure on either
- * side triggers a full resync.
+ * side triggers a full resync, unless such failures have lasted for `awayMsMax`.
  * @throws {MigrationError} if the source is unreadable at the start, or the target belongs to
  * another migration.
  */
@@ -58,9 +58,11 @@ export async function followSource(
   move: Move,
   listener: MoveListener,
   signal: AbortSignal,
+  awayMsMax: number = Infinity,
 ): Promise<void> {
   let hasBegun = false;
   let away = "";
+  let awaySinceMs = 0;
   while (!signal.aborted) {
     let mirror: Mirror | undefined;
     try {
@@ -80,6 +82,8 @@ export async function followSource(
     } catch (error) {
       const reason = reasonToWait(error, hasBegun);
       if (reason === undefined) throw error;
+      if (away === "") awaySinceMs = performance.now();
+      else if (performance.now() - awaySinceMs >= awayMsMax) throw error;
       if (reason !== away) listener.onAway(reason);
       away = reason;
       if (hasCode(error, "SESSION_EXPIRED")) meridian.renew();

@@ -1,4 +1,5 @@
 import { uptime } from "node:os";
+import { afterDelay } from "@meridian/transport";
 import { LongWork } from "./long-work.ts";
 
 /**
@@ -37,10 +38,7 @@ export const systemClock: Clock = {
   wallMs: () => Math.max(0, Date.now()),
   // The system uptime includes the time spent suspended.
   sleptMs: () => uptime() * 1000 - Number(process.hrtime.bigint() / 1_000_000n),
-  after(delayMs, callback) {
-    const timer = setTimeout(callback, delayMs);
-    return () => clearTimeout(timer);
-  },
+  after: afterDelay,
   defer(callback) {
     setImmediate(callback);
   },

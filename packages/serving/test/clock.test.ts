@@ -15,6 +15,15 @@ test("no time is before 1970", () => {
   expect(systemClock.wallMs()).toBe(0);
 });
 
+test("a caller's deadline of months passes at its time, not at once", () => {
+  const ring = vi.fn<() => void>();
+  systemClock.after(2 ** 32, ring);
+  vi.advanceTimersByTime(2 ** 32 - 1);
+  expect(ring).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  expect(ring).toHaveBeenCalledOnce();
+});
+
 test("a process wakes up once for all work with the same period", () => {
   const moments: number[][] = [[], [], []];
   const cancels = moments.map((seen) => {

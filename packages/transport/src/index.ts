@@ -3,7 +3,7 @@ export type { TransportClock } from "./clock.ts";
 export { machineNames } from "./names/machine-names.ts";
 export { openChannel, type ChannelOptions } from "./grpc/channel.ts";
 export type { ClientTls, RenewedTls, Tls } from "./grpc/credentials/certificates.ts";
-export { machineClock } from "./clock.ts";
+export { afterDelay, machineClock } from "./clock.ts";
 export { renewedCertificates } from "./grpc/credentials/renewed-certificates.ts";
 export type { Keepalive } from "./grpc/client-options.ts";
 export { createPeerTransport } from "./grpc/peer-transport.ts";

@@ -24,6 +24,8 @@ const firstRetriesMax = 2;
 const retryMs = 250;
 const retryMsMax = 30_000;
 const silenceMsDefault = 30_000;
+/** Longest timeout of a socket, 24.8 days. */
+const socketMsMax = 2 ** 31 - 1;
 /** Errors that AWS returns with status 400 but that are worth retrying. */
 const passing: readonly string[] = ["RequestTimeout", "ExpiredToken", "BadDigest"];
 
@@ -51,7 +53,7 @@ export class S3Store implements BackupStore {
     this.#bucket = bucket;
     this.#folder = folder === "" ? "" : `${folder}/`;
     this.#options = options;
-    this.#client = newClient(options.silenceMs ?? silenceMsDefault);
+    this.#client = newClient(Math.min(options.silenceMs ?? silenceMsDefault, socketMsMax));
   }
 
   async write(name: string, content: Buffer): Promise<void> {
@@ -97,8 +99,14 @@ export class S3Store implements BackupStore {
     return { Bucket: this.#bucket, Key: `${this.#folder}${name}` };
   }
 
+  #mayRetry(failure: Failure, retries: number): boolean {
+    const isPatient = this.#hasAnswered && this.#options.persistsUntil === undefined;
+    return retries < (isPatient ? retriesMax : firstRetriesMax) && mayPass(failure);
+  }
+
   async #retried<T>(attempt: () => Promise<T>): Promise<T> {
-    const { persistsUntil: signal, onRetry } = this.#options;
+    const { persistsUntil: signal, onRetry, silenceMs = Infinity } = this.#options;
+    let silentSinceMs = this.#hasAnswered ? undefined : performance.now();
     for (let retries = 0; ; retries += 1) {
       try {
         const answer = await attempt();
@@ -107,12 +115,14 @@ export class S3Store implements BackupStore {
       } catch (cause) {
         const message = `${this.location} ${inWords(cause as Failure)}`;
         const persists = this.#hasAnswered && signal?.aborted === false;
-        const isLeft = retries < (this.#hasAnswered && !signal ? retriesMax : firstRetriesMax);
-        if (!persists && !(isLeft && mayPass(cause as Failure))) {
+        const pauseMs = Math.min(retryMs * 2 ** retries, retryMsMax);
+        const nowMs = performance.now();
+        silentSinceMs = isResponse(cause as Failure) ? undefined : (silentSinceMs ?? nowMs);
+        const isLate = silentSinceMs !== undefined && nowMs + pauseMs - silentSinceMs >= silenceMs;
+        if (!persists && (isLate || !this.#mayRetry(cause as Failure, retries))) {
           throw new OperatorError("IO", message, { cause });
         }
         if (this.#hasAnswered) onRetry?.(message);
-        const pauseMs = Math.min(retryMs * 2 ** retries, retryMsMax);
         // An abort only cuts the backoff short.
         await sleep(pauseMs, undefined, persists ? { signal } : {}).catch(() => undefined);
       }
@@ -160,6 +170,10 @@ function regionOfProfile(): Promise<string> {
 function unlessMissing(error: Failure): undefined {
   if (error.name !== "NoSuchKey") throw error;
   return undefined;
+}
+
+function isResponse({ $metadata: { httpStatusCode: status = 0 } = {} }: Failure): boolean {
+  return status >= 300;
 }
 
 function mayPass({ name, $metadata: { httpStatusCode: status = 0 } = {} }: Failure): boolean {

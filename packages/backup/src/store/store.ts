@@ -21,6 +21,10 @@ export interface StoreOptions {
   readonly persistsUntil?: AbortSignal | undefined;
   /** Called with the reason for each retry. */
   readonly onRetry?: (reason: string) => void;
-  /** Idle timeout of one attempt. Defaults to 30 s. */
+  /**
+   * How long a request may go without a response. A store that has responded before gets this time
+   * anew after the first failure, which may be that of one connection. By default, each attempt
+   * gets 30 s.
+   */
   readonly silenceMs?: number | undefined;
 }

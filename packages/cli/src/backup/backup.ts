@@ -19,6 +19,8 @@ export interface StoreChoice {
   readonly to: string;
   /** File with the backup encryption key. */
   readonly key?: string;
+  /** Time limit for a response of the store, in milliseconds. */
+  readonly timeout?: number;
   readonly output: Output;
 }
 
@@ -46,9 +48,9 @@ export async function key(file: string): Promise<ExitCode> {
 }
 
 /** Implements `meridian backup ls`. */
-export async function list({ to, key, output }: StoreChoice): Promise<ExitCode> {
+export async function list({ to, key, timeout, output }: StoreChoice): Promise<ExitCode> {
   const { uncovered } = await import("@meridian/backup");
-  const found = await backupsIn(await openLocation(to, key));
+  const found = await backupsIn(await openLocation(to, key, { silenceMs: timeout }));
   if (output === "json") await printJson({ backups: found.map(jsonOf) });
   else if (found.length === 0) {
     note(
@@ -73,7 +75,7 @@ export async function list({ to, key, output }: StoreChoice): Promise<ExitCode> 
  */
 export async function verify(id: string | undefined, choice: StoreChoice): Promise<ExitCode> {
   const { lackInWords, lacksOf, uncovered, verifyBackup } = await import("@meridian/backup");
-  const store = await openLocation(choice.to, choice.key);
+  const store = await openLocation(choice.to, choice.key, { silenceMs: choice.timeout });
   const manifest = await findBackup(store, id);
   const damages = await verifyBackup(store, manifest);
   const leftOut = await lacksOf(store, manifest);

@@ -1,12 +1,11 @@
-import { setTimeout as sleep } from "node:timers/promises";
-
 import type { FleetStatus } from "@meridian/admin";
 import type { Lack, Manifest } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
-import { hasCode, makeDirectory } from "@meridian/input";
+import { durationText, hasCode, makeDirectory } from "@meridian/input";
 
 import { readCertificates } from "../connection/certificates.ts";
 import { findContext, readContexts } from "../context/contexts.ts";
+import { passes } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { type SessionOptions, withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
@@ -15,6 +14,7 @@ import { failureOf } from "../failure/report.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { jsonOf, noteLeaderless } from "./backup.ts";
+import { Restarts } from "./restarts.ts";
 import { openLocation, regionMark } from "./source.ts";
 
 /** Options for `backup create`. */
@@ -45,8 +45,8 @@ interface Made {
 
 /** Default interval between the snapshots of a continuous backup. */
 const renewMsDefault = 86_400_000;
-/** Pause before a new backup after a fork, which the cluster's nodes learn of one by one. */
-const forkPauseMs = 1_000;
+/** A silent cluster is reported after longer than an election takes, and then once a period. */
+const silence = { firstMs: 5_000, periodMs: 60_000 };
 
 /**
  * `meridian backup create`: takes a snapshot and, with `--follow`, records every later change.
@@ -147,13 +147,18 @@ async function createThroughForks(
   run: Run,
   cluster?: string,
 ): Promise<Made> {
+  const restarts = new Restarts({
+    nowMs: () => performance.now(),
+    pause: (forMs) => passes(forMs, run.signal),
+    note: (text) => note(cluster === undefined ? text : `${cluster}: ${text}`),
+  });
   for (let { fleet } = run; ; fleet = await lookAtFleet(choice)) {
     try {
-      return await createOne(choice, { ...run, fleet }, cluster);
+      return await createOne(choice, { ...run, fleet }, restarts, cluster);
     } catch (error) {
       if (choice.follow !== true || !hasCode(error, "FORKED")) throw error;
-      note(`${cluster ?? "the cluster"} has abandoned its history; starting a new backup`);
-      await sleep(forkPauseMs);
+      await restarts.after("the cluster has abandoned its history");
+      if (run.signal.aborted) throw error;
     }
   }
 }
@@ -162,6 +167,7 @@ async function createThroughForks(
 async function createOne(
   choice: CreateChoice & SessionOptions,
   { fleet: { clusters }, signal }: Run,
+  restarts: Restarts,
   cluster?: string,
 ): Promise<Made> {
   const { to, path, follow = false, renew: renewMs = renewMsDefault } = choice;
@@ -206,7 +212,9 @@ async function createOne(
       },
       onRenewalFailed: ({ message }) =>
         note(`cannot take a new snapshot; continuing the current backup: ${message}`),
-      onGap: ({ message }) => note(`${message}; starting a new backup`),
+      onGap: ({ message }) => restarts.after(message),
+      silenceMsMax: follow ? undefined : choice.timeout,
+      onSilence: (silentMs) => noteSilence(region, silentMs),
     });
   });
   noteLeaderless(manifest);
@@ -215,6 +223,11 @@ async function createOne(
     say("the node runs an older release that does not report omitted zones");
   }
   return { manifest, lacks: sayLacks(manifest, await lacksOf(store, manifest)) };
+}
+
+function noteSilence(cluster: string, silentMs: number): void {
+  if (silentMs !== silence.firstMs && silentMs % silence.periodMs !== 0) return;
+  note(`${cluster} has not responded for ${durationText(silentMs)}; still trying`);
 }
 
 /** Returns a function that prints a note, unless it repeats one of the last 1,000 notes. */

@@ -23,7 +23,7 @@ export async function prune(choice: PruneChoice): Promise<ExitCode> {
   const { to, key, dryRun = false, yes = false, output } = choice;
   const rules = rulesOf(choice);
   const { deleteBackup, planPrune } = await import("@meridian/backup");
-  const store = await openLocation(to, key);
+  const store = await openLocation(to, key, { silenceMs: choice.timeout });
   const all = await backupsIn(store, true);
   if (all.length === 0) throw usageError(`no backups found in ${store.location}`);
   const { going, damages } = await planPrune(store, all, rules);

@@ -4,7 +4,7 @@ import type { RestoreChoice, StoreChoice } from "../backup/backup.ts";
 import type { CreateChoice } from "../backup/create.ts";
 import { dataCommand } from "./data-command.ts";
 import type { PruneChoice } from "../backup/prune.ts";
-import { duration, outputOption, wholeNumber } from "./options.ts";
+import { duration, outputOption, timeoutOption, wholeNumber } from "./options.ts";
 
 const yearMs = 365 * 86_400_000;
 
@@ -39,17 +39,15 @@ Examples:
       process.exitCode = await (await load()).key(file);
     });
   addCreateCommand(backup);
-  outputOption(placed(backup.command("ls").description("list the backups in a location"))).action(
+  storeOptions(backup.command("ls").description("list the backups in a location")).action(
     async (options: StoreChoice) => {
       process.exitCode = await (await load()).list(options);
     },
   );
-  outputOption(
-    placed(
-      backup
-        .command("verify [id]")
-        .description("check a backup by reading all of it (default: the latest)"),
-    ),
+  storeOptions(
+    backup
+      .command("verify [id]")
+      .description("check a backup by reading all of it (default: the latest)"),
   ).action(async (id: string | undefined, options: StoreChoice) => {
     process.exitCode = await (await load()).verify(id, options);
   });
@@ -94,7 +92,7 @@ function addCreateCommand(backup: Command): void {
 }
 
 function addPruneCommand(backup: Command): void {
-  outputOption(placed(backup.command("prune").description("delete old backups")))
+  storeOptions(backup.command("prune").description("delete old backups"))
     .option(
       "--keep <number>",
       "number of complete backups to keep for each path",
@@ -122,6 +120,11 @@ Examples:
       const { prune } = await import("../backup/prune.ts");
       process.exitCode = await prune(options);
     });
+}
+
+/** Adds the options of a command that needs no platform. */
+function storeOptions(command: Command): Command {
+  return outputOption(timeoutOption(placed(command)));
 }
 
 /** Adds the options for the backup location and encryption key. */

@@ -1,6 +1,6 @@
 import { Option, type Command } from "commander";
 
-import { duration, outputOption, platformOptions } from "./options.ts";
+import { duration, outputOption, platformOptions, timeoutOption } from "./options.ts";
 
 /** Adds a read command: a data command with consistency options. */
 export function readCommand(
@@ -40,15 +40,13 @@ export function dataCommand(
   examples: readonly string[],
 ): Command {
   const command = program.command(name).description(description);
-  platformOptions(command)
-    .option(
-      "--token <token>",
-      "causal token from an earlier command; the result is at least as recent as that command's",
-    )
-    .option("--timeout <time>", "time limit, such as 500ms, 5s or 1m", duration(1))
-    .addHelpText(
-      "after",
-      `\nExamples:\n${examples.map((example) => `  $ meridian ${example}`).join("\n")}`,
-    );
+  platformOptions(command).option(
+    "--token <token>",
+    "causal token from an earlier command; the result is at least as recent as that command's",
+  );
+  timeoutOption(command).addHelpText(
+    "after",
+    `\nExamples:\n${examples.map((example) => `  $ meridian ${example}`).join("\n")}`,
+  );
   return outputOption(command);
 }

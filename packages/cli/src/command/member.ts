@@ -3,12 +3,11 @@ import type { Command } from "commander";
 import type { GroupChoice } from "../fleet/group.ts";
 import type { NewMember, Promotion } from "../fleet/member.ts";
 import type { RecoverChoice } from "../server/recover.ts";
-import { duration, outputOption, placeOptions, type Output } from "./options.ts";
+import { outputOption, placeOptions, type Output, timeLimit } from "./options.ts";
 
 type Options = GroupChoice & { readonly output: Output };
 
 const load = () => import("../fleet/member.ts");
-const timeoutMaxMs = 3_600_000;
 
 /** Adds `member …`, which lists and changes a running cluster's membership. */
 export function addMemberCommands(program: Command): void {
@@ -161,7 +160,7 @@ function placed(command: Command): Command {
   return placeOptions(command).option(
     "--timeout <time>",
     "time limit, such as 30s or 5m",
-    duration(1, timeoutMaxMs),
+    timeLimit(),
   );
 }
 

@@ -27,6 +27,16 @@ export function duration(minMs: number, maxMs: number = timerMsMax): (text: stri
   };
 }
 
+/** Returns a parser for `--timeout`, which may exceed the range of a Node timer. */
+export function timeLimit(minMs: number = 1): (text: string) => number {
+  return duration(minMs, 3_650 * 86_400_000);
+}
+
+/** Adds the `--timeout` option. */
+export function timeoutOption(command: Command): Command {
+  return command.option("--timeout <time>", "time limit, such as 500ms, 5s or 1m", timeLimit());
+}
+
 /** Accumulates the values of a repeatable option. */
 export function collect(value: string, previous: readonly string[] | undefined): readonly string[] {
   return [...(previous ?? []), value];

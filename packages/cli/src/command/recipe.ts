@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 
 import type { GuardOptions, LockOptions } from "../recipe/options.ts";
-import { duration, platformOptions } from "./options.ts";
+import { duration, platformOptions, timeLimit } from "./options.ts";
 
 /** Adds the commands that run a program while holding a lock or leadership. */
 export function addRecipeCommands(program: Command): void {
@@ -35,9 +35,9 @@ function recipe(
     .option(
       "--wait <time>",
       "maximum time to wait, such as 5s or 1m; then exit with code 3",
-      duration(0),
+      timeLimit(0),
     )
-    .option("--timeout <time>", "same as --wait", duration(0))
+    .option("--timeout <time>", "same as --wait", timeLimit(0))
     .option("--name <name>", "holder name shown to other clients (default: host and process ID)")
     .option(
       "--session-timeout <time>",

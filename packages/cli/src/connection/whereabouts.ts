@@ -20,6 +20,8 @@ export interface PlatformChoice {
   /** Comma-separated list of host:port addresses. */
   readonly endpoints?: string | undefined;
   readonly region?: string | undefined;
+  /** The command's `--timeout` in milliseconds. */
+  readonly timeout?: number | undefined;
   /** The credentials of a dashboard user. Defaults to the command's own credentials. */
   readonly credentials?: Credentials | undefined;
 }

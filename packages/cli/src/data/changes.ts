@@ -17,7 +17,7 @@ const beginning = "beginning";
  */
 export async function changes(options: ChangesOptions): Promise<ExitCode> {
   const { from, prefix, cluster, snapshots, output } = options;
-  const limit = new EventLimit(options);
+  using limit = new EventLimit(options);
   await withMeridian(options, async (meridian) => {
     await using events = meridian.changes({
       from: from === beginning ? "start" : (from ?? options.token),

@@ -1,25 +1,34 @@
+import { afterDelay } from "@meridian/transport";
+
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { interruption } from "./interruption.ts";
 import type { EventOptions } from "./options.ts";
 
 /** Stops `watch` and `changes` on interruption, after the requested event count or on timeout. */
-export class EventLimit {
+export class EventLimit implements Disposable {
   /** Aborted when no more events are wanted. */
   readonly signal: AbortSignal;
   readonly #count: number;
   readonly #timeoutMs: number | undefined;
-  readonly #late: AbortSignal | undefined;
+  readonly #cancel: () => void;
+  #isLate = false;
   #told = 0;
 
   constructor({ once, count, timeout }: EventOptions & { readonly timeout?: number | undefined }) {
     this.#count = once === true ? 1 : (count ?? Infinity);
     this.#timeoutMs = timeout;
-    this.#late = timeout === undefined ? undefined : AbortSignal.timeout(timeout);
     const stop = new AbortController();
     void interruption().then(() => stop.abort());
-    this.signal =
-      this.#late === undefined ? stop.signal : AbortSignal.any([stop.signal, this.#late]);
+    this.signal = stop.signal;
+    this.#cancel = afterDelay(timeout ?? Infinity, () => {
+      this.#isLate = true;
+      stop.abort();
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#cancel();
   }
 
   /** Counts a printed event and returns whether the limit has been reached. */
@@ -33,8 +42,7 @@ export class EventLimit {
    * @throws {CommandError} DEADLINE if the timeout expired before the requested count was reached.
    */
   end(): void {
-    if (this.#late?.aborted !== true || this.#count === Infinity || this.#told >= this.#count)
-      return;
+    if (!this.#isLate || this.#count === Infinity || this.#told >= this.#count) return;
     const message = `received ${this.#told} of ${this.#count} events within ${this.#timeoutMs} ms`;
     throw new CommandError(exitCodes.unavailable, "DEADLINE", message, { retryable: false });
   }

@@ -9,7 +9,7 @@ import { findPlatform } from "../connection/whereabouts.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
-import { lookAtFleet } from "../fleet/fleet.ts";
+import { lookAtFleet, searchMs } from "../fleet/fleet.ts";
 import { note } from "../output/print.ts";
 import type { DataOptions } from "./options.ts";
 
@@ -28,6 +28,8 @@ export interface SessionOptions extends DataOptions {
    * leadership.
    */
   readonly sessionTimeoutMs?: number;
+  /** A limit of the whole wait, which may shorten the time for connecting. */
+  readonly waitMs?: number | undefined;
   /** Certificates to use instead of the command's own. */
   readonly tls?: ClientTls;
 }
@@ -44,13 +46,15 @@ export async function withMeridian<T>(
   const check = setTimeout(() => void giveUpIfRefused(endpoints, hopeless), refusedMsMax);
   // An explicit timeout means the caller wants to wait, for example for a platform to start.
   if (options.timeout !== undefined) clearTimeout(check);
+  // Even `lock --wait 0` waits for a platform that is starting.
+  const connectMs = Math.max(refusedMsMax, searchMs({ timeout: options.waitMs }));
   await using meridian = await connect({
     endpoints,
     region: region === "" ? undefined : region,
     token: options.token,
     deadlineMs: options.timeout,
     strictDeadlineMs: options.timeout,
-    connectDeadlineMs: options.timeout,
+    connectDeadlineMs: options.timeout ?? connectMs,
     sessionTimeoutMs: options.sessionTimeoutMs,
     signal: hopeless.signal,
     ...commandCredentials(),

@@ -14,7 +14,7 @@ import { withMeridian } from "./session.ts";
  */
 export async function watch(path: string, options: WatchOptions): Promise<ExitCode> {
   const { consistency, token, from = token, withData = false, output } = options;
-  const limit = new EventLimit(options);
+  using limit = new EventLimit(options);
   await withMeridian(options, async (meridian) => {
     for (let place: string | undefined = from; ;) {
       const wanted = { ...reportedBy(options), withData, consistency, signal: limit.signal };

@@ -26,7 +26,7 @@ const hedgeMs = 50;
 
 /**
  * Fetches every node's status. If none responds in time, the machine may simply be busy, so the
- * request is retried once with the remainder of `searchMsMax`.
+ * request is retried once with the remainder of `searchMs`.
  * @throws {CommandError} with exit code 3 (unavailable) if no node responds.
  */
 export async function lookAtFleet(choice: PlatformChoice): Promise<FleetStatus> {
@@ -38,12 +38,17 @@ export async function lookAtFleet(choice: PlatformChoice): Promise<FleetStatus> 
   ]);
   const known = await knownNodes(choice);
   let reasons: readonly string[] = [];
-  for (const deadlineMs of [answerMsMax, searchMsMax - answerMsMax]) {
+  for (const deadlineMs of [answerMsMax, searchMs(choice) - answerMsMax].filter((ms) => ms > 0)) {
     const fleet = await fleetStatus(known, { openChannel, region, deadlineMs });
     if (fleet.unreachable.length < fleet.nodes.length) return fleet;
     reasons = fleet.nodes.flatMap(({ error }) => error?.description ?? []);
   }
   throw unreachable(reasons);
+}
+
+/** The time for finding a node that responds. A short `--timeout` leaves time for one answer. */
+export function searchMs({ timeout = Infinity }: PlatformChoice): number {
+  return Math.max(answerMsMax, Math.min(timeout, searchMsMax));
 }
 
 /** Returns the nodes in the topology file, or else those reported by the first node to respond. */
@@ -78,7 +83,7 @@ export async function askFirst<T>(
   setMaxListeners(0, over.signal); // Every pending hedged request adds a listener.
   const answers = places.map(async (place, order) => {
     await sleep(order * hedgeMs, undefined, { signal: over.signal });
-    const deadlineMs = searchMsMax - order * hedgeMs;
+    const deadlineMs = Math.max(answerMsMax, searchMs(choice) - order * hedgeMs);
     return await withChannel(place, (channel) => ask(channel, deadlineMs), choice.credentials);
   });
   try {

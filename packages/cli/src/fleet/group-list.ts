@@ -1,13 +1,12 @@
 import { isGroupMember } from "@meridian/admin";
 
 import type { DataOptions } from "../data/options.ts";
-import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { askTopology, lookAtFleet } from "./fleet.ts";
-import { tellAdded, tellRemoved } from "./region.ts";
+import { tellAdded, tellRemoved, withZoneTable } from "./region.ts";
 
 /** Options for `group remove`. */
 export interface RemovalOptions extends DataOptions {
@@ -43,14 +42,14 @@ export async function add(name: string, address: string, options: DataOptions): 
     .map((node) => ({ ...node, isWitness: node.role === "witness" }));
   if (voters.length === 0)
     throw usageError(`the node at ${address} is not in group ${name}; check its \`memberOf\``);
-  const added = await withMeridian(options, ({ groups }) => groups.add(name, voters));
+  const added = await withZoneTable(options, ({ groups }) => groups.add(name, voters));
   return await tellAdded(added, options);
 }
 
 /** `meridian group remove`: removes a group, or lists what must be done first. */
 export async function remove(name: string, options: RemovalOptions): Promise<ExitCode> {
   const { dryRun = false, force } = options;
-  const change = await withMeridian(options, async ({ groups }) => {
+  const change = await withZoneTable(options, async ({ groups }) => {
     const plan = await groups.remove(name, { dryRun: true, force });
     const { obstacles } = plan;
     if (obstacles.length > 0) throw usageError(`cannot remove ${name}: ${obstacles.join("; ")}`);

@@ -16,7 +16,6 @@ import { askTopology, knownNodes } from "./fleet.ts";
 export interface GroupChoice extends PlatformChoice {
   /** The target cluster: a group or a region. Defaults to the region that the caller specified. */
   readonly cluster?: string | undefined;
-  readonly timeout?: number | undefined;
 }
 
 /** A Raft group and the operator client that changes it. */

@@ -1,5 +1,6 @@
-import type { RegionChange, RegionMember } from "@meridian/client";
-import { line } from "@meridian/input";
+import type { Meridian, RegionChange, RegionMember } from "@meridian/client";
+import { hasCode, line } from "@meridian/input";
+import { zonesPath } from "@meridian/tree";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
@@ -26,7 +27,7 @@ export async function add(name: string, address: string, options: DataOptions): 
     });
   if (members.length === 0)
     throw usageError(`the node at ${address} does not belong to region ${name}`);
-  const added = await withMeridian(options, ({ regions }) => regions.add(name, members));
+  const added = await withZoneTable(options, ({ regions }) => regions.add(name, members));
   return await tellAdded(added, options);
 }
 
@@ -36,7 +37,7 @@ export async function remove(
   { dryRun = false, yes = false }: RemoveFlags,
   options: DataOptions,
 ): Promise<ExitCode> {
-  const change = await withMeridian(options, async ({ regions }) => {
+  const change = await withZoneTable(options, async ({ regions }) => {
     const plan = await regions.remove(name, { dryRun: true });
     const { obstacles, silent } = plan;
     if (obstacles.length > 0) throw usageError(`cannot remove ${name}: ${obstacles.join("; ")}`);
@@ -77,4 +78,23 @@ async function tell(
   if (output === "json") await printJson(change);
   else await print(line`${change.region} ${what}\n`);
   return exitCodes.ok;
+}
+
+/**
+ * Like `withMeridian`, for a change of regions or groups. The change has a deadline of its own, so
+ * the owner of the zone table must first answer a read within `--timeout`.
+ */
+export function withZoneTable<T>(
+  options: DataOptions,
+  work: (meridian: Meridian) => Promise<T>,
+): Promise<T> {
+  return withMeridian(options, async (meridian) => {
+    if (options.timeout !== undefined) {
+      await meridian.exists(zonesPath, { consistency: "strict" }).catch((error: unknown) => {
+        // A denial is an answer too. The change is authorized by other rules.
+        if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+      });
+    }
+    return await work(meridian);
+  });
 }

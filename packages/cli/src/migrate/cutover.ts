@@ -91,6 +91,7 @@ function stepsOf(address: string, options: CutoverOptions, line: StatusLine, sig
   let isWaitTold = false;
   return {
     quietMs: options.quiet,
+    awayMsMax: options.timeout,
     abandonsSessions: options.abandonSessions === true,
     signal,
     writersStopped: options.yes === true ? undefined : () => askToStop(address),

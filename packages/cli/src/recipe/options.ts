@@ -36,10 +36,12 @@ const sessionTimeoutMs = 10_000;
 export function sessionOf(options: GuardOptions): GuardOptions & {
   readonly output: "text";
   readonly sessionTimeoutMs: number;
+  readonly waitMs: number | undefined;
 } {
   const { sessionTimeout = sessionTimeoutMs } = options;
   // `timeout` limits the whole wait, and must not become the deadline of each request.
-  return { ...options, timeout: undefined, output: "text", sessionTimeoutMs: sessionTimeout };
+  const limits = { timeout: undefined, waitMs: waitMsOf(options) };
+  return { ...options, ...limits, output: "text", sessionTimeoutMs: sessionTimeout };
 }
 
 /** Returns the acquisition timeout, or undefined to wait forever. */

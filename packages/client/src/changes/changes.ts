@@ -65,6 +65,11 @@ export interface ChangesOptions {
    * of any unread events. Servers that run earlier releases never trigger it.
    */
   readonly onInventory?: ((inventory: Inventory) => void) | undefined;
+  /**
+   * Called every second while no member answers, with the length of the silence. The stream keeps
+   * trying until it is closed.
+   */
+  readonly onSilence?: ((silentMs: number) => void) | undefined;
   /** Interval between bookmarks. Defaults to 1,000. */
   readonly bookmarkMs?: number | undefined;
   /** Approximate limit on unread bytes. The last transaction may exceed it. Defaults to 4 MiB. */
@@ -238,6 +243,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
         onTransactions: (list, costBytes) => this.#onTransactions(list, costBytes),
         onBookmark: (bookmark) => this.#onBookmark(bookmark),
         onInventory: this.#options.onInventory,
+        onSilence: this.#options.onSilence,
         onRefused: (error) => this.#end(error),
       },
     });

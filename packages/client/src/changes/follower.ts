@@ -48,6 +48,8 @@ interface FollowerEvents {
   onBookmark(bookmark: IBookmark, askedAtMs: number): void;
   /** Receives the member's inventory, which is requested only if this callback is set. */
   readonly onInventory?: ((inventory: IInventory) => void) | undefined;
+  /** See `ChangesOptions.onSilence`. */
+  readonly onSilence?: ((silentMs: number) => void) | undefined;
   /** Called when the stream is refused for a reason that applies to every member. */
   onRefused(error: MeridianError): void;
 }
@@ -101,6 +103,8 @@ export class Follower {
   #connection: Connection | undefined;
   /** Bytes that were delivered and not yet processed, on all connections. */
   #heldBytes = 0;
+  /** The number of periods that have begun since a member last served the stream. */
+  #quietPeriods = 0;
   #failures = 0;
   #isOver = false;
   #cancelRetry: () => void = () => undefined;
@@ -163,6 +167,7 @@ export class Follower {
       },
       onPart: () => {
         connection.heardAtMs = runtime.nowMs();
+        this.#quietPeriods = 0;
         // A large change delays the other streams on this connection.
         pooled.transfers.moved(connection.heardAtMs);
       },
@@ -187,6 +192,7 @@ export class Follower {
     connection.pooled.heardAtMs = nowMs;
     if (frame.opened !== undefined) this.#onOpened(connection, frame.opened);
     if (this.#connection !== connection) return;
+    this.#quietPeriods = 0;
     const { events } = this.#options;
     const { seed, transactions, bookmark, costBytes, inventory } = frame;
     if (inventory !== undefined) events.onInventory?.(inventory);
@@ -263,6 +269,8 @@ export class Follower {
   #ask(): void {
     if (this.#isOver) return;
     this.#askLater();
+    if (this.#quietPeriods > 0) this.#options.events.onSilence?.(this.#quietPeriods * askPeriodMs);
+    this.#quietPeriods += 1;
     const connection = this.#connection;
     const nowMs = this.#options.runtime.nowMs();
     if (connection === undefined) return;

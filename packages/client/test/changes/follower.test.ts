@@ -19,6 +19,7 @@ function scene() {
     close: () => undefined,
   } as unknown as ClientChannel;
   const pool = new ChannelPool(() => channel);
+  const silences: number[] = [];
   const ignore = (): void => undefined;
   const follower = new Follower({
     runtime,
@@ -37,20 +38,22 @@ function scene() {
       onSeed: ignore,
       onTransactions: ignore,
       onBookmark: ignore,
+      onSilence: (silentMs) => silences.push(silentMs),
       onRefused: ignore,
     },
   });
   follower.start();
-  return { runtime, opened, pooled: pool.to("n") };
+  return { runtime, opened, silences, pooled: pool.to("n") };
 }
 
 test("a member whose large change arrives in parts is not silent", async () => {
-  const { runtime, opened, pooled } = scene();
+  const { runtime, opened, silences, pooled } = scene();
   for (let part = 0; part < 20; part += 1) {
     await runtime.run(1_000);
     opened[0]?.onPart?.();
   }
   expect(opened).toHaveLength(1);
+  expect(silences).toEqual([]);
   // Sessions on the same connection wait behind the change.
   expect(pooled.transfers.heldUpUntilMs(0, 0)).toBe(runtime.nowMs());
   await runtime.run(8_000);
@@ -66,4 +69,14 @@ test("nor is one whose changes wait behind the large answer to a session", async
   expect(opened).toHaveLength(1);
   await runtime.run(8_000);
   expect(opened.length).toBeGreaterThan(1);
+});
+
+test("silence is counted across connections, until a member sends something", async () => {
+  const { runtime, opened, silences } = scene();
+  await runtime.run(13_500);
+  expect(opened.length).toBeGreaterThan(1);
+  expect(silences.at(-1)).toBe(12_000);
+  opened.at(-1)?.onPart?.();
+  await runtime.run(2_000);
+  expect(silences.slice(-2)).toEqual([12_000, 1_000]);
 });

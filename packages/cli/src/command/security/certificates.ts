@@ -9,7 +9,7 @@ import { usageError } from "../../failure/command-error.ts";
 import { dataCommand } from "../data-command.ts";
 import {
   collect,
-  duration,
+  timeLimit,
   outputOption,
   type Output,
   platformOptions,
@@ -107,7 +107,7 @@ function addDataKeyCommand(certs: Command): void {
     .command("retire-key <id>")
     .description("finish a key rotation: rewrite all data that an old key encrypts");
   outputOption(platformOptions(retire))
-    .option("--timeout <time>", "time limit for each member (default: 10m)", duration(1))
+    .option("--timeout <time>", "time limit for each member (default: 10m)", timeLimit())
     .addHelpText(
       "after",
       `
