@@ -341,6 +341,10 @@ export class GroupMember implements ServingNode {
     return this.health.verdict.refusal;
   }
 
+  get hasReserve(): boolean {
+    return this.health.verdict.hasReserve === true;
+  }
+
   get lowMemoryShare(): number | undefined {
     const { memory, memoryShare } = this.health.capacity;
     return memory === "ample" ? undefined : memoryShare;

@@ -76,6 +76,8 @@ export interface ServingNode {
    * them.
    */
   readonly growthRefusal?: string | undefined;
+  /** Whether locks and elections may add data despite `growthRefusal`. */
+  readonly hasReserve?: boolean;
   /** The part of its memory that the tree takes, once memory is low. */
   readonly lowMemoryShare?: number | undefined;
   /** Whether the node's disk has completed no write for several seconds. Defaults to false. */

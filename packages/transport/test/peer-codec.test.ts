@@ -124,6 +124,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       safeIndex: index,
       wallMs: index,
       answeredAtMs: fc.nat(),
+      hasReserve: fc.boolean(),
       growthRefusal: fc.constantFrom("", "full"),
       silences: fc.array(fc.record({ session: index, ms: index })),
       taken: fc.array(

@@ -41,18 +41,32 @@ export function footprintOf({
   };
 }
 
-/** Whether a write would grow the tree. System tables do not count. */
-export function isGrowth(nodes: NodeStore, operation: Operation): boolean {
-  if (operation.kind === "provisional") return isGrowth(nodes, operation.operation);
+/** Maximum size of the path, data and access control list of a lock's or an election's node. */
+const lockBytesMax = 1024;
+
+/** Whether a write would grow the tree. System tables do not count, nor locks if `exceptLocks`. */
+export function isGrowth(nodes: NodeStore, operation: Operation, exceptLocks: boolean): boolean {
+  if (operation.kind === "provisional") return isGrowth(nodes, operation.operation, exceptLocks);
   if (operation.kind === "set-acl") {
     return heapBytesOf(operation.acl) > heapBytesOf(nodes.get(operation.path)?.acl);
   }
   const { kind } = operation;
-  const parts = kind === "multi" || kind === "values" ? operation.operations : [operation];
+  const all = kind === "multi" || kind === "values" ? operation.operations : [operation];
+  const parts = exceptLocks ? all.filter((part) => !isOfLock(nodes, part)) : all;
   // What one branch frees does not pay for what another branch adds.
   const hasBranches = kind === "values" && parts.some((part) => part.kind === "branch");
   if (hasBranches) return parts.some((part) => growthOf(nodes, [part]) > 0);
   return growthOf(nodes, parts) > 0;
+}
+
+/** Whether a part writes a small node that ends with its session, or a container for such nodes. */
+function isOfLock(nodes: NodeStore, part: Operation | NodeOperation | ValueOperation): boolean {
+  if (part.kind !== "create" && part.kind !== "set" && part.kind !== "put") return false;
+  const aclBytes = part.kind === "create" ? heapBytesOf(part.acl) : 0;
+  if (part.path.length + (part.data?.byteLength ?? 0) + aclBytes > lockBytesMax) return false;
+  if (part.kind === "create") return part.mode.startsWith("ephemeral") || part.mode === "container";
+  const owner = (part.kind === "put" ? part.owner : undefined) ?? nodes.get(part.path)?.owner;
+  return (owner ?? 0) !== 0;
 }
 
 function growthOf(

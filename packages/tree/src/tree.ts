@@ -284,8 +284,8 @@ export class Tree {
   }
 
   /** Whether a write would grow the tree. */
-  isGrowth(operation: Operation): boolean {
-    return isGrowth(this.#state.nodes, operation);
+  isGrowth(operation: Operation, exceptLocks: boolean = false): boolean {
+    return isGrowth(this.#state.nodes, operation, exceptLocks);
   }
 
   /** Whether any zone requires writes to be acknowledged by other regions. */

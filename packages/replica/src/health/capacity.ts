@@ -12,7 +12,7 @@ export interface MemoryBudget {
 
 /**
  * Scarcity levels for a resource. `low` raises a warning, `full` refuses client writes that add
- * data, and `exhausted` also pauses mirroring from other regions.
+ * data, and `exhausted` also stops new locks and pauses mirroring from other regions.
  */
 const levels = ["ample", "low", "full", "exhausted"] as const;
 

@@ -13,6 +13,8 @@ export interface Verdict {
   readonly refusal: string | undefined;
   /** Whether the cluster also has no room for changes from other clusters. */
   readonly isExhausted: boolean;
+  /** Whether locks and elections may add data despite the refusal. */
+  readonly hasReserve?: boolean;
 }
 
 /** The verdict on a cluster without alarms. */
@@ -59,7 +61,11 @@ export class ClusterAlarms {
     const refusal =
       `${this.#cluster} is rejecting writes that add data: ` +
       `${cause} is full; deletes still work`;
-    return { refusal, isExhausted: exhausted.length > 0 };
+    return {
+      refusal,
+      isExhausted: exhausted.length > 0,
+      hasReserve: disk === "" && exhausted.length === 0,
+    };
   }
 
   /** The members that have recently reported an alarm of one of the given kinds. */

@@ -66,8 +66,9 @@ export class MemberHealth {
         if (kinds.length > 0) this.#decide();
         return this.verdict.refusal ?? "";
       },
-      onVerdict: (refusal) => {
-        this.verdict = refusal === "" ? healthy : { refusal, isExhausted: false };
+      hasReserve: () => this.verdict.hasReserve === true,
+      onVerdict: (refusal, hasReserve) => {
+        this.verdict = refusal === "" ? healthy : { refusal, isExhausted: false, hasReserve };
       },
     };
     replica.listen({

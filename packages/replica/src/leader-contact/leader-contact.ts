@@ -29,7 +29,9 @@ interface HealthExchange {
    */
   onAlarms(from: string, kinds: readonly string[]): string;
   /** On a follower: receives the leader's reason for refusing writes that add data, or "". */
-  onVerdict(growthRefusal: string): void;
+  onVerdict(growthRefusal: string, hasReserve: boolean): void;
+  /** On the leader: see `Verdict`. */
+  hasReserve(): boolean;
 }
 
 /**
@@ -223,6 +225,7 @@ export class LeaderContact {
       safeIndex,
       silences,
       growthRefusal,
+      hasReserve: this.health?.hasReserve() === true,
     };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
   }
@@ -248,7 +251,7 @@ export class LeaderContact {
     }
     this.partitionState = answer.partitionState;
     this.safeIndex = answer.safeIndex;
-    this.health?.onVerdict(answer.growthRefusal ?? "");
+    this.health?.onVerdict(answer.growthRefusal ?? "", answer.hasReserve === true);
   }
 
   /** Records a read index response: `index` covers everything that was committed at `askedAtMs`. */

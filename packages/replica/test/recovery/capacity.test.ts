@@ -2,6 +2,7 @@
  * A cluster that runs out of disk space or memory rejects writes that add data, and can recover.
  */
 import { GroupMember } from "@meridian/replica";
+import { CreateMode } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { codeOf, type Group, type Pending, Scene, SessionClient } from "../harness/index.ts";
 
@@ -69,6 +70,24 @@ test("the memory of one member warns, then stops growth until data is deleted", 
     codes.push(await codeOfWrite(write));
   }
   expect(codes).toEqual([...Array<string>(3).fill("QUOTA_EXCEEDED"), "", "", "", ""]);
+});
+
+test("locks go on in a full tree, until its reserve is used up", async () => {
+  const { group, small, codeOfWrite } = await started(100_000);
+  for (let count = 0; (await codeOfWrite(create(count))) === "" && count < 20;) count += 1;
+  const lock = (name: number, bytes = 100, mode: CreateMode = CreateMode.EPHEMERAL) =>
+    codeOfWrite({
+      create: { path: `${root}/l/${name}`, data: Buffer.alloc(bytes), mode, parents: true },
+    });
+  expect(await lock(0, 2_000)).toBe("QUOTA_EXCEEDED");
+  expect(await lock(0, 100, CreateMode.PERSISTENT)).toBe("QUOTA_EXCEEDED");
+  let held = 0;
+  while ((await lock(held)) === "" && held < 100) held += 1;
+  expect(held).toBeGreaterThan(2);
+  expect(held).toBeLessThan(20);
+  expect(group.member(small).status().alarms?.[0]?.kind).toBe("memory-exhausted");
+  for (let name = 0; name < held; name += 1) await codeOfWrite(remove(`l/${name}`));
+  expect([await lock(0), await codeOfWrite(create("a"))]).toEqual(["", "QUOTA_EXCEEDED"]);
 });
 
 test("growth stops when no quorum has disk space, and not before", async () => {

@@ -21,6 +21,9 @@ import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check
 /** The deadline for operations that do not specify one. */
 export const defaultDeadlineMs = 30_000;
 
+/** The part of its memory that a tree may exceed for locks. See `Level` in `@meridian/replica`. */
+const reserveShare = 0.125;
+
 /** A write without a session, and the caller's region. */
 export interface UnnumberedWrite extends Pick<
   Command,
@@ -83,18 +86,33 @@ export class Writes {
     const ofStores = writtenPaths(operation).map((path) => this.refuseStoreGrowth(path));
     const message = growthRefusal ?? ofStores.find((refusal) => refusal !== undefined);
     if (message === undefined || !tree.isGrowth(operation)) return undefined;
+    const hasRoom = writtenPaths(operation).every((path) => this.hasRoomForLocks(path));
+    if (hasRoom && !tree.isGrowth(operation, true)) return undefined;
     return { code: "QUOTA_EXCEEDED", message, hint: "full" };
+  }
+
+  /**
+   * Whether locks, elections and leases at a path may add data. They have a reserve beyond the
+   * other writes. A large store's reserve ends before it can fill the tree for the other stores.
+   */
+  hasRoomForLocks(path: string): boolean {
+    const { growthRefusal, hasReserve, lowMemoryShare = 0 } = this.#member;
+    if (growthRefusal !== undefined && hasReserve !== true) return false;
+    return (
+      lowMemoryShare < 1 - reserveShare ||
+      this.refuseStoreGrowth(path, 1 + reserveShare) === undefined
+    );
   }
 
   /**
    * Why the store at a path may not grow. Once memory is low, no store may take more than is left,
    * so the largest stops first and the others go on (Choudhury and Hahne, 1998).
    */
-  refuseStoreGrowth(path: string): string | undefined {
+  refuseStoreGrowth(path: string, usedMax: number = 1): string | undefined {
     const { lowMemoryShare: used, tree, place } = this.#member;
     const root = used === undefined ? undefined : tree.stores.sharingAt(path);
     if (used === undefined || root === undefined) return undefined;
-    if (used * tree.stores.shareOf(root) <= 1 - used) return undefined;
+    if (used * tree.stores.shareOf(root) <= usedMax - used) return undefined;
     return `the store at ${root} takes more memory than ${place.node} has left: delete data`;
   }
 

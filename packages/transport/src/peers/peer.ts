@@ -95,6 +95,8 @@ export interface LivenessAnswer {
   readonly silences?: readonly { readonly session: number; readonly ms: number }[];
   /** Why the cluster rejects writes that add data; empty or absent if it accepts them. */
   readonly growthRefusal?: string;
+  /** Whether locks and elections may add data despite that. */
+  readonly hasReserve?: boolean;
 }
 
 /** How far another region has persisted this cluster's log. */

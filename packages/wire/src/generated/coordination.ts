@@ -1086,6 +1086,8 @@ export function readRecall(r: Reader): IRecall {
 export interface IMultiRead {
   /** The reads, in order. */
   readonly parts: readonly IReadPart[];
+  /** Lets the results come in several responses with the same id, and total 16 MiB. */
+  readonly inParts: boolean;
 }
 /** Codec of MultiRead. */
 export const MultiRead: Codec<IMultiRead> = codec("MultiRead", writeMultiRead, readMultiRead);
@@ -1097,21 +1099,28 @@ export function writeMultiRead(m: Encodable<IMultiRead>, w: Writer): void {
       writeReadPart(item, w);
       w.end(start);
     }
+  if (m.inParts !== undefined && m.inParts !== false) {
+    w.bool(16, m.inParts);
+  }
 }
 
 export function readMultiRead(r: Reader): IMultiRead {
   const partsValue: IReadPart[] = [];
+  let inPartsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         partsValue.push(readNested(r, readReadPart));
         break;
+      case 16:
+        inPartsValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { parts: partsValue };
+  return { parts: partsValue, inParts: inPartsValue };
 }
 
 /** One read of a `MultiRead`. */
@@ -3176,6 +3185,8 @@ export function readResponse(r: Reader): IResponse {
 export interface IReadResults {
   /** One result per read. */
   readonly parts: readonly IReadResult[];
+  /** Whether another response has further results. See `MultiRead.in_parts`. */
+  readonly more: boolean;
 }
 /** Codec of ReadResults. */
 export const ReadResults: Codec<IReadResults> = codec(
@@ -3191,21 +3202,28 @@ export function writeReadResults(m: Encodable<IReadResults>, w: Writer): void {
       writeReadResult(item, w);
       w.end(start);
     }
+  if (m.more !== undefined && m.more !== false) {
+    w.bool(16, m.more);
+  }
 }
 
 export function readReadResults(r: Reader): IReadResults {
   const partsValue: IReadResult[] = [];
+  let moreValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         partsValue.push(readNested(r, readReadResult));
         break;
+      case 16:
+        moreValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { parts: partsValue };
+  return { parts: partsValue, more: moreValue };
 }
 
 /** The result of one read of a `MultiRead`. */

@@ -389,7 +389,7 @@ function fillZoneFit(m: Encodable<IZoneFit>): IZoneFit {
 }
 
 function fillReadResults(m: Encodable<IReadResults>): IReadResults {
-  return { parts: m.parts?.map(fillReadResult) ?? [] };
+  return { parts: m.parts?.map(fillReadResult) ?? [], more: m.more ?? false };
 }
 
 function fillBranches(m: Encodable<IBranches>): IBranches {
@@ -577,7 +577,7 @@ function fillKeepSessions(m: Encodable<IKeepSessions>): IKeepSessions {
 }
 
 function fillMultiRead(m: Encodable<IMultiRead>): IMultiRead {
-  return { parts: m.parts?.map(fillReadPart) ?? [] };
+  return { parts: m.parts?.map(fillReadPart) ?? [], inParts: m.inParts ?? false };
 }
 
 function fillAddBranch(m: Encodable<IAddBranch>): IAddBranch {

@@ -925,6 +925,8 @@ export interface ILivenessAnswer {
   readonly silences: readonly ISessionSilence[];
   /** Why the cluster refuses writes that add data. Empty if it accepts them. */
   readonly growthRefusal: string;
+  /** Whether locks and elections may add data despite `growth_refusal`. */
+  readonly hasReserve: boolean;
   /** The leader's monotonic clock in milliseconds if the member's clock seems off, otherwise 0. */
   readonly answeredAtMs: number;
 }
@@ -969,6 +971,9 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
   if (m.growthRefusal !== undefined && m.growthRefusal !== "") {
     w.string(58, m.growthRefusal);
   }
+  if (m.hasReserve !== undefined && m.hasReserve !== false) {
+    w.bool(168, m.hasReserve);
+  }
   if (m.answeredAtMs !== undefined && m.answeredAtMs !== 0) {
     w.uint64(160, m.answeredAtMs);
   }
@@ -983,6 +988,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   const takenValue: ITakenPosition[] = [];
   const silencesValue: ISessionSilence[] = [];
   let growthRefusalValue = "";
+  let hasReserveValue = false;
   let answeredAtMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -1011,6 +1017,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 58:
         growthRefusalValue = readString(r);
         break;
+      case 168:
+        hasReserveValue = r.uint32() !== 0;
+        break;
       case 160:
         answeredAtMsValue = readUint64(r);
         break;
@@ -1027,6 +1036,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     taken: takenValue,
     silences: silencesValue,
     growthRefusal: growthRefusalValue,
+    hasReserve: hasReserveValue,
     answeredAtMs: answeredAtMsValue,
   };
 }

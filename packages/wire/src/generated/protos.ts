@@ -1758,7 +1758,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             Recall: {
               fields: { key: { type: "string", id: 1 }, fingerprint: { type: "string", id: 2 } },
             },
-            MultiRead: { fields: { parts: { rule: "repeated", type: "ReadPart", id: 1 } } },
+            MultiRead: {
+              fields: {
+                parts: { rule: "repeated", type: "ReadPart", id: 1 },
+                inParts: { type: "bool", id: 2, protoName: "in_parts" },
+              },
+            },
             ReadPart: {
               fields: {
                 path: { type: "string", id: 1 },
@@ -2009,7 +2014,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 platform: { type: "PlatformResult", id: 93 },
               },
             },
-            ReadResults: { fields: { parts: { rule: "repeated", type: "ReadResult", id: 1 } } },
+            ReadResults: {
+              fields: {
+                parts: { rule: "repeated", type: "ReadResult", id: 1 },
+                more: { type: "bool", id: 2 },
+              },
+            },
             ReadResult: {
               fields: {
                 error: { type: "Error", id: 1 },
@@ -2498,6 +2508,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 taken: { rule: "repeated", type: "TakenPosition", id: 60 },
                 silences: { rule: "repeated", type: "SessionSilence", id: 6 },
                 growthRefusal: { type: "string", id: 7, protoName: "growth_refusal" },
+                hasReserve: { type: "bool", id: 21, protoName: "has_reserve" },
                 answeredAtMs: { type: "uint64", id: 20, protoName: "answered_at_ms" },
               },
             },

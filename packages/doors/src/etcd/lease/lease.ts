@@ -55,7 +55,7 @@ export class LeaseService {
     const wanted = numberOf(request.TTL);
     if (wanted > ttlSecondsMax) throw refusal("leaseTooLong");
     const { root, node, pipeline } = this.#store;
-    if (node.growthRefusal ?? pipeline.writes.refuseStoreGrowth(root)) throw refusal("noSpace");
+    if (!pipeline.writes.hasRoomForLocks(root)) throw refusal("noSpace");
     const ttlSeconds = Math.min(Math.max(wanted, ttlSecondsMin), sessionSecondsMax);
     const chosen = bigintOf(request.ID);
     const id = chosen || BigInt(1 + Math.floor(this.#random() * 2 ** 52));
