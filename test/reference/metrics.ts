@@ -29,7 +29,8 @@ const facts: ProcessFacts = {
   },
   admission: {
     inFlightBytes: 0,
-    queues: (["peer", "heartbeat", "request", "memory"] as const).map((queue) => {
+    answerBytes: 0,
+    queues: (["peer", "heartbeat", "request", "memory", "answers"] as const).map((queue) => {
       return { queue, waiting: 0, delayed: 0, delayedSeconds: 0 };
     }),
   },

@@ -11,6 +11,9 @@ export const largeMessageBytes: number = 16 * 1024;
  */
 export const requestCost = 1024;
 
+/** Smaller answers neither wait for memory nor count. This is one HTTP/2 stream's first window. */
+export const largeAnswerBytes: number = 64 * 1024;
+
 /** Decides when client work runs. All ports of a node share one instance. */
 export interface AdmissionControl {
   /** Opens the flow of one connection or stream. */
@@ -41,6 +44,11 @@ export interface Flow {
    * reading the message until `onGranted` is called, in a later turn.
    */
   reserve(bytes: number, onGranted: () => void): Ticket;
+  /**
+   * Opens the memory for the answers of one call or stream, which the port must release. `cut` must
+   * drop them and end the call. It is called if the client does not read while other answers wait.
+   */
+  answer(cut: () => void): AnswerMemory;
   /** Releases all tickets of the flow. */
   close(): void;
 }
@@ -56,8 +64,36 @@ export interface Ticket {
   release(): void;
 }
 
+/** The memory of one call's or stream's answers, from before they are built until they are read. */
+export interface AnswerMemory {
+  /** The most heap that one answer may take. The port refuses a larger one. */
+  readonly heapBytesMax: number;
+  /** The size that counts now. */
+  bytes(): number;
+  isWaiting(): boolean;
+  /**
+   * Asks for `bytes` in all, and returns whether they are granted at once. If not, `onTurn` is
+   * called later: with false after a long wait, or on `release`. Nothing is queued without
+   * `onTurn`, or while an earlier request waits.
+   */
+  ask(bytes: number, onTurn?: (isGranted: boolean) => void): boolean;
+  /** Sets the size that counts, whether it fits or not. With `isBuilding`, it may grow again. */
+  hold(bytes: number, isBuilding?: boolean): void;
+  /** Returns the memory for good. */
+  release(): void;
+}
+
 const ignore = (): void => undefined;
 const freeTicket: Ticket = { isGranted: true, moved: ignore, arrived: ignore, release: ignore };
+
+const freeMemory: AnswerMemory = {
+  heapBytesMax: Infinity,
+  bytes: () => 0,
+  isWaiting: () => false,
+  ask: () => true,
+  hold: ignore,
+  release: ignore,
+};
 
 const freeFlow: Flow = {
   run(_cost, work) {
@@ -65,6 +101,7 @@ const freeFlow: Flow = {
     return true;
   },
   reserve: () => freeTicket,
+  answer: () => freeMemory,
   close: ignore,
 };
 

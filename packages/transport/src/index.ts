@@ -82,8 +82,10 @@ export type {
 export {
   type AdmissionControl,
   admitAll,
+  type AnswerMemory,
   type Flow,
   type FlowOwner,
+  largeAnswerBytes,
   largeMessageBytes,
   requestCost,
   type Ticket,

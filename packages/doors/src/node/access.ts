@@ -23,6 +23,8 @@ export interface Visitor {
    * immediately.
    */
   readonly bufferedBytes?: number;
+  /** Called after each frame from another node, which cannot know what the client has read. */
+  readonly onForwarded?: () => void;
   /**
    * The client's authenticated identities, as `scheme:id`, for access checks on znodes. The list
    * may grow. If omitted, the client is anonymous.

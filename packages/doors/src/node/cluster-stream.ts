@@ -4,6 +4,7 @@ import {
   type Encodable,
   type IError,
   type IHello,
+  type IReadResult,
   type IRequest,
   type IResponse,
   type IServerFrame,
@@ -54,6 +55,8 @@ interface Open {
   /** The sequence number of the latest write up to this request. */
   readonly writesBefore: number;
   isAnswered: boolean;
+  /** The results so far of a multi read that arrives in parts. */
+  results?: readonly IReadResult[];
 }
 
 /**
@@ -295,6 +298,7 @@ export class ClusterStream {
     this.#isHeard = true;
     try {
       this.#onFrame(frame);
+      if (this.#stream?.drained === undefined) this.#options.visitor.onForwarded?.();
     } catch (error) {
       this.#fail(error);
     }
@@ -362,11 +366,17 @@ export class ClusterStream {
     if (response === undefined || this.#isOver || !this.#isAttached) return;
     const open = this.#open.get(response.id);
     if (open === undefined) return;
-    const { error, children } = response;
+    const { error, children, reads } = response;
     if (nameOf(error) === "OVERLOADED" && error?.hint !== "watchesMax") {
       return this.#again(open.request, error?.retryAfterMs ?? 0);
     }
-    this.#isInParts = children?.more === true;
+    this.#isInParts = (children ?? reads)?.more === true;
+    if (reads === undefined) return this.#settle(open, response);
+    open.results = [...(open.results ?? []), ...reads.parts];
+    if (!reads.more) this.#settle(open, { ...response, reads: { ...reads, parts: open.results } });
+  }
+
+  #settle(open: Open, response: IResponse): void {
     if (!this.#isInParts || this.#older !== undefined) this.#open.delete(response.id);
     open.isAnswered = true;
     // Do not retain the data of an idle client's last write in memory.

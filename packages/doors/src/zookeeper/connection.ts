@@ -1,10 +1,12 @@
 import type { Socket } from "node:net";
 import {
   type AdmissionControl,
+  type AnswerMemory,
   type Flow,
   type FlowOwner,
   type InputAccount,
   type InputBudget,
+  largeAnswerBytes,
   largeMessageBytes,
   ownerOfSocket,
   requestCost,
@@ -86,6 +88,8 @@ export class ZookeeperConnection implements FlowOwner {
   #cost = requestCost;
   /** The memory reserved for the next packet, if it is large. */
   #ticket: Ticket | undefined;
+  /** The memory of unread answers from other nodes. This node counts its own as it makes them. */
+  #forwarded: AnswerMemory | undefined;
   readonly #account: InputAccount;
   readonly #unread = {
     bytes: 0,
@@ -113,7 +117,10 @@ export class ZookeeperConnection implements FlowOwner {
     socket.setNoDelay(true);
     socket.setTimeout(greetingMaxMs, () => this.end("the handshake timed out"));
     socket.on("data", (chunk) => this.#receive(chunk));
-    socket.on("drain", () => this.session?.drained());
+    socket.on("drain", () => {
+      this.#forwarded?.hold(0);
+      this.session?.drained();
+    });
     socket.on("error", () => this.#onHangUp("the connection was lost"));
     socket.on("close", () => this.#onHangUp("the client disconnected"));
   }
@@ -167,6 +174,7 @@ export class ZookeeperConnection implements FlowOwner {
     clearTimeout(this.#lingering);
     this.#account.set(this.#unread, 0);
     this.#flow.close();
+    this.#forwarded?.release();
     this.session?.close();
     this.#options.onEnd(reason);
   }
@@ -285,6 +293,7 @@ export class ZookeeperConnection implements FlowOwner {
       visitor: {
         address: this.address,
         identities: identities.proved,
+        onForwarded: () => this.#countForwarded(),
         get bufferedBytes() {
           return socket.destroyed ? 0 : socket.writableLength;
         },
@@ -297,6 +306,14 @@ export class ZookeeperConnection implements FlowOwner {
         fail: (error) => this.fail(error),
       },
     });
+  }
+
+  #countForwarded(): void {
+    const { writableLength } = this.#socket;
+    if (writableLength < largeAnswerBytes || this.#isOver) return;
+    const cut = (): void => this.#unread.refuse(new Error("unread answers fill the node's memory"));
+    const memory = (this.#forwarded ??= this.#flow.answer(cut));
+    if (writableLength > memory.heapBytesMax || !memory.ask(writableLength)) cut();
   }
 
   /** Starts a batch of fully received requests, unless too many are outstanding. */

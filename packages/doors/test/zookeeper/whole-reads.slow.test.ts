@@ -85,6 +85,22 @@ test("all parts of a multi read show one state", async () => {
   });
 });
 
+test("a batch of Pulsar's, 1,000 reads with 10 MB of results, is answered in order", async () => {
+  const { client, paths } = await started(1_000);
+  await Promise.all(paths.map((path) => client.set(path, path.padEnd(10_000))));
+  const { error, body } = await readAll(client, opcode.getData, paths);
+  expect(error).toBe(0);
+  const found: string[] = [];
+  while (!record.partHeader.read(body).isLast) {
+    found.push(
+      Buffer.from(record.dataAndStat.read(body).data ?? [])
+        .toString()
+        .trimEnd(),
+    );
+  }
+  expect(found).toEqual(paths);
+});
+
 test("a multi read with too large results is refused, and the connection goes on", async () => {
   const { client } = await started(5_000);
   await client.set("/q", "x".repeat(1_000_000));

@@ -15,6 +15,9 @@ const baseBytes = 192 * mebibyte;
  */
 const treeShare = 0.4;
 
+/** The fraction of the heap for large answers. One further answer may take four times as much. */
+const answerShare = 0.1;
+
 /** The memory available to this process: the container's limit, or else the machine's total. */
 export function memoryLimitBytes(): number {
   // Without a limit, Node.js reports either 0 or more than the physical memory.
@@ -30,6 +33,11 @@ export function memoryBudgetOf({ limits }: NodeConfig): MemoryBudget {
     heapBytes: shareOf(oldSpaceBytes(), baseHeapBytes),
     totalBytes: shareOf(memoryLimitBytes(), baseBytes),
   };
+}
+
+/** The memory for the large answers that this node is building or sending. */
+export function answerBudgetBytes(): number {
+  return Math.floor(answerShare * Math.min(oldSpaceBytes(), memoryLimitBytes()));
 }
 
 /**

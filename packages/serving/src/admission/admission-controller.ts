@@ -1,6 +1,7 @@
 import type { AdmissionControl, Flow, FlowOwner, Ticket } from "@meridian/transport";
 import type { Clock } from "../clock.ts";
 import type { AdmissionLimits } from "./admission-limits.ts";
+import { AnswerBudget } from "./answer-budget.ts";
 import { type Grant, MemoryWindow } from "./memory-window.ts";
 import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 
@@ -9,21 +10,24 @@ const tickMs = 100;
 
 /** The metrics of an admission controller. */
 export interface AdmissionCounts {
-  readonly queues: readonly QueueCounts[];
+  readonly queues: readonly (Omit<QueueCounts, "queue"> & { readonly queue: string })[];
   /** Bytes of the large messages that count against `inFlightBytes`. */
   readonly inFlightBytes: number;
+  /** Bytes of the large answers that are being built or sent. */
+  readonly answerBytes: number;
 }
 
 /**
- * Shares a node's event loop, and its memory for large messages, among the clients of all its
- * ports. Work starts immediately if its resource is free, and otherwise waits in a fair queue. See
- * `docs/decisions/0020-one-admission-controller.md` for the rationale.
+ * Shares a node's event loop, and its memory for large messages and answers, among the clients of
+ * all its ports. Work starts immediately if its resource is free, and otherwise waits in a fair
+ * queue. See `docs/decisions/0020-one-admission-controller.md` for the rationale.
  */
 export class AdmissionController implements AdmissionControl {
   readonly #clock: Pick<Clock, "nowMs" | "after" | "defer">;
   readonly #limits: AdmissionLimits;
   readonly #queues: WorkQueues;
   readonly #window: MemoryWindow;
+  readonly #answers: AnswerBudget;
   /** Time used so far in the current slice. */
   #spentMs = 0;
   #spentBytes = 0;
@@ -35,6 +39,7 @@ export class AdmissionController implements AdmissionControl {
     this.#clock = clock;
     this.#limits = limits;
     this.#queues = new WorkQueues(clock);
+    this.#answers = new AnswerBudget(clock, limits.answerBytes);
     this.#window = new MemoryWindow(limits, () => clock.nowMs());
   }
 
@@ -44,6 +49,7 @@ export class AdmissionController implements AdmissionControl {
       run: (cost, work, priority = "request") => this.#run(owner, cost, work, priority),
       reserve: (bytes, onGranted) =>
         this.#reserve(owner, bytes, onGranted, (tickets ??= new Set())),
+      answer: (cut) => this.#answers.open(owner, cut),
       close() {
         for (const ticket of tickets ?? []) ticket.release();
       },
@@ -52,7 +58,9 @@ export class AdmissionController implements AdmissionControl {
 
   /** The current metrics. */
   counts(): AdmissionCounts {
-    return { queues: this.#queues.counts(), inFlightBytes: this.#window.bytes };
+    const answers = this.#answers.counts().map((counts) => ({ ...counts, queue: "answers" }));
+    const queues = [...this.#queues.counts(), ...answers];
+    return { queues, inFlightBytes: this.#window.bytes, answerBytes: this.#answers.bytes };
   }
 
   #run(owner: FlowOwner, cost: number, work: () => void, asked: "heartbeat" | "request"): boolean {

@@ -19,6 +19,8 @@ export interface AdmissionLimits {
    * against `inFlightBytes`.
    */
   readonly answerMs: number;
+  /** Memory for large answers that are being built or sent. A server derives it from its heap. */
+  readonly answerBytes: number;
 }
 
 /** The admission settings that a configuration overrides. */
@@ -31,6 +33,7 @@ export function admissionLimits({
   inFlightBytes = 2 * 1024 * 1024,
   uploadMs = 250,
   answerMs = 1_000,
+  answerBytes = 512 * 1024 * 1024,
 }: GivenAdmissionLimits = {}): AdmissionLimits {
-  return { sliceMs, sliceBytes, inFlightBytes, uploadMs, answerMs };
+  return { sliceMs, sliceBytes, inFlightBytes, uploadMs, answerMs, answerBytes };
 }

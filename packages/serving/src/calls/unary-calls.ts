@@ -1,4 +1,4 @@
-import type { Caller, Executed } from "@meridian/transport";
+import { type Caller, type Executed, largeAnswerBytes } from "@meridian/transport";
 import type { Operation } from "@meridian/tree";
 import {
   type Encodable,
@@ -14,11 +14,13 @@ import { operationOf } from "../codec/command-codec.ts";
 import type { Principal, Protocol } from "../pipeline/call.ts";
 import { meridianProtocol } from "../pipeline/meridian-protocol.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
+import { noAnswerMemory } from "../reads/answer-size.ts";
 import { notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { regionOf } from "../residency.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { identityOf, type SessionOpening } from "../sessions/session-opening.ts";
+import { responseBytes } from "../streams/frame-packer.ts";
 import { defaultDeadlineMs } from "../writes/writes.ts";
 import { PlainSessions } from "./plain-sessions.ts";
 import { additionOf, type PlainWrite, PlainWrites, type WriteAnswer } from "./plain-writes.ts";
@@ -32,6 +34,7 @@ export interface UnaryOperation {
   readonly principal: Principal;
   readonly traceparent: string;
   readonly deadlineAtMs: number;
+  readonly memory?: Caller["memory"];
 }
 
 /** The result of a routed operation. */
@@ -87,11 +90,19 @@ export class UnaryCalls {
     const principal = this.#pipeline.identify(way, identities, caller.address, region);
     const parent = request.traceparent || caller.traceparent || "";
     const call = this.#pipeline.begin(unaudited, principal, request, parent);
-    const operation = { request, options, principal, traceparent: call.traceparent, deadlineAtMs };
+    const operation = {
+      request,
+      options,
+      principal,
+      traceparent: call.traceparent,
+      deadlineAtMs,
+      memory: caller.memory,
+    };
     let routed: Routed;
     if (call.refusal !== undefined) routed = this.refused(call.refusal);
     else if (request.keepSessions !== undefined) routed = await this.#keep(request, caller);
     else routed = await (route === undefined ? this.carryOut(operation) : route(operation, caller));
+    if (!hasMemory(routed, caller)) routed = this.refused(noAnswerMemory);
     const { isAudited, ...executed } = routed;
     call.end(executed.response);
     if (!isAudited) this.#audit(operation, executed.response);
@@ -105,7 +116,14 @@ export class UnaryCalls {
     if (request === undefined) throw new MeridianError("BAD_ARGUMENTS", "no operation was given");
     const { traceparent } = request;
     const deadlineAtMs = this.#deadlineOf(sender);
-    const operation = { request, options, principal, traceparent, deadlineAtMs };
+    const operation = {
+      request,
+      options,
+      principal,
+      traceparent,
+      deadlineAtMs,
+      memory: sender.memory,
+    };
     const outdated = this.#pipeline.refuseOutdated(principal);
     const { response, servedBy } =
       outdated === undefined ? await this.carryOut(operation) : this.refused(outdated);
@@ -136,7 +154,8 @@ export class UnaryCalls {
     }
     if (isPlain(given, operation)) return await this.#carryOutPlain(given, operation);
     const response = await new Promise<Encodable<IResponse>>((resolve) => {
-      if (operation === undefined) return reads.execute(request, principal, deadlineAtMs, resolve);
+      if (operation === undefined)
+        return reads.execute(request, principal, deadlineAtMs, resolve, given);
       const { identities, region } = principal;
       writes.execute({ operation, identities, region, traceparent }, deadlineAtMs, resolve);
     });
@@ -179,6 +198,12 @@ export class UnaryCalls {
   #deadlineOf({ deadlineMs = defaultDeadlineMs }: Caller): number {
     return this.#clock.nowMs() + deadlineMs;
   }
+}
+
+/** Whether this node can keep a list until its client reads it. Another node may have made it. */
+function hasMemory({ response }: Routed, { memory }: Caller): boolean {
+  const bytes = response.children === undefined ? 0 : responseBytes(response);
+  return bytes < largeAnswerBytes || memory === undefined || memory().ask(bytes);
 }
 
 /** Whether an operation needs what only plain calls have: a request id, a session or a counter. */

@@ -6,7 +6,7 @@ import { encodeRefusal } from "../refusal.ts";
 import type { LaterParts } from "./respond.ts";
 
 /** Maximum number of names in a page of children, and the approximate limit on their size. */
-const childrenMax = 10_000;
+export const childrenMax = 10_000;
 const childrenBytesMax = 2 * 1024 * 1024;
 
 /** Approximate size limits for one part of a full listing, and for all parts together. */

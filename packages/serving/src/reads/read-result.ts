@@ -1,24 +1,48 @@
-import { isNullDataMark, nullData, type Stat, type Tree, validatePath } from "@meridian/tree";
+import {
+  batchesOf,
+  isNullDataMark,
+  nullData,
+  type Stat,
+  type Tree,
+  validatePath,
+} from "@meridian/tree";
 import type { Encodable, IMultiRead, IReadResult, IRequest, IResponse } from "@meridian/wire";
 import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
+import { responseBytes } from "../streams/frame-packer.ts";
 import { siblingsOf, stateOf } from "./concurrent-values.ts";
 import { readAround } from "./read-access.ts";
 import { noNode, readChildren, visibleNames } from "./read-children.ts";
+import type { LaterParts } from "./respond.ts";
 
-/** Maximum size of the results of a multi read, including the Stat of each part. */
+/** Maximum size of a multi read's results in one response, including the Stat of each part. */
 const manyBytesMax = 3 * 1024 * 1024;
+/** Maximum size of results that come in several responses. Pulsar takes packets of 10 MB. */
+export const inPartsBytesMax: number = 16 * 1024 * 1024;
+const responseBytesMax = 256 * 1024;
 const partBytes = 160;
 
-const tooLarge: Refusal = {
+const tooLarge = (bytesMax: number): Refusal => ({
   code: "TOO_LARGE",
-  message: `the results of a multi read exceed ${manyBytesMax} bytes: read fewer nodes at once`,
-};
+  message: `the results of a multi read exceed ${bytesMax} bytes: read fewer nodes at once`,
+});
 
 /** Rejects a multi read that would be too large regardless of its results. */
 export function refuseMany({ parts }: IMultiRead): Refusal | undefined {
-  return parts.length * partBytes > manyBytesMax ? tooLarge : undefined;
+  return parts.length * partBytes > manyBytesMax ? tooLarge(manyBytesMax) : undefined;
+}
+
+/** Divides the answer to a multi read among responses, if its caller takes several. */
+export function inParts(
+  { multiRead }: IRequest,
+  { reads }: Encodable<IResponse>,
+): LaterParts | undefined {
+  if (multiRead?.inParts !== true || reads?.parts === undefined) return undefined;
+  const bounds = { countMax: Infinity, bytesMax: responseBytesMax, bytesOf: responseBytes };
+  return batchesOf<Encodable<IReadResult>>(reads.parts, bounds)
+    .map((parts, at, all) => ({ reads: { parts, more: at < all.length - 1 } }))
+    .values();
 }
 
 /** Executes a read that `reader` is allowed to make. */
@@ -67,18 +91,24 @@ function readProvisional(
   return { node: { path, data: node.data, stat: encodeStat(node.stat) }, provisional: true };
 }
 
-function readMany(tree: Tree, reader: Reader, { parts }: IMultiRead): Encodable<IResponse> {
+function readMany(tree: Tree, reader: Reader, asked: IMultiRead): Encodable<IResponse> {
+  // Beyond one response, short names must not add up to more heap than a node has.
+  const [bytesMax, nameBytes] = asked.inParts ? [inPartsBytesMax, 16] : [manyBytesMax, 4];
   const results: Encodable<IReadResult>[] = [];
   let bytes = 0;
-  for (const { path, isChildren } of parts) {
+  for (const { path, isChildren } of asked.parts) {
     const refusal = refusePart(tree, reader, path, isChildren);
     if (refusal !== undefined) results.push({ error: encodeRefusal({ ...refusal, message: "" }) });
     else if (isChildren) {
       // Hidden names count too, because they take time to process.
-      if ((bytes += 4 * (tree.stat(path)?.numChildren ?? 0)) > manyBytesMax) break;
+      const count = tree.stat(path)?.numChildren ?? 0;
+      if ((bytes += nameBytes * count) > bytesMax) break;
+      // A list is not divided, so it must fit one response.
+      const listEnd = bytes + manyBytesMax - 4 * count;
       const names: string[] = [];
       for (const name of visibleNames(tree, reader, path)) {
-        if ((bytes += Buffer.byteLength(name)) > manyBytesMax) break;
+        if ((bytes += Buffer.byteLength(name)) > listEnd)
+          return { error: encodeRefusal(tooLarge(manyBytesMax)) };
         names.push(name);
       }
       results.push({ children: { names } });
@@ -87,9 +117,11 @@ function readMany(tree: Tree, reader: Reader, { parts }: IMultiRead): Encodable<
       results.push({ node: { data, isNull, stat } });
       bytes += data?.byteLength ?? 0;
     }
-    if ((bytes += partBytes) > manyBytesMax) break;
+    if ((bytes += partBytes) > bytesMax) break;
   }
-  return bytes > manyBytesMax ? { error: encodeRefusal(tooLarge) } : { reads: { parts: results } };
+  return bytes > bytesMax
+    ? { error: encodeRefusal(tooLarge(bytesMax)) }
+    : { reads: { parts: results } };
 }
 
 function readData(tree: Tree, path: string): Encodable<IResponse> {

@@ -1,13 +1,22 @@
+import { type AnswerMemory, largeAnswerBytes } from "@meridian/transport";
 import { refuseByRules, type Tree, validatePath, zonesPath } from "@meridian/tree";
-import { Consistency, type IPosition, type IRequest } from "@meridian/wire";
+import {
+  Consistency,
+  type Encodable,
+  type IPosition,
+  type IRequest,
+  type IResponse,
+} from "@meridian/wire";
 import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { Proof } from "../staleness/freshness.ts";
+import { responseBytes } from "../streams/frame-packer.ts";
+import { expectedBytes, noAnswerMemory } from "./answer-size.ts";
 import { listLosses } from "./concurrent-values.ts";
 import { listReceipts } from "./receipts.ts";
 import { readWholeChildren } from "./read-children.ts";
-import { read, refuseMany } from "./read-result.ts";
+import { inParts, read, refuseMany } from "./read-result.ts";
 import { PositionWaiters, type WaitEnd } from "./position-waiters.ts";
 import type { PacedReads } from "./paced-reads.ts";
 import { aspectOf } from "./read-access.ts";
@@ -36,13 +45,23 @@ const none: readonly never[] = [];
 
 type Serve = Extract<ReadPlan, { kind: "serve" }>;
 
+/** The call or stream that takes a read's answer. */
+export interface ReadOutlet {
+  /**
+   * Decides when a read that has waited goes on. Thousands of reads that wait for a read index or a
+   * position can become ready at once.
+   */
+  readonly paced?: PacedReads | undefined;
+  /** Returns the memory for a large answer. Without it, the answer does not count. */
+  readonly memory?: (() => Pick<AnswerMemory, "ask">) | undefined;
+}
+
 /** A read in progress. */
-interface OpenRead {
+interface OpenRead extends ReadOutlet {
   readonly request: IRequest;
   readonly reader: Reader;
   readonly deadlineAtMs: number;
   readonly respond: Respond;
-  readonly paced: PacedReads | undefined;
   readonly early: EarlyBarrier | undefined;
 }
 
@@ -63,20 +82,16 @@ export class Reads {
     this.#clock = clock;
   }
 
-  /**
-   * Serves a read, immediately or after waiting. Permissions are checked when the tree is read.
-   * Thousands of reads that wait for a read index or a position can become ready at once, so
-   * `paced` decides when each one reads the tree.
-   */
+  /** Serves a read, at once or after waiting. Permissions are checked when the tree is read. */
   execute(
     request: IRequest,
     reader: Reader,
     deadlineAtMs: number,
     respond: Respond,
-    paced?: PacedReads,
+    { paced, memory }: ReadOutlet = {},
     early?: EarlyBarrier,
   ): void {
-    const open = { request, reader, deadlineAtMs, respond, paced, early };
+    const open = { request, reader, deadlineAtMs, respond, paced, memory, early };
     if ((request.losses ?? request.receipts ?? request.fitZones) !== undefined) {
       return this.#report(open);
     }
@@ -343,12 +358,7 @@ export class Reads {
     const lost = refuseLostHistory(this.#member, pathOf(request), request.after);
     if (lost !== undefined) return refuse(request, respond, lost);
     const after = positionsAfterMove(this.#member, pathOf(request), request.after);
-    const { zonesInForce } = this.#member.tree;
-    const answer = (): void => {
-      // Under a new table, this node may have dropped the zone, or must wait for another owner.
-      if (this.#member.tree.zonesInForce === zonesInForce) this.#answer(open, plan);
-      else this.execute(request, open.reader, deadlineAtMs, respond, paced);
-    };
+    const answer = this.#answerLater(open, plan);
     let hasWaited = false;
     this.#await(after, concerns, deadlineAtMs, (refusal) => {
       if (refusal !== undefined) refuse(request, respond, refusal);
@@ -356,6 +366,26 @@ export class Reads {
       else answer();
     });
     hasWaited = true;
+  }
+
+  /** Returns the function that answers a read after a wait. */
+  #answerLater(open: OpenRead, plan: Serve): () => void {
+    const { zonesInForce } = this.#member.tree;
+    return () => {
+      // Under a new table, this node may have dropped the zone, or must wait for another owner.
+      if (this.#member.tree.zonesInForce === zonesInForce) this.#answer(open, plan);
+      else this.execute(open.request, open.reader, open.deadlineAtMs, open.respond, open);
+    };
+  }
+
+  /** Whether an answer may take `bytes` now. If not, the read begins anew in its turn. */
+  #hasMemory(open: OpenRead, plan: Serve, bytes: number): boolean {
+    if (bytes < largeAnswerBytes || open.memory === undefined) return true;
+    const answer = this.#answerLater(open, plan);
+    return open.memory().ask(bytes, (isGranted) => {
+      if (isGranted) answer();
+      else refuse(open.request, open.respond, noAnswerMemory);
+    });
   }
 
   #await(
@@ -425,9 +455,9 @@ export class Reads {
     };
   }
 
-  #answer({ request, reader, respond }: OpenRead, plan: Serve): void {
-    const { tree, place } = this.#member;
-    const foreign = plan.ageOf !== place.cluster;
+  #answer(open: OpenRead, plan: Serve): void {
+    const { request, reader, respond } = open;
+    const { tree } = this.#member;
     const ageMs = this.#ageMs(plan);
     const path = pathOf(request);
     const torn = tree.copies.hasTorn ? refuseTornRead(this.#member, request, path) : undefined;
@@ -435,11 +465,36 @@ export class Reads {
     if (stale !== undefined) return refuse(request, respond, stale);
     const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });
     if (hidden) return refuse(request, respond, hidden);
+    if ((request.children ?? request.multiRead) !== undefined) this.#list(open, plan, ageMs);
+    else respond(this.#responseOf(request, plan, ageMs, read(tree, reader, request)));
+  }
+
+  /** Answers a list or a multi read. An answer that outgrows its estimate may be made twice. */
+  #list(open: OpenRead, plan: Serve, ageMs: number): void {
+    const { request, reader, respond } = open;
+    const { tree } = this.#member;
+    if (!this.#hasMemory(open, plan, expectedBytes(tree, request))) return;
+    const whole = request.children?.isWhole ? undefined : read(tree, reader, request);
+    if (whole !== undefined && !this.#hasMemory(open, plan, responseBytes(whole))) return;
+    const parts = whole
+      ? inParts(request, whole)
+      : readWholeChildren(tree, reader, pathOf(request));
+    const first = parts?.next().value ?? whole ?? {};
+    const hasMore = (first.children ?? first.reads)?.more === true;
+    respond(this.#responseOf(request, plan, ageMs, first), hasMore ? parts : undefined);
+  }
+
+  #responseOf(
+    request: IRequest,
+    plan: Serve,
+    ageMs: number,
+    answer: Encodable<IResponse>,
+  ): Encodable<IResponse> {
+    const { tree, place } = this.#member;
+    const foreign = plan.ageOf !== place.cluster;
     // List the fields explicitly, because an object spread would dominate the cost of the read.
-    const parts = request.children?.isWhole ? readWholeChildren(tree, reader, path) : undefined;
-    const answer = parts?.next().value ?? read(tree, reader, request);
     const { error, node, exists, children, provisional, access, count, state, reads } = answer;
-    const response = {
+    return {
       id: request.id,
       error,
       index: tree.appliedIndex,
@@ -448,7 +503,7 @@ export class Reads {
       stalenessMs: Math.min(Math.ceil(ageMs), stalenessMaxMs),
       provisional,
       state,
-      fence: tree.fenceAt(path),
+      fence: tree.fenceAt(pathOf(request)),
       node,
       exists,
       children,
@@ -456,7 +511,6 @@ export class Reads {
       count,
       reads,
     };
-    respond(response, children?.more === true ? parts : undefined);
   }
 
   /**

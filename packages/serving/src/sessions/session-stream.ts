@@ -28,6 +28,7 @@ import type { ServingNode } from "../serving-node.ts";
 import type { Principal } from "../pipeline/call.ts";
 import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protocol.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
+import { noAnswerMemory } from "../reads/answer-size.ts";
 import { PacedReads } from "../reads/paced-reads.ts";
 import { readEphemerals } from "../reads/read-access.ts";
 import type { LaterParts, Respond } from "../reads/respond.ts";
@@ -43,6 +44,7 @@ import type { WatchRegistry } from "../watches/watch-registry.ts";
 import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
 import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, isHeartbeat, SessionInput } from "./session-input.ts";
+import { SessionMemory } from "./session-memory.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 import { refuseGroupRead, refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
@@ -146,6 +148,11 @@ export class SessionStream
    * Reads whose read index or position has been reached, and that are now waiting for the client.
    */
   readonly #ready = new PacedReads(() => this.#holdsReads);
+  readonly #outlet = { paced: this.#ready, memory: () => this.#openMemory() };
+  /** Undefined until the first large answer or replay. */
+  #memory: SessionMemory | undefined;
+  /** A door's requests behind a read that waits for memory, which must not see later writes. */
+  #behind: PacedReads | undefined;
   #closed = false;
   /** The last observed number of unsent bytes, while the client is not reading. */
   #stuckBytes = 0;
@@ -293,6 +300,7 @@ export class SessionStream
 
   /** Sends the next part once the client has read the previous one. */
   onDrain(): void {
+    this.#memory?.onDrain(this.#packer.hasLongAnswer);
     const hasReads = !this.#paced.isEmpty || !this.#ready.isEmpty;
     if (hasReads || !this.#packer.isEmpty || this.#watches.isCatchingUp) this.#flushSoon();
   }
@@ -306,6 +314,8 @@ export class SessionStream
     this.#packer.clear();
     this.#paced.clear();
     this.#ready.clear();
+    this.#behind?.clear();
+    this.#memory?.release();
     this.#input.close();
     for (const call of this.#traced ?? []) call.abandon();
     this.#traced = undefined;
@@ -424,13 +434,37 @@ export class SessionStream
         this.#flushSoon();
         break;
       }
-      this.#watches.catchUp(scheduler.windowBytes);
+      if (!this.#catchUp()) break;
       this.#send();
     }
     scheduler.block(this, !this.#packer.isEmpty);
     this.#bound();
     this.#ready.resume();
     this.#paced.resume();
+    if (this.#paced.isEmpty) this.#behind?.resume();
+  }
+
+  /** Queues the next missed events. Returns false if they wait for memory. */
+  #catchUp(): boolean {
+    const step = (): void => this.#watches.catchUp(this.#host.scheduler.windowBytes);
+    return this.#openMemory().replay(step, () => this.flush());
+  }
+
+  #openMemory(): SessionMemory {
+    if (this.#memory !== undefined) return this.#memory;
+    const isDoor = (this.peer.door ?? this.#hello?.visitor) !== undefined;
+    const memory = new SessionMemory(this.#host.pipeline.admission.flow(this), {
+      unreadBytes: () => this.#packer.bytes + this.#stream.bufferedBytes,
+      onTurn: (isGranted, answer) => {
+        // A door would repeat the read out of order. ZooKeeper's clients reconnect instead.
+        if (isDoor && !isGranted) this.farewell(noAnswerMemory);
+        answer();
+      },
+      cut: () => this.#reset(),
+    });
+    if (isDoor) this.#behind = new PacedReads(() => memory.isWaiting);
+    if (this.#closed) memory.release();
+    return (this.#memory = memory);
   }
 
   /** Resets a stream whose client has stopped reading, and bounds the output queued for it. */
@@ -537,12 +571,19 @@ export class SessionStream
   }
 
   #accept(request: IRequest, nowMs: number): void {
-    const { pipeline, reads } = this.#host;
+    const { pipeline } = this.#host;
     const call = pipeline.begin(meridianProtocol, this.#principal, request, request.traceparent);
     if (call.isTraced) (this.#traced ??= new Set()).add(call);
     const refusal = call.refusal ?? (this.#open >= openRequestsMax ? tooManyOpen : undefined);
     this.#open += 1;
     if (refusal !== undefined) return this.#refuse(call, refusal);
+    if (this.#behind?.isHolding === true && request.ping === undefined) {
+      this.#behind.add(this.#execute.bind(this, call, nowMs));
+    } else this.#execute(call, nowMs);
+  }
+
+  #execute(call: MeridianCall, nowMs: number): void {
+    const { request } = call;
     if (isWrite(request)) {
       this.writes += 1;
       return this.#writes.write(call);
@@ -553,7 +594,7 @@ export class SessionStream
     }
     if (request.addBranch !== undefined) return this.#addBranch(call, request.addBranch.cluster);
     this.reads += 1;
-    const deadlineAtMs = reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
+    const deadlineAtMs = this.#host.reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
     if (this.#order.isSettled && !this.#paced.isHolding) this.#read(call, deadlineAtMs);
     else this.#readLater(call, deadlineAtMs);
   }
@@ -597,6 +638,7 @@ export class SessionStream
    */
   get #holdsReads(): boolean {
     if (this.#watches.isCatchingUp || this.#packer.hasLongAnswer) return true;
+    if (this.#memory?.isWaiting === true) return true;
     return this.#packer.bytes + this.#stream.bufferedBytes > pacedBytesMin;
   }
 
@@ -616,7 +658,7 @@ export class SessionStream
     }
     if (watch === undefined) {
       const respond: Respond = (response, rest) => this.#answerRead(call, response, rest);
-      return reads.execute(call.request, call.caller, deadlineAtMs, respond, this.#ready, early);
+      return reads.execute(call.request, call.caller, deadlineAtMs, respond, this.#outlet, early);
     }
     const refused = this.#watches.refuse(watch) ?? call.caller.account?.refuseWatch();
     if (refused !== undefined) return this.#refuse(call, refused);
@@ -640,13 +682,13 @@ export class SessionStream
   }
 
   #openWatch(call: MeridianCall, watch: IWatch): void {
-    const { member, scheduler, reads } = this.#host;
+    const { member, reads } = this.#host;
     const { id, consistency } = call.request;
     const isStrict = consistency === Consistency.STRICT && !watch.isUnresumable;
     const refusal = this.#watches.open(id, watch, isStrict);
     if (refusal !== undefined) return this.#refuse(call, refusal);
     this.#settle(call, { index: member.tree.appliedIndex });
-    this.#watches.catchUp(scheduler.windowBytes);
+    if (this.#watches.isCatchingUp) this.#catchUp();
     reads.doubt(watch.path, watch.from, () => this.#watches.fork(id, watch.path));
   }
 

@@ -167,7 +167,7 @@ export class FramePacker {
     invariant(!(last instanceof AddressedReport), "only answers have further parts");
     rests.delete(last);
     const next = { ...last, children: undefined, ...rest.next().value };
-    if (next.children?.more === true) rests.set(next, rest);
+    if ((next.children ?? next.reads)?.more === true) rests.set(next, rest);
     else if (rests.size === 0) this.#rests = undefined;
     const bytes = responseBytes(next);
     this.#items.unshift(next);
@@ -206,7 +206,14 @@ export class FramePacker {
 /** Approximate size of a Stat, including its surrounding tags and lengths. */
 const baseBytes = 160;
 
-function responseBytes({ node, children, multi, reads, error }: Encodable<IResponse>): number {
+/** Approximate size of an encoded response. */
+export function responseBytes({
+  node,
+  children,
+  multi,
+  reads,
+  error,
+}: Encodable<IResponse>): number {
   let bytes = baseBytes + (error?.message?.length ?? 0);
   if (node !== undefined) bytes += nodeBytes(node);
   if (children !== undefined) bytes += childrenBytes(children);

@@ -1,4 +1,10 @@
-import type { WatchHandler, WatchStream } from "@meridian/transport";
+import {
+  type AdmissionControl,
+  type AnswerMemory,
+  largeAnswerBytes,
+  type WatchHandler,
+  type WatchStream,
+} from "@meridian/transport";
 import { type IWatch, MeridianError } from "@meridian/wire";
 import type { ScheduledStream } from "../streams/stream-scheduler.ts";
 import type { Principal } from "../pipeline/call.ts";
@@ -41,19 +47,25 @@ export interface LoneWatch extends WatchHandler {
  */
 export type RouteWatch = (principal: Principal, onEnd: () => void) => LoneWatch | undefined;
 
+type LoneSource = WatchSource & { readonly pipeline: { readonly admission: AdmissionControl } };
+
 /** A watch on a dedicated stream, without a session. */
 export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   readonly access: WatchAccess;
-  readonly #source: WatchSource;
+  readonly #source: LoneSource;
+  readonly #principal: Principal;
   readonly #stream: WatchStream;
   readonly #onEnd: () => void;
   #watch: RegisteredWatch | undefined;
   #catchUp: WatchResume | undefined;
+  /** The memory of replayed events, until the client has read the last. */
+  #memory: AnswerMemory | undefined;
   #isOver = false;
 
   /** `onEnd` runs once, when the stream has ended. */
-  constructor(source: WatchSource, stream: WatchStream, principal: Principal, onEnd: () => void) {
+  constructor(source: LoneSource, stream: WatchStream, principal: Principal, onEnd: () => void) {
     this.#source = source;
+    this.#principal = principal;
     this.#stream = stream;
     this.access = new WatchAccess(source, principal);
     this.#onEnd = onEnd;
@@ -89,6 +101,16 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
 
   /** Catches up as fast as the client reads the events. */
   flush(): void {
+    if (this.#catchUp !== undefined) {
+      const { admission } = this.#source.pipeline;
+      this.#memory ??= admission.flow(this.#principal).answer(() => this.close(tooSlow()));
+      if (this.#memory.ask(largeAnswerBytes, () => this.flush())) this.#replay();
+    }
+    this.#memory?.hold(this.#stream.bufferedBytes);
+    if (this.#catchUp === undefined && this.#memory?.bytes() === 0) this.#memory = undefined;
+  }
+
+  #replay(): void {
     for (
       let part = 0;
       this.#catchUp !== undefined && this.#stream.bufferedBytes < windowBytes;
@@ -152,6 +174,7 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#catchUp = undefined;
+    this.#memory?.release();
     if (this.#watch !== undefined) this.#source.watches.remove(this.#watch);
     this.#onEnd();
   }

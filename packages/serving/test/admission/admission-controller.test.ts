@@ -192,7 +192,13 @@ test("a flow hears that it waits, and leaves nothing behind when it closes", asy
   expect(heard).toBe(5);
   expect(controller.counts()).toMatchObject({
     inFlightBytes: megabyte,
-    queues: [{ waiting: 0 }, { waiting: 0 }, { waiting: 0 }, { queue: "memory", waiting: 3 }],
+    queues: [
+      { waiting: 0 },
+      { waiting: 0 },
+      { waiting: 0 },
+      { queue: "memory", waiting: 3 },
+      { waiting: 0 },
+    ],
   });
   second.close();
   first.close();

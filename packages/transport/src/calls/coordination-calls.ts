@@ -35,7 +35,11 @@ export function coordinationCalls(handlers: CoordinationHandlers): readonly Unar
     unaryCall(sync, (call, caller) => run({ sync: call.sync }, call, caller)),
     unaryCall(get, (call, caller) => run({ get: call.get }, call, caller), hasLargeValue),
     unaryCall(exists, (call, caller) => run({ exists: call.exists }, call, caller)),
-    unaryCall(children, (call, caller) => run({ children: call.children }, call, caller)),
+    unaryCall(
+      children,
+      (call, caller) => run({ children: call.children }, call, caller),
+      hasLargeValue,
+    ),
   ];
 }
 
@@ -101,7 +105,12 @@ function explained({ code, message = "" }: Encodable<IError>, request: IRequest)
 }
 
 function hasLargeValue({ response }: Answer): boolean {
-  return (response?.node?.data?.byteLength ?? 0) >= largeMessageBytes;
+  const children = response?.children?.children;
+  const bytes = children?.reduce(
+    (sum, { path = "", data }) => sum + path.length + (data?.byteLength ?? 0),
+    0,
+  );
+  return (bytes ?? response?.node?.data?.byteLength ?? 0) >= largeMessageBytes;
 }
 
 /** Whether a request contains a unary operation, that is, one with a single response. */

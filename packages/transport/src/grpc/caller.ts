@@ -16,12 +16,14 @@ interface Call {
 
 /** A caller over gRPC. Its signal is created on first use, because most handlers never need it. */
 export class GrpcCaller implements Caller {
+  readonly memory: Caller["memory"];
   readonly #call: Call;
   readonly #deadline: number;
   #controller: AbortController | undefined;
   #gone = false;
 
-  constructor(call: Call) {
+  constructor(call: Call, memory?: Caller["memory"]) {
+    this.memory = memory;
     this.#call = call;
     this.#deadline = Number(call.getDeadline());
     call.once("cancelled", () => {

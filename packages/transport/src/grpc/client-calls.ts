@@ -1,4 +1,9 @@
-import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
+import {
+  constants,
+  type IncomingHttpHeaders,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+} from "node:http2";
 import {
   CoordinationService,
   MeridianError,
@@ -7,12 +12,18 @@ import {
   RecipesService,
 } from "@meridian/wire";
 import { machineClock } from "../clock.ts";
-import { type AdmissionControl, type Flow, requestCost } from "../flow.ts";
+import {
+  type AdmissionControl,
+  admitAll,
+  type AnswerMemory,
+  type Flow,
+  requestCost,
+} from "../flow.ts";
 import { provedBy } from "../identity/proved-identities.ts";
 import type { ServerLimits } from "../limits.ts";
 import { proofOf } from "./admission/proof.ts";
 import { refuseStream } from "./admission/refuse-stream.ts";
-import { serverInternals, takeListeners } from "./internals.ts";
+import { resetCall, serverInternals, takeListeners } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
 import { dropEndlessTimeout, renewWornOut } from "./long-lives.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
@@ -33,6 +44,14 @@ const briefPaths: ReadonlySet<string> = new Set(
     .filter((method) => !method.responseStream && !waiting.includes(method))
     .map(({ path }) => path),
 );
+
+/** The calls that may return a list. A recipe's reads never wait for memory. */
+const listingPaths: ReadonlySet<string> = new Set(
+  [CoordinationService.execute, CoordinationService.children, PeerService.forward].map(
+    ({ path }) => path,
+  ),
+);
+const closedFlow = admitAll.flow({ address: "", identities: [] });
 
 type StreamEvent = [stream: ServerHttp2Stream, headers: IncomingHttpHeaders, ...rest: unknown[]];
 
@@ -86,6 +105,19 @@ export class ClientCalls {
       if (!isBrief && !isWatch) begin();
       else if (!flow.run(requestCost, begin)) stream.on("error", ignore);
     });
+  }
+
+  /** See `Caller.memory`. */
+  memoryOf(call: object, path: string): (() => AnswerMemory) | undefined {
+    if (!listingPaths.has(path)) return undefined;
+    let memory: AnswerMemory | undefined;
+    return () => {
+      if (memory !== undefined) return memory;
+      const { stream } = serverInternals(call);
+      const flow = (stream.session && this.#answers.get(stream.session)?.flow) ?? closedFlow;
+      stream.once("close", () => memory?.release());
+      return (memory = flow.answer(() => resetCall(call, constants.NGHTTP2_ENHANCE_YOUR_CALM)));
+    };
   }
 
   /**

@@ -6,14 +6,14 @@ import type { Flow } from "../flow.ts";
  * against the connection's memory limit, and refuses new calls once that is exhausted.
  */
 export class LargeAnswers {
-  readonly #flow: Flow;
+  readonly flow: Flow;
   /** The queued responses. The limit on open streams bounds their number. */
   readonly #waiting: (() => void)[] = [];
   #roomBytes: number;
 
   /** About `unsentBytesMax` bytes are in flight at a time. */
   constructor(flow: Flow, unsentBytesMax: number) {
-    this.#flow = flow;
+    this.flow = flow;
     this.#roomBytes = unsentBytesMax;
   }
 
@@ -25,7 +25,7 @@ export class LargeAnswers {
     const start = (): void => {
       stream.off("close", cancel).once("close", () => this.#free(bytes));
       this.#roomBytes -= bytes;
-      this.#flow.run(bytes, send);
+      this.flow.run(bytes, send);
     };
     const cancel = (): void => void this.#waiting.splice(this.#waiting.indexOf(start), 1);
     if (stream.destroyed) return;

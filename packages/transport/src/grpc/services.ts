@@ -152,7 +152,8 @@ async function answer(
 ): Promise<void> {
   let bytes: Answer;
   try {
-    bytes = await unary.answer(call.request, messageBytesMax, new GrpcCaller(call));
+    const caller = new GrpcCaller(call, paced?.memoryOf(call, unary.path));
+    bytes = await unary.answer(call.request, messageBytesMax, caller);
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === undefined) onFault(error);

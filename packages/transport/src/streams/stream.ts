@@ -1,3 +1,4 @@
+import type { AnswerMemory } from "../flow.ts";
 import type { Identity } from "../identity/identity.ts";
 
 /**
@@ -65,6 +66,8 @@ export interface Caller {
   readonly address: string;
   /** The identity in the caller's certificate. Undefined without certificates. */
   readonly identity?: Identity | undefined;
+  /** Returns the memory for the answer, which the port releases. Absent if it does not count. */
+  readonly memory?: (() => AnswerMemory) | undefined;
   /** Set by a door, which admits its clients' work itself. Absent for callers on a gRPC port. */
   readonly door?: "zookeeper";
   /**

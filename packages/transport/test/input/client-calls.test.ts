@@ -4,6 +4,7 @@ import { ClientFrame, CoordinationService } from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
 import {
   type AdmissionControl,
+  admitAll,
   type CoordinationHandlers,
   framedParts,
   openChannel,
@@ -19,7 +20,8 @@ async function contended(handlers: Partial<CoordinationHandlers>, limits: object
   const asked = { runs: 0, tickets: 0 };
   let turn = Promise.resolve();
   const admission: AdmissionControl = {
-    flow: () => ({
+    flow: (owner) => ({
+      ...admitAll.flow(owner),
       run(_cost, work) {
         asked.runs += 1;
         setImmediate(work);

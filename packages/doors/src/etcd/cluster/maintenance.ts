@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { AnswerSize, makeRoom } from "../kv/range.ts";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
@@ -124,6 +125,7 @@ export class MaintenanceService {
   *#hashAt(revision: number): Steps<number> {
     const hash = createHash("sha256");
     const keys = this.#store.revisions.at(revision, { from: "", to: undefined });
+    yield* makeRoom(keys, "", Infinity, new AnswerSize());
     for (const { key, value } of (yield* keys.read("", Infinity)).entries) {
       const { data, stat } = value;
       hash.update(`${bytesOf(key).toString("hex")} ${stat.mzxid} ${data.byteLength} `).update(data);

@@ -1,6 +1,7 @@
+import { largeAnswerBytes } from "@meridian/transport";
 import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import { Encoded, type StreamCall } from "../server/call.ts";
+import { Encoded, keepOnly, lengthOf, memoryOf, type StreamCall } from "../server/call.ts";
 import type { CallLine } from "./call-line.ts";
 import type { Errand, OwnerLines } from "./owner-lines.ts";
 import type { Resumption, StreamEnds } from "./resumption.ts";
@@ -21,6 +22,8 @@ export class ForwardedStream implements StreamEnds {
   #isBlocked = false;
   /** Bytes received for which the member has no credit yet. */
   #takenBytes = 0;
+  /** Bytes received since the client stopped reading. */
+  #unreadBytes = 0;
 
   constructor(
     call: StreamCall<never, unknown>,
@@ -44,6 +47,7 @@ export class ForwardedStream implements StreamEnds {
       },
       onDrain: () => {
         this.#isBlocked = false;
+        keepOnly(call.caller, []);
         this.received(0);
       },
       onClose: () => this.#over.abort(),
@@ -74,6 +78,11 @@ export class ForwardedStream implements StreamEnds {
 
   received(bytes: number): void {
     this.#takenBytes += bytes;
+    // A client that reads nothing would keep a whole window of the member's output here.
+    const { caller } = this.#call;
+    this.#unreadBytes = this.#isBlocked ? this.#unreadBytes + bytes : 0;
+    const isHolding = this.#unreadBytes >= largeAnswerBytes;
+    if (isHolding && !memoryOf(caller).ask(this.#unreadBytes)) return caller.cut();
     if (this.#isBlocked || this.#takenBytes < creditBytesMin) return;
     this.#served?.line.send({ call: this.#served.call, takenBytes: this.#takenBytes });
     this.#takenBytes = 0;
@@ -101,7 +110,7 @@ export class ForwardedStream implements StreamEnds {
       };
       const onMessage = (parts: readonly Buffer[]): void => {
         this.#resumption.onResponse(parts);
-        this.received(parts.reduce((sum, { byteLength }) => sum + byteLength, 0));
+        this.received(lengthOf(parts));
       };
       const served = { line, call: line.begin(this.#caller, { onMessage, onEnd }) };
       [this.#served, this.#takenBytes] = [served, 0];

@@ -1,4 +1,4 @@
-import { largeMessageBytes } from "@meridian/transport";
+import { largeAnswerBytes, largeMessageBytes } from "@meridian/transport";
 import type { Encodable, IRelayedCaller } from "@meridian/wire";
 import { admissionOf } from "../../store-admission.ts";
 import { isRead } from "../calls/meaning.ts";
@@ -14,6 +14,8 @@ import {
   type Caller,
   Encoded,
   type Handlers,
+  lengthOf,
+  memoryOf,
   type StreamHandler,
   type UnaryHandler,
 } from "../server/call.ts";
@@ -133,7 +135,7 @@ export class ForwardingService {
     const errand = { lane, isRepeatable, isLocal, requiresLeader, signal, mirror } as const;
     this.#openBytes += cost;
     try {
-      return new Encoded(await this.#ask(errand, callerOf(path, caller), bytes));
+      return kept(caller, await this.#ask(errand, callerOf(path, caller), bytes), isRepeatable);
     } finally {
       this.#openBytes -= cost;
     }
@@ -205,6 +207,16 @@ export class ForwardingService {
     if (use !== undefined) use.requests += 1;
     return use;
   }
+}
+
+/**
+ * Counts a member's answer as this node's memory. It has arrived, so waiting would save nothing.
+ * @throws {EtcdError} if there is no room. The answer to a write is then lost, as in a timeout.
+ */
+function kept(caller: Caller, parts: readonly Buffer[], isRepeatable: boolean): Encoded {
+  const bytes = lengthOf(parts);
+  if (bytes < largeAnswerBytes || memoryOf(caller).ask(bytes)) return new Encoded(parts);
+  throw refusal(isRepeatable ? "tooManyRequests" : "timeout");
 }
 
 function callerOf(path: string, caller: Caller): Encodable<IRelayedCaller> {

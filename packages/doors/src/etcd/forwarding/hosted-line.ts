@@ -9,7 +9,13 @@ import { encodeInSteps } from "../protocol/encode.ts";
 import type { Header } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
-import { admitted, type Caller, type StreamCall, type StreamListener } from "../server/call.ts";
+import {
+  admitted,
+  type Caller,
+  keepOnly,
+  type StreamCall,
+  type StreamListener,
+} from "../server/call.ts";
 import { statusOf } from "../server/grpc.ts";
 import { inTurns } from "../server/turns.ts";
 import type { EtcdService } from "../service.ts";
@@ -35,6 +41,8 @@ interface Hosted {
   listener?: StreamListener<object>;
   /** Bytes that the door has not passed on to its client yet. */
   untakenBytes: number;
+  /** Drops the answer, if it is still in the outbox. */
+  drop?: () => void;
 }
 
 /** Bytes of a stream that may wait at the door for a slow client. */
@@ -136,7 +144,9 @@ export class HostedLine {
     const client = this.#flows.get(given.address) ?? { flow: admission.flow(given), calls: 0 };
     this.#flows.set(given.address, client);
     client.calls += 1;
-    const hosted: Hosted = { caller: new HostedCaller(given, client.flow), untakenBytes: 0 };
+    // The call may have written, so its outcome is left open.
+    const cut = (): void => this.#end(call, refusal("timeout"));
+    const hosted: Hosted = { caller: new HostedCaller(given, client.flow, cut), untakenBytes: 0 };
     this.#calls.set(call, hosted);
     const [method, stream] = [methods.get(given.path), service.handlers.streams.get(given.path)];
     if (method !== undefined && stream !== undefined) {
@@ -145,8 +155,9 @@ export class HostedLine {
     }
     this.#answer(given.path, message, hosted.caller).then(
       (parts) => {
-        if (this.#calls.has(call)) this.#outbox.answer(call, parts);
-        this.#forget(call);
+        if (!this.#calls.has(call)) return;
+        keepOnly(hosted.caller, parts);
+        hosted.drop = this.#outbox.answer(call, parts, () => this.#forget(call));
       },
       (error: unknown) => this.#end(call, error),
     );
@@ -210,6 +221,7 @@ export class HostedLine {
     const hosted = this.#calls.get(call);
     if (hosted === undefined) return;
     this.#calls.delete(call);
+    hosted.drop?.();
     this.#paused.delete(hosted);
     // As on a socket, a handler hears of the end only after its own call has returned.
     queueMicrotask(() => {
@@ -234,10 +246,12 @@ class HostedCaller implements Caller {
   readonly token: string;
   readonly requiresLeader: boolean;
   readonly traceparent: string;
+  readonly cut: () => void;
   #gone: AbortController | undefined;
   #isGone = false;
 
-  constructor(given: IRelayedCaller, flow: Flow) {
+  constructor(given: IRelayedCaller, flow: Flow, cut: () => void) {
+    this.cut = cut;
     this.way = given.isJson ? "etcd-json" : "etcd-grpc";
     this.flow = flow;
     this.address = given.address;

@@ -4,6 +4,7 @@ import { encodeParts } from "../protocol/encode.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { WatchResponse } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
+import { lengthOf } from "../server/call.ts";
 import { runsOfIds } from "./id-runs.ts";
 
 /** A message or the end of a call, on its way to the door. */
@@ -14,6 +15,7 @@ interface Item {
   readonly parts: Buffer[];
   /** The watches that get the message, if it is shared. */
   readonly watches?: number[];
+  readonly onSent?: () => void;
 }
 
 /** A shared response that further watches may join. */
@@ -60,10 +62,18 @@ export class LineOutbox {
     return this.#bytes > queuedBytesMax;
   }
 
-  /** Queues the answer to a unary call. */
-  answer(call: number, parts: readonly Buffer[]): void {
+  /** Queues the answer to a unary call. Returns a function that drops what is left of it. */
+  answer(call: number, parts: readonly Buffer[], onSent: () => void): () => void {
     const queue = lengthOf(parts) > frameBytesMax ? "long" : "inOrder";
-    this.#add({ last: { call, hasMessage: true, isEnd: true }, parts: parts.toReversed() }, queue);
+    const item = {
+      last: { call, hasMessage: true, isEnd: true },
+      parts: parts.toReversed(),
+      onSent,
+    };
+    this.#add(item, queue);
+    return () => {
+      if (this.#queues[queue].delete(item)) this.#bytes -= lengthOf(item.parts);
+    };
   }
 
   /** Queues the end of a call. */
@@ -136,6 +146,7 @@ export class LineOutbox {
         return void responses.push({ call: last.call, message, hasMessage: true, more: true });
       }
       queue.delete(item);
+      item.onSent?.();
       responses.push({ ...last, message, watches: runsOfIds(watches) });
       if (roomBytes <= 0) return;
     }
@@ -154,10 +165,6 @@ function cut(parts: Buffer[], bytesMax: number): Buffer {
     left -= part.byteLength;
   }
   return Buffer.concat(taken);
-}
-
-function lengthOf(parts: readonly Buffer[]): number {
-  return parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
 }
 
 /** The hub gives all watches of a change the same objects. */

@@ -172,8 +172,10 @@ export class KeyValueService {
     try {
       return await inTurns(caller, new TxnAnswer(store, outcome).build(branch));
     } catch (error) {
-      // A "compacted" error would imply that nothing was written.
-      throw meridianCodeOf(error) === "COMPACTED" ? refusal("timeout") : error;
+      // These errors would imply that nothing was written.
+      throw ["COMPACTED", "OVERLOADED"].includes(meridianCodeOf(error))
+        ? refusal("timeout")
+        : error;
     }
   }
 

@@ -2,7 +2,7 @@ import { batchesOf } from "@meridian/tree";
 import { numberOf } from "../protocol/integers.ts";
 import type { KeyValue, RangeRequest, RangeResponse } from "../protocol/messages.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
-import { admitted, type Caller, type StreamCall } from "../server/call.ts";
+import { admitted, type Caller, keepOnly, type StreamCall } from "../server/call.ts";
 import { checkStreamedRange } from "./range.ts";
 
 /** Number of keys in the first page, whose sizes are unknown, and the maximum for later ones. */
@@ -84,6 +84,7 @@ export async function* chunksOf(
     const key = Buffer.concat([kvs.at(-1)?.key ?? asked.key, Buffer.of(0)]);
     asked = { ...asked, key, revision, serializable: true, limit: Math.min(left, fitting(kvs)) };
     const next = asked;
+    keepOnly(caller, []);
     // oxlint-disable-next-line no-await-in-loop -- each page starts where the last one ends
     page = await admitted(caller, 0, () => read(next, caller));
   }

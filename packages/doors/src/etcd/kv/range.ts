@@ -1,9 +1,11 @@
+import { largeAnswerBytes, largeMessageBytes } from "@meridian/transport";
 import { type Key, type KeyRange, type Value } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { KeyValue, RangeRequest } from "../protocol/messages.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import type { Steps } from "../server/turns.ts";
+import { keyHeapBytes } from "../server/large-values.ts";
+import type { Need, Steps } from "../server/turns.ts";
 import type { PastKeys } from "../store/past-keys.ts";
 import type { Entry } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
@@ -26,12 +28,24 @@ const stepKeys = 2_000;
 /** Limits the size of the response to one request. */
 export class AnswerSize {
   #bytes = 0;
+  #keys = 0;
+  #copiedBytes = 0;
+
+  /** The memory for the keys so far and for `moreKeys`; undefined while the response is small. */
+  need(moreKeys: number): Need | undefined {
+    const heapBytes = (this.#keys + moreKeys) * keyHeapBytes;
+    const copiedBytes = this.#copiedBytes;
+    return heapBytes + copiedBytes < largeAnswerBytes ? undefined : { heapBytes, copiedBytes };
+  }
 
   /**
    * Adds a key to the total size.
    * @throws {EtcdError} if the response grows too large.
    */
   add({ key, value }: KeyValue): void {
+    this.#keys += 1;
+    this.#copiedBytes +=
+      key.byteLength + (value.byteLength < largeMessageBytes ? value.byteLength : 0);
     this.#bytes += keyOverheadBytes + key.byteLength + value.byteLength;
     if (this.#bytes <= answerBytesMax) return;
     const message = "meridian: the response would exceed 2 GiB; read in pages with `limit`";
@@ -118,17 +132,30 @@ export function* readRange(
   keys: PastKeys,
   size: AnswerSize = new AnswerSize(),
 ): Steps<Found> {
-  const { entries, more, count } = yield* select(store, request, keys);
+  const { entries, more, count } = yield* select(store, request, keys, size);
   const kvs: KeyValue[] = [];
   for (const { key, value } of entries) {
     const kv = store.keyValue(key, value, request.keys_only === true);
     size.add(kv);
     if (kvs.push(kv) % stepKeys === 0) yield;
   }
+  const need = size.need(0);
+  if (need !== undefined) yield need;
   return { kvs, more, count };
 }
 
-function* select(store: Store, request: RangeRequest, keys: PastKeys) {
+/** Counts the keys that a read will hold, and waits for their memory. */
+export function* makeRoom(keys: PastKeys, from: Key, limit: number, size: AnswerSize): Steps<void> {
+  // Counting a long range is work too, which a read that is refused in the end should not cost.
+  const bound = limit > stepKeys && keys.hasAtLeast(from, stepKeys) ? size.need(limit) : undefined;
+  if (bound !== undefined) yield { ...bound, isBound: true };
+  const { count } = yield* keys.read(from, 0);
+  keys.noteRest(from, count);
+  const need = size.need(Math.min(count, limit));
+  if ((need ?? bound) !== undefined) yield need ?? { heapBytes: 0, copiedBytes: 0 };
+}
+
+function* select(store: Store, request: RangeRequest, keys: PastKeys, size: AnswerSize) {
   const { sort_order: order = 0, sort_target: target = 0 } = request;
   const [from, limit, tests] = [
     keyOf(request.key),
@@ -139,7 +166,10 @@ function* select(store: Store, request: RangeRequest, keys: PastKeys) {
   const isByKey = target === 0 && order !== 2;
   // As in etcd, a sort target without a sort order sorts only the returned page.
   const isWhole = limit <= 0 || (order !== 0 && !isByKey) || tests.length > 0;
-  const { entries: all, count } = yield* keys.read(from, isWhole ? Infinity : limit + 1);
+  const wanted = isWhole ? Infinity : limit + 1;
+  if (request.range_end.byteLength > 0 && size.need(wanted))
+    yield* makeRoom(keys, from, wanted, size);
+  const { entries: all, count } = yield* keys.read(from, wanted);
   const entries = all.filter(({ value }) => tests.every((test) => test(value)));
   const last = isWhole ? undefined : entries[limit - 1];
   if (last !== undefined) keys.noteRest(`${last.key}\0`, count - limit);

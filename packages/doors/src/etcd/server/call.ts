@@ -1,4 +1,4 @@
-import { type Flow, requestCost } from "@meridian/transport";
+import { type AnswerMemory, type Flow, requestCost } from "@meridian/transport";
 import type { Client } from "./client.ts";
 
 /** The metadata that a client sends with its request. */
@@ -14,6 +14,32 @@ export interface Caller extends Client {
   readonly traceparent: string;
   /** Aborted when the client disconnects or stops waiting. */
   readonly signal: AbortSignal;
+  /** Ends the call and drops its unsent answers. See `Flow.answer`. */
+  readonly cut: () => void;
+}
+
+const memories = new WeakMap<Caller, AnswerMemory>();
+
+/** The memory for a call's large answers. It is opened on first use, and ends with the call. */
+export function memoryOf(caller: Caller): AnswerMemory {
+  const known = memories.get(caller);
+  if (known !== undefined) return known;
+  const memory = caller.flow.answer(() => caller.cut());
+  memories.set(caller, memory);
+  if (caller.signal.aborted) memory.release();
+  else caller.signal.addEventListener("abort", () => memory.release());
+  return memory;
+}
+
+/** Returns a call's memory, except for the encoded parts that its client has yet to read. */
+export function keepOnly(caller: Caller, parts: readonly Buffer[]): void {
+  const memory = memories.get(caller);
+  memory?.hold(Math.min(memory.bytes(), lengthOf(parts)));
+}
+
+/** The size of a message in parts. */
+export function lengthOf(parts: readonly Buffer[]): number {
+  return parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
 }
 
 /** A call with a stream of responses, and possibly a stream of requests. */

@@ -15,6 +15,7 @@ import {
   type Caller,
   Encoded,
   type Handlers,
+  memoryOf,
   type StreamCall,
   type StreamListener,
 } from "./call.ts";
@@ -22,7 +23,7 @@ import type { Client } from "./client.ts";
 import type { PortBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
-import { largeBytesOf } from "./large-values.ts";
+import { keyCostBytes, keyHeapBytes, largeBytesOf } from "./large-values.ts";
 import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
 
@@ -177,8 +178,13 @@ export class Gateway {
       return handler(message as never, caller) as object;
     });
     const answer = decoded(method, given);
-    if (largeBytesOf(answer) > 0) download(exchange, toJsonPieces(method.response, answer));
-    else send(response, 200, json, toJson(method.response, answer));
+    const isSmall = largeBytesOf(answer, keyCostBytes) < largeMessageBytes;
+    if (isSmall) return send(response, 200, json, toJson(method.response, answer));
+    if (given instanceof Encoded) {
+      const memory = memoryOf(caller);
+      memory.hold(memory.bytes() + largeBytesOf(answer, keyHeapBytes));
+    }
+    download(exchange, toJsonPieces(method.response, answer));
   }
 
   /**
@@ -366,6 +372,7 @@ class HttpCaller implements Caller {
   readonly certified: string;
   readonly identities: readonly string[];
   readonly requiresLeader: boolean;
+  readonly #response: http.ServerResponse;
   #gone: AbortController | undefined;
   #isGone = false;
 
@@ -375,6 +382,7 @@ class HttpCaller implements Caller {
     client: Client,
     admission: AdmissionControl,
   ) {
+    this.#response = response;
     this.flow = admission.flow(this);
     this.address = client.address;
     this.certified = client.certified;
@@ -386,6 +394,10 @@ class HttpCaller implements Caller {
       this.#isGone = true;
       this.#gone?.abort();
     });
+  }
+
+  cut(): void {
+    this.#response.destroy();
   }
 
   get signal(): AbortSignal {

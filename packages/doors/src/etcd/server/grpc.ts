@@ -16,6 +16,8 @@ import {
   type Caller,
   Encoded,
   type Handlers,
+  keepOnly,
+  lengthOf,
   type StreamCall,
   type StreamListener,
   type UnaryHandler,
@@ -24,7 +26,7 @@ import type { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
-import { largeBytesOf } from "./large-values.ts";
+import { keyCostBytes, largeBytesOf } from "./large-values.ts";
 import { StreamInput } from "./stream-input.ts";
 import { inTurns } from "./turns.ts";
 import { UnreadInput } from "./unread-input.ts";
@@ -34,10 +36,6 @@ export const requestBytesMax: number = 2 * 1024 * 1024;
 
 /** A stream is not read while this many bytes are queued for its client. */
 const unsentBytesMax = 4 * 1024 * 1024;
-/**
- * The size charged per key in a response, so that a response with a thousand keys counts as large.
- */
-const keyBytes = 16;
 /**
  * The cancelled calls that end a connection: at once, and per second. Go's client cancels a stream
  * whenever its last watch ends. Node.js before 22.10 ignores these, and allows 1,000 and 33.
@@ -183,9 +181,10 @@ function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
   const { stream, method } = call;
   if (stream.destroyed || stream.aborted) return;
   try {
-    const value = handler(requestOf(method, message) as never, new GrpcCaller(call));
-    if (!(value instanceof Promise)) return reply(call, value as object);
-    value.then((later: object) => reply(call, later)).catch((error) => fail(stream, error));
+    const caller = new GrpcCaller(call);
+    const value = handler(requestOf(method, message) as never, caller);
+    if (!(value instanceof Promise)) return reply(call, caller, value as object);
+    value.then((later: object) => reply(call, caller, later)).catch((error) => fail(stream, error));
   } catch (error) {
     fail(stream, error);
   }
@@ -282,7 +281,7 @@ function requestOf({ request }: Method, bytes: Buffer): object {
   }
 }
 
-function reply(call: Call, value: object): void {
+function reply(call: Call, caller: Caller, value: object): void {
   const { stream, method, connection } = call;
   if (stream.destroyed) return;
   if (value instanceof Encoded) {
@@ -291,13 +290,14 @@ function reply(call: Call, value: object): void {
     if (others.length > 0) for (const part of [first, ...others]) stream.write(part);
     return finish(stream, okay, others.length > 0 ? undefined : first);
   }
-  const largeBytes = largeBytesOf(value, keyBytes);
+  const largeBytes = largeBytesOf(value, keyCostBytes);
   if (largeBytes < largeMessageBytes) {
     const frame = frameOf(encode(method.response, value));
     stream.respond(headers, trailing);
     return finish(stream, okay, frame);
   }
   const send = (parts: readonly Buffer[]): void => {
+    keepOnly(caller, parts);
     connection.flow.run(largeBytes, () => {
       if (stream.destroyed || stream.closed) return;
       stream.respond(headers, trailing);
@@ -305,14 +305,13 @@ function reply(call: Call, value: object): void {
       finish(stream, okay);
     });
   };
-  const encoded = inTurns(new GrpcCaller(call), encodeInSteps(method.response, value));
+  const encoded = inTurns(caller, encodeInSteps(method.response, value));
   if (encoded instanceof Promise) encoded.then(send).catch((error) => fail(stream, error));
   else send(encoded);
 }
 
 function joinedIfSmall(parts: readonly Buffer[]): readonly Buffer[] {
-  const bytes = parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
-  return bytes < largeMessageBytes ? [Buffer.concat(parts)] : parts;
+  return lengthOf(parts) < largeMessageBytes ? [Buffer.concat(parts)] : parts;
 }
 
 const okay = { code: StatusCode.OK as number, message: "" };
@@ -378,6 +377,11 @@ class GrpcCaller implements Caller {
     this.identities = connection.identities;
     this.#stream = stream;
     this.#head = head;
+  }
+
+  cut(): void {
+    // Clients see INTERNAL, after which they resume a watch and assume nothing about a write.
+    this.#stream.destroy(new Error("the client does not read its answers"));
   }
 
   get token(): string {

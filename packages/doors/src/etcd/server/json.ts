@@ -18,10 +18,11 @@ export function toJson(type: Type, value: object): string {
 }
 
 /**
- * Encodes the same JSON in pieces. Large values are converted only as their pieces are consumed.
+ * Encodes the same JSON in pieces. Large values and lists of keys are converted only as their
+ * pieces are consumed.
  */
 export function toJsonPieces(type: Type, value: object): Generator<string, undefined> {
-  return piecesOf(shown(type, withoutLarge(value) as object), value);
+  return piecesOf(shown(type, withoutLarge(value) as object), value, type);
 }
 
 function shown(type: Type, value: object): object {
@@ -36,11 +37,32 @@ function withoutLarge(value: unknown): unknown {
   if (isLarge(value)) return standIn;
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
   if (Array.isArray(value)) return value.map(withoutLarge);
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withoutLarge(one)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, one]) => [
+      name,
+      isKeys(name, one) ? [{}] : withoutLarge(one),
+    ]),
+  );
+}
+
+function isKeys(name: string, value: unknown): value is readonly { readonly value?: unknown }[] {
+  return name.endsWith("kvs") && Array.isArray(value) && value.length > 0;
+}
+
+function* piecesOfKeys(
+  type: Type,
+  keys: readonly { readonly value?: unknown }[],
+): Generator<string> {
+  for (const [at, key] of keys.entries()) {
+    yield at === 0 ? "[" : ",";
+    if (isLarge(key.value)) yield* toJsonPieces(type, key);
+    else yield toJson(type, key);
+  }
+  yield "]";
 }
 
 /** Serializes `json`, filling in the large values from the same positions in `source`. */
-function* piecesOf(json: unknown, source: unknown): Generator<string, undefined> {
+function* piecesOf(json: unknown, source: unknown, type: Type): Generator<string, undefined> {
   if (isLarge(source)) {
     const bytes = Buffer.from(source.buffer, source.byteOffset, source.byteLength);
     yield '"';
@@ -53,7 +75,9 @@ function* piecesOf(json: unknown, source: unknown): Generator<string, undefined>
     yield isList ? "[" : "{";
     for (const [at, [name, member]] of Object.entries(json).entries()) {
       yield (at === 0 ? "" : ",") + (isList ? "" : `${JSON.stringify(name)}:`);
-      yield* piecesOf(member, (source as Record<string, unknown> | undefined)?.[name]);
+      const given = (source as Record<string, unknown> | undefined)?.[name];
+      const inner = isList ? type : (type.fields[name]?.resolvedType as Type);
+      yield* isKeys(name, given) ? piecesOfKeys(inner, given) : piecesOf(member, given, inner);
     }
     yield isList ? "]" : "}";
   } else yield JSON.stringify(json);

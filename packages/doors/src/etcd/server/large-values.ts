@@ -1,6 +1,11 @@
 import { largeMessageBytes } from "@meridian/transport";
 import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
 
+/** The heap that a key takes while its response is built. */
+export const keyHeapBytes = 640;
+/** The size charged per key, so that a response with a thousand keys counts as large. */
+export const keyCostBytes = 16;
+
 /** The response fields that hold values. */
 interface Valued {
   readonly kvs?: readonly KeyValue[];

@@ -1,20 +1,67 @@
-import { refusal } from "../protocol/status.ts";
-import { admitted, type Caller } from "./call.ts";
+import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
+import { admitted, type Caller, memoryOf } from "./call.ts";
 
-/** Work that yields at each point where the node may run other work. */
-export type Steps<T> = Generator<void, T, void>;
-
-/** Runs the first step immediately, and each later step once it is admitted. */
-export function inTurns<T>(caller: Caller, steps: Steps<T>): T | Promise<T> {
-  const first = steps.next();
-  return first.done === true ? first.value : finish(caller, steps);
+/** The memory that an answer needs in all before its next step. */
+export interface Need {
+  readonly heapBytes: number;
+  /** Size of the keys and values that encoding copies. */
+  readonly copiedBytes: number;
+  /** Whether `heapBytes` is only an upper bound, which a later need corrects. */
+  readonly isBound?: boolean;
 }
 
-async function finish<T>(caller: Caller, steps: Steps<T>): Promise<T> {
-  while (!caller.signal.aborted) {
-    // oxlint-disable-next-line no-await-in-loop -- steps run sequentially
-    const step = await admitted(caller, 0, () => steps.next());
-    if (step.done === true) return step.value;
+/** Work that yields at each point where the node may run other work, or where it needs memory. */
+export type Steps<T> = Generator<Need | void, T, void>;
+
+/**
+ * Runs the first step immediately, and each later step once it is admitted.
+ * @throws {EtcdError} if the answer is too large for this node, or finds no memory in time.
+ */
+export function inTurns<T>(caller: Caller, steps: Steps<T>): T | Promise<T> {
+  const first = advance(caller, steps);
+  return first.done === true ? first.value : finish(caller, steps, first.value);
+}
+
+/** Runs a step, past any need that is met at once. */
+function advance<T>(caller: Caller, steps: Steps<T>): IteratorResult<Need | void, T> {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true || !step.value || !ask(caller, step.value)) return step;
+  }
+}
+
+async function finish<T>(caller: Caller, steps: Steps<T>, first: Need | void): Promise<T> {
+  let hasWaited = false;
+  const next = () => admitted(caller, 0, () => advance(caller, steps));
+  try {
+    for (let need = first; !caller.signal.aborted;) {
+      hasWaited ||= need !== undefined;
+      // oxlint-disable-next-line no-await-in-loop -- steps run sequentially
+      const step = await (need ? granted(caller, need).then(next) : next());
+      if (step.done === true) return step.value;
+      need = step.value;
+    }
+  } catch (error) {
+    // The revision was lost during the wait, and the client may not have named one.
+    throw hasWaited && meridianCodeOf(error) === "COMPACTED" ? refusal("tooManyRequests") : error;
   }
   throw refusal("timeout");
+}
+
+async function granted(caller: Caller, need: Need): Promise<void> {
+  const isGranted = await new Promise<boolean>((resolve) => {
+    if (ask(caller, need, resolve)) resolve(true);
+  });
+  if (!isGranted) throw refusal("tooManyRequests");
+}
+
+function ask(caller: Caller, need: Need, onTurn?: (isGranted: boolean) => void): boolean {
+  const memory = memoryOf(caller);
+  const bytes = Math.min(need.heapBytes, memory.heapBytesMax) + need.copiedBytes;
+  if (bytes < memory.bytes()) memory.hold(bytes, true);
+  if (need.isBound === true || need.heapBytes <= memory.heapBytesMax)
+    return memory.ask(bytes, onTurn);
+  const message =
+    "meridian: the response has too many keys for this node's heap; read in pages with `limit`";
+  throw new EtcdError(StatusCode.RESOURCE_EXHAUSTED, message, { meridianCode: "TOO_LARGE" });
 }

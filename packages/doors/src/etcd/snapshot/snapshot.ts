@@ -4,7 +4,7 @@ import type { AccountBook } from "../auth/accounts.ts";
 import { chunksOf, type ReadPage, sendAll } from "../kv/range-stream.ts";
 import type { KeyValue } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
-import { admitted, type Caller, type StreamCall } from "../server/call.ts";
+import { admitted, type Caller, keepOnly, type StreamCall } from "../server/call.ts";
 import { leaseOf } from "../store/lease-id.ts";
 import type { Store } from "../store/store.ts";
 import { boltFile } from "./bolt-file.ts";
@@ -65,6 +65,7 @@ export class Snapshots {
     const keys: KeyValue[] = [];
     const request = { ...everything, revision, serializable: true };
     for await (const { kvs = [] } of chunksOf(request, caller, this.#read)) keys.push(...kvs);
+    keepOnly(caller, []);
     return { revision, keys, leases, accounts };
   }
 

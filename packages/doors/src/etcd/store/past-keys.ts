@@ -81,6 +81,17 @@ export class PastKeys {
     return { entries: yield* this.#resolve(found), count };
   }
 
+  /** Whether the range has this many keys from a key onward, at the current revision. */
+  hasAtLeast(from: Key, count: number): boolean {
+    let left = count;
+    this.#tree.values.visitKeys(
+      this.#place.root,
+      { from, to: this.range.to },
+      () => (left -= 1) > 0,
+    );
+    return left <= 0;
+  }
+
   /** Records how many keys follow a page, so that the next page need not count them. */
   noteRest(from: Key, count: number): void {
     this.#rest = { from, count };

@@ -1,5 +1,5 @@
 import type { CallerAccount, CallerStream } from "@meridian/serving";
-import { requestCost } from "@meridian/transport";
+import { largeAnswerBytes, requestCost } from "@meridian/transport";
 import type { EtcdCalls } from "../calls/calls.ts";
 import { bigintOf, bitsOf } from "../protocol/integers.ts";
 import type {
@@ -9,7 +9,7 @@ import type {
   WatchResponse,
 } from "../protocol/messages.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import type { StreamCall } from "../server/call.ts";
+import { keepOnly, memoryOf, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import type { KeyEvent } from "./events.ts";
 import { Watch } from "./watch.ts";
@@ -67,6 +67,8 @@ export class WatchStream implements CallerStream {
    */
   readonly #behind = new Set<OpenWatch>();
   #isCatchingUp = false;
+  /** Size of the events that the current step of catching up has sent. */
+  #replayedBytes = 0;
   #isClosed = false;
   /** Watches that start in the future. Reporting progress would rewind their clients. */
   readonly #ahead = new Set<OpenWatch>();
@@ -319,6 +321,7 @@ export class WatchStream implements CallerStream {
     revision: number,
   ): void {
     this.#count(events);
+    if (this.#isCatchingUp) for (const event of events) this.#replayedBytes += sizeOf(event);
     if (!wantsFragments) return this.#send({ watch_id: id, events }, revision);
     const parts: WatchEvent[][] = [[]];
     let bytes = 0;
@@ -353,6 +356,7 @@ export class WatchStream implements CallerStream {
   #unblock(): void {
     if (!this.#isBlocked) return;
     this.#isBlocked = false;
+    keepOnly(this.#call.caller, []);
     this.#resume();
   }
 
@@ -361,16 +365,23 @@ export class WatchStream implements CallerStream {
     if (this.#isCatchingUp || this.isBlocked) return;
     if (this.#behind.size === 0) return this.settle();
     this.#isCatchingUp = true;
-    this.#call.caller.flow.run(requestCost, () => {
+    this.#call.caller.flow.run(requestCost, () => this.#catchUp());
+  }
+
+  /** Sends one part of the history once there is memory. It counts until the client reads it. */
+  #catchUp(): void {
+    const memory = memoryOf(this.#call.caller);
+    if (!memory.ask(largeAnswerBytes, () => this.#catchUp())) return;
+    const [watch] = this.#call.caller.signal.aborted ? [] : this.#behind;
+    this.#replayedBytes = 0;
+    try {
+      if (watch !== undefined && !this.isBlocked) this.#feed.catchUp(watch, this.#behind);
+      memory.hold(this.#isBlocked ? this.#replayedBytes : 0);
       this.#isCatchingUp = false;
-      const [watch] = this.#behind;
-      try {
-        if (watch !== undefined && !this.isBlocked) this.#feed.catchUp(watch, this.#behind);
-        this.#resume();
-      } catch (error) {
-        this.close(error as Error);
-      }
-    });
+      if (!this.#call.caller.signal.aborted) this.#resume();
+    } catch (error) {
+      this.close(error as Error);
+    }
   }
 }
 

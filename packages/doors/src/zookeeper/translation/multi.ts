@@ -90,7 +90,7 @@ export function multiRead(from: JuteReader, { paths }: Translator): Plan {
   }
   if (parts.length === 0) return answered(replyAll([]));
   return {
-    requests: [{ consistency: Consistency.EVENTUAL, multiRead: { parts } }],
+    requests: [{ consistency: Consistency.EVENTUAL, multiRead: { parts, inParts: true } }],
     reply: ([answer]) => {
       const error = codeOf(answer);
       if (error !== 0) return { error };

@@ -35,5 +35,6 @@ export function callerAt(address: string): Caller & { readonly gone: AbortContro
     ...nothing,
     gone,
     signal: gone.signal,
+    cut: () => gone.abort(),
   };
 }

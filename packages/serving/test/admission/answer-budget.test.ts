@@ -1,0 +1,83 @@
+import { expect, test } from "vitest";
+import { AnswerBudget } from "../../src/admission/answer-budget.ts";
+import { randomOf, VirtualClock } from "../harness/index.ts";
+
+const megabyte = 1_000_000;
+
+/** A budget of 10 MB. `heard` has each late grant (+), refusal (-) and cut (!). */
+function node() {
+  const time = new VirtualClock();
+  const after = time.after.bind(time);
+  const clock = { nowMs: () => time.nowMs(), after, defer: (run: () => void) => after(0, run) };
+  const budget = new AnswerBudget(clock, 10 * megabyte);
+  const heard: string[] = [];
+  const ask = (name: string, megabytes: number) => {
+    const owner = { address: `${name}:1`, identities: [] };
+    const memory = budget.open(owner, () => heard.push(`${name}!`));
+    const again = (total: number): boolean =>
+      memory.ask(total * megabyte, (isGranted) => heard.push(name + (isGranted ? "+" : "-")));
+    return { ...memory, again, isGranted: again(megabytes) };
+  };
+  return { time, budget, heard, ask };
+}
+
+test("one answer may exceed the budget, and those that fit pass the next", async () => {
+  const { time, heard, ask } = node();
+  const asked = [ask("a", 30), ask("b", 30), ask("c", 10), ask("d", 1), ask("e", 0.01)];
+  expect(asked.map(({ isGranted }) => isGranted)).toEqual([true, false, true, false, true]);
+  asked[2]?.release();
+  await time.run(10);
+  expect(heard).toEqual(["d+"]);
+  asked[0]?.hold(megabyte);
+  await time.run(10);
+  expect(heard).toEqual(["d+", "b+"]);
+});
+
+test("a wait ends in a refusal, and a client that leaves keeps nothing", async () => {
+  const { time, budget, heard, ask } = node();
+  const [first, , third] = [ask("a", 30), ask("b", 30), ask("c", 30)] as const;
+  third.release();
+  await time.run(11_000);
+  expect(heard).toEqual(["c-", "b-"]);
+  first.release();
+  third.hold(megabyte);
+  expect(budget.bytes).toBe(0);
+});
+
+test("a client that does not read is cut, but only while another waits", async () => {
+  const { time, heard, ask } = node();
+  ask("a", 30).hold(20 * megabyte);
+  await time.run(600_000);
+  expect(heard).toEqual([]);
+  ask("b", 30);
+  await time.run(1_000);
+  expect(heard).toEqual(["a!", "b+"]);
+});
+
+test("a stream cannot keep the overdraft for its next answer", () => {
+  const { ask } = node();
+  const [first] = [ask("a", 20), ask("b", 20)] as const;
+  expect(first.again(21)).toBe(true);
+  first.hold(15 * megabyte);
+  expect(first.again(21)).toBe(false);
+});
+
+test.each([1, 2, 3])("answers that grow all end, within the bound (seed %i)", async (seed) => {
+  const [{ time, budget }, random] = [node(), randomOf(seed)];
+  let [ended, peakBytes] = [0, 0];
+  for (let at = 0; at < 200; at += 1) {
+    const memory = budget.open({ address: `h${at % 5}:1`, identities: [] }, () => undefined);
+    const grow = (steps: number): void => {
+      if (steps === 0) return void ((ended += 1), memory.release());
+      const goOn = (isGranted: boolean): void => {
+        peakBytes = Math.max(peakBytes, budget.bytes);
+        if (isGranted) time.after(1, () => grow(steps - 1));
+      };
+      if (memory.ask(memory.bytes() + Math.ceil(random() * 4) * megabyte, goOn)) goOn(true);
+    };
+    grow(4);
+  }
+  await time.run(4_000);
+  expect([ended, budget.bytes]).toEqual([200, 0]);
+  expect(peakBytes).toBeLessThanOrEqual((10 + 16) * megabyte);
+});
