@@ -45,8 +45,10 @@ export function runtimeDefaults(): Readonly<Record<string, string>> {
     timeoutMaxMs,
     leaderlessMaxMs,
     verifyPauseMs: _,
+    admission: _given,
     ...limits
   } = limitsOf(config);
+  const { answerBytes: _derived, ...admission } = admissionLimits();
   const { tickMs, heartbeatTicks } = timingOf(config);
   return {
     ...behaviours,
@@ -65,7 +67,7 @@ export function runtimeDefaults(): Readonly<Record<string, string>> {
       reserveBytes: constant("storage/src/level/level-storage.ts", "reserveBytesDefault"),
       historyBytes: pageBytesDefault,
     }),
-    ...below("limits.admission", admissionLimits()),
+    ...below("limits.admission", admission),
     ...below("backendPolicy", defaultFailover),
     ...below("doors.etcd", { progressMs: constant("doors/src/etcd/door.ts", "progressMs") }),
     ...below("tokens.issuers[]", {

@@ -1,4 +1,10 @@
-import type { AdmissionControl, Flow, FlowOwner, Ticket } from "@meridian/transport";
+import {
+  type AdmissionControl,
+  type Flow,
+  type FlowOwner,
+  requestCost,
+  type Ticket,
+} from "@meridian/transport";
 import type { Clock } from "../clock.ts";
 import type { AdmissionLimits } from "./admission-limits.ts";
 import { AnswerBudget } from "./answer-budget.ts";
@@ -39,7 +45,10 @@ export class AdmissionController implements AdmissionControl {
     this.#clock = clock;
     this.#limits = limits;
     this.#queues = new WorkQueues(clock);
-    this.#answers = new AnswerBudget(clock, limits.answerBytes);
+    this.#answers = new AnswerBudget(clock, limits.answerBytes, {
+      run: (owner, work) => void this.#run(owner, requestCost, work, "request"),
+      delayed: () => this.#queues.owners(),
+    });
     this.#window = new MemoryWindow(limits, () => clock.nowMs());
   }
 

@@ -12,6 +12,14 @@ const sweepMs = 500;
 /** The heap that one answer may take, in budgets. */
 const answerBudgetsMax = 4;
 
+/** The node's time, which building and sending an answer take. */
+interface Turns {
+  /** Runs work in its owner's turn. */
+  run(owner: FlowOwner, work: () => void): void;
+  /** The owners whose work is waiting. */
+  delayed(): readonly FlowOwner[];
+}
+
 /** The memory of one call or stream. */
 interface Claim {
   readonly owner: FlowOwner;
@@ -38,6 +46,7 @@ interface Wait {
  */
 export class AnswerBudget {
   readonly #clock: Pick<Clock, "nowMs" | "after" | "defer">;
+  readonly #turns: Turns;
   readonly #budgetBytes: number;
   /** Apart from the queues of input, because a client's heartbeats pass a waiting answer. */
   readonly #queues: WorkQueues;
@@ -45,10 +54,13 @@ export class AnswerBudget {
   readonly #holders = new Set<Claim>();
   #overdrawn: Claim | undefined;
   #bytes = 0;
+  /** When the queue last moved. */
+  #grantedAtMs = -Infinity;
   #isScheduled = false;
   #isSweeping = false;
 
-  constructor(clock: Pick<Clock, "nowMs" | "after" | "defer">, budgetBytes: number) {
+  constructor(clock: Pick<Clock, "nowMs" | "after" | "defer">, budgetBytes: number, turns: Turns) {
+    this.#turns = turns;
     this.#clock = clock;
     this.#budgetBytes = budgetBytes;
     this.#queues = new WorkQueues(clock);
@@ -90,6 +102,7 @@ export class AnswerBudget {
     const cancel = this.#queues.add("memory", claim.owner, bytes, () => {
       this.#waits.delete(claim);
       this.#set(claim, bytes, true);
+      this.#grantedAtMs = claim.changedAtMs;
       onTurn(true);
     });
     this.#waits.set(claim, { sinceMs: this.#clock.nowMs(), cancel, onTurn });
@@ -136,10 +149,16 @@ export class AnswerBudget {
     if (this.#isScheduled || this.#waits.size === 0) return;
     this.#isScheduled = true;
     this.#clock.defer(() => {
-      this.#isScheduled = false;
-      const { bytes = 0 } = this.#queues.peek("memory") ?? {};
-      if (this.#overdrawn === undefined || this.#fits(bytes)) this.#queues.take("memory")?.start();
+      const next = this.#queues.peek("memory");
+      if (next === undefined) this.#isScheduled = false;
+      else this.#turns.run(next.owner, () => this.#grant());
     });
+  }
+
+  #grant(): void {
+    this.#isScheduled = false;
+    const { bytes = 0 } = this.#queues.peek("memory") ?? {};
+    if (this.#overdrawn === undefined || this.#fits(bytes)) this.#queues.take("memory")?.start();
   }
 
   #sweepLater(): void {
@@ -152,10 +171,14 @@ export class AnswerBudget {
     });
   }
 
+  /** A client is not cut while the queue moves, nor for time that it has waited for this node. */
   #sweep(nowMs: number): void {
+    const delayed = new Set(this.#turns.delayed());
+    const isMoving = nowMs - this.#grantedAtMs < readMs;
     for (const claim of this.#holders) {
+      if (delayed.has(claim.owner)) claim.changedAtMs = nowMs;
       const isLate = nowMs - claim.changedAtMs > readMs + claim.bytes / readBytesPerMs;
-      if (!isLate || (claim.isBuilding && this.#waits.has(claim))) continue;
+      if (isMoving || !isLate || (claim.isBuilding && this.#waits.has(claim))) continue;
       claim.cut();
       this.#release(claim);
     }

@@ -1,5 +1,5 @@
 import type { Tree } from "@meridian/tree";
-import type { IRequest } from "@meridian/wire";
+import type { IChildren, IRequest } from "@meridian/wire";
 import type { Refusal } from "../refusal.ts";
 import { childrenMax } from "./read-children.ts";
 import { inPartsBytesMax } from "./read-result.ts";
@@ -19,15 +19,17 @@ export const noAnswerMemory: Refusal = {
 
 /** Estimates the memory for a list or a multi read without making it. A list's data is left out. */
 export function expectedBytes(tree: Tree, { children, multiRead }: IRequest): number {
-  if (children === undefined) {
-    let bytes = 0;
-    for (const { path, isChildren } of multiRead?.parts ?? []) {
-      const { numChildren = 0, dataLength = 0 } = tree.stat(path) ?? {};
-      bytes += statBytes + (isChildren ? numChildren * nameBytes : dataLength);
-    }
-    // The read ends at its limit, where names take about twice their counted size.
-    return Math.min(bytes, 2 * inPartsBytesMax);
+  if (children !== undefined) return listBytes(tree, children);
+  let bytes = 0;
+  for (const { path, isChildren } of multiRead?.parts ?? []) {
+    const { numChildren = 0, dataLength = 0 } = tree.stat(path) ?? {};
+    bytes += statBytes + (isChildren ? numChildren * nameBytes : dataLength);
   }
+  // The read ends at its limit, where names take about twice their counted size.
+  return Math.min(bytes, 2 * inPartsBytesMax);
+}
+
+function listBytes(tree: Tree, children: IChildren): number {
   const { path, limit, isWhole, withStats, withData } = children;
   const count = tree.stat(path)?.numChildren ?? 0;
   if (!isWhole) {

@@ -106,10 +106,7 @@ export class Reads {
     }
     if (request.zoneDigest !== undefined) return this.#digest(open);
     // Reject a caller denied by residency here, instead of redirecting it first.
-    const { tree } = this.#member;
-    const outside = tree.isRestricted
-      ? refuseHidden(tree, reader, "position", { path })
-      : undefined;
+    const outside = refuseOutsider(this.#member.tree, reader, path);
     if (outside !== undefined) return refuse(request, respond, outside);
     const plan = this.#plan(path, request);
     if (this.#isSettled(plan)) return this.#follow(plan, open);
@@ -558,6 +555,10 @@ export function pathOf(request: IRequest): string {
 
 function refuse({ id }: IRequest, respond: Respond, refusal: Refusal): void {
   respond({ id, error: encodeRefusal(refusal) });
+}
+
+function refuseOutsider(tree: Tree, reader: Reader, path: string): Refusal | undefined {
+  return tree.isRestricted ? refuseHidden(tree, reader, "position", { path }) : undefined;
 }
 
 /** Validating a zone table requires the same permission as writing it. */

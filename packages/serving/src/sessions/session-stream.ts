@@ -20,59 +20,33 @@ import {
   type IWelcome,
   MeridianError,
 } from "@meridian/wire";
-import type { CallAudit } from "../access/call-audit.ts";
 import { mayBringVisitors } from "../access/identities.ts";
-import type { Clock } from "../clock.ts";
 import { invariant } from "../invariant.ts";
-import type { ServingNode } from "../serving-node.ts";
 import type { Principal } from "../pipeline/call.ts";
 import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protocol.ts";
-import type { Pipeline } from "../pipeline/pipeline.ts";
 import { noAnswerMemory } from "../reads/answer-size.ts";
 import { PacedReads } from "../reads/paced-reads.ts";
 import { readEphemerals } from "../reads/read-access.ts";
 import type { LaterParts, Respond } from "../reads/respond.ts";
-import type { EarlyBarrier, Reads } from "../reads/reads.ts";
+import type { EarlyBarrier } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { regionOf } from "../residency.ts";
 import { FramePacker } from "../streams/frame-packer.ts";
-import type { ScheduledStream, StreamScheduler } from "../streams/stream-scheduler.ts";
+import type { ScheduledStream } from "../streams/stream-scheduler.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { Progress } from "../watches/watch-origins.ts";
-import type { WatchRegistry } from "../watches/watch-registry.ts";
-import { defaultDeadlineMs, type Writes } from "../writes/writes.ts";
+import { defaultDeadlineMs } from "../writes/writes.ts";
 import type { ReadingStream } from "./reader-balance.ts";
-import { type InputOwner, isHeartbeat, SessionInput } from "./session-input.ts";
+import { type InputOwner, isHeartbeat, isWrite, SessionInput } from "./session-input.ts";
 import { SessionMemory } from "./session-memory.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
+import type { HostOf } from "./stream-host.ts";
 import { refuseGroupRead, refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
 
 /** The dependencies of a client stream. */
-export interface StreamHost {
-  readonly member: ServingNode;
-  readonly reads: Reads;
-  readonly writes: Writes;
-  readonly watches: WatchRegistry;
-  readonly scheduler: StreamScheduler;
-  readonly pipeline: Pipeline;
-  readonly clock: Clock;
-  /** The index of the last entry that changed the tree; Infinity if it is not known. */
-  readonly changedIndex: number;
-  /** Records client activity; undefined if auditing is off. */
-  readonly audit: CallAudit | undefined;
-  /**
-   * Opens or resumes the session for the stream's hello, and then calls `welcome` or `farewell`.
-   */
-  open(stream: SessionStream, hello: IHello): void;
-  /** Ends the stream's session at the client's request. */
-  endSession(stream: SessionStream): void;
-  /** Flushes the stream again once this node can confirm that sessions are alive. */
-  awaitLeader(stream: SessionStream): void;
-  /** Called when the stream has ended. */
-  forget(stream: SessionStream): void;
-}
+export type StreamHost = HostOf<SessionStream>;
 
 /**
  * Maximum bytes that the client may leave unread. Beyond this, the stream is reset and the client
@@ -717,13 +691,3 @@ const tooManyOpen: Refusal = {
   message: `more than ${openRequestsMax} operations are open on this stream`,
   retryAfterMs: 50,
 };
-
-function isWrite(request: IRequest): boolean {
-  return (
-    request.set !== undefined ||
-    request.create !== undefined ||
-    request.delete !== undefined ||
-    request.multi !== undefined ||
-    request.setAccess !== undefined
-  );
-}

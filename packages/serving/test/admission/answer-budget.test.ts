@@ -1,3 +1,4 @@
+import type { FlowOwner } from "@meridian/transport";
 import { expect, test } from "vitest";
 import { AnswerBudget } from "../../src/admission/answer-budget.ts";
 import { randomOf, VirtualClock } from "../harness/index.ts";
@@ -9,16 +10,20 @@ function node() {
   const time = new VirtualClock();
   const after = time.after.bind(time);
   const clock = { nowMs: () => time.nowMs(), after, defer: (run: () => void) => after(0, run) };
-  const budget = new AnswerBudget(clock, 10 * megabyte);
+  const delayed: FlowOwner[] = [];
+  const budget = new AnswerBudget(clock, 10 * megabyte, {
+    run: (_, work) => work(),
+    delayed: () => delayed,
+  });
   const heard: string[] = [];
   const ask = (name: string, megabytes: number) => {
     const owner = { address: `${name}:1`, identities: [] };
     const memory = budget.open(owner, () => heard.push(`${name}!`));
     const again = (total: number): boolean =>
       memory.ask(total * megabyte, (isGranted) => heard.push(name + (isGranted ? "+" : "-")));
-    return { ...memory, again, isGranted: again(megabytes) };
+    return { ...memory, owner, again, isGranted: again(megabytes) };
   };
-  return { time, budget, heard, ask };
+  return { time, budget, delayed, heard, ask };
 }
 
 test("one answer may exceed the budget, and those that fit pass the next", async () => {
@@ -54,6 +59,14 @@ test("a client that does not read is cut, but only while another waits", async (
   expect(heard).toEqual(["a!", "b+"]);
 });
 
+test("a client is not cut for the time that the node delays its answer", async () => {
+  const { time, delayed, heard, ask } = node();
+  delayed.push(ask("a", 1).owner);
+  for (const name of ["b", "c"]) ask(name, 30);
+  await time.run(11_000);
+  expect(heard).toEqual(["c-"]);
+});
+
 test("a stream cannot keep the overdraft for its next answer", () => {
   const { ask } = node();
   const [first] = [ask("a", 20), ask("b", 20)] as const;
@@ -68,7 +81,8 @@ test.each([1, 2, 3])("answers that grow all end, within the bound (seed %i)", as
   for (let at = 0; at < 200; at += 1) {
     const memory = budget.open({ address: `h${at % 5}:1`, identities: [] }, () => undefined);
     const grow = (steps: number): void => {
-      if (steps === 0) return void ((ended += 1), memory.release());
+      ended += Number(steps === 0);
+      if (steps === 0) return memory.release();
       const goOn = (isGranted: boolean): void => {
         peakBytes = Math.max(peakBytes, budget.bytes);
         if (isGranted) time.after(1, () => grow(steps - 1));

@@ -146,6 +146,7 @@ export function* readRange(
 
 /** Counts the keys that a read will hold, and waits for their memory. */
 export function* makeRoom(keys: PastKeys, from: Key, limit: number, size: AnswerSize): Steps<void> {
+  if (size.need(limit) === undefined) return;
   // Counting a long range is work too, which a read that is refused in the end should not cost.
   const bound = limit > stepKeys && keys.hasAtLeast(from, stepKeys) ? size.need(limit) : undefined;
   if (bound !== undefined) yield { ...bound, isBound: true };
@@ -167,8 +168,7 @@ function* select(store: Store, request: RangeRequest, keys: PastKeys, size: Answ
   // As in etcd, a sort target without a sort order sorts only the returned page.
   const isWhole = limit <= 0 || (order !== 0 && !isByKey) || tests.length > 0;
   const wanted = isWhole ? Infinity : limit + 1;
-  if (request.range_end.byteLength > 0 && size.need(wanted))
-    yield* makeRoom(keys, from, wanted, size);
+  if (request.range_end.byteLength > 0) yield* makeRoom(keys, from, wanted, size);
   const { entries: all, count } = yield* keys.read(from, wanted);
   const entries = all.filter(({ value }) => tests.every((test) => test(value)));
   const last = isWhole ? undefined : entries[limit - 1];

@@ -32,12 +32,12 @@ function advance<T>(caller: Caller, steps: Steps<T>): IteratorResult<Need | void
 
 async function finish<T>(caller: Caller, steps: Steps<T>, first: Need | void): Promise<T> {
   let hasWaited = false;
-  const next = () => admitted(caller, 0, () => advance(caller, steps));
+  const goOn = () => admitted(caller, 0, () => advance(caller, steps));
   try {
     for (let need = first; !caller.signal.aborted;) {
       hasWaited ||= need !== undefined;
       // oxlint-disable-next-line no-await-in-loop -- steps run sequentially
-      const step = await (need ? granted(caller, need).then(next) : next());
+      const step = await (need ? granted(caller, need).then(goOn) : goOn());
       if (step.done === true) return step.value;
       need = step.value;
     }
