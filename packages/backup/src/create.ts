@@ -78,7 +78,7 @@ async function record(
     }
     return await current.finish();
   } catch (error) {
-    // A backup cut short by a denial or a timeout is useless, and scheduled runs would pile them up.
+    // A backup cut short by a denial or timeout is useless, and scheduled runs would pile them up.
     const isCut = hasCode(error, "PERMISSION_DENIED") || hasCode(error, "DEADLINE");
     const isBehind = error instanceof BehindError;
     if ((isCut || isBehind) && !current.manifest.isWhole) await current.discard();

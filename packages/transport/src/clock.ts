@@ -22,8 +22,8 @@ export const machineClock: TransportClock = {
 };
 
 /**
- * Runs `callback` once after `delayMs`; the returned function cancels it. Unlike `setTimeout`, which
- * would fire at once, it takes delays of more than 24.8 days.
+ * Runs `callback` once after `delayMs`; the returned function cancels it. Unlike `setTimeout`,
+ * which would fire at once, it takes delays of more than 24.8 days.
  */
 export function afterDelay(delayMs: number, callback: () => void): () => void {
   if (delayMs > TIMER_MS_MAX) {

@@ -1,4 +1,4 @@
-/** Tests a node behind nginx, with and without the settings of the page on proxies. */
+/** Tests a node behind nginx, with and without the settings of the manual. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -23,7 +23,7 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   cluster = await Cluster.start(scratch, 1);
-  const page = readFileSync(join(root, "docs/operating/proxies.md"), "utf8");
+  const page = readFileSync(join(root, "docs/operating/slow-links.md"), "utf8");
   const documented = /```nginx\n([^`]+)/.exec(page)![1]!;
   const blocks = {
     documented,

@@ -31,7 +31,8 @@ beforeAll(async () => {
   environment.MERIDIAN_ENDPOINTS = proxies.addressOf(listen);
   const places = ["--listen", listen, "--advertise", proxies.addressOf(listen)];
   const node = new RunningCommand(["server", ...places, "--data", join(scratch.path, "data")], {});
-  expect(await run("put", "/a", value, "--timeout", "2m"), node.stderr).toMatchObject({ code: 0 });
+  const { code, stderr } = await run("put", "/a", value, "--timeout", "2m");
+  if (code !== 0) throw new Error(stderr + node.stderr);
 });
 beforeEach(() => {
   state = "well";
@@ -60,6 +61,8 @@ test("a continuous backup reports a hung node, and outlasts it", async () => {
   state = "well";
   proxies.cut();
   await said("is complete; recording changes");
+  backup.signal("SIGTERM");
+  expect(await backup.ended).toBe(0);
 });
 
 test("the search for a node ends with the time limit", async () => {
@@ -77,5 +80,5 @@ test.each([
 ])("%s takes a time limit of months", async (command, rest) => {
   const { code, stderr } = await run(...`${command} --timeout 90d${rest}`.split(" "));
   expect(stderr).not.toContain("TimeoutOverflow");
-  expect(code, stderr).toBe(0);
+  expect({ code, stderr }).toMatchObject({ code: 0 });
 });

@@ -106,7 +106,7 @@ export class S3Store implements BackupStore {
 
   async #retried<T>(attempt: () => Promise<T>): Promise<T> {
     const { persistsUntil: signal, onRetry, silenceMs = Infinity } = this.#options;
-    let silentSinceMs = this.#hasAnswered ? undefined : performance.now();
+    let silentSinceMs = this.#hasAnswered ? Infinity : performance.now();
     for (let retries = 0; ; retries += 1) {
       try {
         const answer = await attempt();
@@ -117,8 +117,8 @@ export class S3Store implements BackupStore {
         const persists = this.#hasAnswered && signal?.aborted === false;
         const pauseMs = Math.min(retryMs * 2 ** retries, retryMsMax);
         const nowMs = performance.now();
-        silentSinceMs = isResponse(cause as Failure) ? undefined : (silentSinceMs ?? nowMs);
-        const isLate = silentSinceMs !== undefined && nowMs + pauseMs - silentSinceMs >= silenceMs;
+        silentSinceMs = isResponse(cause as Failure) ? Infinity : Math.min(silentSinceMs, nowMs);
+        const isLate = nowMs + pauseMs - silentSinceMs >= silenceMs;
         if (!persists && (isLate || !this.#mayRetry(cause as Failure, retries))) {
           throw new OperatorError("IO", message, { cause });
         }
