@@ -56,15 +56,6 @@ test("only the first dial waits for a silent DNS", async () => {
   expect(resolution).toEqual({ addresses: ["10.0.0.1"], trouble: "DNS does not answer" });
 });
 
-test("a listener hears once that a name fails, and once that it resolves again", async () => {
-  const { state, names } = book(silent);
-  const heard: string[] = [];
-  names.onTrouble((host, { trouble }) => heard.push(`${host}: ${trouble}`));
-  const sound = answering("10.0.0.1");
-  for (state.system of [sound, failing, failing, sound, sound]) await names.resolve("a.test");
-  expect(heard).toEqual(["a.test: the host name does not resolve", "a.test: "]);
-});
-
 test("calls and streams that run out of time while DNS is silent name it", async () => {
   vi.spyOn(machineNames, "resolve").mockReturnValue(new Promise(() => undefined));
   vi.spyOn(machineNames, "troubleWith").mockReturnValue("DNS does not answer");

@@ -57,7 +57,7 @@ export const faults: Readonly<Record<string, (scene: Scene) => Promise<void>>> =
   },
 
   async "silent-dns"(scene) {
-    const warnings = (): number => scene.deployment.countLogged("DNS fails");
+    const warnings = (): number => scene.deployment.countLogged("cannot resolve");
     const earlier = warnings();
     using _ = hinder(scene.names, nodes, Infinity);
     await cutForAWhile(scene, nodes, nodes);

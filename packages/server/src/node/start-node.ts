@@ -6,7 +6,6 @@ import { tierOf } from "../config/role.ts";
 import { moveData, retireData, storedIncarnation } from "../data/member-data.ts";
 import { withMachineWildcards } from "../listeners/wildcards.ts";
 import { logCrashes } from "../observability/crash-log.ts";
-import { logDnsTrouble } from "../observability/dns-log.ts";
 import type { Log } from "../observability/log.ts";
 import { loopDelay } from "../observability/loop-delay.ts";
 import { openDependencies } from "./dependencies.ts";
@@ -61,7 +60,6 @@ async function start(
 ): Promise<RunningNode> {
   loopDelay(); // The first call starts the measurement.
   disposers.defer(logCrashes(options.log));
-  disposers.defer(logDnsTrouble(options.log));
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_, reject) => {
     fail = reject;

@@ -19,13 +19,9 @@ export interface Resolution {
   readonly trouble: string;
 }
 
-type TroubleListener = (host: string, resolution: Resolution) => void;
-
 interface Entry {
   addresses: readonly string[];
   trouble: string;
-  /** The trouble that listeners last heard of. */
-  told: string;
   answeredAtMs: number;
   /** The system's lookup, until it ends. */
   asking: Promise<void> | undefined;
@@ -47,7 +43,6 @@ const silence = "DNS does not answer";
 export class NameBook {
   readonly #sources: NameSources;
   readonly #entries = new Map<string, Entry>();
-  readonly #listeners = new Set<TroubleListener>();
 
   constructor(sources: NameSources) {
     this.#sources = sources;
@@ -69,15 +64,6 @@ export class NameBook {
     return this.#entries.get(host)?.trouble ?? "";
   }
 
-  /**
-   * Calls `listener` when the system's resolver begins to fail for a name, and when it succeeds
-   * again. The returned function removes the listener.
-   */
-  onTrouble(listener: TroubleListener): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
-  }
-
   async #resolve(host: string, entry: Entry): Promise<Resolution> {
     const { system, direct, nowMs, pause } = this.#sources;
     if (nowMs() - entry.answeredAtMs >= freshMs) {
@@ -90,7 +76,7 @@ export class NameBook {
       };
       const asking = (entry.asking ??= system(host)
         .then(take, fail)
-        .finally(() => this.#conclude(host, entry)));
+        .finally(() => (entry.asking = undefined)));
       await Promise.race([asking, pause(patienceMs)]);
       if (entry.asking === asking) {
         entry.trouble = silence;
@@ -106,18 +92,10 @@ export class NameBook {
     return { addresses: entry.addresses, trouble: entry.trouble };
   }
 
-  #conclude(host: string, entry: Entry): void {
-    const { addresses, trouble, told } = entry;
-    Object.assign(entry, { asking: undefined, told: trouble });
-    if (trouble === told) return;
-    for (const listener of this.#listeners) listener(host, { addresses, trouble });
-  }
-
   #entryOf(host: string): Entry {
     const entry = this.#entries.get(host) ?? {
       addresses: [],
       trouble: "",
-      told: "",
       answeredAtMs: -Infinity,
       asking: undefined,
       resolving: undefined,
