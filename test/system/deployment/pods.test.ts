@@ -15,10 +15,11 @@ import { addressOf, Network, permitsNetworks } from "./network.ts";
 import { manifestsIn, type PodSpec, regions, steps } from "./page.ts";
 import { sandbox, type Surroundings } from "./sandbox.ts";
 
-/** The page's fleet with eight nodes, and a data path with a placeholder inside a name. */
+/** The page's fleet with eight nodes, a store, and a data path with a placeholder inside a name. */
 const fleet = `data: /data/meridian-{node}\n${steps.fleet}`
   .replace(/(?<!eu-west: \{ )voters: 3/g, "voters: 1")
-  .replace("us-west, us-west, ", "");
+  .replace("us-west, us-west, ", "")
+  .replace("doors: {", "stores: { team: { protocol: etcd, port: 23790 } }\n$& ports: 23790-23799,");
 
 /** A pod of a StatefulSet. */
 interface Pod {
@@ -160,6 +161,8 @@ test.for(families)(
       startPods(pods.length);
       for (const { untilReady } of running) await untilReady();
       await type(steps.write);
+      const inStore = steps.write.replace(/^meridian.*?(?=^etcdctl)/ms, "");
+      await until("the store opens", 60_000, () => type(inStore.replace(":2379", ":23790")));
       // The pod's user has no home directory.
       expect(await running[0]?.type("meridian context list -o json")).toContain("contexts");
 
