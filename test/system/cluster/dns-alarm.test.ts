@@ -7,7 +7,7 @@ import { until } from "../support/condition.ts";
 import { meridian } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
-/** Replaces the resolver of a server. It fails while `flag` exists. */
+/** Replaces the resolver of a process. It fails while `flag` exists. */
 const resolver = (flag: string): string => `
   require("node:dns/promises").lookup = async () => {
     if (!require("node:fs").existsSync(${JSON.stringify(flag)})) return [{ address: "127.0.0.1" }];
@@ -37,7 +37,10 @@ test("status and log name DNS while a node cannot resolve another", async () => 
   try {
     await until("the alarm", 60_000, alarm(true));
     const text = "local-1 cannot resolve localhost (DNS does not answer)";
-    expect((await meridian(["status", "--endpoints", place.listen])).stderr).toContain(text);
+    const withoutDns = (...words: string[]) =>
+      meridian([...words, "--endpoints", place.listen], { environment: environmentOf() });
+    expect((await withoutDns("status")).stderr).toContain(text);
+    expect(await withoutDns("ls", "/", "--timeout", "30s")).toMatchObject({ code: 0 });
     expect(server.output).toContain(text);
     rmSync(flag);
     await until("its end", 30_000, alarm(false));

@@ -198,5 +198,8 @@ function servicesOf(
   services = withAudit(services, audit, config);
   if (services.admin === undefined) return services;
   const admin = withOperatorRules(services.admin, tables.rules, refusedOperator(audit, config));
-  return { ...services, admin };
+  const advertising: typeof admin.topology = async (...asked) => {
+    return { ...(await admin.topology(...asked)), advertised: config.advertise };
+  };
+  return { ...services, admin: { ...admin, topology: advertising } };
 }

@@ -8,7 +8,7 @@ import { RefusedConnector } from "../refused-connector.ts";
 import { ConnectedChannel, givenUp } from "../connected-channel.ts";
 import { DetourConnector, parseDetour } from "../detours/detour-connector.ts";
 import { SERVER_LIMITS } from "../limits.ts";
-import { dnsTroubleWith } from "../names/name-resolver.ts";
+import { dnsTroubleWith, noteReached } from "../names/name-resolver.ts";
 import { CallResets } from "./call-resets.ts";
 import { type ClientTls, newClient, type RenewedTls } from "./credentials/certificates.ts";
 import { ClientBytes } from "./client-bytes.ts";
@@ -75,7 +75,14 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
     new ClientLife(keepalive, windowBytes),
   );
   const way = cluster === undefined ? connector : new DetourConnector(connector, cluster);
-  return new ConnectedChannel(address, way, messageBytesMax);
+  const channel = new ConnectedChannel(address, way, messageBytesMax);
+  const { topology } = channel;
+  channel.topology = async (bounds) => {
+    const answer = await topology(bounds);
+    noteReached(address, answer.advertised);
+    return answer;
+  };
+  return channel;
 }
 
 /** The connection settings of a connector, and the metadata of its calls. */

@@ -64,6 +64,12 @@ export class NameBook {
     return this.#entries.get(host)?.trouble ?? "";
   }
 
+  /** Gives a name that has never resolved an address, to dial while DNS fails. */
+  suggest(host: string, address: string): void {
+    const entry = this.#entryOf(host);
+    if (entry.addresses.length === 0) entry.addresses = [address];
+  }
+
   async #resolve(host: string, entry: Entry): Promise<Resolution> {
     const { system, direct, nowMs, pause } = this.#sources;
     if (nowMs() - entry.answeredAtMs >= freshMs) {

@@ -22,6 +22,14 @@ export function dnsTroubleWith(address: string): string {
   return machineNames.troubleWith(nameIn(address) ?? "");
 }
 
+/** Records that the node with the name in `advertised` has responded at an IP address. */
+export function noteReached(dialed: string, advertised: string): void {
+  const name = nameIn(advertised);
+  const [, host = "", port = ""] = /^\[?([^\]]*)\]?(:\d+)$/.exec(dialed) ?? [];
+  if (name !== undefined && isIP(host) !== 0 && advertised.endsWith(port))
+    machineNames.suggest(name, host);
+}
+
 function nameIn(address: string): string | undefined {
   const [, host] = /^([^\s:[\]/]+):\d+$/.exec(address) ?? [];
   return host === undefined || isIP(host) !== 0 ? undefined : host;

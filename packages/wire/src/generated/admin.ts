@@ -1322,6 +1322,8 @@ export interface ITopologyResponse {
   readonly platform: string;
   /** The regions through which each cluster may be reached. See the Detour service. */
   readonly detours: readonly IDetourRegions[];
+  /** The address that the responding node advertises. Empty from older releases. */
+  readonly advertised: string;
 }
 /** Codec of TopologyResponse. */
 export const TopologyResponse: Codec<ITopologyResponse> = codec(
@@ -1359,6 +1361,9 @@ export function writeTopologyResponse(m: Encodable<ITopologyResponse>, w: Writer
       writeDetourRegions(item, w);
       w.end(start);
     }
+  if (m.advertised !== undefined && m.advertised !== "") {
+    w.string(58, m.advertised);
+  }
 }
 
 export function readTopologyResponse(r: Reader): ITopologyResponse {
@@ -1368,6 +1373,7 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
   const regionsValue: string[] = [];
   let platformValue = "";
   const detoursValue: IDetourRegions[] = [];
+  let advertisedValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1389,6 +1395,9 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
       case 50:
         detoursValue.push(readNested(r, readDetourRegions));
         break;
+      case 58:
+        advertisedValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1400,6 +1409,7 @@ export function readTopologyResponse(r: Reader): ITopologyResponse {
     regions: regionsValue,
     platform: platformValue,
     detours: detoursValue,
+    advertised: advertisedValue,
   };
 }
 

@@ -212,6 +212,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 regions: { rule: "repeated", type: "string", id: 4 },
                 platform: { type: "string", id: 5 },
                 detours: { rule: "repeated", type: "DetourRegions", id: 6 },
+                advertised: { type: "string", id: 7 },
               },
             },
             DetourRegions: {
