@@ -53,9 +53,10 @@ async function main(): Promise<number> {
   } finally {
     if (isKept) {
       scratch.keep();
+      const given = process.argv.slice(2).join(" ");
       console.info(`kept: ${scratch.path}
 judge again: npm run judge -- ${scratch.path}/*.jsonl
-same faults: npm run faults -- ${[...process.argv.slice(2), "--seed", seed].join(" ")}`);
+same faults: npm run faults -- ${given.includes("--seed") ? given : `${given} --seed ${seed}`}`);
     }
   }
 }

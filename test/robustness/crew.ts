@@ -56,7 +56,7 @@ export class Crew implements Disposable {
   }
 
   /** Waits until every chosen task has started a step and succeeded. Returns whether all did. */
-  advances(isChosen = (_: Task): boolean => true): Promise<boolean> {
+  advances(isChosen: (task: Task) => boolean = () => true): Promise<boolean> {
     const begun = new Map(this.#workers.map((worker) => [worker, worker.begun]));
     const stepsOf = (worker: Worker): number => worker.succeeded - (begun.get(worker) ?? 0);
     const startedMs = performance.now();

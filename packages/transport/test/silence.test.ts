@@ -41,19 +41,19 @@ const asking = `
   await channel.close();
 `;
 
-describe("an address that does not answer", () => {
-  test("keeps no handshake of an abandoned attempt", async () => {
-    const { port, sockets } = await silence();
-    const tls = { authority: Buffer.alloc(0) };
-    const channel = openChannel(`127.0.0.1:${port}`, { tls, connectMs: 60_000 });
-    const failed = rejection(channel.status());
-    const soon = { timeout: 20_000 };
-    await expect.poll(() => sockets[0]?.resume().bytesRead ?? 0, soon).toBeGreaterThan(0);
-    channel.close();
-    await failed;
-    await expect.poll(() => sockets[0]?.closed, soon).toBe(true);
-  }, 60_000);
+test("a closed channel leaves no handshake behind", async () => {
+  const { port, sockets } = await silence();
+  const tls = { authority: Buffer.alloc(0) };
+  const channel = openChannel(`127.0.0.1:${port}`, { tls, connectMs: 60_000 });
+  const failed = rejection(channel.status());
+  const soon = { timeout: 20_000 };
+  await expect.poll(() => sockets[0]?.resume().bytesRead ?? 0, soon).toBeGreaterThan(0);
+  channel.close();
+  await failed;
+  await expect.poll(() => sockets[0]?.closed, soon).toBe(true);
+}, 60_000);
 
+describe("an address that does not answer", () => {
   test("is abandoned by a channel in time, and tried again later", async () => {
     const { port, close } = await silence();
     const address = `127.0.0.1:${port}`;
