@@ -225,7 +225,7 @@ export class LeaderContact {
       safeIndex,
       silences,
       growthRefusal,
-      hasReserve: this.health?.hasReserve() === true,
+      hasReserve: growthRefusal !== "" && this.health?.hasReserve() === true,
     };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
   }

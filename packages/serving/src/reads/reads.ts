@@ -463,7 +463,7 @@ export class Reads {
     const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });
     if (hidden) return refuse(request, respond, hidden);
     if ((request.children ?? request.multiRead) !== undefined) this.#list(open, plan, ageMs);
-    else respond(this.#responseOf(request, plan, ageMs, read(tree, reader, request)));
+    else respond(this.#responseOf(tree, request, path, plan, ageMs, read(tree, reader, request)));
   }
 
   /** Answers a list or a multi read. An answer that outgrows its estimate may be made twice. */
@@ -478,17 +478,21 @@ export class Reads {
       : readWholeChildren(tree, reader, pathOf(request));
     const first = parts?.next().value ?? whole ?? {};
     const hasMore = (first.children ?? first.reads)?.more === true;
-    respond(this.#responseOf(request, plan, ageMs, first), hasMore ? parts : undefined);
+    respond(
+      this.#responseOf(tree, request, pathOf(request), plan, ageMs, first),
+      hasMore ? parts : undefined,
+    );
   }
 
   #responseOf(
+    tree: Tree,
     request: IRequest,
+    path: string,
     plan: Serve,
     ageMs: number,
     answer: Encodable<IResponse>,
   ): Encodable<IResponse> {
-    const { tree, place } = this.#member;
-    const foreign = plan.ageOf !== place.cluster;
+    const foreign = plan.ageOf !== this.#member.place.cluster;
     // List the fields explicitly, because an object spread would dominate the cost of the read.
     const { error, node, exists, children, provisional, access, count, state, reads } = answer;
     return {
@@ -500,7 +504,7 @@ export class Reads {
       stalenessMs: Math.min(Math.ceil(ageMs), stalenessMaxMs),
       provisional,
       state,
-      fence: tree.fenceAt(pathOf(request)),
+      fence: tree.fenceAt(path),
       node,
       exists,
       children,
