@@ -3,6 +3,8 @@ import { connect, type Socket } from "node:net";
 
 type Field = string | number | boolean | Buffer;
 
+const pingXid = -2;
+
 /** Request opcodes. */
 export const zookeeperRequest = {
   create: 1,
@@ -99,7 +101,8 @@ async function* packetsOf(socket: Socket): AsyncGenerator<Buffer> {
     bytes = Buffer.concat([bytes, part as Buffer]);
     while (bytes.byteLength >= 4 && bytes.byteLength >= 4 + bytes.readInt32BE()) {
       const end = 4 + bytes.readInt32BE();
-      yield bytes.subarray(4, end);
+      // A busy door sends pings, which answer no request.
+      if (bytes.readInt32BE(4) !== pingXid) yield bytes.subarray(4, end);
       bytes = bytes.subarray(end);
     }
   }
