@@ -224,3 +224,20 @@ test("a listing ends where the store says so, and never silently before", async 
   expect(await store.list()).toEqual(["a", "b"]);
   await expect(store.list()).rejects.toThrow("without a continuation token");
 });
+
+test("a web page is not taken for an empty listing", async () => {
+  await s3((response) => void response.end("<html><body>Welcome</body></html>"));
+  withKeys();
+  await expect((await openStore("s3://copies")).list()).rejects.toThrow("returned no listing");
+});
+
+test("a store that is busy from the start gets all retries, with a limit of months", async () => {
+  const warn = vi.spyOn(process, "emitWarning");
+  onTestFinished(() => warn.mockRestore());
+  const busy = error(503, "SlowDown");
+  await s3(busy, busy, busy, whole);
+  withKeys();
+  const store = await openStore("s3://copies", { silenceMs: 90 * 86_400_000 });
+  expect(await store.read("a")).toEqual(content);
+  expect(warn.mock.calls.flat()).not.toContain("TimeoutOverflowWarning");
+});

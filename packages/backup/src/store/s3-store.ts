@@ -24,8 +24,8 @@ const firstRetriesMax = 2;
 const retryMs = 250;
 const retryMsMax = 30_000;
 const silenceMsDefault = 30_000;
-/** Longest timeout of a socket, 24.8 days. */
-const socketMsMax = 2 ** 31 - 1;
+/** Longest timeout of a socket. The SDK adds to it, and timers overflow at 24.8 days. */
+const socketMsMax = 24 * 86_400_000;
 /** Errors that AWS returns with status 400 but that are worth retrying. */
 const passing: readonly string[] = ["RequestTimeout", "ExpiredToken", "BadDigest"];
 
@@ -82,6 +82,8 @@ export class S3Store implements BackupStore {
     for (let token: string | undefined; ;) {
       const query = { Bucket: this.#bucket, Prefix: this.#folder, ContinuationToken: token };
       const page = await this.#retried(() => this.#client.send(new ListObjectsV2Command(query)));
+      if ((page.IsTruncated ?? page.Name ?? page.Contents) === undefined)
+        throw new OperatorError("IO", `${this.location} returned no listing: check the endpoint`);
       for (const { Key = "" } of page.Contents ?? []) names.push(Key.slice(this.#folder.length));
       if (page.IsTruncated !== true) return names.sort();
       const { NextContinuationToken: next = "" } = page;
@@ -100,7 +102,8 @@ export class S3Store implements BackupStore {
   }
 
   #mayRetry(failure: Failure, retries: number): boolean {
-    const isPatient = this.#hasAnswered && this.#options.persistsUntil === undefined;
+    const isThere = this.#hasAnswered || isResponse(failure);
+    const isPatient = isThere && this.#options.persistsUntil === undefined;
     return retries < (isPatient ? retriesMax : firstRetriesMax) && mayPass(failure);
   }
 
