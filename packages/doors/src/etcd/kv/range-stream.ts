@@ -28,17 +28,28 @@ export function streamRange(call: StreamCall<RangeRequest, Chunk>, read: ReadPag
   });
 }
 
-/** Answers the one request of a stream with messages, made as fast as the client takes them. */
+/**
+ * Answers the one request of a stream with messages, made as fast as the client takes them. The
+ * stream fails if the client takes none for `patienceMs`.
+ */
 export function sendAll<Request, Response>(
   call: StreamCall<Request, Response>,
   messagesOf: (request: Request) => AsyncIterable<Response>,
+  patienceMs?: number,
 ): void {
   let [isAsked, isClosed] = [false, false];
   let resume = (): void => undefined;
+  const drained = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const fail = (): void =>
+        reject(new EtcdError(StatusCode.DEADLINE_EXCEEDED, "the client has stopped reading"));
+      const timer = patienceMs === undefined ? undefined : setTimeout(fail, patienceMs);
+      resume = () => (clearTimeout(timer), resolve());
+    });
   const send = async (request: Request): Promise<void> => {
     for await (const message of messagesOf(request)) {
       const hasRoom = call.send(message);
-      if (!hasRoom && !isClosed) await new Promise<void>((resolve) => (resume = resolve));
+      if (!hasRoom && !isClosed) await drained();
       if (isClosed) return;
     }
     call.end();

@@ -19,6 +19,8 @@ interface Blob {
 const blobBytes = 256 * 1024;
 /** Each snapshot holds an entry for every key in memory. */
 const snapshotsMax = 2;
+/** A client that reads nothing for this long gives its place up. */
+const patienceMs = 30_000;
 const everything = { key: Buffer.of(0), range_end: Buffer.of(0) };
 
 /** etcd's `Maintenance/Snapshot`: the store as a database file from which etcd restores. */
@@ -36,7 +38,7 @@ export class Snapshots {
   }
 
   serve(call: StreamCall<object, Blob>): void {
-    sendAll(call, () => this.#blobs(call.caller));
+    sendAll(call, () => this.#blobs(call.caller), patienceMs);
   }
 
   async *#blobs(caller: Caller): AsyncGenerator<Blob, void, void> {
