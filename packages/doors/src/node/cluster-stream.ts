@@ -251,7 +251,9 @@ export class ClusterStream {
         if (!isCurrent()) return;
         if (isFinal(reason)) return this.#end(reason);
         this.#refusal = reason;
-        if (this.#isAttached) return this.#mayResume ? this.#resume() : this.#end(reason);
+        // Sending the same reads again would keep the member overloaded, and the client waiting.
+        const mayResume = nameOf(reason) !== "OVERLOADED" && this.#mayResume;
+        if (this.#isAttached) return mayResume ? this.#resume() : this.#end(reason);
         this.#detach();
         pass(silent);
       };
