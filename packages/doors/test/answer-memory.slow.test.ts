@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import http2 from "node:http2";
 import { crash } from "@meridian/serving";
-import { frameOf, openChannel, serve } from "@meridian/transport";
+import { type AdmissionControl, frameOf, openChannel, serve } from "@meridian/transport";
 import {
   CoordinationService,
   type Encodable,
@@ -17,6 +17,7 @@ import { OwnNode } from "../src/node/own-node.ts";
 import { ZookeeperDoor } from "../src/zookeeper/door.ts";
 import { RawClient } from "./etcd/support/client.ts";
 import { openDoors } from "./etcd/support/live-door.ts";
+import { livePlatform } from "./support/live-platform.ts";
 import { PlainClient } from "./support/plain-client.ts";
 
 const root = "/regions/us-west/etcd";
@@ -24,6 +25,14 @@ const path = `${root}/k`;
 const count = 2_500;
 const range = { key: btoa("/k/"), range_end: btoa("/k0") };
 const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 30_000, interval: 10 });
+
+/** Takes all memory. Returns the function that gives it back. */
+function fill(admission: AdmissionControl) {
+  const flow = admission.flow({ address: "10.0.0.1:1", identities: [] });
+  const taken = [0, 1].map(() => flow.answer(() => undefined));
+  for (const memory of taken) memory.hold(2 ** 30);
+  return () => taken.forEach((memory) => memory.release());
+}
 
 /** A member with all of its ports, and `count` keys. */
 async function started() {
@@ -53,13 +62,7 @@ async function started() {
     replay: { create_request: { ...range, start_revision: from.index + 1 } },
     untilWaiting: () => soon(() => expect(waiting()).toBe(1)),
     heldBytes: () => admission.counts().answerBytes,
-    /** Takes all memory. Returns the function that gives it back. */
-    fill() {
-      const flow = admission.flow({ address: "10.0.0.1:1", identities: [] });
-      const taken = [0, 1].map(() => flow.answer(() => undefined));
-      for (const memory of taken) memory.hold(2 ** 30);
-      return () => taken.forEach((memory) => memory.release());
-    },
+    fill: () => fill(admission),
     async zookeeper() {
       const [log, status] = [{ info() {}, error() {} }, () => crash("no test asks for the status")];
       const opened = await ZookeeperDoor.open({
@@ -105,6 +108,7 @@ function call(address: string, method: string, message: Uint8Array): http2.Clien
 }
 
 const whole = { kvs: { length: count } };
+const deletion = { ...range, prev_kv: true };
 const ways: Record<string, (node: Node) => Promise<unknown>> = {
   "etcd's range": async ({ etcd }) =>
     expect(await etcd.call("KV/Range", range)).toMatchObject({ message: whole }),
@@ -113,6 +117,19 @@ const ways: Record<string, (node: Node) => Promise<unknown>> = {
     const response = await fetch(`http://${door}/v3/kv/txn`, { method: "POST", body });
     expect(await response.json()).toMatchObject({ responses: [{ response_range: whole }] });
   },
+  async "etcd's past value"({ etcd, member }) {
+    const [key, value] = [btoa("/large"), btoa("v".repeat(100_000))];
+    await etcd.call("KV/Put", { key, value });
+    const revision = member.tree.appliedIndex;
+    await etcd.call("KV/Put", { key });
+    expect(await etcd.call("KV/Range", { key, revision })).toMatchObject({
+      message: { kvs: [{ value }] },
+    });
+  },
+  "etcd's deleted values": async ({ etcd }) =>
+    expect(await etcd.call("KV/DeleteRange", deletion)).toMatchObject({
+      message: { prev_kvs: whole.kvs },
+    }),
   "etcd's hash": async ({ etcd }) =>
     expect((await etcd.call("Maintenance/HashKV", {})).ok).toBe(true),
   "etcd's replay"({ etcd, replay }) {
@@ -159,6 +176,27 @@ test.each(Object.keys(ways))("%s waits for memory while small reads pass", async
   await soon(() => expect(node.heldBytes()).toBe(0));
 });
 
+test("an answer that outgrows a heap of 3 MiB is refused before any write, and pages pass", async () => {
+  const { member, door } = await started();
+  const { admission } = member.sessions.pipeline;
+  const [flowOf, heapBytesMax] = [admission.flow.bind(admission), 0.4 * (3 << 20)];
+  vi.spyOn(admission, "flow").mockImplementation((owner) => {
+    const flow = flowOf(owner);
+    return { ...flow, answer: (cut) => ({ ...flow.answer(cut), heapBytesMax }) };
+  });
+  const etcd = new RawClient(door);
+  onTestFinished(() => etcd.close());
+  const refused = { text: expect.stringContaining("too large for this node's heap") as string };
+  const nested = { success: [{ request_txn: { success: [{ request_delete_range: deletion }] } }] };
+  expect(await etcd.call("KV/Range", range)).toMatchObject(refused);
+  expect(await etcd.call("KV/DeleteRange", deletion)).toMatchObject(refused);
+  expect(await etcd.call("KV/Txn", nested)).toMatchObject(refused);
+  expect(await etcd.call("KV/Range", { ...range, limit: 3 * 660 })).toMatchObject(refused);
+  expect(await etcd.call("KV/Range", { ...range, limit: 3 * 650 })).toMatchObject({
+    message: { count: String(count) },
+  });
+});
+
 test("ZooKeeper's list waits for memory, and does not see the client's next write", async () => {
   const node = await started();
   const client = await node.zookeeper();
@@ -171,6 +209,20 @@ test("ZooKeeper's list waits for memory, and does not see the client's next writ
   expect(await code).toBe(0);
   await soon(() => expect(node.heldBytes()).toBe(0));
 });
+
+test("a distant home's refusal reaches a ZooKeeper client, whose session stays", async () => {
+  const platform = await livePlatform();
+  const prefix = "/regions/eu/far";
+  await platform.setZones({ prefix, consistency: "regional", home: "eu" });
+  const door = await platform.door("global", prefix);
+  const client = await PlainClient.at(door, 40_000);
+  await Promise.all(Array.from({ length: count }, (_, at) => client.create(`/${at}`)));
+  const free = fill(platform.group("eu").members[0]!.sessions.pipeline.admission);
+  await expect(client.children("/")).rejects.toThrow(/connection/);
+  free();
+  expect(await client.connect(door)).toBe("open");
+  expect(await client.children("/")).toContain("0");
+}, 120_000);
 
 test("unread answers count, and their clients are cut for one that waits", async () => {
   const node = await started();

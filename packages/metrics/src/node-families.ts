@@ -145,7 +145,11 @@ function healthFamilies(health: JudgedHealth | undefined): readonly Family[] {
   ];
 }
 
-function admissionFamilies({ queues, inFlightBytes }: AdmissionCounts): readonly Family[] {
+function admissionFamilies({
+  queues,
+  inFlightBytes,
+  answerBytes,
+}: AdmissionCounts): readonly Family[] {
   const samplesOf = (field: "waiting" | "delayed" | "delayedSeconds"): Sample[] =>
     queues.map((counts) => ({ labels: { queue: counts.queue }, value: counts[field] }));
   return [
@@ -171,6 +175,11 @@ function admissionFamilies({ queues, inFlightBytes }: AdmissionCounts): readonly
       "meridian_admission_in_flight_bytes",
       "Bytes of large messages that are being read or processed.",
       inFlightBytes,
+    ),
+    gauge(
+      "meridian_admission_answer_bytes",
+      "Bytes of large answers that are being built or sent.",
+      answerBytes,
     ),
   ];
 }

@@ -8,7 +8,12 @@ import {
   type Refusal,
   refuseOutside,
 } from "@meridian/serving";
-import type { WatchStream } from "@meridian/transport";
+import {
+  type AnswerMemory,
+  type Flow,
+  largeAnswerBytes,
+  type WatchStream,
+} from "@meridian/transport";
 import { type IWatch, type IWatchResponse, MeridianError } from "@meridian/wire";
 import {
   forwardedCall,
@@ -25,6 +30,7 @@ export interface WatchRoute {
   readonly clusters: readonly string[];
   readonly principal: Principal;
   readonly stream: WatchStream;
+  readonly flow: Pick<Flow, "answer">;
   /** Runs once, when the watch has ended. */
   readonly onEnd: () => void;
 }
@@ -40,6 +46,11 @@ const silentLooksMax = 3;
 /** The same for a member that answers, but has no leader. An election takes less. */
 const unfitLooksMax = 10;
 
+const unread: Refusal = {
+  code: "OVERLOADED",
+  message: "this node has no room for unread events: resume the watch from the last token",
+};
+
 /**
  * A watch that a member of another cluster serves. If that member loses its leader and another has
  * one, the watch goes on there. If it is lost, the watch ends as it does when its own node is lost:
@@ -50,6 +61,8 @@ export class ForwardedWatch implements LoneWatch {
   readonly #view: NodeView;
   readonly #ways: RouterWays;
   readonly #over = new AbortController();
+  /** Counts the events that the caller has not read. Undefined while they have been few. */
+  #memory: AnswerMemory | undefined;
   #silentLooks = 0;
   #unfitLooks = 0;
   /** The last cluster with a member whose release takes no forwarded calls. */
@@ -81,9 +94,14 @@ export class ForwardedWatch implements LoneWatch {
     this.#finish(MeridianError.fromWire(encodeRefusal(refusal)));
   }
 
+  onDrain(): void {
+    this.#memory?.hold(this.#route.stream.bufferedBytes);
+  }
+
   onClose(): void {
     if (this.#over.signal.aborted) return;
     this.#over.abort();
+    this.#memory?.release();
     this.#route.onEnd();
   }
 
@@ -170,15 +188,16 @@ export class ForwardedWatch implements LoneWatch {
   }
 
   #deliver(frame: IWatchResponse): void {
-    const { stream } = this.#route;
+    const { stream, flow } = this.#route;
     this.#silentLooks = 0;
     if (this.#over.signal.aborted) return;
     const refusal = this.#refuseEvents(frame);
     if (refusal !== undefined) return this.close(refusal);
     stream.send(frame);
-    if (stream.bufferedBytes <= bufferedBytesMax) return;
-    const message = "the events were not read fast enough: resume the watch from the last token";
-    this.close({ code: "OVERLOADED", message });
+    const { bufferedBytes } = stream;
+    if (bufferedBytes < largeAnswerBytes || this.#over.signal.aborted) return;
+    this.#memory ??= flow.answer(() => this.close(unread));
+    if (bufferedBytes > bufferedBytesMax || !this.#memory.ask(bufferedBytes)) this.close(unread);
   }
 
   #look(member: Serving): void {

@@ -55,7 +55,12 @@ export function routedWatch(
         return sessions.watch(watch, stream, caller, {
           region,
           route: (principal, onEnd) => {
-            return new ForwardedWatch({ path, clusters, principal, stream, onEnd }, view, ways);
+            const flow = sessions.pipeline.admission.flow(principal);
+            return new ForwardedWatch(
+              { path, clusters, principal, stream, flow, onEnd },
+              view,
+              ways,
+            );
           },
         });
       },

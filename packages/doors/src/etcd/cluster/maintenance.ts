@@ -125,8 +125,9 @@ export class MaintenanceService {
   *#hashAt(revision: number): Steps<number> {
     const hash = createHash("sha256");
     const keys = this.#store.revisions.at(revision, { from: "", to: undefined });
-    yield* makeRoom(keys, "", Infinity, new AnswerSize());
-    for (const { key, value } of (yield* keys.read("", Infinity)).entries) {
+    const size = new AnswerSize();
+    yield* makeRoom(keys, "", Infinity, size);
+    for (const { key, value } of (yield* keys.read("", Infinity, size)).entries) {
       const { data, stat } = value;
       hash.update(`${bytesOf(key).toString("hex")} ${stat.mzxid} ${data.byteLength} `).update(data);
       yield;

@@ -19,6 +19,7 @@ import { admitted } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import { readNow } from "../store/present-keys.ts";
 import { ownIdentities, refuse, type Store, type WriteCall } from "../store/store.ts";
+import { makeRoomForDeleted, returningDeletes, returnsRange } from "./deleted-values.ts";
 import { changesBy, deletionOf } from "./deletion.ts";
 import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./range.ts";
 import { leasesOf, putOf } from "./request.ts";
@@ -72,6 +73,8 @@ export class KeyValueService {
 
   async deleteRange(request: DeleteRangeRequest, call: EtcdCall): Promise<DeleteRangeResponse> {
     checkDelete(request);
+    if (returnsRange(request))
+      await inTurns(call.request.caller, makeRoomForDeleted(this.#store, [request]));
     const range = rangeOfRequest(request);
     const { moved } = this.#store;
     const isMoved = (key: Key): boolean =>
@@ -98,6 +101,9 @@ export class KeyValueService {
     checkTxn(request);
     const leases = leasesOf(request);
     if (leases.length > 0) await this.#leases.check(leases, call.request.caller);
+    const deletes = returningDeletes(request);
+    if (deletes.length > 0)
+      await inTurns(call.request.caller, makeRoomForDeleted(this.#store, deletes));
     return await this.#txn(request, call);
   }
 

@@ -30,12 +30,19 @@ export class AnswerSize {
   #bytes = 0;
   #keys = 0;
   #copiedBytes = 0;
+  #pastBytes = 0;
 
   /** The memory for the keys so far and for `moreKeys`; undefined while the response is small. */
   need(moreKeys: number): Need | undefined {
-    const heapBytes = (this.#keys + moreKeys) * keyHeapBytes;
+    const heapBytes = (this.#keys + moreKeys) * keyHeapBytes + this.#pastBytes;
     const copiedBytes = this.#copiedBytes;
     return heapBytes + copiedBytes < largeAnswerBytes ? undefined : { heapBytes, copiedBytes };
+  }
+
+  /** Adds values that the tree does not share with the response, and returns `need`. */
+  addPast(bytes: number, moreKeys: number): Need | undefined {
+    this.#pastBytes += bytes;
+    return this.need(moreKeys);
   }
 
   /**
@@ -169,7 +176,7 @@ function* select(store: Store, request: RangeRequest, keys: PastKeys, size: Answ
   const isWhole = limit <= 0 || (order !== 0 && !isByKey) || tests.length > 0;
   const wanted = isWhole ? Infinity : limit + 1;
   if (request.range_end.byteLength > 0) yield* makeRoom(keys, from, wanted, size);
-  const { entries: all, count } = yield* keys.read(from, wanted);
+  const { entries: all, count } = yield* keys.read(from, wanted, size);
   const entries = all.filter(({ value }) => tests.every((test) => test(value)));
   const last = isWhole ? undefined : entries[limit - 1];
   if (last !== undefined) keys.noteRest(`${last.key}\0`, count - limit);

@@ -62,6 +62,7 @@ function ask(caller: Caller, need: Need, onTurn?: (isGranted: boolean) => void):
   if (need.isBound === true || need.heapBytes <= memory.heapBytesMax)
     return memory.ask(bytes, onTurn);
   const message =
-    "meridian: the response has too many keys for this node's heap; read in pages with `limit`";
+    "meridian: the response is too large for this node's heap; " +
+    "read in pages with `limit`, or delete without `prev_kv`";
   throw new EtcdError(StatusCode.RESOURCE_EXHAUSTED, message, { meridianCode: "TOO_LARGE" });
 }

@@ -12,7 +12,7 @@ import {
   type Value,
 } from "@meridian/tree";
 import { refusal } from "../protocol/status.ts";
-import type { Steps } from "../server/turns.ts";
+import type { Need, Steps } from "../server/turns.ts";
 import { keyChangesOf } from "./key-changes.ts";
 import { type Entry, type KeyPlace, readNow, refuseTorn } from "./present-keys.ts";
 
@@ -25,6 +25,8 @@ interface Former {
    * of the transaction that replaced it.
    */
   readonly source: undefined | Value | number;
+  /** Size of the value, if it is in the history. */
+  readonly bytes: number;
   isPresent: boolean;
 }
 
@@ -32,6 +34,13 @@ interface Former {
 interface Found {
   readonly key: Key;
   value: Value | number;
+  readonly bytes?: number;
+}
+
+/** The memory of the answer that a read belongs to. */
+interface Room {
+  /** Adds values that are about to be copied from the history, and returns the new need. */
+  addPast(bytes: number, moreKeys: number): Need | undefined;
 }
 
 /** Minimum and maximum number of keys that one step reads from the tree. */
@@ -67,7 +76,7 @@ export class PastKeys {
   /** Overrides the value of a key that was written after the revision. Call this before reading. */
   overlay(key: Key, value: Value | undefined): void {
     if (!hasKey(this.range, key)) return;
-    this.#formers.add({ path: key, source: value, isPresent: true });
+    this.#formers.add({ path: key, source: value, bytes: 0, isPresent: true });
   }
 
   /**
@@ -75,9 +84,13 @@ export class PastKeys {
    * onward.
    * @throws {EtcdError} if the history no longer reaches back to the revision.
    */
-  *read(from: Key, limit: number): Steps<{ entries: Entry[]; count: number }> {
+  *read(from: Key, limit: number, room?: Room): Steps<{ entries: Entry[]; count: number }> {
     const found = yield* this.#find(from, limit);
     const count = found.length < limit ? found.length : yield* this.#count(from);
+    let bytes = 0;
+    for (const entry of found) bytes += entry.bytes ?? 0;
+    const need = bytes > 0 && room?.addPast(bytes, found.length);
+    if (need) yield need;
     return { entries: yield* this.#resolve(found), count };
   }
 
@@ -114,9 +127,9 @@ export class PastKeys {
     const present = readNow(this.#place, range, size);
     let last = present.length < size ? undefined : present.at(-1)?.key;
     const replaced: Found[] = [];
-    this.#formers.visit(range.from, ({ path: key, source: value }) => {
+    this.#formers.visit(range.from, ({ path: key, source: value, bytes }) => {
       if (!hasKey(range, key) || (last !== undefined && key > last)) return false;
-      if (value !== undefined && replaced.push({ key, value }) === size) last = key;
+      if (value !== undefined && replaced.push({ key, value, bytes }) === size) last = key;
       return true;
     });
     const unchanged = present.filter(({ key }) => {
@@ -165,7 +178,8 @@ export class PastKeys {
         const changes = keyChangesOf(this.#place.root, transaction, this.#directory);
         if (changes === undefined) throw refusal("compacted");
         for (const { key, before, after } of changes) {
-          if (hasKey(this.range, key)) this.#note(key, before && index, after !== undefined);
+          if (!hasKey(this.range, key)) continue;
+          this.#note(key, before && index, before?.data.byteLength ?? 0, after !== undefined);
         }
       }
       this.#through = part.through;
@@ -177,9 +191,9 @@ export class PastKeys {
     if (former !== undefined) former.isPresent = readNow(this.#place, this.range).length > 0;
   }
 
-  #note(key: Key, source: number | undefined, isPresent: boolean): void {
+  #note(key: Key, source: number | undefined, bytes: number, isPresent: boolean): void {
     const former = this.#formers.get(key);
-    if (former === undefined) this.#formers.add({ path: key, source, isPresent });
+    if (former === undefined) this.#formers.add({ path: key, source, bytes, isPresent });
     // Keys that were both created and deleted since the revision, such as lock keys, use no memory.
     else if (former.source === undefined && !isPresent) this.#formers.remove(former);
     else former.isPresent = isPresent;
