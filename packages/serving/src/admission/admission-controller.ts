@@ -13,6 +13,8 @@ import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 
 /** Maximum interval at which waiting flows are notified and tickets expire. */
 const tickMs = 100;
+/** After a longer wait, a slice grows by half of the excess, and by at most this much. */
+const starvedMs = 100;
 
 /** The metrics of an admission controller. */
 export interface AdmissionCounts {
@@ -122,12 +124,16 @@ export class AdmissionController implements AdmissionControl {
     this.#tickLater();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
+    const sinceMs = this.#clock.nowMs();
     this.#clock.defer(() => {
       this.#isScheduled = false;
-      this.#spentMs = 0;
+      // Input that never waits, such as other nodes' answers, must not take all of the time.
+      const owedMs = (this.#clock.nowMs() - sinceMs - starvedMs) / 2;
+      this.#spentMs = -Math.min(Math.max(0, owedMs), starvedMs);
       this.#spentBytes = 0;
       this.#grantMemory();
       this.#drain(true);
+      this.#spentMs = Math.max(0, this.#spentMs);
     });
   }
 

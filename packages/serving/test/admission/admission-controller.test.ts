@@ -52,6 +52,24 @@ test("work starts at once until the slice is spent, and then leaves turns for in
   expect(done.join("")).toBe("01|23|45");
 });
 
+test.each([
+  [100, 2],
+  [140, 22],
+  [5_000, 102],
+])("after %i ms of input, one slice takes %i ms", async (inputMs, sliceMs) => {
+  const { time, done, flow, work } = node();
+  const client = flow("a:1");
+  times(200, () => work(client, "w"));
+  time.jump(inputMs);
+  await time.run(1_000);
+  expect(
+    done
+      .join("")
+      .split("|", 3)
+      .map(({ length }) => length),
+  ).toEqual([2, sliceMs, 2]);
+});
+
 test("requests that come alone never wait", async () => {
   const { time, flow, work } = node();
   const client = flow("a:1");
