@@ -137,6 +137,15 @@ const ways: Record<string, (node: Node) => Promise<unknown>> = {
     stream.send(replay);
     return untilAll(() => stream.messages.flatMap(({ events = [] }) => events));
   },
+  async "etcd's large live revision"({ etcd }) {
+    const stream = etcd.exchange("Watch/Watch");
+    stream.send({ create_request: deletion });
+    await soon(() => expect(stream.messages).toHaveLength(1));
+    await etcd.call("KV/DeleteRange", range);
+    await etcd.call("KV/Put", { key: btoa("/k/later") });
+    const sizes = () => stream.messages.map(({ events = [] }) => (events as unknown[]).length);
+    await soon(() => expect(sizes()).toEqual([0, count, 1]));
+  },
   async "a plain list"({ channel }) {
     const { response } = await channel.execute({ children: { path } });
     expect(response?.children?.children).toHaveLength(count);

@@ -23,6 +23,8 @@ const watchesMax = 1_000_000;
 const endedMax = 10_000;
 /** Number of watches removed, or sent a progress notification, per step. */
 const stepWatches = 1_000;
+/** A revision with more events for a watch waits for a turn and for memory, as a replay does. */
+const liveEventsMax = 1_000;
 
 /** The gRPC names of the codes with which etcd refuses a watch to its caller. */
 const codeNames = new Map<number, string>([
@@ -66,6 +68,8 @@ export class WatchStream implements CallerStream {
    * Unsynced watches, which read the history on their own. All others have received every event.
    */
   readonly #behind = new Set<OpenWatch>();
+  /** The next events of unsynced watches that wait with a large revision. Watches share them. */
+  #due: Map<OpenWatch, readonly [events: readonly KeyEvent[], upTo: number]> | undefined;
   #isCatchingUp = false;
   /** Size of the events that the current step of catching up has sent. */
   #replayedBytes = 0;
@@ -142,8 +146,13 @@ export class WatchStream implements CallerStream {
   /** Sends a synced watch the events of the turn that began at revision `first`. */
   tellLive(watch: OpenWatch, events: readonly KeyEvent[], first: number): void {
     if (this.#behind.has(watch) || this.watches.get(watch.id) !== watch) return;
-    if (this.isBlocked) this.#leaveBehind(watch, first);
-    else this.tell(watch, events, this.#feed.next - 1);
+    if (this.isBlocked) return this.#leaveBehind(watch, first);
+    const upTo = this.#feed.next - 1;
+    if (events.length <= liveEventsMax || !hasLargeRevision(events))
+      return this.tell(watch, events, upTo);
+    this.#leaveBehind(watch, first);
+    if (this.#behind.has(watch)) (this.#due ??= new Map()).set(watch, [events, upTo]);
+    this.#resume();
   }
 
   /**
@@ -158,6 +167,7 @@ export class WatchStream implements CallerStream {
 
   /** Sends a watch its events up to a revision. */
   tell(watch: OpenWatch, events: readonly KeyEvent[], upTo: number): void {
+    this.#due?.delete(watch);
     const told: WatchEvent[] = [];
     for (const event of events) {
       const selected = watch.select(event);
@@ -285,6 +295,7 @@ export class WatchStream implements CallerStream {
   #drop(watch: OpenWatch): void {
     this.watches.delete(watch.id);
     this.#behind.delete(watch);
+    this.#due?.delete(watch);
     this.#feed.index.delete(watch);
     this.#ahead.delete(watch);
   }
@@ -375,7 +386,9 @@ export class WatchStream implements CallerStream {
     const [watch] = this.#call.caller.signal.aborted ? [] : this.#behind;
     this.#replayedBytes = 0;
     try {
-      if (watch !== undefined && !this.isBlocked) this.#feed.catchUp(watch, this.#behind);
+      if (watch !== undefined && !this.isBlocked) this.#tellMissed(watch);
+      // A client that reads nothing must not keep events alive. The history has them too.
+      if (this.isBlocked) this.#due = undefined;
       memory.hold(this.#isBlocked ? this.#replayedBytes : 0);
       this.#isCatchingUp = false;
       if (!this.#call.caller.signal.aborted) this.#resume();
@@ -383,6 +396,16 @@ export class WatchStream implements CallerStream {
       this.close(error as Error);
     }
   }
+
+  #tellMissed(watch: OpenWatch): void {
+    const due = this.#due?.get(watch);
+    if (due === undefined) this.#feed.catchUp(watch, this.#behind);
+    else this.tell(watch, ...due);
+  }
+}
+
+function hasLargeRevision(events: readonly KeyEvent[]): boolean {
+  return events.some(({ revision }, at) => revision === events[at + liveEventsMax]?.revision);
 }
 
 function unfit(why: string): EtcdError {
