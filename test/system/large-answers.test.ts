@@ -1,12 +1,20 @@
 /** Hundreds of large reads at once, at every way in, on nodes with a heap of 256 MiB. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { connect as connectHttp2, type IncomingHttpHeaders } from "node:http2";
+import { connect as connectHttp2, constants, type IncomingHttpHeaders } from "node:http2";
 import { join } from "node:path";
-import { connect } from "@meridian/client";
+import { connect, type Meridian } from "@meridian/client";
 import { etcdMethods } from "@meridian/doors";
 import { frameOf } from "@meridian/transport";
-import { ClientFrame, CoordinationService, ErrorCode, ServerFrame } from "@meridian/wire";
+import {
+  ClientFrame,
+  Consistency,
+  CoordinationService,
+  ErrorCode,
+  type IPosition,
+  ServerFrame,
+  WatchKind,
+} from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
 
 import { GrpcConnection } from "../scale/grpc-connection.ts";
@@ -16,9 +24,11 @@ import { until } from "./support/condition.ts";
 import { cleanEnvironment, program } from "./support/program.ts";
 import { ZookeeperFrames, zookeeperRequest } from "./support/zookeeper-frames.ts";
 
-const [keys, readers] = [60_000, 400];
+const [keys, events, readers] = [60_000, 2_000, 400];
 const [from, to] = ["/pods/", "/pods0"];
 const leaseSeconds = 10;
+/** How a node ends a watch whose events it has no room for. Clients then resume the watch. */
+const resets = new Set([constants.NGHTTP2_ENHANCE_YOUR_CALM, constants.NGHTTP2_INTERNAL_ERROR]);
 
 /** Resolves to "answer", "refusal", or what went wrong. */
 type Read = () => Promise<string>;
@@ -52,16 +62,20 @@ test.each(["eu", "europe"])(
     using _renewal = renew(etcd.door, lease);
     await using client = await connect({ endpoints: [endpoint] });
     await client.create(`${zookeeper.root}/held`, "", { ephemeral: true });
+    const { header } = await gateway.must("kv/range", { key: base64("/held") });
+    await fill(client, `${etcd.root}/events`, events);
+    const before = { cluster: home, incarnation: 1, index: Number(header?.revision) };
 
     const ways = Object.entries({
       ...etcdWays(etcd.door),
       ...meridianWays(endpoint, home === "eu" ? endpoint : member, `${zookeeper.root}/pods`),
       ...zookeeperWays(zookeeper.door),
     });
-    const wrong = await flood(ways);
+    const replays = Object.entries(replayWays(etcd.door, endpoint, `${etcd.root}/events`, before));
+    const wrong = [...(await flood(ways)), ...(await flood(replays))];
     expect(nodes.map((node) => node.exitCode ?? node.signalCode)).toEqual([null, null]);
     expect(wrong).toEqual([]);
-    for (const [way, open] of ways)
+    for (const [way, open] of [...ways, ...replays])
       expect([way, await open().then((read) => read())]).toEqual([way, "answer"]);
     expect((await gateway.must("kv/range", { key: base64("/held") })).kvs).toHaveLength(1);
     await client.get(`${zookeeper.root}/held`);
@@ -87,13 +101,17 @@ async function filledStore(platform: StorePlatform, protocol: string, home: stri
   const shown = await platform.must("store", "show", protocol, "-o", "json");
   const { root } = JSON.parse(shown) as { root: string };
   await using client = await connect({ endpoints: platform.endpoints });
-  await client.create(`${root}/pods`);
+  await fill(client, `${root}/pods`, keys);
+  return { door, root };
+}
+
+async function fill(client: Meridian, parent: string, count: number): Promise<void> {
+  await client.create(parent);
   const data = "v".repeat(100);
-  for (let first = 0; first < keys; first += 2_000) {
-    const paths = times(2_000, (at) => `${root}${from}${first + at}`);
+  for (let first = 0; first < count; first += 2_000) {
+    const paths = times(2_000, (at) => `${parent}/${first + at}`);
     await client.multi(paths.map((path) => ({ kind: "create", path, data })));
   }
-  return { door, root };
 }
 
 /** Restarts a node with the heap that the image gives to a container of 512 MiB. */
@@ -188,9 +206,28 @@ function meridianWays(endpoint: string, owner: string, path: string): Record<str
   };
 }
 
-/** Posts gRPC or, for text, JSON. An answer has at least `bytesMin`. */
+function replayWays(
+  door: string,
+  endpoint: string,
+  path: string,
+  before: IPosition,
+): Record<string, Way> {
+  const range = { key: Buffer.from("/events/"), range_end: Buffer.from("/events0") };
+  const create_request = { ...range, start_revision: before.index + 1 };
+  const [method, request] = etcdRequest("Watch/Watch", { create_request });
+  const { watch: plain } = CoordinationService;
+  const watch = { path, kind: WatchKind.PERSISTENT_RECURSIVE, withData: true, from: [before] };
+  const strict = plain.request.encode({ watch, options: { consistency: Consistency.STRICT } });
+  return {
+    "etcd replay": posting(door, method, frameOf(request), events * 100),
+    "plain replay": posting(endpoint, plain.path, frameOf(strict), events * 100),
+  };
+}
+
+/** Posts gRPC or, for text, JSON. An answer has at least `bytesMin`; a watch ends after that. */
 function posting(address: string, path: string, body: Buffer | string, bytesMin: number): Way {
   const type = typeof body === "string" ? "application/json" : "application/grpc";
+  const isWatch = path.endsWith("/Watch");
   const settings = { initialWindowSize: 4 << 20 };
   return async () => {
     const connection = connectHttp2(`http://${address}`, { settings });
@@ -206,10 +243,20 @@ function posting(address: string, path: string, body: Buffer | string, bytesMin:
         "grpc-timeout": "5M",
       });
       stream.on("response", note).on("trailers", note);
-      stream.on("data", ({ length }: Buffer) => (bytes += length)).end(body);
-      await once(stream, "close").finally(() => connection.close());
+      stream.end(body).on("data", ({ length }: Buffer) => {
+        if ((bytes += length) >= bytesMin && isWatch) stream.close(constants.NGHTTP2_CANCEL);
+      });
+      try {
+        await once(stream, "close");
+      } catch (error) {
+        if (isWatch && resets.has(stream.rstCode)) return "refusal";
+        throw error;
+      } finally {
+        connection.close();
+      }
       const status = Number(last["grpc-status"] ?? last[":status"]);
-      if (status === 8 || status === 429) return "refusal";
+      const isUnopened = isWatch && bytes === 0 && status === 14;
+      if (isUnopened || status === 8 || status === 429) return "refusal";
       return (status === 0 || status === 200) && bytes >= bytesMin
         ? "answer"
         : `${status} ${String(last["grpc-message"]).slice(0, 90)}`;
