@@ -60,7 +60,10 @@ test.each(["eu", "europe"])(
     const lease = await until("a lease", 60_000, () => gateway.grant(leaseSeconds));
     await gateway.put("/held", "", { lease });
     using _renewal = renew(etcd.door, lease);
-    await using client = await connect({ endpoints: [endpoint] });
+    await using client = await connect({
+      endpoints: [endpoint],
+      onSession: (event) => console.log(new Date(), JSON.stringify(event)),
+    });
     await client.create(`${zookeeper.root}/held`, "", { ephemeral: true });
     const { header } = await gateway.must("kv/range", { key: base64("/held") });
     await fill(client, `${etcd.root}/events`, events);
