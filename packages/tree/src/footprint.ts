@@ -22,7 +22,7 @@ export interface Footprint {
 
 /** These constants were measured as docs/operating/sizing.md describes, and rounded up. */
 export const heapBytesPerNode = 320;
-const heapBytesPerSession = 1_000;
+export const heapBytesPerSession = 1_000;
 const snapshotBytesPerNode = 64;
 
 /** Estimates a tree's memory and disk usage, in constant time. */

@@ -99,6 +99,8 @@ export class SessionTable {
   /** Whether a session has satisfied `hasHashedId` since the table was loaded. Not replicated. */
   hasHashedLeases = false;
   readonly #sessions = new Map<number, Entry>();
+  /** Number of sessions by the root of their store. */
+  readonly #counts = new Map<string, number>();
   /** Ended sessions that still have ephemeral nodes, in the order in which they ended. */
   readonly #ending = new Set<number>();
   /** Sum of the hashes of all entries that are not in `#unhashed`. */
@@ -118,6 +120,11 @@ export class SessionTable {
 
   get size(): number {
     return this.#sessions.size;
+  }
+
+  /** Number of sessions that belong to the store at a root. */
+  countIn(store: string): number {
+    return this.#counts.get(store) ?? 0;
   }
 
   get(id: number): Session | undefined {
@@ -140,6 +147,7 @@ export class SessionTable {
     this.#unhashed.delete(entry);
     this.#answerBytes -= entry.bytes;
     this.#sessions.delete(id);
+    this.#count(entry, -1);
   }
 
   /** Records that a closed session still has ephemeral nodes. */
@@ -189,7 +197,9 @@ export class SessionTable {
     const entry = this.#sessions.get(id);
     if (entry === undefined) return;
     this.#change(entry);
+    this.#count(entry, -1);
     entry.store = store;
+    this.#count(entry, 1);
   }
 
   /** Marks a session for expiry, if this cluster has it; see `Session.isOusted`. */
@@ -269,6 +279,7 @@ export class SessionTable {
     entry.isOusted = record.isOusted ?? false;
     entry.store = record.store ?? "";
     this.#add(entry);
+    this.#count(entry, 1);
   }
 
   /**
@@ -281,6 +292,13 @@ export class SessionTable {
     }
     this.#unhashed.clear();
     return this.#sum;
+  }
+
+  #count({ store }: Entry, change: number): void {
+    if (store === "") return;
+    const count = this.countIn(store) + change;
+    if (count === 0) this.#counts.delete(store);
+    else this.#counts.set(store, count);
   }
 
   #add(entry: Entry): void {

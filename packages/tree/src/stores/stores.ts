@@ -1,6 +1,6 @@
 import { utf8Text } from "@meridian/merge";
 import { parentOf } from "@meridian/zones";
-import { heapBytesPerNode } from "../footprint.ts";
+import { heapBytesPerNode, heapBytesPerSession } from "../footprint.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
@@ -70,11 +70,14 @@ export class Stores {
     return nodes.sizes.of(root, nodes.get(root));
   }
 
-  /** A store's part of the tree's memory, from 0 to 1. */
+  /** A store's part of the tree's memory, with its leases or sessions, from 0 to 1. */
   shareOf(root: string): number {
     const { size, pathLength, dataBytes } = this.#state.nodes;
     const { nodes, bytes } = this.sizeOf(root);
-    return (nodes * heapBytesPerNode + bytes) / (size * heapBytesPerNode + pathLength + dataBytes);
+    const { sessions } = this.#state;
+    const own = nodes * heapBytesPerNode + sessions.countIn(root) * heapBytesPerSession;
+    const all = size * heapBytesPerNode + sessions.size * heapBytesPerSession;
+    return (own + bytes) / (all + pathLength + dataBytes);
   }
 
   sessionsOf(root: string): readonly Session[] {
