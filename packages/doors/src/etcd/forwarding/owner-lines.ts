@@ -159,9 +159,12 @@ export class OwnerLines {
     // A mirror's age tells for how long no leader has been heard of. Only regions always have one.
     const isMirrored = node.place.tier !== "global";
     const isLeaderless = isLong || (isMirrored && node.ageMs(group()) > leaderlessMs);
-    if (requiresLeader ? !isLeaderless : nowMs - sinceMs < patienceMs) return;
-    // On `no leader`, etcd's Go client abandons a watch.
-    if (requiresLeader || isStream !== true) throw refusal("noLeader");
+    // On `no leader`, etcd's Go client abandons a watch. A new home that is slow to take its store
+    // over turns streams away although it has a leader.
+    const isLed = isStream === true && node.others.membersOf(group()).some(({ isFit }) => isFit);
+    const isUrgent = requiresLeader && !isLed;
+    if (isUrgent ? !isLeaderless : nowMs - sinceMs < patienceMs) return;
+    if (isUrgent || isStream !== true) throw refusal("noLeader");
     throw new EtcdError(StatusCode.UNAVAILABLE, "meridian: no voter accepts the stream: try again");
   }
 
