@@ -23,6 +23,8 @@ const answerMsMax = 2_000;
 const searchMsMax = 10_000;
 /** Delay before the request is hedged to the next node. */
 const hedgeMs = 50;
+const retryMs = 250;
+const noneResponds = "no node of the platform is responding";
 
 /**
  * Fetches every node's status. If none responds in time, the machine may simply be busy, so the
@@ -60,6 +62,26 @@ export async function knownNodes(choice: PlatformChoice): Promise<TopologySnapsh
 /** Fetches the nodes and zones from the first node to respond. */
 export function askTopology(choice: PlatformChoice): Promise<ITopologyResponse> {
   return askFirst(choice, (channel, deadlineMs) => channel.topology({ deadlineMs }));
+}
+
+/** Fetches the topology from a node that is to be added, which may still be starting. */
+export async function askNewNode(
+  address: string,
+  choice: PlatformChoice,
+): Promise<ITopologyResponse> {
+  const untilMs = performance.now() + (choice.timeout ?? searchMsMax);
+  for (;;) {
+    try {
+      return await askTopology({ ...choice, endpoints: address, region: undefined });
+    } catch (error) {
+      if (!(error instanceof CommandError) || !error.message.startsWith(noneResponds)) throw error;
+      if (performance.now() >= untilMs) {
+        const message = error.message.replace(noneResponds, () => `${address} is not responding`);
+        throw new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", message);
+      }
+    }
+    await sleep(retryMs);
+  }
 }
 
 /** Interprets a topology as a client does, to look up the zones of paths. */
@@ -150,8 +172,7 @@ function unreachable(reasons: readonly string[]): CommandError {
   const ofTls = reasons.find((reason) => /\bTLS\b|\bcertificate\b/.test(reason));
   const message =
     ofTls === undefined
-      ? `no node of the platform is responding (${reasons[0] ?? "no nodes are known"}); ` +
-        "is it running?"
+      ? `${noneResponds} (${reasons[0] ?? "no nodes are known"}); is it running?`
       : `cannot connect to the platform: ${ofTls}`;
   return new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", message);
 }

@@ -5,7 +5,7 @@ import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { askTopology, lookAtFleet } from "./fleet.ts";
+import { askNewNode, lookAtFleet } from "./fleet.ts";
 import { tellAdded, tellRemoved, withZoneTable } from "./region.ts";
 
 /** Options for `group remove`. */
@@ -36,7 +36,7 @@ export async function list(options: DataOptions): Promise<ExitCode> {
 
 /** `meridian group add`: adds a group and all its members, given the address of one of them. */
 export async function add(name: string, address: string, options: DataOptions): Promise<ExitCode> {
-  const { nodes } = await askTopology({ ...options, endpoints: address, region: undefined });
+  const { nodes } = await askNewNode(address, options);
   const voters = nodes
     .filter((node) => node.cluster === name && isGroupMember(node))
     .map((node) => ({ ...node, isWitness: node.role === "witness" }));

@@ -7,7 +7,7 @@ import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { askTopology } from "./fleet.ts";
+import { askNewNode } from "./fleet.ts";
 
 /** Options for `region remove`. */
 export interface RemoveFlags {
@@ -19,7 +19,7 @@ export interface RemoveFlags {
  * `meridian region add`: adds a region and all its members, given the address of one of its nodes.
  */
 export async function add(name: string, address: string, options: DataOptions): Promise<ExitCode> {
-  const { nodes } = await askTopology({ ...options, endpoints: address, region: undefined });
+  const { nodes } = await askNewNode(address, options);
   const members = nodes
     .filter(({ cluster, role }) => cluster === name && role.startsWith("regional"))
     .map(({ node, address: own, addressFrom, role }): RegionMember => {
