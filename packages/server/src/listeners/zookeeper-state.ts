@@ -24,6 +24,8 @@ export async function zookeeperState(
     members = [],
   } = (await admin?.status(caller)) ?? {};
   const { cluster = member.place.cluster } = member.tree.ownership(request.root);
+  if (member.replica.isDiskFailing)
+    return { version, uptimeMs, state: "looking", followers: undefined, store: undefined };
   if (cluster === member.place.cluster || member.tree.cluster === "") {
     const followers = state === "leader" ? members.length : undefined;
     return { version, uptimeMs, state, followers, store: storeFacts(member.tree, request) };

@@ -35,6 +35,7 @@ export class MaintenanceService {
     const { node, tree, space } = this.#store;
     const { leader = "", lastIndex, term, learners, place } = node;
     const errors = leader === "" ? ["etcdserver: no leader"] : [];
+    if (leader !== "" && !node.serving) errors.push("meridian: this member is not serving");
     if (space.alarm !== undefined) errors.push(`alarm:NOSPACE ${space.alarm}`);
     return {
       header: this.#store.header(),
