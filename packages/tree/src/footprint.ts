@@ -22,6 +22,7 @@ export interface Footprint {
 
 /** These constants were measured as docs/operating/sizing.md describes, and rounded up. */
 export const heapBytesPerNode = 320;
+/** The heap of a session or a lease. */
 export const heapBytesPerSession = 1_000;
 const snapshotBytesPerNode = 64;
 

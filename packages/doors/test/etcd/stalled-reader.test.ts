@@ -5,7 +5,7 @@ import type { StreamCall, StreamListener } from "../../src/etcd/server/call.ts";
 test("a slow reader keeps its stream, and one that stops gives its place up", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const [end, release] = [vi.fn(), vi.fn()];
+  const [end, release] = [vi.fn<(error?: Error) => void>(), vi.fn<() => void>()];
   let client: StreamListener<object> | undefined;
   const call = { send: () => false, end, listen: (it: typeof client) => (client = it) };
   async function* endless() {
