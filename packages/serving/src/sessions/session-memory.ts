@@ -35,12 +35,13 @@ export class SessionMemory {
   }
 
   /** Queues missed events by `step` if there is memory. Otherwise calls `retry` later. */
-  replay(step: () => void, retry: () => void): boolean {
+  replay(step: () => void, retry: (isGranted: boolean) => void): boolean {
     const count = (run: () => void): void => {
       run();
       this.#replay.hold(this.#owner.unreadBytes());
     };
-    if (!this.#replay.ask(largeAnswerBytes, () => count(retry))) return false;
+    if (!this.#replay.ask(largeAnswerBytes, (isGranted) => count(() => retry(isGranted))))
+      return false;
     count(step);
     return true;
   }

@@ -421,7 +421,7 @@ export class SessionStream
   /** Queues the next missed events. Returns false if they wait for memory. */
   #catchUp(): boolean {
     const step = (): void => this.#watches.catchUp(this.#host.scheduler.windowBytes);
-    return this.#openMemory().replay(step, () => this.flush());
+    return this.#openMemory().replay(step, (isNow) => (isNow ? this.flush() : this.#flushSoon()));
   }
 
   #openMemory(): SessionMemory {

@@ -104,7 +104,9 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     if (this.#catchUp !== undefined) {
       const { admission } = this.#source.pipeline;
       this.#memory ??= admission.flow(this.#principal).answer(() => this.close(tooSlow()));
-      if (this.#memory.ask(largeAnswerBytes, () => this.flush())) this.#replay();
+      const onTurn = (isGranted: boolean): void =>
+        isGranted ? this.flush() : this.#source.scheduler.soon(this);
+      if (this.#memory.ask(largeAnswerBytes, onTurn)) this.#replay();
     }
     this.#memory?.hold(this.#stream.bufferedBytes);
     if (this.#catchUp === undefined && this.#memory?.bytes() === 0) this.#memory = undefined;

@@ -382,7 +382,12 @@ export class WatchStream implements CallerStream {
   /** Sends one part of the history once there is memory. It counts until the client reads it. */
   #catchUp(): void {
     const memory = memoryOf(this.#call.caller);
-    if (!memory.ask(largeAnswerBytes, () => this.#catchUp())) return;
+    const onTurn = (isGranted: boolean): void => {
+      // Hundreds of waits expire together, so each asks again in a turn of its own.
+      if (isGranted) this.#catchUp();
+      else this.#call.caller.flow.run(requestCost, () => this.#catchUp());
+    };
+    if (!memory.ask(largeAnswerBytes, onTurn)) return;
     const [watch] = this.#call.caller.signal.aborted ? [] : this.#behind;
     this.#replayedBytes = 0;
     try {
