@@ -185,7 +185,7 @@ test.each(Object.keys(ways))("%s waits for memory while small reads pass", async
   await soon(() => expect(node.heldBytes()).toBe(0));
 });
 
-test("an answer that outgrows a heap of 3 MiB is refused before any write, and pages pass", async () => {
+test("an answer that outgrows a heap of 3 MiB is refused unwritten, and pages pass", async () => {
   const { member, door } = await started();
   const { admission } = member.sessions.pipeline;
   const [flowOf, heapBytesMax] = [admission.flow.bind(admission), 0.4 * (3 << 20)];
