@@ -75,9 +75,10 @@ test.each(["eu", "europe"])(
       ...zookeeperWays(zookeeper.door),
     });
     const replays = Object.entries(replayWays(etcd.door, endpoint, `${etcd.root}/events`, before));
+    const endSession = await keepSession(zookeeper.door);
     const wrong = [...(await flood(ways)), ...(await flood(replays))];
     expect(nodes.map((node) => node.exitCode ?? node.signalCode)).toEqual([null, null]);
-    expect(wrong).toEqual([]);
+    expect([...wrong, ...(await endSession())]).toEqual([]);
     for (const [way, open] of [...ways, ...replays])
       expect([way, await open().then((read) => read())]).toEqual([way, "answer"]);
     expect((await gateway.must("kv/range", { key: base64("/held") })).kvs).toHaveLength(1);
@@ -140,6 +141,25 @@ function renew(door: string, ID: string): Disposable {
   const connection = new GrpcConnection(door);
   const stream = connection.open(path, { onMessage() {}, onEnd: () => connection.close() });
   return setInterval(() => stream.send(bytes), 1_000);
+}
+
+/** Keeps a ZooKeeper session by small reads. The result ends it, and returns what went wrong. */
+async function keepSession(door: string): Promise<() => Promise<readonly string[]>> {
+  const frames = await ZookeeperFrames.open(door);
+  const codes: Promise<number | string>[] = [];
+  let worstMs = 0;
+  const timer = setInterval(() => {
+    const sinceMs = Date.now();
+    const code = frames.ask(zookeeperRequest.exists, "/pods", false).catch(String);
+    codes.push(code.finally(() => (worstMs = Math.max(worstMs, Date.now() - sinceMs))));
+  }, 1_000);
+  return async () => {
+    using _ = frames;
+    clearInterval(timer);
+    const seen = new Set(await Promise.all(codes));
+    console.log(`a small ZooKeeper read took at most ${worstMs} ms`);
+    return [...seen].flatMap((code) => (code === 0 ? [] : `ZooKeeper session: ${code}`));
+  };
 }
 
 function etcdWays(door: string): Record<string, Way> {
@@ -262,7 +282,7 @@ function posting(address: string, path: string, body: Buffer | string, bytesMin:
       if (isUnopened || status === 8 || status === 429) return "refusal";
       return (status === 0 || status === 200) && bytes >= bytesMin
         ? "answer"
-        : `${status} ${String(last["grpc-message"]).slice(0, 90)}`;
+        : `${status} ${String(last["grpc-message"]).slice(0, 220)}`;
     };
   };
 }

@@ -25,6 +25,8 @@ export interface Visitor {
   readonly bufferedBytes?: number;
   /** Called after each frame from another node, which cannot know what the client has read. */
   readonly onForwarded?: () => void;
+  /** Gives a large frame from another node its turn. Returns false if it drops the frame. */
+  readonly admit?: (byteLength: number, deliver: () => void) => boolean;
   /**
    * The client's authenticated identities, as `scheme:id`, for access checks on znodes. The list
    * may grow. If omitted, the client is anonymous.

@@ -199,11 +199,16 @@ function visited(
   cluster: string,
 ): SessionNode {
   return {
-    session(handler, { identities = [] }) {
+    session(handler, { identities = [], admit }) {
       const line = lineTo();
       const stream = line.channel.session({
         onFrame: (frame) => handler.onFrame(frame),
         onPart: (bytes) => handler.onPart?.(bytes),
+        admit(byteLength, deliver) {
+          if (admit === undefined) deliver();
+          else if (!admit(byteLength, deliver))
+            stream.close(new MeridianError("OVERLOADED", "large answers fill the door's memory"));
+        },
         onClose(error) {
           line.release();
           handler.onClose(error);

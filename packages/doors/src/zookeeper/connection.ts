@@ -1,7 +1,6 @@
 import type { Socket } from "node:net";
 import {
   type AdmissionControl,
-  type AnswerMemory,
   type Flow,
   type FlowOwner,
   type InputAccount,
@@ -12,6 +11,7 @@ import {
   requestCost,
   type Ticket,
 } from "@meridian/transport";
+import { ForwardedAnswers } from "./forwarded-answers.ts";
 import type { SessionWays } from "../node/session-link.ts";
 import { ClientIdentities } from "./client-identities.ts";
 import { expired, type Greeting, readGreeting } from "./handshake.ts";
@@ -88,8 +88,7 @@ export class ZookeeperConnection implements FlowOwner {
   #cost = requestCost;
   /** The memory reserved for the next packet, if it is large. */
   #ticket: Ticket | undefined;
-  /** The memory of unread answers from other nodes. This node counts its own as it makes them. */
-  #forwarded: AnswerMemory | undefined;
+  #forwarded: ForwardedAnswers | undefined;
   readonly #account: InputAccount;
   readonly #unread = {
     bytes: 0,
@@ -118,7 +117,7 @@ export class ZookeeperConnection implements FlowOwner {
     socket.setTimeout(greetingMaxMs, () => this.end("the handshake timed out"));
     socket.on("data", (chunk) => this.#receive(chunk));
     socket.on("drain", () => {
-      this.#forwarded?.hold(0);
+      this.#forwarded?.onDrain();
       this.session?.drained();
     });
     socket.on("error", () => this.#onHangUp("the connection was lost"));
@@ -293,7 +292,10 @@ export class ZookeeperConnection implements FlowOwner {
       visitor: {
         address: this.address,
         identities: identities.proved,
-        onForwarded: () => this.#countForwarded(),
+        onForwarded: () => {
+          if (socket.writableLength >= largeAnswerBytes) this.#answers()?.count();
+        },
+        admit: (bytes, deliver) => this.#answers()?.admit(bytes, deliver) ?? false,
         get bufferedBytes() {
           return socket.destroyed ? 0 : socket.writableLength;
         },
@@ -308,12 +310,10 @@ export class ZookeeperConnection implements FlowOwner {
     });
   }
 
-  #countForwarded(): void {
-    const { writableLength } = this.#socket;
-    if (writableLength < largeAnswerBytes || this.#isOver) return;
+  #answers(): ForwardedAnswers | undefined {
+    if (this.#isOver) return undefined;
     const cut = (): void => this.#unread.refuse(new Error("unread answers fill the node's memory"));
-    const memory = (this.#forwarded ??= this.#flow.answer(cut));
-    if (writableLength > memory.heapBytesMax || !memory.ask(writableLength)) cut();
+    return (this.#forwarded ??= new ForwardedAnswers(this.#flow, this.#socket, cut));
   }
 
   /** Starts a batch of fully received requests, unless too many are outstanding. */

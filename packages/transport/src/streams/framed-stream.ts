@@ -1,4 +1,5 @@
 import { MeridianError, type Codec, type Encodable } from "@meridian/wire";
+import { largeAnswerBytes } from "../flow.ts";
 import { framed } from "../grpc/message-stream.ts";
 import { checkInvariant } from "../invariant.ts";
 import type { ByteStream } from "./byte-stream.ts";
@@ -34,6 +35,8 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
   #isHeld = false;
   /** Portions queued while the stream is paused, and the messages that arrived after them. */
   #portions: Buffer[] = [];
+  /** Number of deliveries that wait for the handler's `admit`. */
+  #unadmitted = 0;
 
   constructor(bytes: ByteStream, shape: FrameShape<In, Out>) {
     this.#bytes = bytes;
@@ -56,7 +59,8 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
         // If the client has stopped sending, the server has no reason to continue.
         if (error === undefined && this.#shape.side === "server") this.#bytes.end();
         this.#ended = true;
-        this.#finish(error);
+        if (this.#unadmitted === 0) this.#finish(error);
+        else this.#admit(0, () => this.#finish(error));
       },
     });
   }
@@ -103,7 +107,18 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
     }
   }
 
+  #admit(byteLength: number, deliver: () => void): void {
+    this.#unadmitted += 1;
+    this.#handler?.admit?.(byteLength, () => {
+      this.#unadmitted -= 1;
+      deliver();
+    });
+  }
+
   #received(bytes: Buffer): void {
+    const mayWait = this.#handler?.admit !== undefined && !this.#closed;
+    if (mayWait && (bytes.byteLength >= largeAnswerBytes || this.#unadmitted > 0))
+      return this.#admit(bytes.byteLength, this.#deliver.bind(this, bytes));
     const { portionsOf, messageBytesMax } = this.#shape;
     const portions = bytes.byteLength > messageBytesMax ? undefined : portionsOf?.(bytes);
     if (portions === undefined && this.#portions.length === 0) return this.#deliver(bytes);

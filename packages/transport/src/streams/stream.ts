@@ -45,6 +45,11 @@ export interface FrameHandler<In> {
    * slow link, a frame can take many seconds.
    */
   onPart?(frameBytes: number): void;
+  /**
+   * Decides when a large frame is decoded, and whatever arrives behind it. It must call each
+   * `deliver` in order, or close the stream with an error.
+   */
+  readonly admit?: ((byteLength: number, deliver: () => void) => void) | undefined;
   /** Called when the operating system has accepted all sent data, so `bufferedBytes` is 0 again. */
   onDrain?(): void;
   /**
