@@ -1,7 +1,7 @@
 import { ClientFrame, ServerFrame } from "@meridian/wire";
 import { expect, test } from "vitest";
-import type { ByteStream, ByteStreamEvents } from "../src/streams/byte-stream.ts";
-import { FramedStream } from "../src/streams/framed-stream.ts";
+import type { ByteStream, ByteStreamEvents } from "../../src/streams/byte-stream.ts";
+import { FramedStream } from "../../src/streams/framed-stream.ts";
 
 test("small frames and the end stay behind a large frame that waits for its turn", () => {
   let network: ByteStreamEvents | undefined;
