@@ -174,8 +174,8 @@ test("a tree that fills the heap is refused, and the node starts again", async (
   });
   const codes = await Promise.all(writers.map((each) => each.catch(({ code }) => code)));
   expect(new Set(codes)).toEqual(new Set(["QUOTA_EXCEEDED"]));
-  const lease = await fetch(`http://${etcd}/v3/lease/grant`, { method: "POST", body: '{"TTL":9}' });
-  expect(await lease.text()).toContain("database space exceeded");
+  const put = await fetch(`http://${etcd}/v3/kv/put`, { method: "POST", body: '{"key":"YQ=="}' });
+  expect(await put.text()).toContain("database space exceeded");
   using old = await ZookeeperFrames.open(zookeeper);
   const systemError = -1;
   expect(await old.ask(zookeeperRequest.create, "/a", "", 1, 31, "world", "anyone", 0)).toBe(
