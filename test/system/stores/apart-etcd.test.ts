@@ -90,7 +90,7 @@ async function leases({ a, b, seen }: Scene): Promise<void> {
   seen.names.set(granted, "lease of A");
   for (const ID of [7, -7]) await a("LeaseGrant", { ID, TTL: 600 });
   for (const ID of [granted, 7, -7]) {
-    await a("Put", { key: `/leased/${ID}`, lease: ID });
+    await a("Put", { key: `/leased/${ID === granted ? "granted" : ID}`, lease: ID });
     for (const isOwn of [false, true]) {
       if (isOwn) await b("LeaseGrant", { ID, TTL: 300 });
       await b("Put", { key: "/taken", lease: ID });
