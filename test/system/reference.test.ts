@@ -46,6 +46,8 @@ test("every block of a page is one that is run", () => {
   for (const { path, languages } of pages) {
     // This page's program needs certificates, so `deployment/three-regions.test.ts` runs it.
     const own = path === "three-regions.md" ? ["js"] : [];
+    // `surroundings/nginx.test.ts` runs this page's settings.
+    if (path === "operating/slow-links.md") own.push("nginx");
     const known = ["ts", "sh", "yaml", "console", ...own];
     // `console` blocks start servers, so they have their own test.
     for (const language of languages) expect(known).toContain(language);
