@@ -22,6 +22,7 @@ const behaviours: Readonly<Record<string, string>> = {
   "zones[].outside": "`routed`",
   "zones[].acks": "`async`",
   "zones[].acksShort": "`wait`",
+  "zones[].strictReads": "`owner`",
   "zones[].edge": "`mirror`",
   reads: "`quorum`",
   dataLoss: "`stop`",

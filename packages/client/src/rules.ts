@@ -24,6 +24,7 @@ export {
   ownerOf,
   quorumOf,
   type ReadConsistency,
+  localSteps,
   readSteps,
   type Step,
   watchSteps,

@@ -302,6 +302,7 @@ export class EdgeObserver implements ServingNode {
         this.#onTransactions(transactions, costBytes);
         for (const arrival of arrivals) arrival?.end();
       },
+      settlement: this.sessions.settlement,
       onLacks: (lacks) => this.#target?.tree.ranges.mirrorLacks(lacks, false),
       onBookmark: (bookmark, askedAtMs) => this.#onBookmark(bookmark, askedAtMs),
     });

@@ -14,6 +14,7 @@ export function viewOf(member: ViewedMember): ClusterView {
   return {
     place,
     others: member.others,
+    leases: member.leases,
     timings: { sync: replica.diskPace.timings, roundTrip: replica.contact.roundTrips },
     ageMs: (origin) => member.ageMs(origin),
     get tree() {

@@ -25,28 +25,29 @@ import {
   type Log,
   type LoopDelay,
   loopFields,
+  mayPass,
   notAdmitted,
   type OfferedWrite,
   type OperationMeter,
-  mayPass,
   OtherClusters,
   type Place,
   PlatformWork,
   prepareDigest,
   quotasResponse,
   ReaderBalance,
+  type ReadLeases,
   type RecordAct,
   type ServingNode,
   type SessionLimits,
   SessionRoster,
   SessionService,
   SteadyClock,
+  TableWriter,
   type TopologyNode,
   topologyResponse,
   topologyWith,
   type TracedChange,
   type Traces,
-  TableWriter,
 } from "@meridian/serving";
 import type { MemoryBudget } from "./health/capacity.ts";
 import { MemberHealth } from "./health/member-health.ts";
@@ -64,6 +65,7 @@ import { raiseRevisions } from "./revision-raise.ts";
 import type { ReplicaTiming } from "./replica-options.ts";
 import { memberStatus } from "./member-status.ts";
 import type { MemberTier } from "./member-tier.ts";
+import { joinSettlement } from "./mirrors/settling.ts";
 
 /** The first command in a cluster's log. */
 type Founding = Extract<Operation, { kind: "bootstrap" }>;
@@ -172,6 +174,7 @@ export class GroupMember implements ServingNode {
   readonly sessions: SessionService;
   readonly others: OtherClusters;
   readonly feed: ChangeFeed;
+  readonly leases: ReadLeases;
   readonly health: MemberHealth;
   readonly work: PlatformWork | undefined;
   readonly #balance: ReaderBalance | undefined;
@@ -215,7 +218,7 @@ export class GroupMember implements ServingNode {
       given.log.warn(notice, `${what}; check its time source`);
     });
     const options = { ...given, clock };
-    const { place, incarnation, random, limits } = options;
+    const { place, incarnation, random, limits, operate } = options;
     this.clock = clock;
     this.#options = options;
     this.#startedAtMs = clock.nowMs();
@@ -243,8 +246,8 @@ export class GroupMember implements ServingNode {
     this.#files = new FileCare({ ...options, rewrite, pauseMs: limits.verifyPauseMs });
     this.sessions = new SessionService(this, clock, random, limits, options);
     this.feed = new ChangeFeed(this, clock, this.sessions.pipeline);
+    this.leases = joinSettlement(this, options.log);
     this.leaderHeard = new RecentLeader(this.replica, options);
-    const { operate } = options;
     const topology = (): readonly TopologyNode[] => this.topology;
     const passes = (to: string, via: string) => !!options.hasDetours && mayPass(this.tree, to, via);
     const ways = { clock, topology, channelTo: operate, mayPass: passes };

@@ -26,6 +26,7 @@ import {
   invariant,
   type OfferedWrite,
 } from "@meridian/serving";
+import type { ISettleMark } from "@meridian/wire";
 import { Applier } from "./applier.ts";
 import { WritePath } from "./forwarding/write-path.ts";
 import { departedFrom } from "./membership/member-note.ts";
@@ -320,6 +321,12 @@ export class Replica implements PeerHandler {
     this.wake();
   }
 
+  /** Sends marks to all other members; see `Settlement`. */
+  spreadMarks(marks: readonly ISettleMark[]): void {
+    for (const member of this.#others) this.#outbox.marks(member, marks);
+    this.wake(false);
+  }
+
   get #others(): readonly NodeId[] {
     return membersOf(this.configuration).filter((member) => member !== this.#options.node);
   }
@@ -360,9 +367,7 @@ export class Replica implements PeerHandler {
     if (frame.traces !== undefined)
       this.traced?.hear(frame.traces, this.#applier.tree.appliedIndex);
     if (frame.liveness !== undefined) this.contact.hear(from, frame.liveness);
-    if (frame.livenessAnswer !== undefined && from === this.#soft.leader) {
-      this.contact.onAnswer(frame.livenessAnswer);
-    }
+    if (frame.livenessAnswer) this.contact.take(frame.livenessAnswer, from === this.#soft.leader);
     // A turn is deferred only to batch input, and a lone entry has nothing to wait for.
     const isAlone =
       this.#raft.lastIndex - this.#applier.tree.appliedIndex <= 1 && !this.#queue.hasUnsent;

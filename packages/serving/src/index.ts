@@ -78,3 +78,7 @@ export { refuseUnheard } from "./watches/unheard-watch.ts";
 export { mayPass } from "./platform/passage.ts";
 export { storeFacts } from "./reads/store-facts.ts";
 export { Timings } from "./timings.ts";
+export { HeldOutput } from "./settlement/held-output.ts";
+export { type LeaseHolder, ReadLeases } from "./settlement/read-leases.ts";
+export { type Settlement, settleMs } from "./settlement/settlement.ts";
+export { depths } from "./settlement/unsettled-writes.ts";

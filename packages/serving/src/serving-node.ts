@@ -5,6 +5,7 @@ import type { TracedChange } from "./traces/traces.ts";
 import type { TableWriting } from "./handover/table-write.ts";
 import type { OfferedWrite } from "./writes/offered-write.ts";
 import type { TopologyNode } from "./topology.ts";
+import type { ReadLeases } from "./settlement/read-leases.ts";
 
 /** Identifies a node, its region and its cluster. */
 export interface Place {
@@ -123,6 +124,8 @@ export interface ServingNode {
    * mirror's cursor.
    */
   reach(cursor: Position): number;
+  /** Tells which strict reads the node's mirrors may serve. Absent on an edge. */
+  readonly leases?: Pick<ReadLeases, "covers" | "lastWriteAt"> | undefined;
   /** Takes writes of the zone table to the log. If absent, they go there unchecked. */
   readonly tableWriter?: TableWriting;
   /** Reads per second that the node serves; undefined if it should not be sent more readers. */

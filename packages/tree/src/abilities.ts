@@ -30,6 +30,7 @@ export const abilities = [
   "growth-refusals",
   "handovers",
   "lease-checkpoints",
+  "local-reads",
   "null-data",
   "plain-calls",
   "policies",
@@ -201,6 +202,7 @@ function neededByZones(data: Uint8Array): readonly Ability[] {
     ...(entries.some((it) => placementsKey in it || "nextResidency" in it)
       ? (["handovers"] as const)
       : []),
+    ...(entries.some((it) => "strictReads" in it) ? (["local-reads"] as const) : []),
     ...(isApart ? (["growth"] as const) : []),
   ];
 }

@@ -31,6 +31,7 @@ import { type RegionEntry, stateIn } from "./zones/region-list.ts";
 import { switchRegions } from "./zones/region-switch.ts";
 import { mayBeHere } from "./zones/eviction.ts";
 import { Holding } from "./groups/holding.ts";
+import { type LastWrite, noteLastWrites } from "./zones/last-writes.ts";
 
 /** Limits for a tree. */
 export type TreeLimits = HistoryLimits & JournalLimits & RequestLimits;
@@ -83,6 +84,8 @@ export class State {
   readonly journal: Journal;
   readonly requests: RequestTable;
   readonly formerHomes: FormerHomes = new FormerHomes();
+  /** See `noteLastWrites`. */
+  lastWrites: readonly LastWrite[] = [];
   /**
    * Position up to which each other cluster has been replicated. Index 0 means that a new snapshot
    * is needed.
@@ -228,10 +231,12 @@ export class State {
   }
 
   /** Turns the changes of a draft into a transaction and updates the state that depends on them. */
+  // oxlint-disable-next-line complexity -- every write passes here, so each test saves it a call
   finish(draft: Draft, source: Source, historyIndex: number, result: Result = done): Applied {
     const { changes, index } = draft;
     for (const loss of draft.losses) this.journal.add(loss);
     const endsHistory = (draft.regionsChanged || draft.zonesChanged) && this.#switchTables(draft);
+    if (this.zones.local.size + this.lastWrites.length > 0) noteLastWrites(this, changes);
     if (draft.quotasChanged) switchQuotas(this);
     if (draft.accessChanged) this.rules = rulesInForce(this.nodes);
     if (draft.absencesChanged) this.absences.read();

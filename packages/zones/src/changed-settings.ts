@@ -27,6 +27,7 @@ export function settingsOf(
   Object.assign(settings, placeOf(same, change));
   if (settings["conflict"] !== "region-priority") settings["priority"] = change.priority;
   if (consistency !== "strict") settings["degraded"] = change.degraded;
+  Object.assign(settings, strictReadsAfter({ ...known, ...change }));
   delete settings["acks"];
   delete settings["acksShort"];
   delete settings["edge"];
@@ -36,6 +37,11 @@ export function settingsOf(
   Object.assign(settings, swapAfter(consistency, own ?? above, change));
   // Drop the undefined settings.
   return JSON.parse(JSON.stringify(settings)) as ZoneSettings;
+}
+
+/** Leaves the default out, because older releases cannot read a table with this key. */
+function strictReadsAfter({ strictReads }: ZoneChange): object {
+  return { strictReads: strictReads === "owner" ? undefined : strictReads };
 }
 
 /** A zone on its way to other regions stays on it, unless the change names a residency. */
@@ -56,10 +62,11 @@ function policyFrom(
   { home = above?.home }: ZoneChange,
 ): ZoneChange {
   if (above === undefined || (home ?? "") !== (above.home ?? "")) return {};
-  const { conflict = "lww", priority, degraded, replicate = "all" } = above;
+  const { conflict = "lww", priority, degraded, replicate = "all", strictReads } = above;
   return {
     ...(conflict !== "lww" && { conflict }),
     ...(priority && { priority }),
+    ...(strictReads && { strictReads }),
     ...(degraded === "provisional" && { degraded }),
     ...(replicate !== "all" && { replicate }),
   };

@@ -13,6 +13,7 @@ export function effectsOf(
     ...effectOnConflicts(before, after),
     ...effectOfResidency(before, after),
     ...effectOfCuts(before, after),
+    ...effectOnReads(before, after),
     ...effectsOfAcks(before ?? {}, after),
     ...effectOfEdge(before ?? {}, after),
   ];
@@ -70,6 +71,14 @@ function effectOfCuts(before: ZoneSettings | undefined, after: ZoneSettings): re
   return [
     "A region that is cut off accepts provisional writes, which are settled when it reconnects.",
   ];
+}
+
+function effectOnReads(before: ZoneSettings | undefined, after: ZoneSettings): readonly string[] {
+  const [wasLocal, isLocal] = [before, after].map((zone) => zone?.strictReads === "local");
+  if (wasLocal === isLocal) return [];
+  return isLocal
+    ? ["Regions serve strict reads from their mirrors, and writes wait for those regions."]
+    : ["Strict reads go to the owner, and writes no longer wait for the regions."];
 }
 
 /** Describes the effect of a new restriction on data that is already stored elsewhere. */

@@ -13,6 +13,7 @@ export {
 export { fenceAfter, fenceOf, type Moved, moveKeys, type Moving, tokenAt } from "./home-move.ts";
 export {
   beginsBelow,
+  componentsOf,
   covers,
   expandPrefix,
   overlap,
@@ -69,3 +70,4 @@ export {
   ZoneTable,
 } from "./zone-table.ts";
 export { isInGroup, isSentTo, type Ownership, type Zone } from "./zone.ts";
+export { endsLocalReads, isReadIn, type LocalZone, prefixesBelow } from "./strict-reads.ts";

@@ -9,6 +9,7 @@ import { parseResidency, residencyKeys } from "./residency.ts";
 import { accessPath, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
 import { isInGroup, type Zone } from "./zone.ts";
 import { globalCluster, ZoneTable } from "./zone-table.ts";
+import { parseStrictReads } from "./strict-reads.ts";
 
 const zonesMax = 1_000;
 
@@ -66,6 +67,7 @@ const keys: readonly string[] = [
   "replicate",
   "priority",
   "degraded",
+  "strictReads",
   ...residencyKeys,
   ...acksKeys,
   ...moveKeys,
@@ -94,8 +96,14 @@ function parseZone(value: unknown): Zone | string {
   const replicate = parseReplicate(fields.get("replicate") ?? defaultReplicate(value));
   if (replicate === undefined) return "replicate must be all, none or an array of regions";
   const zone = { prefix, consistency, home, conflict, replicate };
+  return withOptions(fields, zone);
+}
+
+function withOptions(fields: ReadonlyMap<string, unknown>, zone: Zone): Zone | string {
   const options = parseOptions(fields, zone);
-  return typeof options === "string" ? options : { ...zone, ...options };
+  if (typeof options === "string") return options;
+  const reads = parseStrictReads(fields, zone);
+  return typeof reads === "string" ? reads : { ...zone, ...options, ...reads };
 }
 
 /** Parses the optional keys of a zone, or describes what is wrong with them. */

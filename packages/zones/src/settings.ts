@@ -45,6 +45,11 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
    * other region. Other zones reach all regions that their `residency` permits.
    */
   readonly replicate?: "all" | "none" | readonly string[];
+  /**
+   * Who serves the strict reads of a strict zone: its `owner` (the default) or, with `local`, the
+   * regions in `replicate`. Writes then wait for those regions.
+   */
+  readonly strictReads?: "owner" | "local";
   /** The move that is in progress, if any. */
   readonly moving?: {
     readonly to: string;

@@ -19,6 +19,7 @@ import {
 import { residencyIn } from "./residency.ts";
 import { zonesPath } from "./system-paths.ts";
 import { isInGroup, type Ownership, type Zone } from "./zone.ts";
+import { type LocalZone, prefixesBelow } from "./strict-reads.ts";
 
 /** Name of the first group, which stores the system tables and strict zones without a home. */
 export const globalCluster = "global";
@@ -59,6 +60,8 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
   readonly isMoving: boolean;
   /** Whether any zone is in a group, or is copied for a move to or from one. */
   readonly usesGroups: boolean;
+  /** The zones with local strict reads, by prefix. */
+  readonly local: ReadonlyMap<string, LocalZone>;
   /** Zones that edges do not fully copy, each given as the components of its prefix. */
   readonly #spared: readonly (readonly string[])[];
   readonly #placed: ZoneMatcher<Placement, Placement | undefined>;
@@ -83,6 +86,19 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
     const spared = zones.filter(({ edge }) => edge !== undefined);
     this.#spared = spared.map(({ prefix }) => prefix.split("/"));
     this.usesGroups = usesGroups;
+    const local = zones.filter(({ strictReads }) => strictReads === "local");
+    this.local = new Map(local.map((zone) => [zone.prefix, this.#localZone(zone)]));
+  }
+
+  #localZone(zone: Zone): LocalZone {
+    const { prefix, moving } = zone;
+    const isClosed =
+      moving !== undefined || this.placements.closed.some((it) => overlap(prefix, it.prefix));
+    const inner = prefixesBelow(
+      prefix,
+      this.zones.map((it) => it.prefix),
+    );
+    return { zone, owner: groupOf(zone), epoch: this.epochOf(prefix), isClosed, inner };
   }
 
   /** Whether a path is in the range at a prefix: at or below it, and in the same zone. */

@@ -25,6 +25,8 @@ export interface Zone extends ResidencyPolicy, AckRules, HomeMoves, EdgePolicy {
    * How a region treats writes while it is partitioned from the zone's owner. Defaults to `refuse`.
    */
   readonly degraded?: "refuse" | "provisional";
+  /** Whether the regions in `replicate` serve strict reads. By default, only the owner does. */
+  readonly strictReads?: "local";
   /**
    * Regions whose mirrors serve reads. Other regions store the zone all the same, unless it is a
    * strict zone with a home.

@@ -43,6 +43,12 @@ const columns: readonly Column<ZoneSettings>[] = [
     expendable: 2,
   },
 ];
+/** Shown only if some zone has local strict reads. */
+const readsColumn: Column<ZoneSettings> = {
+  head: "STRICT READS",
+  cell: ({ consistency, strictReads = "owner" }) => (consistency === "eventual" ? "" : strictReads),
+};
+
 /** The edge column, shown only if some zone is not fully mirrored to edges. */
 const edgeColumn: Column<ZoneSettings> = { head: "EDGE", cell: ({ edge = "mirror" }) => edge };
 
@@ -130,7 +136,7 @@ export async function remove(
 function changeOf(prefix: string, flags: ZoneFlags): ZoneChange {
   noteWildcard(prefix);
   const { consistency, home, conflict, priority, degraded, residency, outside } = flags;
-  const { acks, acksShort, edge, replicate } = flags;
+  const { acks, acksShort, edge, replicate, strictReads } = flags;
   return {
     ...(consistency && { consistency }),
     ...(home !== undefined && { home }),
@@ -145,6 +151,7 @@ function changeOf(prefix: string, flags: ZoneFlags): ZoneChange {
     ...(acks !== undefined && { acks }),
     ...(acksShort && { acksShort }),
     ...(edge && { edge }),
+    ...(strictReads && { strictReads }),
   };
 }
 
@@ -198,7 +205,8 @@ function planInWords(plan: ZonePlan): string {
 
 function tableOf(zones: readonly ZoneSettings[]): string {
   const isSpared = zones.some(({ edge = "mirror" }) => edge !== "mirror");
-  const shown = isSpared ? [...columns, edgeColumn] : columns;
+  const isLocal = zones.some(({ strictReads }) => strictReads === "local");
+  const shown = columns.concat(isSpared ? edgeColumn : [], isLocal ? readsColumn : []);
   return fittingTable(shown, zones, terminalWidth());
 }
 

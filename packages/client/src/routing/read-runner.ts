@@ -201,7 +201,7 @@ export class ReadRunner {
   /** The step to try after a step was sent to the wrong cluster. */
   #redirected(error: MeridianError, step: Step): Step | undefined {
     if (error.code === "SESSION_EXPIRED") return step;
-    if (error.code !== "MOVED") return undefined;
+    if (error.code !== "MOVED" || step.acceptsMirror === true) return undefined;
     void this.#context.refreshTopology();
     const cluster = error.hint;
     if (!this.#context.directory().has(cluster)) return undefined;
@@ -227,6 +227,7 @@ export class ReadRunner {
     const request = reading.draft();
     request.consistency = consistencyNumber(step.consistency);
     request.maxStalenessMs = stalenessBound(reading.maxStalenessMs);
+    if (step.acceptsMirror === true) request.acceptsMirror = true;
     const owners = reading.origins ?? originsOf(policy, this.#context.directory());
     // The read must also include what the client wrote at the previous home.
     const { movedFrom } = policy;

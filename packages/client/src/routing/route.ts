@@ -19,6 +19,8 @@ export type Destination =
 export interface Step {
   readonly destination: Destination;
   readonly consistency: Exclude<ReadConsistency, "quorum">;
+  /** Whether a region is asked for a strict read, which it may leave to the owner. */
+  readonly acceptsMirror?: boolean;
 }
 
 /** The caller's view of the platform: its nearest region and all regions. */
@@ -113,6 +115,12 @@ export function readSteps(
   }
   if (!steps.some((step) => isCluster(step, owner))) steps.push(inCluster(owner, "strict"));
   return steps;
+}
+
+/** The step that precedes `readSteps` for a strict read, if the caller's region may serve it. */
+export function localSteps(policy: ZonePolicy, { region, regions }: Vantage): readonly Step[] {
+  const isLocal = policy.isReadLocally && regions.includes(region) && holds(policy, region);
+  return isLocal ? [{ ...inCluster(region, "strict"), acceptsMirror: true }] : [];
 }
 
 /**

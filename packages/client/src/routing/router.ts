@@ -7,11 +7,12 @@ import type { Sites } from "../zones/zone-residency.ts";
 import { Failover } from "./failover.ts";
 import { ReadRunner } from "./read-runner.ts";
 import { checkCaller } from "./residency.ts";
-import { defaultConsistency, ownerOf, readSteps, type Step } from "./route.ts";
+import { defaultConsistency, localSteps, ownerOf, readSteps, type Step } from "./route.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, Pinned, Reading, RouterContext } from "./router-context.ts";
 import { WriteRouter } from "./write-router.ts";
 import type { ZonePolicy } from "./zone-table.ts";
+import { OpenWrites } from "./open-writes.ts";
 
 export type { OperationOptions, Pinned, Reading } from "./router-context.ts";
 
@@ -24,11 +25,13 @@ export class Router {
   readonly #failover: Failover;
   readonly #reads: ReadRunner;
   readonly #writes: WriteRouter;
+  readonly #open: OpenWrites;
 
   constructor(context: RouterContext) {
     this.#context = context;
     this.#failover = new Failover(context);
     this.#reads = new ReadRunner(context, this, this.#failover);
+    this.#open = new OpenWrites(context);
     this.#writes = new WriteRouter(context, this, this.#failover);
   }
 
@@ -112,7 +115,8 @@ export class Router {
     options: OperationOptions & Pinned,
     isRefreshed: boolean = false,
   ): Promise<Answer> {
-    return new Promise((resolve, reject) => {
+    let mayBeLocal = false;
+    const outcome = new Promise<Answer>((resolve, reject) => {
       options.signal?.throwIfAborted();
       const policy = this.policyOf(path);
       if (!isRefreshed && this.#isUnknown(policy)) {
@@ -122,8 +126,11 @@ export class Router {
       }
       const owner = this.#ownerUnder(policy, path);
       const deadlineAtMs = this.deadlineAtMs(policy, options);
+      mayBeLocal = policy.isReadLocally ?? request.multi !== undefined;
       this.#writes.send(policy, owner, { path, request, options, deadlineAtMs, resolve, reject });
     });
+    if (mayBeLocal) this.#open.add(path, request, outcome);
+    return outcome;
   }
 
   /**
@@ -160,6 +167,8 @@ export class Router {
         const asked = consistency ?? defaultConsistency(now);
         const directory = this.#context.directory();
         const usual = readSteps(now, asked, directory, isBounded);
+        if (now.isReadLocally === true && asked === "strict" && !this.#open.has(now))
+          return [...localSteps(now, directory), ...usual];
         if (now.consistency !== "eventual") return usual;
         const cluster = this.#failover.clusterOf(now);
         if (cluster === ownerOf(now, directory)) return usual;

@@ -28,6 +28,8 @@ export interface ZonePolicy extends PolicyResidency {
   readonly needsAcks?: boolean;
   /** Whether edges store none of the zone's data. */
   readonly isKeptFromEdges?: boolean;
+  /** Whether the regions in `replicate` serve strict reads. */
+  readonly isReadLocally?: boolean;
 }
 
 interface ZonePattern extends ZonePolicy {
@@ -61,6 +63,8 @@ const regionPoliciesMax = 1_000;
 
 /** Finds the zone of a path: the longest prefix wins. */
 export class ZoneTable {
+  /** Whether any zone has local strict reads. */
+  readonly hasLocalReads: boolean;
   readonly #patterns: readonly ZonePattern[];
   readonly #matcher: ZoneMatcher<ZonePattern, ZonePolicy>;
   /** Cached template policies by region, because every operation looks one up. */
@@ -70,6 +74,7 @@ export class ZoneTable {
     const usesGroups = zones.some(({ consistency, home, copiedBy = [] }) => {
       return (consistency === "strict" && Boolean(home)) || copiedBy.length > 0;
     });
+    this.hasLocalReads = zones.some(({ strictReads }) => strictReads === "local");
     this.#patterns = zones
       .map(parsePattern)
       .sort((a, b) => b.components.length - a.components.length);
@@ -157,6 +162,7 @@ function parsePattern(zone: Encodable<IZone>): ZonePattern {
     isProvisional: zone.degraded === "provisional",
     ...movesOf(zone),
     ...((zone.acks === "all" || Number(zone.acks) > 0) && { needsAcks: true }),
+    ...(zone.strictReads === "local" && { isReadLocally: true }),
     isKeptFromEdges: zone.edge === "none",
   };
 }

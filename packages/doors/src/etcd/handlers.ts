@@ -22,6 +22,7 @@ import type { Caller, Handlers, StreamCall, StreamHandler } from "./server/call.
 import { Snapshots } from "./snapshot/snapshot.ts";
 import type { Store } from "./store/store.ts";
 import type { WatchHub } from "./watch/watch-hub.ts";
+import { settledStream } from "./calls/settled-answers.ts";
 
 /** The dependencies of the services. */
 export interface ServiceParts {
@@ -99,7 +100,7 @@ export function handlersOf(parts: ServiceParts): Handlers {
           // A watch stream records its own metrics, including those of its watches.
           if (name !== "Watch/Watch") countStream(call);
           leaderStreams.add(stream);
-          handler(stream);
+          handler(settledStream(store, stream));
         });
       } catch (error) {
         stream.end(error as Error);

@@ -25,6 +25,8 @@ export interface PlatformView {
   arrivalOf(path: string): number;
   /** Whether the store at a root has moved whole, so that its sessions are at its present home. */
   hasMovedWhole?(root: string): boolean;
+  /** Whether the zone of a path has local strict reads. */
+  isReadLocally?(path: string): boolean;
   /** See `mirrorTest`. */
   isMirrored(home: string): boolean;
   /** See `Numberings`. */
@@ -104,6 +106,11 @@ export class Clusters {
   /** See `PlatformView.hasMovedWhole`. */
   get hasMovedWhole(): boolean {
     return this.#platform.hasMovedWhole?.(this.root) === true;
+  }
+
+  /** See `PlatformView.isReadLocally`. */
+  get isReadLocally(): boolean {
+    return this.#platform.isReadLocally?.(this.root) === true;
   }
 
   /** The home cluster for new sessions. */

@@ -22,6 +22,8 @@ export interface MirrorOptions {
   readonly door: { seen: number };
   /** Whether the door's node has a young mirror of all that the home stores below the root. */
   readonly isMirrored: () => boolean;
+  /** Whether the root's zone has local strict reads. */
+  readonly isReadLocally?: () => boolean;
   /** Opens a stream without a session to the door's node. */
   readonly connect: (opening: Opening) => ClusterStream;
   /** Called when the mirror has watches that it can no longer serve. */
@@ -31,6 +33,8 @@ export interface MirrorOptions {
 interface Errand {
   readonly request: Encodable<IRequest>;
   readonly settle: Settle;
+  /** Set on a sync that the mirror has left to the home. */
+  readonly needsHome?: boolean;
 }
 
 /** How long a read waits for the mirror to reach the session's position: until that is old. */
@@ -64,6 +68,8 @@ export class MirrorRouter {
   /** Where the session has set watches. They stay in one place, which orders their events. */
   #watchesAt: "home" | "mirror" | undefined;
   #hasParts = false;
+  /** Whether a sync is at the mirror. The reads behind it wait, since it may yet go to the home. */
+  #isSyncing = false;
   #failedAtMs = -Infinity;
   #isOver = false;
 
@@ -108,6 +114,8 @@ export class MirrorRouter {
 
   #send(errand: Errand): boolean {
     const { request } = errand;
+    if (this.#isSyncing) return false;
+    if (request.sync !== undefined && this.#maySync(errand)) return this.#sync(errand);
     const setsWatch = (request.thenWatch ?? request.watch) !== undefined;
     // A read behind writes is answered sooner at the home, where it need not wait for them.
     const isBetterHere = this.#atHome === 0 || setsWatch || this.#watchesAt === "mirror";
@@ -122,6 +130,27 @@ export class MirrorRouter {
     const seen = Math.max(this.#seen, this.#options.door.seen);
     const wait = seen > this.#reached && { after: this.#after(seen), deadlineMs: waitMs };
     stream.submit({ ...request, ...wait }, (response) => this.#fromMirror(errand, response, seen));
+    return true;
+  }
+
+  #maySync({ needsHome }: Errand): boolean {
+    if (needsHome === true || this.#atHome > 0) return false;
+    return this.#options.isReadLocally?.() === true && this.#mirror() !== undefined;
+  }
+
+  /** Has the mirror confirm that it is current. ZooKeeper's sync covers all paths. */
+  #sync(errand: Errand): boolean {
+    if (this.#atMirror.size > 0) return false;
+    this.#isSyncing = true;
+    this.#atMirror.add(errand);
+    const sync = { sync: { path: this.#options.root }, acceptsMirror: true, deadlineMs: waitMs };
+    this.#stream?.submit(sync, (response) => {
+      this.#isSyncing = false;
+      if (response.error === undefined) return this.#fromMirror(errand, response, 0);
+      this.#atMirror.delete(errand);
+      this.#waiting.unshift({ ...errand, needsHome: true });
+      this.#flushSoon();
+    });
     return true;
   }
 
@@ -198,6 +227,7 @@ export class MirrorRouter {
   #leave(): void {
     this.#stream?.close();
     this.#stream = undefined;
+    this.#isSyncing = false;
     this.#failedAtMs = performance.now();
     if (this.#watchesAt === "mirror" || this.#hasParts) return this.#options.onLost();
     this.#waiting = [...this.#atMirror, ...this.#waiting];

@@ -210,6 +210,7 @@ export class SessionLink {
         root: clusters.root,
         door: clusters.seenIn(welcome),
         isMirrored: () => clusters.isMirrored(this.#home),
+        isReadLocally: () => clusters.isReadLocally,
         connect: (opening) => {
           branches.onMirror();
           return this.#connect(clusters.own, { sessionId: 0, knowsGroups: true }, opening);

@@ -57,6 +57,8 @@ export class LeaderContact {
   taken: readonly TakenPosition[] = [];
   /** Called when a follower has learned new positions. */
   onTaken: () => void = () => {};
+  /** Called with the marks that another member has passed on. */
+  onMarks: (marks: NonNullable<LivenessAnswer["marks"]>) => void = () => {};
   /** Log formats that this member can read and the cluster does not use yet. */
   abilities: () => readonly string[] = () => [];
   /** On the leader: called when a member reports the formats that it can read. */
@@ -228,6 +230,12 @@ export class LeaderContact {
       hasReserve: growthRefusal !== "" && this.health?.hasReserve() === true,
     };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
+  }
+
+  /** Handles what a member has sent as a response. Of any but the leader's, only marks count. */
+  take(answer: LivenessAnswer, isOfLeader: boolean): void {
+    if (answer.marks?.length) this.onMarks(answer.marks);
+    if (isOfLeader) this.onAnswer(answer);
   }
 
   /** On a follower: handles the leader's response. */

@@ -6,6 +6,7 @@ import {
   type Log,
   type OpenFollow,
   type ProducerChoice,
+  type Settlement,
   type TracedChange,
 } from "@meridian/serving";
 import {
@@ -45,6 +46,7 @@ export interface PullerOptions {
    */
   readonly replaces: boolean;
   readonly replica: Replica;
+  readonly settlement?: Settlement;
   /** Log formats that some member of the region cannot read yet. */
   readonly lacking: () => Lacking;
   /** Whether the region has no room for changes from other clusters. Defaults to false. */
@@ -100,6 +102,9 @@ const gentleMs = 10_000;
  */
 const bareCursorIndexes = 10_000;
 
+/** Interval at which a region repeats its mark, for the owner's members that have missed it. */
+const confirmMs = 400;
+
 /** The default for `heldBytesMax`: about 60,000 small nodes. */
 const heldBytesDefault = 32 * 1024 * 1024;
 
@@ -145,6 +150,8 @@ export class Puller {
    */
   #seen: ReadonlyMap<string, Position> = new Map();
   #isMerging = false;
+  /** What the present stream was last told to be committed, and when. */
+  #confirmed = { index: 0, atMs: -Infinity };
   /** The origin's numbering, until it is proposed. */
   #numbering: Numbering | undefined;
   /** The origin's latest report of what it has persisted. */
@@ -174,6 +181,7 @@ export class Puller {
       selection: () => (this.#selection = options.replica.tree.holding.selection()),
       producers,
       better: options.better,
+      settlement: options.settlement,
       from: () => this.#begin(),
       copied: () => (this.#part === 0 ? undefined : this.#copy),
       onSeed: (seed, costBytes) => {
@@ -273,6 +281,23 @@ export class Puller {
     if (this.#broken) this.#follower.restart("the replication cursor does not match the stream");
     else if (this.#options.replica.tree.ranges.lacks.all.length > 0) this.#askRanges();
     if (this.#numbering !== undefined) this.#proposeNumbering();
+    if (this.#options.settlement?.isInUse === true) this.#confirm(this.#options.settlement);
+  }
+
+  /** Confirms a write at once if it waits for this region, and other progress now and then. */
+  #confirm(settlement: Settlement): void {
+    const { origin, region, replica, clock } = this.#options;
+    const [owed, cursor] = [settlement.owedTo(origin), replica.tree.cursors().get(origin)];
+    if (owed === undefined || cursor === undefined || !this.connected) return;
+    const [index, atMs, last] = [
+      replica.contact.coverage.reach(cursor),
+      clock.nowMs(),
+      this.#confirmed,
+    ];
+    const isOwed = owed > last.index && index > last.index;
+    if (!isOwed && atMs - last.atMs < confirmMs) return;
+    this.#confirmed = { index, atMs };
+    this.#follower.confirm({ name: region, owner: origin, incarnation: cursor.incarnation, index });
   }
 
   /** If the proposal fails, the stream begins again, and so brings the numbering again. */
@@ -442,6 +467,7 @@ export class Puller {
 
   #begin(): Position {
     this.#arrivals = [];
+    this.#confirmed = { index: 0, atMs: -Infinity };
     this.#early.reset();
     this.#ranges.reset();
     this.#gentleUntilMs = this.#options.clock.nowMs() + gentleMs;

@@ -26,6 +26,7 @@ export function startPuller(
 ): Puller {
   const { replica, clock, topology } = member;
   const { region } = member.place;
+  const { settlement } = member.sessions;
   const nodes = topology.filter((it) => it.cluster === pulled.origin && keepsTree(it));
   const near = nodes.filter((node) => node.region === region).reverse();
   // A copy that an earlier leader began can be resumed only at the member that keeps it.
@@ -35,7 +36,7 @@ export function startPuller(
   const producers = [...new Set([...near, ...nodes])]
     .sort((one, other) => keeps(other) - keeps(one))
     .map((node) => producerAt(addressFor(node, region), node.region));
-  const own = { replica, clock, random, log, region, heldBytesMax };
+  const own = { replica, clock, random, log, region, heldBytesMax, settlement };
   const lacking = () => member.lacking;
   const isExhausted = () => member.health.verdict.isExhausted;
   return new Puller({ ...pulled, ...own, producers, better, lacking, isExhausted });

@@ -72,8 +72,8 @@ export class PeerOutbox {
   }
 
   livenessAnswer(to: NodeId, answer: LivenessAnswer): void {
-    const { taken } = this.#draft(to).livenessAnswer ?? {};
-    this.#draft(to).livenessAnswer = taken === undefined ? answer : { ...answer, taken };
+    const draft = this.#draft(to);
+    draft.livenessAnswer = draft.livenessAnswer ? { ...draft.livenessAnswer, ...answer } : answer;
   }
 
   /**
@@ -83,6 +83,13 @@ export class PeerOutbox {
   taken(to: NodeId, taken: readonly TakenPosition[]): void {
     const draft = this.#draft(to);
     draft.livenessAnswer = { ...(draft.livenessAnswer ?? emptyAnswer), taken };
+  }
+
+  /** Like `taken`, for the marks of zones with local strict reads. */
+  marks(to: NodeId, marks: NonNullable<LivenessAnswer["marks"]>): void {
+    const draft = this.#draft(to);
+    const answer = draft.livenessAnswer ?? emptyAnswer;
+    draft.livenessAnswer = { ...answer, marks: [...(answer.marks ?? []), ...marks] };
   }
 
   /** Queues the list of traced entries, which is sent along with the entries themselves. */

@@ -94,6 +94,7 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
           numberings: record.numberings,
           formerHomes: record.formerHomes,
           lacks: record.lacks,
+          lastWrites: record.lastWrites,
         },
       };
     }
@@ -146,6 +147,7 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
     ...(header.jumps.length > 0 && { jumps: header.jumps }),
     ...(header.numberings.length > 0 && { numberings: header.numberings }),
     ...(header.formerHomes.length > 0 && { formerHomes: header.formerHomes }),
+    ...(header.lastWrites.length > 0 && { lastWrites: header.lastWrites }),
     ...(header.lacks.length > 0 && { lacks: header.lacks }),
     kind: "header",
     index,

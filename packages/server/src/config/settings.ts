@@ -37,6 +37,8 @@ export interface ZoneConfig {
   readonly acksShort?: "fail" | "wait" | undefined;
   /** How edges replicate the zone. By default, they mirror the whole zone. */
   readonly edge?: "on-demand" | "none" | undefined;
+  /** Whether the regions in `replicate` serve strict reads. By default, only the owner does. */
+  readonly strictReads?: "local" | undefined;
 }
 
 /** Settings for a node's metrics port. */

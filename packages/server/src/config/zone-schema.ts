@@ -64,6 +64,13 @@ const written = z.strictObject({
     .describe(
       "If too few regions are reachable for `acks`: fail at once, or wait until the deadline.",
     ),
+  strictReads: z
+    .enum(["owner", "local"])
+    .transform((server) => (server === "owner" ? undefined : server))
+    .optional()
+    .describe(
+      "Who serves the strict reads of a strict zone: its owner, or the regions in `replicate`.",
+    ),
   edge: z
     .enum(["mirror", "on-demand", "none"])
     // Omit the default value, because earlier releases cannot read a table that has this key.

@@ -40,6 +40,7 @@ export function platformOf(
     mayHold: (path, holder) =>
       !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     has: (path) => member.tree.stat(path) !== undefined,
+    isReadLocally: (path) => member.tree.ownership(path).zone.strictReads === "local",
     hasMovedWhole: (path) => {
       if (!member.tree.holding.zones.hasMoved) return false;
       const { prefix, moved } = member.tree.ownership(path).zone;

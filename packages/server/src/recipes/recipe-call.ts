@@ -185,5 +185,14 @@ function mayPass(error: unknown): error is MeridianError {
 /** A caller's fields are getters on its call, which a spread would not copy. */
 function withBounds(caller: Caller, signal: AbortSignal, deadlineMs: number | undefined): Caller {
   const { address, identity, identities = [], isEncrypted = false, traceparent = "" } = caller;
-  return { address, identity, identities, isEncrypted, traceparent, signal, deadlineMs };
+  return {
+    address,
+    identity,
+    identities,
+    isEncrypted,
+    traceparent,
+    signal,
+    deadlineMs,
+    needsOwner: true,
+  };
 }

@@ -14,6 +14,8 @@ import { levelNumbers } from "./operation.ts";
 export interface Hop {
   readonly cluster: string | undefined;
   readonly consistency: Step["consistency"];
+  /** See `Step`. */
+  readonly acceptsMirror?: boolean;
 }
 
 /** The platform as this node sees it, in the terms of the SDK's routing rule. */

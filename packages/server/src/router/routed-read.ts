@@ -7,6 +7,7 @@ import {
   PositionMap,
   quorumOf,
   readQuorum,
+  localSteps,
   readSteps,
   type Step,
   type ZonePolicy,
@@ -28,6 +29,8 @@ export interface Pass {
   readonly forwarder: Forwarder;
   readonly clock: Clock;
   readonly signal: Sending["signal"];
+  /** See `Caller`. */
+  readonly needsOwner: boolean | undefined;
 }
 
 /** Maximum wait for any step but the last, whose data is fresher. */
@@ -49,7 +52,18 @@ export async function readOnce(pass: Pass, isSync: boolean): Promise<Reply> {
   const isBounded = operation.request.maxStalenessMs > 0;
   const steps = readSteps(policy, level, view.directory, isBounded);
   const here = view.serves(path, level) ? [{ cluster: undefined, consistency: level }] : [];
-  return await readAlong([...here, ...ownLeader(steps, pass, level), ...view.hopsOf(steps)], pass);
+  const hops = [...here, ...ownLeader(steps, pass, level), ...view.hopsOf(steps)];
+  const isLocal = policy.isReadLocally === true && level === "strict" && !pass.needsOwner;
+  return await readAlong(isLocal ? [...localHops(pass), ...hops] : hops, pass);
+}
+
+/** The strict read in this node's region, if that may serve it. */
+function localHops({ policy, view }: Pass): readonly Hop[] {
+  const { region } = view.directory;
+  const cluster = view.isMemberOf(region) ? undefined : region;
+  // A member of the owner is as near as any mirror outside its region.
+  if (view.node.place.tier === "global" && region !== view.node.place.region) return [];
+  return localSteps(policy, view.directory).map((step) => ({ ...step, cluster }));
 }
 
 /** The strict read in this node's cluster with which the rule follows a weaker one, if it does. */
@@ -75,6 +89,7 @@ async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
     const leftMs = operation.deadlineAtMs - clock.nowMs();
     const shareMs = open.length === 0 ? leftMs : Math.min(stepMsMax, leftMs / (open.length + 1));
     const request = { ...operation.request, consistency: levelNumbers[hop.consistency] };
+    request.acceptsMirror = hop.acceptsMirror === true;
     // oxlint-disable-next-line no-await-in-loop -- each step follows the failure of the last
     const reply = await ask(hop.cluster, request, after, pass, clock.nowMs() + shareMs);
     const code = codeOf(reply);

@@ -73,7 +73,9 @@ export class Router {
       return forwarder.ask(cluster, { ...given, request }, sending);
     }
     const [path = "/"] = subject.paths;
-    return this.#persist(subject, { operation, path, seen, view, forwarder, clock, signal });
+    const { needsOwner } = caller;
+    const pass = { operation, path, seen, view, forwarder, clock, signal, needsOwner };
+    return this.#persist(subject, pass);
   }
 
   /** Repeats passes over the clusters for as long as waiting may help. */

@@ -25,6 +25,7 @@ import { defaultDeadlineMs } from "../writes/writes.ts";
 import { PlainSessions } from "./plain-sessions.ts";
 import { additionOf, type PlainWrite, PlainWrites, type WriteAnswer } from "./plain-writes.ts";
 import { WriteOrder } from "./write-order.ts";
+import { waitForResponse } from "../settlement/sights.ts";
 
 /** An operation without a session, from a caller that has been identified. */
 export interface UnaryOperation {
@@ -145,7 +146,7 @@ export class UnaryCalls {
   async carryOut(given: UnaryOperation): Promise<Routed> {
     if (!this.#member.takesPart) return this.refused(notAdmitted(this.#member));
     const { request, principal, traceparent, deadlineAtMs } = given;
-    const { reads, writes } = this.#pipeline;
+    const { reads, writes, settlement } = this.#pipeline;
     const { addition } = request;
     const operation = addition ? additionOf(addition, this.#member.tree) : operationOf(request);
     if (operation !== undefined && request.after.length > 0) {
@@ -161,6 +162,7 @@ export class UnaryCalls {
     });
     const isAudited = operation !== undefined;
     if (isAudited) this.#audit(given, response);
+    if (settlement.isInUse) await waitForResponse(settlement, request, response);
     return { response, servedBy: identityOf(this.#member), isAudited };
   }
 
@@ -179,6 +181,8 @@ export class UnaryCalls {
     else if (sessionCall) answer = { response: await this.#sessions.answer(sessionCall, use) };
     const { response = {}, servedBy = identityOf(this.#member), isRepeat = false } = answer;
     if (!isRepeat) this.#audit(given, response);
+    const { settlement } = this.#pipeline;
+    if (settlement.isPending) await waitForResponse(settlement, given.request, response);
     return { response, servedBy, isAudited: true };
   }
 

@@ -14,6 +14,7 @@ import {
   type IChangeFrame,
   type IFollowFrame,
   type IOpenChanges,
+  type ISettleMark,
   MeridianError,
   OpenOutcome,
 } from "@meridian/wire";
@@ -51,6 +52,9 @@ import {
 import type { Refusal } from "../refusal.ts";
 import { stuckMs } from "../streams/stuck.ts";
 import type { TracedChange } from "../traces/traces.ts";
+import { HeldStream } from "../settlement/held-output.ts";
+import type { Settlement } from "../settlement/settlement.ts";
+import { depths } from "../settlement/unsettled-writes.ts";
 
 /**
  * While another region lags by more than this many indexes, a frame that has reached
@@ -82,6 +86,7 @@ export interface Feed {
   readonly popularity: Popularity;
   readonly audit: CallAudit | undefined;
   readonly accounts: CallerAccounts | undefined;
+  readonly settlement: Settlement | undefined;
   readonly windowBytes: number;
   block(consumer: Consumer, isBlocked: boolean): void;
   forget(consumer: Consumer): void;
@@ -112,7 +117,10 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   readonly #feed: Feed;
   readonly #member: ServingNode;
   readonly #clock: Clock;
-  readonly #stream: FrameStream<Encodable<IChangeFrame>>;
+  #stream: FrameStream<Encodable<IChangeFrame>>;
+  #held: HeldStream<Encodable<IChangeFrame>> | undefined;
+  /** The marks that the consumer was last sent. */
+  #settledTold = "[]";
   readonly #caller: Partial<Caller>;
   #account: CallerAccount | undefined;
   /** This stream's entry in the caller's account. */
@@ -177,8 +185,34 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       this.#begin(this.#open, this.#access);
     }
     if (frame.ranges.length > 0) this.#askRanges(this.#open, frame);
+    if (frame.committed !== undefined) this.#onCommitted(this.#open, frame.committed);
     // The next periodic bookmark carries the echo for this probe.
     this.pump(frame.open !== undefined);
+  }
+
+  #onCommitted(open: IOpenChanges, mark: ISettleMark): void {
+    const isOwn = mark.name === open.region && this.#member.tree.regions.includes(mark.name);
+    if (isOwn && isCluster(open) && this.#access?.isExempt) this.#feed.settlement?.hear([mark]);
+  }
+
+  /** Tells a cluster or an edge how far the zones are settled. It holds back the rest by itself. */
+  tellSettled(): void {
+    if (this.#ended || this.#open?.unpacks !== true || this.#roomBytes <= 0) return;
+    const settled = this.#feed.settlement?.marks(this.#open.ownOnly) ?? [];
+    const told = JSON.stringify(settled);
+    if (told !== this.#settledTold) this.#stream.send({ settled });
+    this.#settledTold = told;
+  }
+
+  /** Keeps unsettled writes from an application. */
+  #heed(settlement: Settlement, { roots }: StreamAccess, isPeriodic: boolean): void {
+    if (isPeriodic) this.tellSettled();
+    if (this.#open?.unpacks === true || !settlement.isPending) return;
+    const wait = settlement.wait(roots.map((root) => [root, depths.subtree]));
+    if (wait === undefined) return;
+    const sizeOf = ({ costBytes = 0 }: Encodable<IChangeFrame>): number => costBytes;
+    this.#stream = this.#held ??= new HeldStream(this.#stream, sizeOf, () => this.onDrain());
+    this.#held.until(wait);
   }
 
   #askRanges(open: IOpenChanges, { ranges }: IFollowFrame): void {
@@ -243,6 +277,8 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   /** Sends the next snapshot or change frame. Returns false if there was none. */
   #sendNext(access: StreamAccess, isPeriodic: boolean): boolean {
     const startedMs = this.#clock.nowMs();
+    const { settlement } = this.#feed;
+    if (settlement?.isInUse === true) this.#heed(settlement, access, isPeriodic);
     const sent =
       this.#sendInventory(isPeriodic) ||
       (this.#isSeeding ? this.#sendSeed() : this.#sendTransactions(access));

@@ -14,6 +14,7 @@ import { ChangePacker } from "./change-packer.ts";
 import { OutgoingCopies } from "./outgoing-copies.ts";
 import { OversizedChanges } from "./oversized-changes.ts";
 import { Popularity } from "./popularity.ts";
+import type { Settlement } from "../settlement/settlement.ts";
 
 /** Interval between bookmarks. Consumers treat a much longer silence as an error. */
 const bookmarkPeriodMs = 200;
@@ -34,6 +35,8 @@ export interface FeedWitnesses {
   readonly audit?: CallAudit | undefined;
   /** Tracks usage by caller. */
   readonly accounts?: CallerAccounts | undefined;
+  /** Exchanges marks with clusters and edges, and delays the frames of other consumers. */
+  readonly settlement?: Settlement | undefined;
 }
 
 /** The producing side of change streams, which feed mirrors, regions, edges and users. */
@@ -57,8 +60,15 @@ export class ChangeFeed implements Feed {
   readonly popularity: Popularity;
   /** Usage by caller; undefined when there are no per-caller limits. */
   readonly accounts: CallerAccounts | undefined;
+  readonly settlement: Settlement | undefined;
 
-  constructor(member: ServingNode, clock: Clock, { audit, accounts }: FeedWitnesses = {}) {
+  constructor(
+    member: ServingNode,
+    clock: Clock,
+    { audit, accounts, settlement }: FeedWitnesses = {},
+  ) {
+    this.settlement = settlement;
+    if (settlement) settlement.onSettled = () => this.#consumers.forEach((it) => it.tellSettled());
     this.accounts = accounts;
     this.audit = audit;
     this.#member = member;

@@ -10,6 +10,7 @@ import {
   type IRangePart,
   type IRangeRequest,
   type ISeedRemote,
+  type ISettleMark,
   type ITransaction,
   MeridianError,
   OpenOutcome,
@@ -21,6 +22,7 @@ import type { Log } from "../log.ts";
 import { silentMs } from "../platform/member-health.ts";
 import type { PartReads } from "./popularity.ts";
 import type { TracedChange } from "../traces/traces.ts";
+import type { Settlement } from "../settlement/settlement.ts";
 
 /** Opens a change stream to a producer. */
 export type OpenFollow = (
@@ -110,6 +112,8 @@ export interface FollowOptions {
   readonly onNumbering?: (numbering: Numbering) => void;
   /** Receives each bookmark on arrival, ahead of the changes queued before it. */
   readonly onHeard?: (bookmark: IBookmark) => void;
+  /** Hears how far the zones with local strict reads are settled. */
+  readonly settlement?: Pick<Settlement, "hear"> | undefined;
   /** Returns false while the owner is busy with earlier changes. Call `resume` once it is ready. */
   readonly mayTake?: () => boolean;
   readonly clock: Clock;
@@ -229,6 +233,11 @@ export class ChangeFollower {
     if (ranges.length > 0) this.#stream?.send({ ranges });
   }
 
+  /** Tells the producer how far the owner has committed the stream. */
+  confirm(committed: ISettleMark): void {
+    this.#stream?.send({ committed });
+  }
+
   /** Resumes delivery once the owner is ready for more. */
   resume(): void {
     if (this.#frames.length > 0) this.#handOverSoon();
@@ -343,6 +352,7 @@ export class ChangeFollower {
     this.#heardAtMs = clock.nowMs();
     if (frame.opened !== undefined) this.#onOpened(frame.opened);
     if (frame.numbering !== undefined) this.#options.onNumbering?.(frame.numbering);
+    if (frame.settled.length > 0) this.#options.settlement?.hear(frame.settled);
     this.#measure(frame.bookmark);
     this.#noteContact(frame);
     if (frame.bookmark !== undefined) onHeard?.(frame.bookmark);

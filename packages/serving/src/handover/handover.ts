@@ -60,6 +60,7 @@ const judgementsMax = 8;
  * 1. Judge: the planner and the writers of the ranges refuse what cannot be done.
  * 2. Intend: a table closes the ranges that have a condition on their data, or lose a writer.
  * 3. Release: each writer applies that table, which ends its writes, and judges its data again.
+ *    Regions stop serving the ranges' strict reads.
  * 4. Decide: the caller's write enters the log, with placements that name the releases.
  * 5. Acquire and drop: each cluster applies that table; see `acquireRanges`.
  *
@@ -113,6 +114,7 @@ export class Handover {
     refuseMisfit(judgement.misfits);
     const closed = judgement.judged.filter(({ before }) => !isUncovered(before));
     if (closed.length === 0 || this.#brought !== undefined) {
+      await driver.check.endLeases(first.ranges);
       return await driver.inTurn(async () => {
         return this.#isCurrent(first) && (await this.#decide(command, propose, first, new Map()));
       });
@@ -122,6 +124,7 @@ export class Handover {
     if (!(await driver.inTurn(() => this.#close(closed)))) return false;
     const releases = await this.#release(closed, heirs);
     if (releases === undefined) return false;
+    await driver.check.endLeases(first.ranges);
     return await driver.inTurn(async () => {
       const step = this.#latest(closed);
       return step !== undefined && (await this.#decide(command, propose, step, releases));

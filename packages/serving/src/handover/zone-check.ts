@@ -10,6 +10,8 @@ import { MeridianError } from "@meridian/wire";
 import {
   type ChangedRange,
   concernsData,
+  endsLocalReads,
+  isReadIn,
   mayHold,
   otherHolders,
   type Ownership,
@@ -19,13 +21,14 @@ import {
   zonesPath,
   type ZoneTable,
 } from "@meridian/zones";
-import type { Clock } from "../clock.ts";
+import { type Clock, sleep } from "../clock.ts";
 import { RegionsAsked, silentMs } from "../platform/regions-asked.ts";
 import { tablePosition } from "../platform/table-position.ts";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
 import { faultOfSites, groupsOf, type Sites, sitesOf } from "../writes/zone-sites.ts";
+import { settleMs } from "../settlement/settlement.ts";
 
 /** The dependencies of `ZoneCheck`. */
 export interface ZoneCheckOptions {
@@ -86,7 +89,9 @@ export class ZoneCheck {
     // The removal of a region drains it by itself, or accepts its loss.
     const isStaying = (name: string): boolean => stateIn(regionList, name) !== "leaving";
     const drained = ranges.filter((it) => holdersOf(it, regions).leaving.some(isStaying));
-    const judged = ranges.filter((it) => it.condition !== undefined || drained.includes(it));
+    // A move has closed its zone already.
+    const isLeased = (it: ChangedRange): boolean => !it.isMove && endsLocalReads(it, regions);
+    const judged = ranges.filter((it) => it.condition ?? (drained.includes(it) || isLeased(it)));
     const needed = new Set([
       ...judged.flatMap(({ writers }) => writers),
       ...judged.flatMap((it) => provisionalWriters(it, regions).filter(isStaying)),
@@ -112,6 +117,21 @@ export class ZoneCheck {
     misfits.push(...(await Promise.all(lags)).flat());
     const distinct = [...new Map(misfits.map((it) => [`${it.path} ${it.reason}`, it])).values()];
     return { misfits: distinct.slice(0, misfitsMax), sizes, judged, verdicts };
+  }
+
+  /**
+   * Waits until no region serves strict reads that a step ends: it knows that the range is closed,
+   * or its lease has expired. The owners must have applied the table that closes the ranges.
+   */
+  async endLeases(ranges: readonly ChangedRange[]): Promise<void> {
+    const { member, clock } = this.#options;
+    const ended = ranges.filter((range) => endsLocalReads(range, member.tree.regions));
+    if (ended.length === 0) return;
+    const expiry = sleep(clock, settleMs);
+    const informed = member.tree.regions
+      .filter((region) => ended.some(({ before }) => isReadIn(before.zone, region)))
+      .map(async (region) => (await this.#asked.copyIfAny(region, zonesPath)) ?? (await expiry));
+    await Promise.race([expiry, Promise.all(informed)]);
   }
 
   /** Positions of the new owners of used ranges. Without one, tokens merely leap further. */

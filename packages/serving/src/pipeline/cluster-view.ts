@@ -11,6 +11,7 @@ type Shared =
   | "vouches"
   | "barrier"
   | "reach"
+  | "leases"
   | "touch"
   | "serving"
   | "ageMs";

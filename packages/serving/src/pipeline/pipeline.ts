@@ -11,6 +11,7 @@ import type { ServingNode } from "../serving-node.ts";
 import { soundTraceparent, type Traces } from "../traces/traces.ts";
 import { Writes } from "../writes/writes.ts";
 import { Call, type CallRecorders, type Principal, type Protocol, type WayIn } from "./call.ts";
+import { Settlement } from "../settlement/settlement.ts";
 
 /** Limits on clients' use of a node. */
 export interface PipelineLimits {
@@ -38,11 +39,13 @@ export interface PipelineRecorders {
  *    it is executed: by `hiddenBy` for a read, and by the tree for a write.
  * 4. `reads` or `writes` executes it.
  * 5. `Call.end` counts, traces and audits it.
+ * 6. `settlement` delays an answer that reveals a write which a reading region may lack.
  */
 export class Pipeline implements CallRecorders {
   readonly admission: AdmissionController;
   readonly reads: Reads;
   readonly writes: Writes;
+  readonly settlement: Settlement;
   readonly meter: OperationMeter | undefined;
   readonly traces: Traces | undefined;
   readonly audit: CallAudit | undefined;
@@ -63,6 +66,7 @@ export class Pipeline implements CallRecorders {
     this.admission = new AdmissionController(clock, admissionLimits(admission));
     this.reads = new Reads(member, clock);
     this.writes = new Writes(member, clock, random);
+    this.settlement = new Settlement(member, clock);
     this.meter = meter;
     this.traces = traces;
     this.audit = record && new CallAudit(member, record);

@@ -89,6 +89,11 @@ function checkTarget(
       `${prefix} must stay in ${homeOf(zone)}: create a zone for the data, and move that`,
     );
   }
+  if (zone.strictReads === "local" && regions.includes(to)) {
+    throw refused(
+      `a regional zone has no local strict reads: set ${prefix} to --strict-reads owner first`,
+    );
+  }
   if (groups.has(to)) {
     const fault = faultOfGroupSites(
       { ...zone, consistency: "strict", home: to, copiedBy: [] },

@@ -55,6 +55,11 @@ export function planTableRead(cluster: string): ReadPlan {
   return serve(false, Consistency.EVENTUAL, cluster, false);
 }
 
+/** Plans a strict read of a mirror that has a lease. Another member may have confirmed a write. */
+export function planLeasedRead(owner: string): ReadPlan {
+  return serve(true, Consistency.STRICT, owner, false);
+}
+
 function planOwn(place: Place, asked: number): ReadPlan {
   if (asked === Consistency.REGIONAL || asked === Consistency.EVENTUAL) {
     return serve(false, asked, place.cluster, false);

@@ -23,12 +23,13 @@ import { aspectOf } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
 import { awaitsFirstCopy } from "./missing-copy.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
-import { moved, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
+import { moved, planLeasedRead, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
 import { mayHaveLeft } from "./sealed-zone.ts";
 import { refuseTornRead } from "./torn-paths.ts";
 import { readZoneDigest, refuseUnmerged } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
+import { grantLeases } from "../settlement/read-leases.ts";
 
 const stalenessMaxMs = 2 ** 32 - 1;
 
@@ -96,14 +97,11 @@ export class Reads {
       return this.#report(open);
     }
     if (request.moveZone ?? request.changeRegion) return this.#work(open);
-    if (request.readRate !== undefined) return this.#tellRate(open);
     const tooMany = request.multiRead && refuseMany(request.multiRead);
     if (tooMany !== undefined) return refuse(request, respond, tooMany);
     const path = pathOf(request);
     const fault = validatePath(path);
-    if (fault !== undefined) {
-      return refuse(request, respond, { code: "BAD_PATH", message: fault });
-    }
+    if (fault !== undefined) return this.#withoutPath(open, fault);
     if (request.zoneDigest !== undefined) return this.#digest(open);
     // Reject a caller denied by residency here, instead of redirecting it first.
     const outside = refuseOutsider(this.#member.tree, reader, path);
@@ -135,10 +133,30 @@ export class Reads {
     return (done) => (outcome === undefined ? void (waiter = done) : done(...outcome));
   }
 
+  /** Serves the requests of other nodes that name no path, and refuses a malformed one. */
+  #withoutPath(open: OpenRead, fault: string): void {
+    const { request, respond } = open;
+    if (request.readRate !== undefined) this.#tellRate(open);
+    else if (request.leaseZones !== undefined) this.#lease(open, request.leaseZones.region);
+    else refuse(request, respond, { code: "BAD_PATH", message: fault });
+  }
+
   #tellRate({ request, respond }: OpenRead): void {
     const { readRate: count } = this.#member;
     if (count === undefined) refuse(request, respond, this.#unconfirmed());
     else respond({ id: request.id, count: { count: Math.ceil(count) } });
+  }
+
+  #lease({ request, reader, deadlineAtMs, respond }: OpenRead, region: string): void {
+    const grant = (isLed: boolean): void => {
+      const { tree } = this.#member;
+      const refusal = isLed ? refuseZoneWork(tree, reader) : this.#unconfirmed();
+      if (refusal !== undefined) return refuse(request, respond, refusal);
+      const zoneLeases = { leases: grantLeases(tree, region) };
+      respond({ id: request.id, index: tree.appliedIndex, zoneLeases });
+    };
+    if (this.#member.serving) this.#member.barrier(deadlineAtMs, grant);
+    else grant(false);
   }
 
   #work({ request, reader, deadlineAtMs, respond }: OpenRead): void {
@@ -285,6 +303,8 @@ export class Reads {
     const plan = planRead(place, ownership, askedBy(request, ownership.cluster === undefined));
     if (plan.kind === "serve")
       return this.#member.reads?.(path) === false ? moved(place, place.cluster) : plan;
+    if (request.acceptsMirror && this.#member.leases?.covers(path) === true)
+      return planLeasedRead(ownership.cluster ?? "");
     const isOwn = request.ownWork && request.consistency === Consistency.EVENTUAL;
     const isTable = isOwn && tree.holding.isGroup && tree.holding.has(path);
     return isTable ? planTableRead(ownership.cluster ?? "") : plan;
@@ -504,7 +524,7 @@ export class Reads {
       stalenessMs: Math.min(Math.ceil(ageMs), stalenessMaxMs),
       provisional,
       state,
-      fence: tree.fenceAt(path),
+      fence: foreign && plan.barrier ? tree.holding.zones.fenceAt(path) : tree.fenceAt(path),
       node,
       exists,
       children,

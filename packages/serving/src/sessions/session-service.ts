@@ -38,6 +38,8 @@ import type { WriteOutcome } from "../writes/offered-write.ts";
 import type { Writes } from "../writes/writes.ts";
 import { SessionOpening, type TimeoutLimits } from "./session-opening.ts";
 import { SessionStream, type StreamHost } from "./session-stream.ts";
+import type { Settlement } from "../settlement/settlement.ts";
+import { sessionEnds } from "../settlement/unsettled-writes.ts";
 
 /** Limits on a node's client streams and sessions. */
 export interface SessionLimits extends TimeoutLimits, PipelineLimits {
@@ -63,6 +65,7 @@ export class SessionService implements StreamHost {
   readonly watches: WatchRegistry = new WatchRegistry();
   readonly scheduler: StreamScheduler;
   readonly pipeline: Pipeline;
+  readonly settlement: Settlement;
   /** Serves the operations without a session. */
   readonly calls: UnaryCalls;
   readonly clock: Clock;
@@ -100,6 +103,8 @@ export class SessionService implements StreamHost {
     this.audit = this.pipeline.audit;
     this.reads = this.pipeline.reads;
     this.writes = this.pipeline.writes;
+    this.settlement = this.pipeline.settlement;
+    this.settlement.review(true);
     this.scheduler = new StreamScheduler(clock);
     this.clock = clock;
     this.#limits = limits;
@@ -147,6 +152,8 @@ export class SessionService implements StreamHost {
     const { tree } = this.member;
     const hasZones = tree.zonesInForce !== this.#residency;
     const hasRules = tree.rules !== this.#rules;
+    if (hasZones) this.settlement.review(false);
+    if (this.settlement.isInUse) this.settlement.onApplied(applied);
     if (hasZones || applied.transactions.length > 0) this.changedIndex = applied.index;
     if (tree.jumps.length !== this.#jumps) this.#tellJumps();
     if (hasRules) this.#revoke();
@@ -166,6 +173,7 @@ export class SessionService implements StreamHost {
   /** Makes clients reconnect and resume from their positions after the tree was replaced. */
   onRestored(): void {
     this.changedIndex = Infinity;
+    this.settlement.review(true);
     this.drain({
       code: "NOT_LEADER",
       message: "this node caught up from a snapshot: resume the session",
@@ -205,10 +213,12 @@ export class SessionService implements StreamHost {
   }
 
   /** Ends a session at an operator's request. */
-  end(session: number): Promise<WriteOutcome> {
-    return new Promise((done) =>
+  async end(session: number): Promise<WriteOutcome> {
+    const outcome = await new Promise<WriteOutcome>((done) =>
       this.writes.submit({ kind: "close-session", session, isWhole: true }, done),
     );
+    await this.settlement.wait([sessionEnds]);
+    return outcome;
   }
 
   /** The connection of a session's client, if it is connected to this node. */
@@ -340,6 +350,7 @@ export class SessionService implements StreamHost {
   #sweep(): void {
     const nowMs = this.clock.nowMs();
     this.reads.expire(nowMs);
+    if (this.settlement.isPending) this.settlement.sweep();
     this.scheduler.watch(nowMs);
     this.#checkAge();
     this.#tellZones();

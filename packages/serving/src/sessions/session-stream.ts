@@ -7,7 +7,6 @@ import {
   type FrameHandler,
   largeMessageBytes,
 } from "@meridian/transport";
-import type { Zone } from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
@@ -44,32 +43,24 @@ import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 import type { HostOf } from "./stream-host.ts";
 import { refuseGroupRead, refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
+import {
+  bufferedBytesMax,
+  reportsMax,
+  pacedBytesMin,
+  loadedBytesMin,
+  catchUpsMax,
+  noticeMs,
+  silenceMs,
+  openRequestsMax,
+  tooManyOpen,
+} from "./stream-limits.ts";
+import { HeldResponses } from "../settlement/held-responses.ts";
+import { waitForResponse } from "../settlement/sights.ts";
+import { sessionEnds } from "../settlement/unsettled-writes.ts";
+import { Announcements } from "./announcements.ts";
 
 /** The dependencies of a client stream. */
 export type StreamHost = HostOf<SessionStream>;
-
-/**
- * Maximum bytes that the client may leave unread. Beyond this, the stream is reset and the client
- * must resume.
- */
-const bufferedBytesMax = 8 * 1024 * 1024;
-/** Maximum reports queued for a client that is not reading; beyond this, the watches are ended. */
-const reportsMax = 1_000;
-/** Further reads are delayed while the client has this many unread bytes. */
-const pacedBytesMin = 1024 * 1024;
-/** A stream with more queued output than this yields to the responses of other streams. */
-const loadedBytesMin = 64 * 1024;
-/** Number of batches of missed events sent to a resuming watch per turn. */
-const catchUpsMax = 4;
-/**
- * Interval between keep-alives to a client whose input is delayed. Clients probe after a longer
- * silence.
- */
-const noticeMs = 500;
-/** Silence after which a client may have left for another region. */
-const silenceMs = 1_000;
-/** Maximum number of outstanding requests per stream. */
-const openRequestsMax = 16_384;
 
 /**
  * One client stream, which carries either a session or only reads and watches. A session's writes
@@ -106,13 +97,10 @@ export class SessionStream
   #readAtMs = 0;
   /** When the client was last notified that its input is delayed. */
   #noticedAtMs = -Infinity;
-  #welcomed = false;
-  /** The zone table last announced to the client. */
-  #zones: readonly Zone[] | undefined;
-  /** The leader last announced to the client. */
-  #leader: string | undefined;
-  /** The revision jumps already sent to a door. Other clients do not need them. */
-  #jumps: Encodable<IWelcome>["jumps"];
+  /** Undefined until the welcome is queued. Nothing is announced until the input is open. */
+  #announce: Announcements | undefined;
+  /** Undefined until output first waits for writes to settle. */
+  #held: HeldResponses | undefined;
   #open = 0;
   /** The open calls that have a span; undefined until the first such call. */
   #traced: Set<MeridianCall> | undefined;
@@ -147,7 +135,7 @@ export class SessionStream
     this.#openedAtMs = host.clock.nowMs();
     this.flow = (caller.door === undefined ? host.pipeline.admission : admitAll).flow(this);
     this.#input = new SessionInput(this.flow, this);
-    this.#watches = new SessionWatches(host, this.#packer, () => this.#flushSoon(), this);
+    this.#watches = new SessionWatches(host, this.#packer, (wait) => this.#flushSoon(wait), this);
     this.#writes = new SessionWrites(host, this, this.#order, (call, response) =>
       this.#settle(call, response),
     );
@@ -268,7 +256,7 @@ export class SessionStream
     const [afterMs, atMs] = [nowMs - this.#readAtMs, nowMs - this.#openedAtMs];
     const renewal = { request: this.#readId, afterMs: Math.floor(afterMs), atMs: Math.floor(atMs) };
     if (this.#isBlocked) return;
-    this.#announceZones();
+    if (this.#input.isOpen) this.#announce?.zones();
     this.#stream.send(isRenewed ? { renewal } : {});
   }
 
@@ -310,10 +298,7 @@ export class SessionStream
     if (this.#host.member.tree.holding.isSelective) this.#endIfStranded();
     if (this.#closed) return;
     this.#packer.welcome(this.#withChange(welcome));
-    this.#welcomed = true;
-    this.#jumps = welcome.jumps;
-    this.#leader = welcome.leader;
-    this.#zones = this.#host.member.tree.zonesInForce;
+    this.#announce = new Announcements(this.#host.member, this.#stream, welcome);
     // The welcome is sent with the stream's next slice, because one turn may open a thousand
     // sessions.
     this.#flushSoon();
@@ -349,47 +334,28 @@ export class SessionStream
 
   /** Notifies an idle client that the zone table has a new version. */
   tellZones(): void {
-    if (this.#mayAnswer && !this.#isBlocked) this.#announceZones();
+    if (this.#mayAnswer && !this.#isBlocked && this.#input.isOpen) this.#announce?.zones();
   }
 
-  /** Announces a new zone table before later responses, which clients treat as keep-alives. */
-  #announceZones(): void {
-    const { tree } = this.#host.member;
-    if (this.#zones === tree.zonesInForce || !this.#input.isOpen) return;
-    this.#zones = tree.zonesInForce;
-    this.#stream.send({ zonesVersion: tree.zones().version });
-  }
-
-  #announceLeader(): void {
-    const { leader } = this.#host.member;
-    if (leader === this.#leader || leader === undefined || !this.#input.isOpen) return;
-    this.#leader = leader;
-    this.#stream.send({ leader });
-  }
-
-  /**
-   * Announces new revision jumps before any response whose index a door must convert with the new
-   * offset.
-   */
+  /** See `Announcements.jumps`. */
   tellJumps(): void {
-    if (this.#jumps === undefined || !this.#input.isOpen) return;
-    const { jumps } = this.#host.member.tree;
-    if (jumps.length === this.#jumps.length) return;
-    this.#jumps = jumps;
-    this.#stream.send({ jumps });
+    if (this.#input.isOpen) this.#announce?.jumps();
   }
 
   /** Ends the stream with a reason. `endIndex` is that of the entry that ended the session. */
   farewell(refusal: Refusal, endIndex: number = 0): void {
     if (this.#closed) return;
+    const held = this.#holding;
+    held.gather();
+    if (refusal.code === "SESSION_EXPIRED") held.until(this.#host.settlement.wait([sessionEnds]));
     if (this.#mayAnswer && !this.#packer.hasLongAnswer) {
       // A slow reader resumes its watches from the last position that it received.
       if (this.#isBlocked) this.#packer.dropReports();
       this.tellJumps();
       while (!this.#packer.isEmpty) this.#sendFrame(Infinity);
     }
-    this.#stream.send({ farewell: encodeRefusal(refusal), endIndex });
-    this.#stream.close();
+    held.add(0, () => this.#stream.send({ farewell: encodeRefusal(refusal), endIndex }));
+    held.add(0, () => this.#stream.close());
     this.onClose();
   }
 
@@ -457,7 +423,7 @@ export class SessionStream
   /** Ends the watches for which the client has lost permission, and a stranded session. */
   revoke(): void {
     this.#watches.revoke();
-    if (this.#welcomed) this.#endIfStranded();
+    if (this.#announce) this.#endIfStranded();
   }
 
   #endIfStranded(): void {
@@ -472,7 +438,12 @@ export class SessionStream
     if (this.#watches.size > 0 && this.#packer.reports === 0) this.#watches.progress(progress);
   }
 
-  #flushSoon(): void {
+  get #holding(): HeldResponses {
+    return (this.#held ??= new HeldResponses(() => this.#closed || this.onDrain()));
+  }
+
+  #flushSoon(wait?: Promise<unknown>): void {
+    if (wait !== undefined) this.#holding.until(wait);
     this.#host.scheduler.soon(this);
   }
 
@@ -482,7 +453,7 @@ export class SessionStream
    * session.
    */
   #admit(): void {
-    if (this.#input.isOpen || !this.#welcomed || !this.#mayAnswer) return;
+    if (this.#input.isOpen || !this.#announce || !this.#mayAnswer) return;
     this.#send();
     if (!this.#closed) this.#input.open();
   }
@@ -497,15 +468,18 @@ export class SessionStream
 
   /** Whether the send window is full. It stays full until the client reads. */
   get #isBlocked(): boolean {
-    return this.#stream.bufferedBytes >= this.#host.scheduler.windowBytes;
+    return (
+      this.#stream.bufferedBytes + (this.#held?.bytes ?? 0) >= this.#host.scheduler.windowBytes
+    );
   }
 
   #send(): void {
     const { scheduler } = this.#host;
+    const announce = this.#input.isOpen ? this.#announce : undefined;
     while (!this.#packer.isEmpty && !this.#isBlocked) {
-      this.#announceZones();
-      this.tellJumps();
-      this.#announceLeader();
+      announce?.zones();
+      announce?.jumps();
+      announce?.leader();
       scheduler.sent(this.#sendFrame(scheduler.windowBytes - this.#stream.bufferedBytes));
     }
   }
@@ -515,7 +489,8 @@ export class SessionStream
     const { bytes: before } = this.#packer;
     const frame = this.#packer.take(roomBytes);
     const bytes = before - this.#packer.bytes;
-    if (frame instanceof Uint8Array) this.#stream.sendEncoded(frame);
+    if (this.#held?.isHolding === true) this.#held.addFrame(this.#stream, frame, bytes);
+    else if (frame instanceof Uint8Array) this.#stream.sendEncoded(frame);
     else this.#stream.send(frame, bytes);
     return bytes;
   }
@@ -666,17 +641,38 @@ export class SessionStream
     reads.doubt(watch.path, watch.from, () => this.#watches.fork(id, watch.path));
   }
 
-  #settle(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void {
+  #settle(
+    call: MeridianCall,
+    response: Encodable<IResponse>,
+    rest?: LaterParts,
+    isFree = false,
+  ): void {
+    const { settlement } = this.#host;
+    if (settlement.isInUse && !isFree) return this.#settleLater(call, response, rest);
     this.#open -= 1;
     invariant(this.#open >= 0, "a request has one response");
     this.#traced?.delete(call);
     call.end(response);
     if (this.#closed) return;
     const { id } = call.request;
+    // A heartbeat reveals nothing, and must not wait behind output that does.
+    if (this.#held?.isHolding === true && call.request.ping !== undefined && this.#mayAnswer) {
+      this.#announce?.zones();
+      return this.#stream.send({ responses: [{ ...response, id }] });
+    }
     const isPlain = response.error === undefined || this.#hello?.knowsGroups === true;
     const told = isPlain ? response : withoutGroups(this.#host.member.tree, response);
     this.#packer.respond(this.#withChange(told.id === id ? told : { ...told, id }), rest);
     this.#flushSoon();
+  }
+
+  /** Responds once the writes that the response reveals have settled. */
+  #settleLater(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void {
+    const wait = waitForResponse(this.#host.settlement, call.request, response);
+    const respond = (): void => this.#settle(call, response, rest, true);
+    const isOrdered = (this.peer.door ?? this.#hello?.visitor ?? rest) !== undefined;
+    if (wait === undefined) respond();
+    else this.#holding.delay(wait, { request: call.request, response, isOrdered }, respond);
   }
 
   #withChange<T extends { readonly index?: number | undefined }>(answer: T): T {
@@ -685,9 +681,3 @@ export class SessionStream
     return changedIndex < (answer.index ?? 0) ? { ...answer, changedIndex } : answer;
   }
 }
-
-const tooManyOpen: Refusal = {
-  code: "OVERLOADED",
-  message: `more than ${openRequestsMax} operations are open on this stream`,
-  retryAfterMs: 50,
-};

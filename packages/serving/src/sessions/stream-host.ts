@@ -16,6 +16,7 @@ export interface HostOf<Stream> {
   readonly watches: WatchRegistry;
   readonly scheduler: StreamScheduler;
   readonly pipeline: Pipeline;
+  readonly settlement: Pipeline["settlement"];
   readonly clock: Clock;
   /** The index of the last entry that changed the tree; Infinity if it is not known. */
   readonly changedIndex: number;

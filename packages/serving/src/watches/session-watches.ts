@@ -16,6 +16,8 @@ import type { Progress } from "./watch-origins.ts";
 import { type WatchRegistry, watchesPerStreamMax, watchOf } from "./watch-registry.ts";
 import { lost, type WatchResume } from "./watch-resume.ts";
 import { WatchReport } from "./watch-report.ts";
+import type { Settlement } from "../settlement/settlement.ts";
+import { waitForReport } from "../settlement/sights.ts";
 
 /** The dependencies of `SessionWatches`. */
 export interface WatchSource {
@@ -24,6 +26,7 @@ export interface WatchSource {
   readonly scheduler: StreamScheduler;
   readonly audit: CallAudit | undefined;
   readonly clock: Clock;
+  readonly settlement: Settlement;
 }
 
 /** Number of watches checked or removed per step, and notified of progress per round. */
@@ -34,7 +37,7 @@ export class SessionWatches implements WatchSink {
   readonly access: WatchAccess;
   readonly #source: WatchSource;
   readonly #packer: FramePacker;
-  readonly #onReport: () => void;
+  readonly #onReport: (wait?: Promise<unknown>) => void;
   readonly #watches = new Map<number, RegisteredWatch>();
   #catchUp: WatchResume | undefined;
   /** The point at which the next round of progress notifications resumes. */
@@ -45,11 +48,11 @@ export class SessionWatches implements WatchSink {
   #strict: WeakSet<RegisteredWatch> | undefined;
   #isCleared = false;
 
-  /** `onReport` runs whenever a report is queued in the packer. */
+  /** `onReport` runs whenever a report is queued in the packer, with what it must wait for. */
   constructor(
     source: WatchSource,
     packer: FramePacker,
-    onReport: () => void,
+    onReport: (wait?: Promise<unknown>) => void,
     caller: Reader & AuditedCaller,
   ) {
     this.access = new WatchAccess(source, caller);
@@ -237,7 +240,8 @@ export class SessionWatches implements WatchSink {
   #tell(id: number, report: WatchReport, isLast: boolean = false): void {
     if (this.#isCleared) return;
     this.#packer.report(id, report, isLast);
-    this.#onReport();
+    const { settlement } = this.#source;
+    this.#onReport(settlement.isPending ? waitForReport(settlement, report) : undefined);
   }
 }
 

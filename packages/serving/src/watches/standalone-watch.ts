@@ -5,7 +5,13 @@ import {
   type WatchHandler,
   type WatchStream,
 } from "@meridian/transport";
-import { type IWatch, MeridianError } from "@meridian/wire";
+import {
+  type Encodable,
+  type IWatch,
+  type IWatchResponse,
+  MeridianError,
+  WatchResponse,
+} from "@meridian/wire";
 import type { ScheduledStream } from "../streams/stream-scheduler.ts";
 import type { Principal } from "../pipeline/call.ts";
 import { positionOf } from "../serving-node.ts";
@@ -20,6 +26,9 @@ import type { WatchResume } from "./watch-resume.ts";
 import type { WatchReport } from "./watch-report.ts";
 import { spansZones } from "./watch-span.ts";
 import { refuseOpening, refuseUnheard } from "./unheard-watch.ts";
+import { HeldStream } from "../settlement/held-output.ts";
+import { waitForReport } from "../settlement/sights.ts";
+import { depths } from "../settlement/unsettled-writes.ts";
 
 /** Maximum bytes of events that the client may leave unread. Beyond this, the stream is closed. */
 const bufferedBytesMax = 1024 * 1024;
@@ -54,7 +63,8 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   readonly access: WatchAccess;
   readonly #source: LoneSource;
   readonly #principal: Principal;
-  readonly #stream: WatchStream;
+  #stream: WatchStream;
+  #held: HeldStream<Encodable<IWatchResponse>> | undefined;
   readonly #onEnd: () => void;
   #watch: RegisteredWatch | undefined;
   #catchUp: WatchResume | undefined;
@@ -72,12 +82,13 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   }
 
   open(request: IWatch): Refusal | undefined {
-    const { watches, member } = this.#source;
+    const { watches, member, settlement } = this.#source;
     const refused =
       refuseElsewhere(member, request.path) ??
       refuseOpening(member, request) ??
       this.access.refuse(request);
     if (refused !== undefined) return refused;
+    if (settlement.isPending) this.#hold(settlement.wait([[request.path, depths.subtree]]));
     const own = positionOf(this.#source.member);
     const outcome = watches.open(watchId, request, member.tree, own, this);
     if (!outcome.ok) return outcome.refusal;
@@ -135,8 +146,21 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     // A single report may exceed the limit, so only earlier ones count. Catching up paces itself.
     const isSlow = this.#catchUp === undefined && this.#stream.bufferedBytes > bufferedBytesMax;
     if (isSlow) return this.close(tooSlow());
+    const { settlement } = this.#source;
+    if (settlement.isPending) this.#hold(waitForReport(settlement, report));
     this.#stream.send({ events: { watch: watchId, ...report.content } });
     if (report.hasEvents && isOnce(watch.kind)) this.#finish(undefined);
+  }
+
+  #hold(wait: Promise<unknown> | undefined): void {
+    if (wait === undefined) return;
+    const sizeOf = (frame: Encodable<IWatchResponse>) => WatchResponse.encode(frame).byteLength;
+    this.#stream = this.#held ??= new HeldStream(
+      this.#stream,
+      sizeOf,
+      () => this.#isOver || this.flush(),
+    );
+    this.#held.until(wait);
   }
 
   onBlocked(): void {

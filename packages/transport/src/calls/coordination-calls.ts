@@ -120,6 +120,6 @@ function hasOperation(request: IRequest): boolean {
   const operations: unknown[] = [create, set, deletion, multi, get, exists, children, sync];
   operations.push(setAccess, getAccess, descendants, fitZones, zoneDigest, keepSessions);
   operations.push(request.moveZone, request.changeRegion, request.readRate, request.receipts);
-  operations.push(request.addition, request.sessionCall);
+  operations.push(request.addition, request.sessionCall, request.leaseZones);
   return operations.some((operation) => operation !== undefined);
 }

@@ -1,5 +1,11 @@
 import type { Message, NodeId, SnapshotMark } from "@meridian/consensus";
-import type { Encodable, IMeetResponse, IRefoundRequest, IRefoundResponse } from "@meridian/wire";
+import type {
+  Encodable,
+  IMeetResponse,
+  IRefoundRequest,
+  IRefoundResponse,
+  ISettleMark,
+} from "@meridian/wire";
 
 /**
  * Everything that one member sends to another in one turn of its loop. See
@@ -91,6 +97,8 @@ export interface LivenessAnswer {
   readonly answeredAtMs?: number;
   /** How far other regions have persisted this cluster's log; absent if no zone requires it. */
   readonly taken?: readonly TakenPosition[];
+  /** Marks that the sender has from another cluster. Any member may send these, unasked. */
+  readonly marks?: readonly ISettleMark[];
   /** The idle time of each session that the follower queried. */
   readonly silences?: readonly { readonly session: number; readonly ms: number }[];
   /** Why the cluster rejects writes that add data; empty or absent if it accepts them. */

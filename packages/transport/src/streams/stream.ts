@@ -67,6 +67,8 @@ export type Acceptor<In, Out> = (stream: AcceptedStream<Out>, caller: Caller) =>
 
 /** The client or peer that opened a stream or made a call. */
 export interface Caller {
+  /** Set for the steps of a recipe, whose strict reads must follow its writes at the owner. */
+  readonly needsOwner?: boolean;
   /** Address of the caller as host:port. */
   readonly address: string;
   /** The identity in the caller's certificate. Undefined without certificates. */

@@ -27,6 +27,8 @@ export interface TreeRanges {
   completeAfter(origin: string): number;
   /** Whether a copy of eventual data is awaited from a region that is not away. */
   isMerging(): boolean;
+  /** The index of the last write in a path's zone, if that is kept; see `noteLastWrites`. */
+  lastWriteAt(path: string): number | undefined;
 }
 
 /** Binds `TreeRanges` to a state. */
@@ -39,6 +41,12 @@ export function rangesOf(state: State): TreeRanges {
     mirrorLacks: (...told) => mirrorLacks(state, ...told),
     admissionsAfter: (index) => (admissions.lastIndex > index ? admissions : undefined),
     completeAfter: (origin) => state.completeAfter.get(origin) ?? Infinity,
+    lastWriteAt(path) {
+      if (state.lastWrites.length === 0) return undefined;
+      const { prefix } = state.zones.ownership(path).zone;
+      const last = state.lastWrites.find((it) => it.prefix === prefix);
+      return last?.incarnation === state.incarnation ? last.index : undefined;
+    },
     isMerging: () =>
       lacks.all.some((it) => lacks.isMerged(it) && absences.get(it.origin)?.state !== "away"),
   };

@@ -100,6 +100,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
   state.authorities.jumps = header.jumps ?? [];
   state.authorities.numberings.all = header.numberings ?? [];
   state.formerHomes.all = header.formerHomes ?? [];
+  state.lastWrites = header.lastWrites ?? [];
   state.lacks.set(header.lacks ?? []);
 }
 

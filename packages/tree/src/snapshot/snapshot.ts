@@ -14,6 +14,7 @@ import type { RememberedRequest } from "../requests/request-table.ts";
 import type { SessionRecord } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
 import type { Numbering } from "../authority/numbering.ts";
+import type { LastWrite } from "../zones/last-writes.ts";
 
 /** State that belongs to no single node. */
 export interface HeaderRecord {
@@ -38,6 +39,8 @@ export interface HeaderRecord {
   readonly formerHomes?: readonly FormerHome[];
   /** See `Lacks`. Empty if absent. */
   readonly lacks?: readonly Lack[];
+  /** See `noteLastWrites`. Empty if absent. */
+  readonly lastWrites?: readonly LastWrite[];
 }
 
 /**
@@ -148,6 +151,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
         numberings: state.authorities.numberings.all,
       }),
       ...(state.formerHomes.all.length > 0 && { formerHomes: state.formerHomes.all }),
+      ...(state.lastWrites.length > 0 && { lastWrites: state.lastWrites }),
       ...(state.lacks.all.length > 0 && { lacks: state.lacks.all }),
     },
     quotas: nodes.quotas.records(),

@@ -1600,6 +1600,11 @@ export interface IZone {
   readonly acksShort: string;
   /** Edge replication policy: on-demand or none. If empty, edges replicate the whole zone. */
   readonly edge: string;
+  /**
+   * Who serves the strict reads of a strict zone: "owner", or "local" for the regions in
+   * `replicate`. Empty means "owner".
+   */
+  readonly strictReads: string;
   /** Set while the zone is moving to another home. Writes wait during the move. */
   readonly moving: IZoneMoving | undefined;
   /** The move that brought the zone to its current home. */
@@ -1657,6 +1662,9 @@ export function writeZone(m: Encodable<IZone>, w: Writer): void {
   if (m.edge !== undefined && m.edge !== "") {
     w.string(498, m.edge);
   }
+  if (m.strictReads !== undefined && m.strictReads !== "") {
+    w.string(506, m.strictReads);
+  }
   if (m.moving !== undefined) {
     const start = w.begin(642);
     writeZoneMoving(m.moving, w);
@@ -1696,6 +1704,7 @@ export function readZone(r: Reader): IZone {
   let acksValue = "";
   let acksShortValue = "";
   let edgeValue = "";
+  let strictReadsValue = "";
   let movingValue: IZoneMoving | undefined;
   let movedValue: IZoneMoved | undefined;
   let fenceValue = 0;
@@ -1740,6 +1749,9 @@ export function readZone(r: Reader): IZone {
       case 498:
         edgeValue = readString(r);
         break;
+      case 506:
+        strictReadsValue = readString(r);
+        break;
       case 642:
         movingValue = readNested(r, readZoneMoving);
         break;
@@ -1772,6 +1784,7 @@ export function readZone(r: Reader): IZone {
     acks: acksValue,
     acksShort: acksShortValue,
     edge: edgeValue,
+    strictReads: strictReadsValue,
     moving: movingValue,
     moved: movedValue,
     fence: fenceValue,

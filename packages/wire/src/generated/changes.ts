@@ -9,10 +9,13 @@ import { readUint64 } from "../integers.ts";
 import {
   readNumbering,
   readPosition,
+  readSettleMark,
   type INumbering,
   type IPosition,
+  type ISettleMark,
   writeNumbering,
   writePosition,
+  writeSettleMark,
 } from "./common.ts";
 import {
   readLack,
@@ -67,6 +70,8 @@ export interface IFollowFrame {
   readonly releasesCopy: boolean;
   /** Asks for the next parts of ranges. Only the platform's own clusters may. */
   readonly ranges: readonly IRangeRequest[];
+  /** How far the consumer has committed the stream, if its region serves strict reads. */
+  readonly committed: ISettleMark | undefined;
 }
 /** Codec of FollowFrame. */
 export const FollowFrame: Codec<IFollowFrame> = codec(
@@ -102,6 +107,11 @@ export function writeFollowFrame(m: Encodable<IFollowFrame>, w: Writer): void {
       writeRangeRequest(item, w);
       w.end(start);
     }
+  if (m.committed !== undefined) {
+    const start = w.begin(58);
+    writeSettleMark(m.committed, w);
+    w.end(start);
+  }
 }
 
 export function readFollowFrame(r: Reader): IFollowFrame {
@@ -111,6 +121,7 @@ export function readFollowFrame(r: Reader): IFollowFrame {
   const readsValue: IPartReads[] = [];
   let releasesCopyValue = false;
   const rangesValue: IRangeRequest[] = [];
+  let committedValue: ISettleMark | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -132,6 +143,9 @@ export function readFollowFrame(r: Reader): IFollowFrame {
       case 50:
         rangesValue.push(readNested(r, readRangeRequest));
         break;
+      case 58:
+        committedValue = readNested(r, readSettleMark);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -143,6 +157,7 @@ export function readFollowFrame(r: Reader): IFollowFrame {
     reads: readsValue,
     releasesCopy: releasesCopyValue,
     ranges: rangesValue,
+    committed: committedValue,
   };
 }
 
@@ -424,6 +439,8 @@ export interface IChangeFrame {
   readonly range: IRangePart | undefined;
   /** For a cluster: the producer's numbering, ahead of the changes that depend on it. */
   readonly numbering: INumbering | undefined;
+  /** For clusters and edges, how far each zone with local strict reads is settled. */
+  readonly settled: readonly ISettleMark[];
 }
 /** Codec of ChangeFrame. */
 export const ChangeFrame: Codec<IChangeFrame> = codec(
@@ -481,6 +498,12 @@ export function writeChangeFrame(m: Encodable<IChangeFrame>, w: Writer): void {
     writeNumbering(m.numbering, w);
     w.end(start);
   }
+  if (m.settled !== undefined)
+    for (const item of m.settled) {
+      const start = w.begin(90);
+      writeSettleMark(item, w);
+      w.end(start);
+    }
 }
 
 export function readChangeFrame(r: Reader): IChangeFrame {
@@ -494,6 +517,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
   let inventoryValue: IInventory | undefined;
   let rangeValue: IRangePart | undefined;
   let numberingValue: INumbering | undefined;
+  const settledValue: ISettleMark[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -527,6 +551,9 @@ export function readChangeFrame(r: Reader): IChangeFrame {
       case 82:
         numberingValue = readNested(r, readNumbering);
         break;
+      case 90:
+        settledValue.push(readNested(r, readSettleMark));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -542,6 +569,7 @@ export function readChangeFrame(r: Reader): IChangeFrame {
     inventory: inventoryValue,
     range: rangeValue,
     numbering: numberingValue,
+    settled: settledValue,
   };
 }
 

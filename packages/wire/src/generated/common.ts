@@ -1257,3 +1257,62 @@ export function readGroupVoter(r: Reader): IGroupVoter {
     addressFrom: addressFromValue,
   };
 }
+
+/** How far the writes of zones with local strict reads have come. */
+export interface ISettleMark {
+  /**
+   * A region that has committed the owner's log up to the index, or the prefix of a zone whose
+   * writes are settled up to it.
+   */
+  readonly name: string;
+  /** The group whose log is meant. */
+  readonly owner: string;
+  /** Incarnation of that group. */
+  readonly incarnation: number;
+  /** Index in its log. */
+  readonly index: number;
+}
+/** Codec of SettleMark. */
+export const SettleMark: Codec<ISettleMark> = codec("SettleMark", writeSettleMark, readSettleMark);
+
+export function writeSettleMark(m: Encodable<ISettleMark>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.owner !== undefined && m.owner !== "") {
+    w.string(18, m.owner);
+  }
+  if (m.incarnation !== undefined && m.incarnation !== 0) {
+    w.uint64(24, m.incarnation);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(32, m.index);
+  }
+}
+
+export function readSettleMark(r: Reader): ISettleMark {
+  let nameValue = "";
+  let ownerValue = "";
+  let incarnationValue = 0;
+  let indexValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 18:
+        ownerValue = readString(r);
+        break;
+      case 24:
+        incarnationValue = readUint64(r);
+        break;
+      case 32:
+        indexValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { name: nameValue, owner: ownerValue, incarnation: incarnationValue, index: indexValue };
+}

@@ -465,6 +465,11 @@ export interface IRequest {
    * reflects. It does not start if the read fails. Its events carry the ID of this request.
    */
   readonly thenWatch: IWatch | undefined;
+  /**
+   * Whether a region may serve this strict read or sync, in a zone with local strict reads. It
+   * responds with MOVED if it cannot. Unary calls are routed, and need not set this.
+   */
+  readonly acceptsMirror: boolean;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -530,6 +535,8 @@ export interface IRequest {
   readonly sessionCall: ISessionCall | undefined;
   /** Asks a zone's former home for the result of a write. Only for nodes of the platform. */
   readonly recall: IRecall | undefined;
+  /** Asks a group which of its zones a region may serve strict reads of. For nodes only. */
+  readonly leaseZones: ILeaseZones | undefined;
 }
 /** Codec of Request. */
 export const Request: Codec<IRequest> = codec("Request", writeRequest, readRequest);
@@ -572,6 +579,9 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
     const start = w.begin(722);
     writeWatch(m.thenWatch, w);
     w.end(start);
+  }
+  if (m.acceptsMirror !== undefined && m.acceptsMirror !== false) {
+    w.bool(792, m.acceptsMirror);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -713,6 +723,11 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
     writeRecall(m.recall, w);
     w.end(start);
   }
+  if (m.leaseZones !== undefined) {
+    const start = w.begin(802);
+    writeLeaseZones(m.leaseZones, w);
+    w.end(start);
+  }
 }
 
 export function readRequest(r: Reader): IRequest {
@@ -729,6 +744,7 @@ export function readRequest(r: Reader): IRequest {
   let traceparentValue = "";
   let regionValue = "";
   let thenWatchValue: IWatch | undefined;
+  let acceptsMirrorValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -764,6 +780,9 @@ export function readRequest(r: Reader): IRequest {
         break;
       case 722:
         thenWatchValue = readNested(r, readWatch);
+        break;
+      case 792:
+        acceptsMirrorValue = r.uint32() !== 0;
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -877,6 +896,10 @@ export function readRequest(r: Reader): IRequest {
         operation = readNested(r, readRecall);
         operationIs = 98;
         break;
+      case 802:
+        operation = readNested(r, readLeaseZones);
+        operationIs = 100;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -894,6 +917,7 @@ export function readRequest(r: Reader): IRequest {
       traceparent: traceparentValue,
       region: regionValue,
       thenWatch: thenWatchValue,
+      acceptsMirror: acceptsMirrorValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -918,6 +942,7 @@ export function readRequest(r: Reader): IRequest {
     traceparent: traceparentValue,
     region: regionValue,
     thenWatch: thenWatchValue,
+    acceptsMirror: acceptsMirrorValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -946,6 +971,7 @@ export function readRequest(r: Reader): IRequest {
     addition: operationIs === 96 ? (operation as IAddition) : undefined,
     sessionCall: operationIs === 97 ? (operation as ISessionCall) : undefined,
     recall: operationIs === 98 ? (operation as IRecall) : undefined,
+    leaseZones: operationIs === 100 ? (operation as ILeaseZones) : undefined,
   };
 }
 
@@ -2900,6 +2926,8 @@ export interface IResponse {
   readonly branches: IBranches | undefined;
   /** Result of MoveZone or ChangeRegion. */
   readonly platform: IPlatformResult | undefined;
+  /** Result of `lease_zones`. */
+  readonly zoneLeases: IZoneLeases | undefined;
 }
 /** Codec of Response. */
 export const Response: Codec<IResponse> = codec("Response", writeResponse, readResponse);
@@ -3016,6 +3044,11 @@ export function writeResponse(m: Encodable<IResponse>, w: Writer): void {
     writePlatformResult(m.platform, w);
     w.end(start);
   }
+  if (m.zoneLeases !== undefined) {
+    const start = w.begin(770);
+    writeZoneLeases(m.zoneLeases, w);
+    w.end(start);
+  }
 }
 
 export function readResponse(r: Reader): IResponse {
@@ -3128,6 +3161,10 @@ export function readResponse(r: Reader): IResponse {
         result = readNested(r, readPlatformResult);
         resultIs = 93;
         break;
+      case 770:
+        result = readNested(r, readZoneLeases);
+        resultIs = 96;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3178,6 +3215,7 @@ export function readResponse(r: Reader): IResponse {
     reads: resultIs === 90 ? (result as IReadResults) : undefined,
     branches: resultIs === 91 ? (result as IBranches) : undefined,
     platform: resultIs === 93 ? (result as IPlatformResult) : undefined,
+    zoneLeases: resultIs === 96 ? (result as IZoneLeases) : undefined,
   };
 }
 
@@ -5382,6 +5420,114 @@ export function readUsedRoot(r: Reader): IUsedRoot {
     isGuarded: isGuardedValue,
     nextSequence: nextSequenceValue,
   };
+}
+
+/** A member's request for leases on strict reads. */
+export interface ILeaseZones {
+  /** The member's region. */
+  readonly region: string;
+}
+/** Codec of LeaseZones. */
+export const LeaseZones: Codec<ILeaseZones> = codec("LeaseZones", writeLeaseZones, readLeaseZones);
+
+export function writeLeaseZones(m: Encodable<ILeaseZones>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.string(10, m.region);
+  }
+}
+
+export function readLeaseZones(r: Reader): ILeaseZones {
+  let regionValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { region: regionValue };
+}
+
+/** The zones whose writes after the response's index wait for the region that asked. */
+export interface IZoneLeases {
+  /** One lease for each zone. */
+  readonly leases: readonly IZoneLease[];
+}
+/** Codec of ZoneLeases. */
+export const ZoneLeases: Codec<IZoneLeases> = codec("ZoneLeases", writeZoneLeases, readZoneLeases);
+
+export function writeZoneLeases(m: Encodable<IZoneLeases>, w: Writer): void {
+  if (m.leases !== undefined)
+    for (const item of m.leases) {
+      const start = w.begin(10);
+      writeZoneLease(item, w);
+      w.end(start);
+    }
+}
+
+export function readZoneLeases(r: Reader): IZoneLeases {
+  const leasesValue: IZoneLease[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        leasesValue.push(readNested(r, readZoneLease));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { leases: leasesValue };
+}
+
+/** A lease on the strict reads of one zone. */
+export interface IZoneLease {
+  /** The zone's prefix. */
+  readonly prefix: string;
+  /** The epoch of the last table that changed the zone. The holder's table must agree. */
+  readonly epoch: number;
+  /** Index of the zone's last write, or 0 if the owner does not keep it. */
+  readonly lastWrite: number;
+}
+/** Codec of ZoneLease. */
+export const ZoneLease: Codec<IZoneLease> = codec("ZoneLease", writeZoneLease, readZoneLease);
+
+export function writeZoneLease(m: Encodable<IZoneLease>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.epoch !== undefined && m.epoch !== 0) {
+    w.uint64(16, m.epoch);
+  }
+  if (m.lastWrite !== undefined && m.lastWrite !== 0) {
+    w.uint64(24, m.lastWrite);
+  }
+}
+
+export function readZoneLease(r: Reader): IZoneLease {
+  let prefixValue = "";
+  let epochValue = 0;
+  let lastWriteValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 16:
+        epochValue = readUint64(r);
+        break;
+      case 24:
+        lastWriteValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { prefix: prefixValue, epoch: epochValue, lastWrite: lastWriteValue };
 }
 
 /**

@@ -31,6 +31,7 @@ import type {
   IReadResults,
   IBranches,
   IPlatformResult,
+  IZoneLeases,
   IRelayOpening,
   IRelayedRequest,
   IRelayedResponse,
@@ -62,6 +63,7 @@ import type {
   IAddition,
   ISessionCall,
   IRecall,
+  ILeaseZones,
   IWatchEvent,
   IStat,
   ISibling,
@@ -74,6 +76,7 @@ import type {
   IReadResult,
   IZoneMove,
   IRegionChange,
+  IZoneLease,
   IRelayedCaller,
   IMultiOperation,
   IKeptSession,
@@ -156,6 +159,7 @@ export function fillResponse(m: Encodable<IResponse>): IResponse {
     reads: m.reads && fillReadResults(m.reads),
     branches: m.branches && fillBranches(m.branches),
     platform: m.platform && fillPlatformResult(m.platform),
+    zoneLeases: m.zoneLeases && fillZoneLeases(m.zoneLeases),
   };
 }
 
@@ -209,6 +213,7 @@ function fillRequest(m: Encodable<IRequest>): IRequest {
     traceparent: m.traceparent ?? "",
     region: m.region ?? "",
     thenWatch: m.thenWatch && fillWatch(m.thenWatch),
+    acceptsMirror: m.acceptsMirror ?? false,
     create: m.create && fillCreate(m.create),
     set: m.set && fillSetData(m.set),
     delete: m.delete && fillDelete(m.delete),
@@ -237,6 +242,7 @@ function fillRequest(m: Encodable<IRequest>): IRequest {
     addition: m.addition && fillAddition(m.addition),
     sessionCall: m.sessionCall && fillSessionCall(m.sessionCall),
     recall: m.recall && fillRecall(m.recall),
+    leaseZones: m.leaseZones && fillLeaseZones(m.leaseZones),
   };
 }
 
@@ -402,6 +408,10 @@ function fillPlatformResult(m: Encodable<IPlatformResult>): IPlatformResult {
     move: m.move && fillZoneMove(m.move),
     region: m.region && fillRegionChange(m.region),
   };
+}
+
+function fillZoneLeases(m: Encodable<IZoneLeases>): IZoneLeases {
+  return { leases: m.leases?.map(fillZoneLease) ?? [] };
 }
 
 function fillRelayOpening(m: Encodable<IRelayOpening>): IRelayOpening {
@@ -629,6 +639,10 @@ function fillRecall(m: Encodable<IRecall>): IRecall {
   return { key: m.key ?? "", fingerprint: m.fingerprint ?? "" };
 }
 
+function fillLeaseZones(m: Encodable<ILeaseZones>): ILeaseZones {
+  return { region: m.region ?? "" };
+}
+
 function fillWatchEvent(m: Encodable<IWatchEvent>): IWatchEvent {
   return {
     kind: m.kind === undefined ? 0 : integerWithin(m.kind, 0, 0xffff_ffff),
@@ -751,6 +765,14 @@ function fillRegionChange(m: Encodable<IRegionChange>): IRegionChange {
     obstacles: m.obstacles?.slice() ?? [],
     silent: m.silent?.slice() ?? [],
     regions: m.regions?.slice() ?? [],
+  };
+}
+
+function fillZoneLease(m: Encodable<IZoneLease>): IZoneLease {
+  return {
+    prefix: m.prefix ?? "",
+    epoch: m.epoch === undefined ? 0 : integerWithin(m.epoch, 0, Infinity),
+    lastWrite: m.lastWrite === undefined ? 0 : integerWithin(m.lastWrite, 0, Infinity),
   };
 }
 

@@ -250,6 +250,8 @@ export {
   type IRegionMember,
   GroupVoter,
   type IGroupVoter,
+  SettleMark,
+  type ISettleMark,
 } from "./common.ts";
 export {
   SessionStep,
@@ -408,6 +410,12 @@ export {
   type IReadRate,
   UsedRoot,
   type IUsedRoot,
+  LeaseZones,
+  type ILeaseZones,
+  ZoneLeases,
+  type IZoneLeases,
+  ZoneLease,
+  type IZoneLease,
   CoordinationService,
 } from "./coordination.ts";
 export {
@@ -559,6 +567,8 @@ export {
   type IRangePart,
   Lack,
   type ILack,
+  LastWrite,
+  type ILastWrite,
 } from "./log.ts";
 export {
   RaftMessageType,

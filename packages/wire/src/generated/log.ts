@@ -4055,6 +4055,8 @@ export interface ISnapshotHeader {
   readonly formerHomes: readonly IFormerHome[];
   /** The ranges that the cluster has yet to copy. */
   readonly lacks: readonly ILack[];
+  /** The last writes of the cluster's zones with local strict reads. */
+  readonly lastWrites: readonly ILastWrite[];
   /** How the mirrored clusters number their changes. */
   readonly numberings: readonly INumbering[];
 }
@@ -4122,6 +4124,12 @@ export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): v
       writeLack(item, w);
       w.end(start);
     }
+  if (m.lastWrites !== undefined)
+    for (const item of m.lastWrites) {
+      const start = w.begin(162);
+      writeLastWrite(item, w);
+      w.end(start);
+    }
   if (m.numberings !== undefined)
     for (const item of m.numberings) {
       const start = w.begin(106);
@@ -4143,6 +4151,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   const jumpsValue: IJump[] = [];
   const formerHomesValue: IFormerHome[] = [];
   const lacksValue: ILack[] = [];
+  const lastWritesValue: ILastWrite[] = [];
   const numberingsValue: INumbering[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -4183,6 +4192,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 98:
         lacksValue.push(readNested(r, readLack));
         break;
+      case 162:
+        lastWritesValue.push(readNested(r, readLastWrite));
+        break;
       case 106:
         numberingsValue.push(readNested(r, readNumbering));
         break;
@@ -4203,6 +4215,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     jumps: jumpsValue,
     formerHomes: formerHomesValue,
     lacks: lacksValue,
+    lastWrites: lastWritesValue,
     numberings: numberingsValue,
   };
 }
@@ -4710,4 +4723,51 @@ export function readLack(r: Reader): ILack {
     nodes: nodesValue,
     isFirst: isFirstValue,
   };
+}
+
+/** The last entry that changed a zone. */
+export interface ILastWrite {
+  /** The zone's prefix. */
+  readonly prefix: string;
+  /** Incarnation of the cluster. */
+  readonly incarnation: number;
+  /** Index of the entry. */
+  readonly index: number;
+}
+/** Codec of LastWrite. */
+export const LastWrite: Codec<ILastWrite> = codec("LastWrite", writeLastWrite, readLastWrite);
+
+export function writeLastWrite(m: Encodable<ILastWrite>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.incarnation !== undefined && m.incarnation !== 0) {
+    w.uint64(16, m.incarnation);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(24, m.index);
+  }
+}
+
+export function readLastWrite(r: Reader): ILastWrite {
+  let prefixValue = "";
+  let incarnationValue = 0;
+  let indexValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 16:
+        incarnationValue = readUint64(r);
+        break;
+      case 24:
+        indexValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { prefix: prefixValue, incarnation: incarnationValue, index: indexValue };
 }

@@ -8,6 +8,7 @@ import type { Codec, Encodable, Method } from "../codec.ts";
 import { readPackedUint64, readUint64 } from "../integers.ts";
 import { readLogEntry, type ILogEntry, writeLogEntry } from "./log.ts";
 import { readOriginAge, type IOriginAge, writeOriginAge } from "./changes.ts";
+import { readSettleMark, type ISettleMark, writeSettleMark } from "./common.ts";
 import {
   ExecuteResponse,
   WatchResponse,
@@ -929,6 +930,8 @@ export interface ILivenessAnswer {
   readonly hasReserve: boolean;
   /** The leader's monotonic clock in milliseconds if the member's clock seems off, otherwise 0. */
   readonly answeredAtMs: number;
+  /** Marks that the sender has from another cluster. Any member may send these, unasked. */
+  readonly marks: readonly ISettleMark[];
 }
 /** Codec of LivenessAnswer. */
 export const LivenessAnswer: Codec<ILivenessAnswer> = codec(
@@ -977,6 +980,12 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
   if (m.answeredAtMs !== undefined && m.answeredAtMs !== 0) {
     w.uint64(160, m.answeredAtMs);
   }
+  if (m.marks !== undefined)
+    for (const item of m.marks) {
+      const start = w.begin(178);
+      writeSettleMark(item, w);
+      w.end(start);
+    }
 }
 
 export function readLivenessAnswer(r: Reader): ILivenessAnswer {
@@ -990,6 +999,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   let growthRefusalValue = "";
   let hasReserveValue = false;
   let answeredAtMsValue = 0;
+  const marksValue: ISettleMark[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1023,6 +1033,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 160:
         answeredAtMsValue = readUint64(r);
         break;
+      case 178:
+        marksValue.push(readNested(r, readSettleMark));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1038,6 +1051,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     growthRefusal: growthRefusalValue,
     hasReserve: hasReserveValue,
     answeredAtMs: answeredAtMsValue,
+    marks: marksValue,
   };
 }
 

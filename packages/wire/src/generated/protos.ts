@@ -253,6 +253,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 acks: { type: "string", id: 60 },
                 acksShort: { type: "string", id: 61, protoName: "acks_short" },
                 edge: { type: "string", id: 62 },
+                strictReads: { type: "string", id: 63, protoName: "strict_reads" },
                 moving: { type: "ZoneMoving", id: 80 },
                 moved: { type: "ZoneMoved", id: 81 },
                 fence: { type: "uint64", id: 82 },
@@ -856,6 +857,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
               },
             },
+            SettleMark: {
+              fields: {
+                name: { type: "string", id: 1 },
+                owner: { type: "string", id: 2 },
+                incarnation: { type: "uint64", id: 3 },
+                index: { type: "uint64", id: 4 },
+              },
+            },
             Changes: {
               methods: {
                 Follow: {
@@ -874,6 +883,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 reads: { rule: "repeated", type: "PartReads", id: 4 },
                 releasesCopy: { type: "bool", id: 5, protoName: "releases_copy" },
                 ranges: { rule: "repeated", type: "RangeRequest", id: 6 },
+                committed: { type: "SettleMark", id: 7 },
               },
             },
             PartReads: {
@@ -920,6 +930,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 inventory: { type: "Inventory", id: 8 },
                 range: { type: "RangePart", id: 9 },
                 numbering: { type: "Numbering", id: 10 },
+                settled: { rule: "repeated", type: "SettleMark", id: 11 },
               },
             },
             Inventory: {
@@ -1544,6 +1555,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   protoName: "former_homes",
                 },
                 lacks: { rule: "repeated", type: "Lack", id: 12 },
+                lastWrites: {
+                  rule: "repeated",
+                  type: "LastWrite",
+                  id: 20,
+                  protoName: "last_writes",
+                },
                 numberings: { rule: "repeated", type: "Numbering", id: 13 },
               },
             },
@@ -1609,6 +1626,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 afterPath: { type: "string", id: 3, protoName: "after_path" },
                 nodes: { type: "uint64", id: 4 },
                 isFirst: { type: "bool", id: 5, protoName: "is_first" },
+              },
+            },
+            LastWrite: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                incarnation: { type: "uint64", id: 2 },
+                index: { type: "uint64", id: 3 },
               },
             },
             Coordination: {
@@ -1693,6 +1717,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "addition",
                     "sessionCall",
                     "recall",
+                    "leaseZones",
                   ],
                 },
               },
@@ -1708,6 +1733,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 traceparent: { type: "string", id: 9 },
                 region: { type: "string", id: 60 },
                 thenWatch: { type: "Watch", id: 90, protoName: "then_watch" },
+                acceptsMirror: { type: "bool", id: 99, protoName: "accepts_mirror" },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -1736,6 +1762,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 addition: { type: "Addition", id: 96 },
                 sessionCall: { type: "SessionCall", id: 97, protoName: "session_call" },
                 recall: { type: "Recall", id: 98 },
+                leaseZones: { type: "LeaseZones", id: 100, protoName: "lease_zones" },
               },
             },
             Addition: {
@@ -1983,6 +2010,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "reads",
                     "branches",
                     "platform",
+                    "zoneLeases",
                   ],
                 },
               },
@@ -2013,6 +2041,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 reads: { type: "ReadResults", id: 90 },
                 branches: { type: "Branches", id: 91 },
                 platform: { type: "PlatformResult", id: 93 },
+                zoneLeases: { type: "ZoneLeases", id: 96, protoName: "zone_leases" },
               },
             },
             ReadResults: {
@@ -2274,6 +2303,15 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 nextSequence: { type: "uint64", id: 4, protoName: "next_sequence" },
               },
             },
+            LeaseZones: { fields: { region: { type: "string", id: 1 } } },
+            ZoneLeases: { fields: { leases: { rule: "repeated", type: "ZoneLease", id: 1 } } },
+            ZoneLease: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                epoch: { type: "uint64", id: 2 },
+                lastWrite: { type: "uint64", id: 3, protoName: "last_write" },
+              },
+            },
             Detour: {
               methods: {
                 Call: { requestType: "DetourFrame", responseType: "DetourFrame" },
@@ -2511,6 +2549,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 growthRefusal: { type: "string", id: 7, protoName: "growth_refusal" },
                 hasReserve: { type: "bool", id: 21, protoName: "has_reserve" },
                 answeredAtMs: { type: "uint64", id: 20, protoName: "answered_at_ms" },
+                marks: { rule: "repeated", type: "SettleMark", id: 22 },
               },
             },
             SessionSilence: {

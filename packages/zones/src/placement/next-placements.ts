@@ -61,9 +61,11 @@ export function nextPlacements(
 
 /**
  * The writers that begin to withhold a range from a region. Under the old table, that region would
- * pass their positions, and so take its copy for current.
+ * pass their positions, and so take its copy for current. Likewise, a mirror that does not know of
+ * local strict reads would reveal unsettled writes.
  */
-function withholders({ writers, losing, after }: ChangedRange): readonly string[] {
+function withholders({ writers, losing, before, after }: ChangedRange): readonly string[] {
+  if (after.zone.strictReads && !before.zone.strictReads) return writers;
   return losing.some((region) => !mayHold(after, region)) ? writers : [];
 }
 

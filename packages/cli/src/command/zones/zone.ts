@@ -49,6 +49,7 @@ function addChanges(zone: Command): void {
       "zone put /regions/{region}/orders --acks 1",
       "zone put /users/eu --home europe --replicate eu-west",
       "zone put /global/keys --edge none",
+      "zone put /global/flags --strict-reads local",
     ]),
   )
     .addOption(dryRun())
@@ -134,6 +135,12 @@ function settings(command: Command): Command {
         "--acks-short <mode>",
         "if too few regions are reachable for --acks: wait until the deadline, or fail at once",
       ).choices(["wait", "fail"]),
+    )
+    .addOption(
+      new Option(
+        "--strict-reads <server>",
+        "who serves strict reads: the owner, or each mirror, for which writes then wait",
+      ).choices(["owner", "local"]),
     )
     .addOption(
       new Option(

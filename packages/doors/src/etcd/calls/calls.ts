@@ -11,6 +11,7 @@ import {
   type EtcdRequest,
   isRead,
 } from "./meaning.ts";
+import { settledIn } from "./settled-answers.ts";
 
 /** The permission for an open watch or stream. The caller may lose it while the stream is open. */
 export interface Permit {
@@ -25,6 +26,7 @@ export interface Permit {
 export class EtcdCalls {
   readonly #pipeline: Pipeline;
   readonly #node: ClusterView;
+  readonly #store: Store;
   /** Set once the store has moved away. Every call is then turned back with it. */
   turnedBack: Error | undefined;
   readonly #guard: Guard;
@@ -34,6 +36,7 @@ export class EtcdCalls {
   constructor(store: Store, guard: Guard) {
     this.#pipeline = store.pipeline;
     this.#node = store.node;
+    this.#store = store;
     this.#guard = guard;
     const indexOf = (revision: number): number => store.revisions.upTo(revision);
     this.#protocol = etcdProtocol(store.root, (key) => store.pathOf(key), indexOf);
@@ -59,6 +62,7 @@ export class EtcdCalls {
     const request = { name, message, caller };
     const principal = this.identify(caller, login);
     const call = this.#pipeline.begin(this.#protocol, principal, request, caller.traceparent);
+    const { settlement } = this.#pipeline;
     let result: T;
     try {
       if (this.turnedBack !== undefined) throw this.turnedBack;
@@ -76,22 +80,29 @@ export class EtcdCalls {
     }
     if (!(result instanceof Promise)) {
       call.end({ answer: result as Answer | undefined });
-      return result;
+      return settlement.isPending && result ? (this.#settled(result) as T) : result;
     }
-    const fail = (error: unknown): never => {
+    const fail = (error: unknown): Promise<never> => {
       call.end({ error });
-      throw error;
+      if (!settlement.isPending) throw error;
+      return this.#settled(error as Error).then((known) => Promise.reject(known));
     };
     return result.then((answer: Answer | undefined) => {
       try {
         if (this.#guard.accounts !== login.accounts && isRead(request))
           this.#guard.confirm(request);
       } catch (error) {
-        fail(error);
+        return fail(error);
       }
       call.end({ answer });
-      return answer;
+      return settlement.isPending ? this.#settled(answer) : answer;
     }, fail) as T;
+  }
+
+  /** Resolves with an outcome once the writes that it may reveal have settled. */
+  async #settled<T>(outcome: T): Promise<T> {
+    await settledIn(this.#store);
+    return outcome;
   }
 
   /** A version that changes whenever an open permit may have been revoked. */

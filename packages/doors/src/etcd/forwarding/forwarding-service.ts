@@ -1,5 +1,6 @@
 import { largeAnswerBytes, largeMessageBytes } from "@meridian/transport";
 import type { Encodable, IRelayedCaller } from "@meridian/wire";
+import type { Settlement } from "@meridian/serving";
 import { admissionOf } from "../../store-admission.ts";
 import { isRead } from "../calls/meaning.ts";
 import { serverVersion } from "../cluster/version.ts";
@@ -54,6 +55,7 @@ export class ForwardingService {
   readonly pages: Pages;
   readonly #lines: OwnerLines;
   readonly #mirror: MirrorMember | undefined;
+  readonly #settlement: Settlement;
   readonly #bounds: PortBounds;
   #protocols: Protocols | undefined;
   readonly #watches = new SharedWatches();
@@ -62,6 +64,7 @@ export class ForwardingService {
 
   constructor(options: ForwardingOptions) {
     this.#lines = new OwnerLines(options, this.#watches);
+    this.#settlement = options.pipeline.settlement;
     this.#mirror = options.mirror?.(this.#watches);
     const unary = new Map<string, UnaryHandler>();
     const streams = new Map<string, StreamHandler>();
@@ -131,7 +134,7 @@ export class ForwardingService {
     const { signal } = caller;
     const mirror = isForMirror(path, message)
       ? (isAlone: boolean) => this.#mirror?.lineOf("calls", isAlone && !requiresLeader)
-      : undefined;
+      : this.#leased(path, message);
     const errand = { lane, isRepeatable, isLocal, requiresLeader, signal, mirror } as const;
     this.#openBytes += cost;
     try {
@@ -139,6 +142,13 @@ export class ForwardingService {
     } finally {
       this.#openBytes -= cost;
     }
+  }
+
+  /** The way to the mirror for a linearizable read, in a zone with local strict reads. */
+  #leased(path: string, message: object): Errand["mirror"] {
+    const mirror = this.#mirror;
+    if (!this.#settlement.isInUse || mirror?.isReadLocally !== true) return undefined;
+    return isForMirror(path, message, true) ? () => mirror.leasedLine() : undefined;
   }
 
   /** A member's status or, as at an etcd that is cut off, the door's own without a leader. */

@@ -111,6 +111,6 @@ export class TxnAnswer {
 
   get #header(): { readonly revision: number } {
     const { before, after } = this.#outcome;
-    return { revision: this.#store.revisions.shown(this.#written.size > 0 ? after : before) };
+    return { revision: this.#store.revisions.inHeader(this.#written.size > 0 ? after : before) };
   }
 }

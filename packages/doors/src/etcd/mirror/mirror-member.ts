@@ -11,6 +11,7 @@ import type { StreamCall, StreamHandler } from "../server/call.ts";
 import { type EtcdNode, EtcdService, type EtcdSettings } from "../service.ts";
 import { MirrorStore } from "./mirror-store.ts";
 import { ownWire } from "./own-wire.ts";
+import { settledIn } from "../calls/settled-answers.ts";
 
 const watchPath = "/etcdserverpb.Watch/Watch";
 
@@ -61,8 +62,34 @@ export class MirrorMember {
     // The first member to answer tells the door which revision its clients may have seen.
     const isFit = this.#isYoung && this.#share.term > 0 && this.#isMirrored(leaderlessMs);
     if (!(isAlone ? this.#isWhole : isFit) || this.#service.revision < this.#missed) return;
+    if (tree.holding.zones.local.size > 0 && !isAlone && this.#lacksRevision) return;
     if (this.#lines.get(lane)?.isOver !== false) this.#lines.set(lane, this.#open());
     return this.#lines.get(lane);
+  }
+
+  /** Whether the store's zone has local strict reads. */
+  get isReadLocally(): boolean {
+    return this.#zone !== undefined;
+  }
+
+  /** Like `lineOf`, for a linearizable read. */
+  leasedLine(): CallLine | undefined {
+    const line = this.#store.isLeased ? this.lineOf("calls", false) : undefined;
+    const { reads } = this.#store.pipeline.settlement;
+    if (line === undefined) reads.forwarded += 1;
+    else reads[settledIn(this.#store) === undefined ? "local" : "waited"] += 1;
+    return line;
+  }
+
+  /** Without the zone's last write, the mirror's revision would be ahead of the owner's. */
+  get #lacksRevision(): boolean {
+    const { node, root } = this.#store;
+    return this.#zone?.inner.length === 0 && node.leases?.lastWriteAt(root) === undefined;
+  }
+
+  get #zone() {
+    const { tree, root } = this.#store;
+    return tree.holding.zones.local.get(tree.ownership(root).zone.prefix);
   }
 
   /** The ids with which the door names its cluster and itself. */

@@ -21,6 +21,8 @@ interface Arrival {
 
 /** Number of arrivals after which older ones are forgotten. Watches from those go to the owner. */
 const arrivalsMax = 10_000;
+/** How long a linearizable read waits for the region's leader before it goes to the owner. */
+const confirmMs = 1_000;
 
 /**
  * A region's mirror of a group's store, with the group's numbers. History is read by local index,
@@ -29,16 +31,39 @@ const arrivalsMax = 10_000;
 export class MirrorStore extends Store {
   override readonly revisions: MirrorRevisions;
   readonly #owner: Owner;
+  readonly #clock: StoreOptions["clock"];
 
   constructor(options: StoreOptions, owner: Owner) {
     super(options, owner.cluster);
     this.#owner = owner;
+    this.#clock = options.clock;
     this.revisions = new MirrorRevisions(this, owner.cluster);
   }
 
   /** The mirror of a store that has moved serves nothing, so no call waits here. */
   override get hasLeft(): boolean {
     return false;
+  }
+
+  /** Whether the mirror may serve linearizable reads, with the owner's revision. */
+  get isLeased(): boolean {
+    const { leases } = this.node;
+    return leases?.covers(this.root) === true && leases.lastWriteAt(this.root) !== undefined;
+  }
+
+  /** Waits for the region's read index. @throws {EtcdError} if the owner must serve the read. */
+  override catchUpWith(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.node.barrier(this.#clock.nowMs() + confirmMs, (passed) => {
+        if (passed && this.isLeased) resolve();
+        else reject(refusal("leaderChanged"));
+      });
+    });
+  }
+
+  /** Only the owner has the present state of anything but keys. */
+  override catchUp(): Promise<void> {
+    return Promise.reject(refusal("leaderChanged"));
   }
 
   override header(revision?: number): Header {
@@ -85,6 +110,11 @@ class MirrorRevisions extends Revisions {
 
   override get position(): number {
     return shownAt(this.numbering?.jumps ?? [], this.#store.node.reach(this.#cursor));
+  }
+
+  override inHeader(index: number): number {
+    const last = this.#store.node.leases?.lastWriteAt(this.#store.root);
+    return Math.min(this.shown(index), last === undefined ? Infinity : this.#ownersAt(last));
   }
 
   /** Only a watch for which `upTo` has found no index begins before this. */

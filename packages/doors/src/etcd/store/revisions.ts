@@ -59,7 +59,13 @@ export class Revisions {
 
   /** The applied index as clients would see it. Unlike a revision, it counts compactions. */
   get position(): number {
-    return this.shown(this.#place.tree.appliedIndex);
+    return this.inHeader(this.#place.tree.appliedIndex);
+  }
+
+  /** The number for a revision in a header. See `noteLastWrites`. */
+  inHeader(revision: number): number {
+    const { tree, root } = this.#place;
+    return this.shown(Math.min(revision, tree.ranges.lastWriteAt(root) ?? revision));
   }
 
   /** The revision at the last index of this log or, with `isMirrored`, of the mirrored one. */
@@ -67,6 +73,7 @@ export class Revisions {
     const found = this.#recordAt(this.#foundPath);
     // The zxids of a mirrored znode are indexes of another log.
     if (found?.stat.mzxid !== last || (found.stat.revisions && !isMirrored)) return last;
+    if (this.#place.tree.ownership(this.#place.root).zone.strictReads === "local") return last;
     const [index, revision = 0] = textOf(found.data).split(" ").map(Number);
     return index === last - 1 ? revision : last - 1;
   }
@@ -107,7 +114,11 @@ export class Revisions {
    * result is valid only until the next revision jump, so it must not be cached.
    */
   upTo(shown: number): number {
-    const [index, arrival] = [indexUpTo(this.#place.tree.jumps, shown), this.#arrival];
+    const [{ tree, root }, arrival] = [this.#place, this.#arrival];
+    const index = indexUpTo(tree.jumps, shown);
+    // The present revision of an idle store may be older than the history.
+    if (index >= (tree.ranges.lastWriteAt(root) ?? Infinity))
+      return Math.max(index, tree.values.floorAt(root));
     if (arrival === undefined) return index;
     return shown < arrival.revision ? -1 : Math.max(index, arrival.since);
   }

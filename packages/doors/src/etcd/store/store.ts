@@ -151,7 +151,7 @@ export class Store {
     return {
       cluster_id: this.#clusterId,
       member_id: this.memberIdOf(this.node.place.node),
-      revision: this.revisions.shown(revision),
+      revision: this.revisions.inHeader(revision),
       raft_term: this.node.term,
     };
   }

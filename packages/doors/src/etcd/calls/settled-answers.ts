@@ -1,0 +1,58 @@
+import { depths, HeldOutput } from "@meridian/serving";
+import type { Header } from "../protocol/messages.ts";
+import type { StreamCall } from "../server/call.ts";
+import type { Store } from "../store/store.ts";
+
+/** Resolves when a store's answers may leave. A revision reveals every write of its zone. */
+export function settledIn({ pipeline, tree, root }: Store): Promise<unknown> | undefined {
+  const { prefix, strictReads } = tree.ownership(root).zone;
+  return pipeline.settlement.wait([[strictReads === "local" ? prefix : root, depths.subtree]]);
+}
+
+/**
+ * Delays the messages of a stream while the store has unsettled writes. A held message reports a
+ * full buffer, so its sender goes on from the history. A lease's renewal must not arrive late: it
+ * leaves at once, with the header of the one before.
+ */
+export function settledStream(
+  store: Store,
+  call: StreamCall<never, unknown>,
+): StreamCall<never, unknown> {
+  const { settlement } = store.pipeline;
+  let onDrain: (() => void) | undefined;
+  let held: HeldOutput | undefined;
+  let header: Header | undefined;
+  let hasRoom = true;
+  const drain = (): void => {
+    if (hasRoom && held?.isHolding !== true && !call.caller.signal.aborted) onDrain?.();
+  };
+  const send = (message: { readonly header?: Header; readonly TTL?: number }): boolean => {
+    const wait = settlement.isPending ? settledIn(store) : undefined;
+    const isHolding = held?.isHolding === true;
+    if (wait === undefined && !isHolding) {
+      ({ header } = message);
+      return (hasRoom = call.send(message));
+    }
+    if (message.TTL && header && !isHolding) return (hasRoom = call.send({ ...message, header }));
+    (held ??= new HeldOutput(drain)).until(wait);
+    held.add(0, () => {
+      ({ header } = message);
+      hasRoom = call.send(message);
+    });
+    return false;
+  };
+  return {
+    caller: call.caller,
+    send,
+    end: (error) => (held === undefined ? call.end(error) : held.add(0, () => call.end(error))),
+    listen(listener) {
+      onDrain = () => listener.onDrain?.();
+      call.listen({
+        onMessage: listener.onMessage.bind(listener),
+        onEnd: () => listener.onEnd(),
+        onClose: () => listener.onClose(),
+        onDrain: () => ((hasRoom = true), drain()),
+      });
+    },
+  };
+}
