@@ -229,6 +229,10 @@ const cases: Readonly<Record<string, Case>> = {
   },
   "a disk that runs low": { said: { a2: alarm("disk-low") }, says: ["a2 has disk-low"] },
   "a slow disk": { said: { a2: alarm("disk-slow") }, bad: "a2", says: ["a2 has disk-slow"] },
+  "a region that delays writes": {
+    said: { a2: alarm("reader-slow") },
+    says: ["a2 has reader-slow"],
+  },
   "DNS that fails": { said: { a2: alarm("dns-failing") }, says: ["a2 has dns-failing"] },
   "DNS that leaves a member behind": {
     said: { a2: { ...alarm("dns-failing"), ageMs: 25_000 } },

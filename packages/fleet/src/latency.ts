@@ -1,3 +1,9 @@
 export { groupNames } from "./plan/region-loss.ts";
 export { bestPlacement, costOf, type Placement, strictWriteMs } from "./plan/strict-writes.ts";
-export { type PlannedNode, type WriteLatency, writeLatency } from "./plan/write-latency.ts";
+export {
+  type LocalReadCosts,
+  localReadCosts,
+  type PlannedNode,
+  type WriteLatency,
+  writeLatency,
+} from "./plan/write-latency.ts";

@@ -354,6 +354,14 @@ function servingFamilies(status: NodeStatus): readonly Family[] {
       type: "counter",
       samples: [{ value: status.damagesFound ?? 0 }],
     },
+    {
+      name: "meridian_strict_reads_total",
+      help: "Strict reads that a mirror served at once, after a wait, or left to the owner.",
+      type: "counter",
+      samples: (["local", "waited", "forwarded"] as const).map((outcome) => {
+        return { labels: { outcome }, value: status.strictReads?.[outcome] ?? 0 };
+      }),
+    },
   ];
 }
 

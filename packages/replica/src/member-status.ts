@@ -1,5 +1,7 @@
 import { type Configuration, membersOf, type Status } from "@meridian/consensus";
 import {
+  type Alarm,
+  alarmOf,
   mirrorsOf,
   ownAgeMs,
   type ServingNode,
@@ -76,7 +78,8 @@ export function memberStatus(
     zonesVersion: tree.zones().version,
     unmirrored: unmirrored(member),
     platform: member.platform,
-    alarms: member.health.alarms,
+    alarms: [...member.health.alarms, ...slowReaders(member)],
+    strictReads: { ...sessions.settlement.reads },
     writeRefusal: member.growthRefusal ?? "",
     treeMemoryPercent: Math.min(999, Math.floor(100 * member.health.capacity.memoryShare)),
     residue: replica.holdsResidue,
@@ -146,4 +149,10 @@ function failoverReady(member: ReportingMember): boolean {
     });
     return fit.length * 2 > voters.length;
   });
+}
+
+/** Every member knows which regions delay writes, and the leader speaks for them. */
+function slowReaders({ replica, sessions, place }: ReportingMember): readonly Alarm[] {
+  const regions = replica.isLeader ? sessions.settlement.slowRegions : [];
+  return regions.length === 0 ? [] : [alarmOf("reader-slow", place.node, regions.join(", "))];
 }

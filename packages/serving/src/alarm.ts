@@ -12,6 +12,7 @@ export const alarmKinds = [
   "connections-full",
   "files-damaged",
   "dns-failing",
+  "reader-slow",
 ] as const;
 
 /** The name of an alarm condition. */
@@ -23,7 +24,7 @@ export interface Alarm {
   readonly text: string;
 }
 
-/** Describes an alarm of a node. `names` are those that it cannot resolve. */
+/** Describes an alarm of a node. `names` are the hosts or regions that cause it. */
 export function alarmOf(kind: AlarmKind, node: string, names: string = "its peers"): Alarm {
   const disk = "delete data or enlarge the disk";
   const memory = "delete data or add memory";
@@ -41,6 +42,9 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
+    "reader-slow":
+      `${node} delays writes by 2 s for the local strict reads of ${names}: ` +
+      "restore that region, or take it out of the zones' `replicate`",
   };
   return { kind, text: texts[kind] };
 }

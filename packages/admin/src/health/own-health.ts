@@ -34,7 +34,9 @@ export function ownHealth(status: IStatusResponse): OwnHealth {
   const purging = `${node} is still purging data that is no longer permitted in ${region}`;
   // A node dials the last known addresses, so failing DNS is only a warning while it keeps up.
   const isWarning = (alarm: string): boolean =>
-    alarm === "dns-failing" ? standing.verdict !== "bad" : alarm.endsWith("-low");
+    alarm === "dns-failing"
+      ? standing.verdict !== "bad"
+      : alarm.endsWith("-low") || alarm === "reader-slow";
   const findings = [
     ...alarms.map(({ kind, text }) => (isWarning(kind) ? notice : fault)("alarm", node, text)),
     ...(standing.verdict === "bad" ? findingsOf(kind, node, standing) : []),

@@ -29,6 +29,7 @@ function addLatency(plan: Command): void {
     )
     .option("--from <region,...>", "regions that send writes (default: all, or a group's primary)")
     .option("--group <group>", "estimate only this group, and apply --from to it")
+    .option("--readers <region,...>", "regions that would serve strict reads (default: all)")
     .addHelpText(
       "after",
       `

@@ -1,6 +1,8 @@
 import { readFleet } from "@meridian/fleet/file";
 import {
   groupNames,
+  type LocalReadCosts,
+  localReadCosts,
   type Placement,
   type PlannedNode,
   type WriteLatency,
@@ -30,6 +32,8 @@ export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
   readonly from?: string | undefined;
   /** The only group to estimate. */
   readonly group?: string | undefined;
+  /** Comma-separated list of the regions that would serve strict reads. */
+  readonly readers?: string | undefined;
   readonly output: Output;
 }
 
@@ -40,33 +44,47 @@ export interface LatencyOptions extends Pick<PlatformChoice, "topology"> {
  */
 export async function latency(
   file: string | undefined,
-  { topology, wan, from, group, output }: LatencyOptions,
+  { topology, wan, from, group, readers, output }: LatencyOptions,
 ): Promise<ExitCode> {
   if (file !== undefined && topology !== undefined) {
     throw usageError("specify a fleet file or --topology FILE, not both");
   }
   const nodes = file === undefined ? nodesOf(topology) : readFleet(file).nodes;
   const { platform, problems, unknown } = file === undefined ? await stateOf(topology) : planned;
-  const callers = from === undefined ? from : listOf(from);
+  const callers = listed(from);
   const found = writeLatency(nodes, wan, callers, platform, group === "global" ? undefined : group);
   const others = (group === undefined ? groupNames(nodes) : []).map((name) => {
     return [name, writeLatency(nodes, wan, undefined, platform, name)] as const;
   });
+  const localReads = localReadCosts(nodes, wan, found.now, listed(readers));
   if (output === "json") {
     const groups = Object.fromEntries(others.map(([name, each]) => [name, jsonOf(each)]));
     const costs = { source: found.source, ...jsonOf(found), ...(others.length > 0 && { groups }) };
-    await printJson({ ...costs, problems, unknown });
+    await printJson({ ...costs, localReads, problems, unknown });
   } else {
     const width = terminalWidth();
     const notes = [section("Wrong already", problems, width), section("Not known", unknown, width)];
     const parts = [
       ...notes,
       textOf(found, file === undefined),
+      tradeOf(found, localReads),
       ...others.map(([name, each]) => `Group ${name}:\n${textOf(each, file === undefined)}`),
     ];
     await print(parts.filter((part) => part !== "").join("\n"));
   }
   return exitCodes.ok;
+}
+
+function listed(text: string | undefined): readonly string[] | undefined {
+  return text === undefined ? text : listOf(text);
+}
+
+function tradeOf({ now }: WriteLatency, costs: LocalReadCosts | undefined): string {
+  if (costs === undefined) return "";
+  const rows = Object.entries(costs).map(([region, { readMs, writeMs }]) => {
+    return [region, ...[readMs, writeMs].map((ms) => `${now.writeMs[region]} → ${ms}`)];
+  });
+  return table(["WITH --strict-reads local", "READ MS", "WRITE MS"], rows);
 }
 
 function jsonOf({ now, best, presentMs }: WriteLatency): object {

@@ -59,6 +59,37 @@ export function writeLatency(
   };
 }
 
+/** The latencies of a region's strict reads and writes, in a zone with local strict reads. */
+export type LocalReadCosts = Readonly<Record<string, { readMs: number; writeMs: number }>>;
+
+/**
+ * Estimates both sides of local strict reads in `readers`, by default all regions with a cluster.
+ * A read at the owner takes as long as a write there. Undefined if no region can read.
+ * @throws {InputError} if a reader has no cluster.
+ */
+export function localReadCosts(
+  nodes: readonly PlannedNode[],
+  wan: string,
+  { primary, writeMs }: PlacementCost,
+  readers?: readonly string[],
+): LocalReadCosts | undefined {
+  const able = nodes.filter(({ role }) => role === "regional-voter").map(({ region }) => region);
+  const reading = readers ?? able;
+  const unable = reading.find((region) => !able.includes(region));
+  if (unable !== undefined)
+    throw new InputError(`${unable} has no regional cluster, so it cannot serve strict reads`);
+  if (reading.length === 0) return undefined;
+  const times = roundTripTimesOf(wan, [...new Set(nodes.map(({ region }) => region))]);
+  const tripMs = (from: string, to: string): number => roundTripMs(times, from, to) ?? 0;
+  const farthestMs = Math.max(...reading.map((region) => tripMs(primary, region)));
+  return Object.fromEntries(
+    Object.entries(writeMs).map(([region, ms]) => {
+      const readMs = reading.includes(region) ? 2 * tripMs(region, region) : ms;
+      return [region, { readMs, writeMs: Math.round(10 * (ms + farthestMs)) / 10 }];
+    }),
+  );
+}
+
 /** A write commits once the nearest voters that are in service form a quorum. */
 function present(
   times: RoundTripTimes,

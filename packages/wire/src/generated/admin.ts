@@ -160,6 +160,8 @@ export interface IStatusResponse {
   readonly heldBy: string;
   /** Members only: version of the zone table. 0 if the node's release does not report it. */
   readonly zonesVersion: number;
+  /** What has become of the strict reads that this node's mirrors were asked for. */
+  readonly strictReads: IStrictReadCounts | undefined;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -330,6 +332,11 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.zonesVersion !== undefined && m.zonesVersion !== 0) {
     w.uint64(976, m.zonesVersion);
   }
+  if (m.strictReads !== undefined) {
+    const start = w.begin(986);
+    writeStrictReadCounts(m.strictReads, w);
+    w.end(start);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -381,6 +388,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let damagesFoundValue = 0;
   let heldByValue = "";
   let zonesVersionValue = 0;
+  let strictReadsValue: IStrictReadCounts | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -528,6 +536,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 976:
         zonesVersionValue = readUint64(r);
         break;
+      case 986:
+        strictReadsValue = readNested(r, readStrictReadCounts);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -581,6 +592,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     damagesFound: damagesFoundValue,
     heldBy: heldByValue,
     zonesVersion: zonesVersionValue,
+    strictReads: strictReadsValue,
   };
 }
 
@@ -588,7 +600,8 @@ export function readStatusResponse(r: Reader): IStatusResponse {
 export interface IAlarm {
   /**
    * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, disk-slow, memory-low,
-   * memory-full, memory-exhausted, connections-low, connections-full, files-damaged or dns-failing.
+   * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, dns-failing or
+   * reader-slow.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */
@@ -623,6 +636,57 @@ export function readAlarm(r: Reader): IAlarm {
     }
   }
   return { kind: kindValue, text: textValue };
+}
+
+/** Counts since startup, in zones with local strict reads. */
+export interface IStrictReadCounts {
+  /** Served at once. */
+  readonly local: number;
+  /** Served after a write had settled. */
+  readonly waited: number;
+  /** Left to the owner. */
+  readonly forwarded: number;
+}
+/** Codec of StrictReadCounts. */
+export const StrictReadCounts: Codec<IStrictReadCounts> = codec(
+  "StrictReadCounts",
+  writeStrictReadCounts,
+  readStrictReadCounts,
+);
+
+export function writeStrictReadCounts(m: Encodable<IStrictReadCounts>, w: Writer): void {
+  if (m.local !== undefined && m.local !== 0) {
+    w.uint64(8, m.local);
+  }
+  if (m.waited !== undefined && m.waited !== 0) {
+    w.uint64(16, m.waited);
+  }
+  if (m.forwarded !== undefined && m.forwarded !== 0) {
+    w.uint64(24, m.forwarded);
+  }
+}
+
+export function readStrictReadCounts(r: Reader): IStrictReadCounts {
+  let localValue = 0;
+  let waitedValue = 0;
+  let forwardedValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        localValue = readUint64(r);
+        break;
+      case 16:
+        waitedValue = readUint64(r);
+        break;
+      case 24:
+        forwardedValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { local: localValue, waited: waitedValue, forwarded: forwardedValue };
 }
 
 /** State of one backend of a region. */

@@ -8,6 +8,8 @@ export {
   type IStatusResponse,
   Alarm,
   type IAlarm,
+  StrictReadCounts,
+  type IStrictReadCounts,
   BackendStatus,
   type IBackendStatus,
   ChangeAuthorityRequest,

@@ -133,9 +133,17 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 damagesFound: { type: "uint64", id: 120, protoName: "damages_found" },
                 heldBy: { type: "string", id: 121, protoName: "held_by" },
                 zonesVersion: { type: "uint64", id: 122, protoName: "zones_version" },
+                strictReads: { type: "StrictReadCounts", id: 123, protoName: "strict_reads" },
               },
             },
             Alarm: { fields: { kind: { type: "string", id: 1 }, text: { type: "string", id: 2 } } },
+            StrictReadCounts: {
+              fields: {
+                local: { type: "uint64", id: 1 },
+                waited: { type: "uint64", id: 2 },
+                forwarded: { type: "uint64", id: 3 },
+              },
+            },
             BackendStatus: {
               fields: {
                 name: { type: "string", id: 1 },

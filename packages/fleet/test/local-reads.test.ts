@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { localReadCosts, writeLatency } from "../src/latency.ts";
+import { roundTripMs } from "../src/wan/round-trip-times.ts";
+import { roundTripTimesOf } from "../src/wan/table.ts";
+
+const nodes = [
+  { region: "us-east", role: "global-voter", group: "primary" },
+  { region: "eu-central", role: "global-voter", group: "secondary" },
+  { region: "us-west", role: "witness", group: "witness" },
+  ...["us-west", "apac"].map((region) => ({ region, role: "regional-voter" })),
+];
+const { now } = writeLatency(nodes, "real");
+const times = roundTripTimesOf("real", Object.keys(now.writeMs));
+
+test.for([
+  { readers: undefined, farthest: "apac", local: ["us-west", "apac"] },
+  { readers: ["us-west"], farthest: "us-west", local: ["us-west"] },
+])("writes pay the round trip to $farthest, and only readers gain", (it) => {
+  const costs = Object.entries(localReadCosts(nodes, "real", now, it.readers)!);
+  expect(costs.filter(([, { readMs }]) => readMs < 5).map(([region]) => region)).toEqual(it.local);
+  for (const [region, { writeMs }] of costs)
+    expect(writeMs - now.writeMs[region]!).toBeCloseTo(
+      roundTripMs(times, "us-east", it.farthest)!,
+      0,
+    );
+});
+
+test("a region without a cluster cannot read", () => {
+  expect(() => localReadCosts(nodes, "real", now, ["us-east"])).toThrow("no regional cluster");
+  expect(localReadCosts(nodes.slice(0, 3), "real", now)).toBeUndefined();
+});
