@@ -28,6 +28,7 @@ function scene() {
     member,
     clock,
     writes: { gate: () => ({ clear: () => undefined }) },
+    settlement: { isInUse: false },
     scheduler: {
       windowBytes: 1_000,
       soon: () => undefined,
