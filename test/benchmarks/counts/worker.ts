@@ -2,6 +2,7 @@
  * `worker.ts NAME...`: runs the named workloads, or all if none is named, in this process and
  * prints their cost per operation as JSON. `child.ts` starts it with the required flags.
  */
+import { stopTime } from "../still-time.ts";
 import { type Case, cases } from "./cases.ts";
 import { counters, type Counts } from "./counter.ts";
 import { Meters } from "./meters.ts";
@@ -31,6 +32,9 @@ async function measured({ name, operations, start }: Case): Promise<Measured> {
     calls: Object.fromEntries([...calls].map(([of, count]) => [of, each(count)])),
   };
 }
+
+// Real sockets have real timers, which would fire during their own workload or a later one.
+stopTime();
 
 const wanted = process.argv.slice(2);
 for (const name of wanted) {

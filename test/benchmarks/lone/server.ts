@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { CallMeter } from "../counts/call-meter.ts";
 import { collectGarbage, youngBytes } from "../counts/meters.ts";
 import type { Total } from "./cost.ts";
-import { stopTime } from "./still-time.ts";
+import { stopTime } from "../still-time.ts";
 
 // The store looks at an almost full disk before each write. The count must not depend on that.
 const { statfsSync } = fs;

@@ -6,7 +6,7 @@ import { until } from "../../system/support/condition.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
 import { flags, loaders } from "../counts/child.ts";
 import { type Counted, perOperation, type Total, unsettledStatus } from "./cost.ts";
-import { stopTime } from "./still-time.ts";
+import { stopTime } from "../still-time.ts";
 import { Turns } from "./turns.ts";
 import { type Ports, ways } from "./ways.ts";
 

@@ -55,3 +55,8 @@ performance.now = () => {
   return nowMs;
 };
 Date.now = () => wallMs;
+// grpc-js compares deadlines with `new Date()`, and would find that they have passed.
+globalThis.Date = new Proxy(Date, {
+  construct: (target, args, kind) =>
+    Reflect.construct(target, args.length > 0 ? args : [wallMs], kind) as Date,
+});
