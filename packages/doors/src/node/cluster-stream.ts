@@ -68,8 +68,8 @@ const sequenceGap = 2 ** 20;
 const retryMs = 50;
 /** Time between two rounds over the members, while a session waits for a new leader. */
 const resumeMs = 100;
-/** Mean delay before a session follows a new leader. Each move costs a log entry. */
-const followMs = 3_000;
+/** Mean delay before a session follows a leader. It doubles, as each move costs a log entry. */
+const followMs = { min: 3_000, max: 300_000 };
 /** Interval at which a stream with open requests checks that its member is still heard. */
 const listenMs = 500;
 const silent = new MeridianError("NOT_LEADER", "no member of the cluster is responding");
@@ -117,9 +117,12 @@ export class ClusterStream {
   #isBound = false;
   /** Whether a long response has arrived in part. */
   #isInParts = false;
+  /** The leader that the member has named last. */
+  #leader = "";
   #follow: NodeJS.Timeout | undefined;
-  /** See `SessionNode`, the pending check of it, and whether a frame has come since the last. */
-  #isOutdone: SessionNode["isOutdone"];
+  #followMs = followMs.min;
+  /** The member, the pending check of its silence, and whether a frame has come since the last. */
+  #node: SessionNode | undefined;
   #listening: NodeJS.Timeout | undefined;
   #isHeard = false;
   #isOver = false;
@@ -156,7 +159,15 @@ export class ClusterStream {
     this.#identities = identities.length;
     const acknowledged = (this.#writes[0]?.request.sequence ?? this.#lastSequence + 1) - 1;
     this.#stream?.send({ requests, acknowledged, visitor });
-    if (this.#isOutdone !== undefined) this.#listen();
+    this.#checkWay();
+  }
+
+  /** Schedules the checks of the way to a remote member. */
+  #checkWay(): void {
+    if (this.#node?.isOutdone === undefined) return;
+    this.#listen();
+    // The best member may have been unfit when the session chose, as it is during an election.
+    if (this.#writes.length > 0) this.#follow ??= this.#followLater(false);
   }
 
   /** Leaves a member that has turned silent, since a cut link does not end the stream. */
@@ -166,7 +177,7 @@ export class ClusterStream {
     this.#listening = setTimeout(() => {
       this.#listening = undefined;
       if (this.#isOver || !this.#isAttached || this.#open.size === 0) return;
-      if (!this.#isHeard && this.#isOutdone?.() === true) this.#lose(silent.toWire());
+      if (!this.#isHeard && this.#node?.isOutdone?.() === true) this.#lose(silent.toWire());
       else this.#listen();
     }, listenMs).unref();
   }
@@ -261,7 +272,7 @@ export class ClusterStream {
         isPassed = true;
         this.#stream?.close();
       };
-      [this.#stay, this.#lose, this.#isOutdone] = [stay, lose, node.isOutdone];
+      [this.#stay, this.#lose, this.#node] = [stay, lose, node];
       signal?.addEventListener("abort", () => lose(silent.toWire()));
       const handler = {
         onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
@@ -313,7 +324,7 @@ export class ClusterStream {
 
   #onFrame({ welcome, responses, events, farewell, endIndex, jumps, leader }: IServerFrame): void {
     const stream = this.#stream;
-    if (leader !== "") this.#followLater(leader);
+    if (leader !== "") this.#onLeader(leader);
     if (jumps.length > 0) this.jumps = jumps;
     if (welcome !== undefined) this.#onWelcome(welcome);
     let next = 0;
@@ -340,6 +351,7 @@ export class ClusterStream {
     const isResumed = this.welcome !== undefined;
     this.#isAttached = true;
     this.welcome = welcome;
+    this.#leader = welcome.leader;
     this.jumps = welcome.jumps;
     if (isResumed) return this.#isBound ? this.goodbye() : this.flush();
     this.#lastSequence = welcome.appliedSequence + sequenceGap;
@@ -352,11 +364,24 @@ export class ClusterStream {
     this.#events.welcome(welcome);
   }
 
-  #followLater(leader: string): void {
+  #onLeader(leader: string): void {
     clearTimeout(this.#follow);
-    if (this.#options.mayResume === undefined || leader === this.welcome?.node) return;
-    const follow = (): void => void (this.#isAttached && this.#mayResume && this.#resume());
-    this.#follow = setTimeout(follow, followMs * (0.5 + Math.random()));
+    this.#leader = leader;
+    this.#followMs = followMs.min;
+    this.#follow = this.#followLater(true);
+  }
+
+  /** Schedules a move away from a follower: for a new leader, or else if there is a shorter way. */
+  #followLater(isNewLeader: boolean): NodeJS.Timeout | undefined {
+    if (this.#options.mayResume === undefined || this.#leader === this.welcome?.node) return;
+    const follow = (): void => {
+      this.#follow = undefined;
+      if (!this.#isAttached || this.#leader === this.welcome?.node || !this.#mayResume) return;
+      if (!isNewLeader && this.#node?.isRoundabout?.(this.#leader) !== true) return;
+      this.#followMs = Math.min(2 * this.#followMs, followMs.max);
+      this.#resume();
+    };
+    return setTimeout(follow, this.#followMs * (0.5 + Math.random()));
   }
 
   #tell(events: readonly IWatchEvents[]): void {

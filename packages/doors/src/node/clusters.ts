@@ -43,6 +43,8 @@ export interface PlatformView {
 export interface SessionNode extends Pick<NodeAccess, "session"> {
   /** Whether the node fails its probes while another way to its cluster works. */
   readonly isOutdone?: () => boolean;
+  /** Whether writes would reach `leader` by a shorter way if the session were opened now. */
+  readonly isRoundabout?: (leader: string) => boolean;
 }
 
 /**
@@ -183,7 +185,7 @@ export function wayTo(
   // A hello can be repeated, and each stream bounds its own wait.
   const options = { deadlineAtMs: Infinity, isRepeatable: true };
   return (open, isAlone) => {
-    const attempt: Attempt<void> = ({ address, channel }, { signal }) => {
+    const attempt: Attempt<void> = ({ address, channel, region }, { signal }) => {
       const shared = { channel, release: () => undefined };
       const line = () => from.lineTo?.(address, isAlone ? "alone" : "sessions") ?? shared;
       const isOutdone = (): boolean => {
@@ -191,7 +193,12 @@ export function wayTo(
         const isHeard = members.some((it) => it.address === address && !it.isSuspected);
         return !isHeard && members.some(({ isFit }) => isFit);
       };
-      return open({ ...visited(line, from.region, cluster), isOutdone }, signal);
+      const isRoundabout = (leader: string): boolean => {
+        const [best] = from.others.membersOf(cluster);
+        if (best?.isFit !== true) return false;
+        return best.node === leader || (best.region === from.region && region !== from.region);
+      };
+      return open({ ...visited(line, from.region, cluster), isOutdone, isRoundabout }, signal);
     };
     return from.others.call(cluster, attempt, options);
   };
