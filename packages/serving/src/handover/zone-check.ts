@@ -22,7 +22,7 @@ import {
   type ZoneTable,
 } from "@meridian/zones";
 import { type Clock, sleep } from "../clock.ts";
-import { RegionsAsked, silentMs } from "../platform/regions-asked.ts";
+import { answerMaxMs, RegionsAsked, silentMs } from "../platform/regions-asked.ts";
 import { tablePosition } from "../platform/table-position.ts";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
@@ -180,7 +180,8 @@ export class ZoneCheck {
     const { member, clock } = this.#options;
     try {
       const { incarnation } = await this.#asked.copy(cluster, zonesPath, clock.nowMs() + silentMs);
-      const { response } = await this.#options.others.execute(cluster, { fitZones: { table } });
+      const [request, untilMs] = [{ fitZones: { table } }, clock.nowMs() + silentMs];
+      const { response } = await this.#asked.ask(cluster, request, untilMs, answerMaxMs);
       const { misfits = [], sizes = [] } = response?.zoneFit ?? {};
       return {
         cluster,

@@ -23,7 +23,8 @@ export interface ZoneCopy extends Omit<IZoneDigest, "zonesVersion"> {
 
 /** Time allowed for a region to respond before it is considered unreachable. */
 export const silentMs = 3_000;
-const answerMaxMs = 5_000;
+/** The longest wait for one member's answer. */
+export const answerMaxMs = 5_000;
 const retryMs = 100;
 const noZone = {
   digest: "",
@@ -86,14 +87,16 @@ export class RegionsAsked {
     }
   }
 
-  /** Repeats a request until a member of a region serves it. Rejects as `copy` does. */
+  /**
+   * Repeats a request until a member of a region serves it. Rejects as `copy` does. `deadlineMs`
+   * bounds one attempt. By default, a member that hangs leaves time to try the next one.
+   */
   async ask(
     region: string,
     request: Encodable<IRequest>,
     untilMs: number,
+    deadlineMs: number = Math.max(silentMs / 3, Math.ceil((untilMs - this.#clock.nowMs()) / 3)),
   ): Promise<IExecuteResponse> {
-    // If a member hangs, there must be time left to try the next one.
-    const deadlineMs = Math.max(silentMs / 3, Math.ceil((untilMs - this.#clock.nowMs()) / 3));
     for (;;) {
       try {
         return await this.#others.execute(region, request, Math.min(deadlineMs, answerMaxMs));
