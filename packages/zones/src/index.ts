@@ -21,6 +21,7 @@ export {
   ZoneMatcher,
   zoneOf,
 } from "./matcher.ts";
+export { noSuchRegion } from "./no-such-region.ts";
 export {
   comparePaths,
   firstPathBounds,

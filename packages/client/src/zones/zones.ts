@@ -2,6 +2,7 @@ import { type IZoneFit, MeridianError } from "@meridian/wire";
 import {
   covers,
   effectsOf,
+  noSuchRegion,
   settingsAt,
   settingsOf,
   type ZoneChange,
@@ -323,7 +324,7 @@ function checkHome(
   const { consistency, home = "" } = zone ?? {};
   // The tree rejects a regional zone without a home, and reports what is missing.
   if (consistency !== "regional" || ["", "{region}", ...regions].includes(home)) return;
-  const message = `there is no region ${home}; regions with a cluster are ${regions.join(", ")}`;
+  const message = noSuchRegion(home, regions);
   const strict = groups.length > 1 ? `; a strict zone may live in ${groups.join(", ")}` : "";
   throw new MeridianError("BAD_ARGUMENTS", message + strict);
 }

@@ -1,6 +1,12 @@
 import { groupOf, isWithin, tablesPath, type Tree, zonesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { regionTemplate as template, zoneAt, type ZoneEntry, zoneOf } from "@meridian/zones";
+import {
+  noSuchRegion,
+  regionTemplate as template,
+  zoneAt,
+  type ZoneEntry,
+  zoneOf,
+} from "@meridian/zones";
 import { faultOfGroupSites, type Sites } from "../writes/zone-sites.ts";
 
 /** A zone that can move. */
@@ -102,9 +108,7 @@ function checkTarget(
     if (fault !== undefined) throw new MeridianError("RESIDENCY_DENIED", `${prefix}: ${fault}`);
   } else if (!regions.includes(to)) {
     const others = groups.size > 1 ? `, and the groups are ${[...groups.keys()].join(", ")}` : "";
-    throw refused(
-      `there is no region ${to}; regions with a cluster are ${regions.join(", ")}${others}`,
-    );
+    throw refused(noSuchRegion(to, regions) + others);
   } else if (residency?.includes(to) === false) {
     const permitted = residency.join(", ");
     const message = `the data of ${prefix} may be stored only in ${permitted}, not in ${to}`;

@@ -57,3 +57,9 @@ test("a path that is neither a zone nor one of a template is refused with what c
     /is moving to us-west: wait for the move to finish/,
   );
 });
+
+test("a platform without regions says so, instead of listing them", () => {
+  expect(() => movableZone(table, "/users/us-west", "mars", [])).toThrow(
+    /there is no region mars; no region has a cluster$/,
+  );
+});
