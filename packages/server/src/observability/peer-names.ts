@@ -1,3 +1,4 @@
+import { parseAddress } from "@meridian/input";
 import { alarmOf } from "@meridian/serving";
 import type { NameBook } from "@meridian/transport";
 
@@ -22,7 +23,7 @@ export class PeerNames {
   /** Judges the names in these host:port addresses. Call this once a second. */
   look(addresses: readonly string[]): Condition | undefined {
     const failing = addresses
-      .map((address) => address.replace(/:\d+$/, ""))
+      .flatMap((address) => parseAddress(address)?.host ?? [])
       .filter((host) => this.#names.troubleWith(host) !== "");
     this.#failing = new Map(failing.map((host) => [host, 1 + (this.#failing.get(host) ?? 0)]));
     for (const host of failing) this.#askAgain(host);

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
 import grpc, { type experimental } from "@grpc/grpc-js";
+import { addressIn, bareHost } from "../address.ts";
 import { machineNames } from "./machine-names.ts";
 import type { Resolution } from "./name-book.ts";
 
@@ -25,14 +26,14 @@ export function dnsTroubleWith(address: string): string {
 /** Records that the node with the name in `advertised` has responded at an IP address. */
 export function noteReached(dialed: string, advertised: string): void {
   const name = nameIn(advertised);
-  const [, host = "", port = ""] = /^\[?([^\]]*)\]?(:\d+)$/.exec(dialed) ?? [];
-  if (name !== undefined && isIP(host) !== 0 && advertised.endsWith(port))
-    machineNames.suggest(name, host);
+  const at = addressIn(dialed);
+  if (name === undefined || at === undefined || at.port !== addressIn(advertised)?.port) return;
+  if (isIP(bareHost(at)) !== 0) machineNames.suggest(name, bareHost(at));
 }
 
 function nameIn(address: string): string | undefined {
-  const [, host] = /^([^\s:[\]/]+):\d+$/.exec(address) ?? [];
-  return host === undefined || isIP(host) !== 0 ? undefined : host;
+  const at = addressIn(address);
+  return at === undefined || isIP(bareHost(at)) !== 0 ? undefined : at.host;
 }
 
 /**
