@@ -1,6 +1,7 @@
 /** Hundreds of large reads at once, at every way in, on nodes with a heap of 256 MiB. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { closeSync, openSync } from "node:fs";
 import { connect as connectHttp2, constants, type IncomingHttpHeaders } from "node:http2";
 import { join } from "node:path";
 import { connect, type Meridian } from "@meridian/client";
@@ -123,10 +124,12 @@ async function shrink(platform: StorePlatform, node: string): Promise<ChildProce
   await platform.stop(node);
   const config = join(platform.scratch.path, "config", `${node}.yaml`);
   const args = ["--max-old-space-size=256", program, "server", "--config", config];
+  const log = openSync(join(platform.scratch.path, `${node}-shrunk.log`), "a");
   const child = spawn(process.execPath, args, {
     env: cleanEnvironment(),
-    stdio: ["ignore", "ignore", "inherit"],
+    stdio: ["ignore", "ignore", log],
   });
+  closeSync(log);
   onTestFinished(async () => void (child.kill("SIGKILL") && (await once(child, "close"))));
   return child;
 }
