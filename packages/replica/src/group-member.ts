@@ -363,6 +363,11 @@ export class GroupMember implements ServingNode {
     return { incarnation, index: sharedIndex };
   }
 
+  get isBeforeFork(): boolean {
+    const { firstTerm = 0 } = forkOf(this.replica.configuration) ?? {};
+    return (this.#options.storage.log.term(this.tree.appliedIndex) ?? 0) < firstTerm;
+  }
+
   /** Whether the other voters have admitted this member. */
   get isAdmitted(): boolean {
     return this.#admission.admitted;

@@ -44,6 +44,8 @@ export interface ServingNode {
    * while unknown.
    */
   readonly forkPoint?: ForkPoint | undefined;
+  /** Whether the tree, which a forced promotion sets back to a snapshot, has yet to catch up. */
+  readonly isBeforeFork?: boolean;
   /** The current tree. Installing a snapshot replaces it. */
   readonly tree: Tree;
   /** The leader of the cluster, if known; undefined on an edge. */

@@ -377,9 +377,9 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   }
 
   #begin(open: IOpenChanges, access: StreamAccess): void {
-    const { tree, place, incarnation, takesPart } = this.#member;
+    const { tree, place, incarnation, takesPart, isBeforeFork = false } = this.#member;
     // This node's tree is empty or stale, and must not be mistaken for the cluster's state.
-    if (!takesPart) return this.#end(outside(place));
+    if (!takesPart || isBeforeFork) return this.#end(outside(place));
     const fault = open.prefixes.map(validatePath).find((each) => each !== undefined);
     if (fault !== undefined) return this.#end(new MeridianError("BAD_PATH", fault));
     const position = { cluster: place.cluster, incarnation, index: tree.appliedIndex };
