@@ -19,7 +19,7 @@ import {
 import { residencyIn } from "./residency.ts";
 import { zonesPath } from "./system-paths.ts";
 import { isInGroup, type Ownership, type Zone } from "./zone.ts";
-import { type LocalZone, prefixesBelow } from "./strict-reads.ts";
+import { isReadIn, type LocalZone, prefixesBelow } from "./strict-reads.ts";
 
 /** Name of the first group, which stores the system tables and strict zones without a home. */
 export const globalCluster = "global";
@@ -88,6 +88,11 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
     this.usesGroups = usesGroups;
     const local = zones.filter(({ strictReads }) => strictReads === "local");
     this.local = new Map(local.map((zone) => [zone.prefix, this.#localZone(zone)]));
+  }
+
+  /** Whether a region serves the strict reads of any zone of an owner. */
+  isReader(region: string, owner: string): boolean {
+    return [...this.local.values()].some((it) => it.owner === owner && isReadIn(it.zone, region));
   }
 
   #localZone(zone: Zone): LocalZone {

@@ -122,15 +122,25 @@ export class ZoneCheck {
   /**
    * Waits until no region serves strict reads that a step ends: it knows that the range is closed,
    * or its lease has expired. The owners must have applied the table that closes the ranges.
+   * A zone that moves may take part of a multi along, so its last writes must also have settled.
    */
   async endLeases(ranges: readonly ChangedRange[]): Promise<void> {
     const { member, clock } = this.#options;
-    const ended = ranges.filter((range) => endsLocalReads(range, member.tree.regions));
-    if (ended.length === 0) return;
+    const { regions, holding } = member.tree;
+    const ended = ranges.filter((range) => endsLocalReads(range, regions));
+    const releases = ranges
+      .flatMap(({ isMove, after }) => (isMove ? (after.zone.moved ?? []) : []))
+      .map(({ from: cluster, incarnation, index }) => ({ cluster, incarnation, index }));
+    const dueIn = (region: string) =>
+      releases.filter((it) => holding.zones.isReader(region, it.cluster));
+    const readers = regions.filter((region) => {
+      return dueIn(region).length > 0 || ended.some(({ before }) => isReadIn(before.zone, region));
+    });
+    if (readers.length === 0) return;
     const expiry = sleep(clock, settleMs);
-    const informed = member.tree.regions
-      .filter((region) => ended.some(({ before }) => isReadIn(before.zone, region)))
-      .map(async (region) => (await this.#asked.copyIfAny(region, zonesPath)) ?? (await expiry));
+    const informed = readers.map(async (region) => {
+      return (await this.#asked.copyIfAny(region, zonesPath, dueIn(region))) ?? (await expiry);
+    });
     await Promise.race([expiry, Promise.all(informed)]);
   }
 

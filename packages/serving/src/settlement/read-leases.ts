@@ -26,12 +26,16 @@ const renewals = 5;
 
 /** The leases that an owner grants. It must have passed a read index since the request arrived. */
 export function grantLeases(tree: Tree, region: string): IZoneLease[] {
-  const isMember = (stateIn(tree.regionList, region) ?? "added") === "added";
-  if (!isMember || !tree.regions.includes(region)) return [];
+  if (!isStaying(tree, region) || !tree.regions.includes(region)) return [];
   return [...tree.holding.zones.local].flatMap(([prefix, { zone, owner, epoch, isClosed }]) => {
     if (owner !== tree.cluster || isClosed || !isReadIn(zone, region)) return [];
     return { prefix, epoch, lastWrite: tree.ranges.lastWriteAt(prefix) ?? 0 };
   });
+}
+
+/** Writes stop waiting for a region as soon as it is removed. */
+function isStaying(tree: Tree, region: string): boolean {
+  return (stateIn(tree.regionList, region) ?? "added") === "added";
 }
 
 /**
@@ -62,6 +66,7 @@ export class ReadLeases {
   covers(path: string): boolean {
     const followed = this.#zoneOf(path);
     if (followed === undefined || followed.local.isClosed) return false;
+    if (!isStaying(this.#member.tree, this.#member.tree.cluster)) return false;
     if (prefixesBelow(path, followed.local.inner).length > 0) return false;
     const nowMs = this.#clock.nowMs();
     return this.#reached(followed).some(({ askedAtMs }) => nowMs - askedAtMs < readLeaseMs);

@@ -22,6 +22,8 @@ const slowMs = 10_000;
 export interface FollowedZone {
   local: LocalZone;
   readonly writes: UnsettledWrites;
+  /** Whether the unknown writes are those of the owner's snapshot, with parts in any zone. */
+  isRestored?: boolean;
   /** Replaced whenever the node may have missed a write. Leases belong to one run. */
   run: { lastWrite: number; isLastWriteKnown: boolean };
 }
@@ -52,7 +54,7 @@ export class Settlement {
   readonly #clock: Clock;
   readonly #marks = new Map<string, ISettleMark>();
   /** For a region, the last write that has waited for it in vain. */
-  readonly #missed = new Map<string, Omit<UnsettledWrite, "changes">>();
+  readonly #missed = new Map<string, Place & { dueAtMs: number }>();
 
   constructor(member: { readonly tree: Tree }, clock: Clock) {
     this.#member = member;
@@ -73,10 +75,16 @@ export class Settlement {
     for (const [prefix, local] of all) {
       const known = this.zones.get(prefix);
       const isNew = isNewTree || known?.local.epoch !== local.epoch;
-      const followed = known ?? { local, writes: new UnsettledWrites(), run: newRun() };
+      const followed: FollowedZone = known ?? {
+        local,
+        writes: new UnsettledWrites(),
+        run: newRun(),
+      };
       followed.local = local;
       this.zones.set(prefix, followed);
       if (!isNew || !tree.holding.has(prefix)) continue;
+      followed.isRestored &&= followed.writes.hasWholeZone;
+      followed.isRestored ||= isNewTree && local.owner === tree.cluster;
       const own = { incarnation: tree.incarnation, index: tree.appliedIndex };
       this.#add(followed, local.owner === tree.cluster ? own : tree.cursors().get(local.owner));
     }
@@ -98,7 +106,7 @@ export class Settlement {
         // The differences that a copy brings have no place in the owner's history.
         const isCopy = transaction.index === 0 || transaction.origin !== followed.local.owner;
         if (isCopy) this.#add(followed, undefined);
-        else this.#add(followed, transaction, changes);
+        else this.#add(followed, transaction, changes, prefixes.size > 1);
       }
     }
   }
@@ -106,8 +114,8 @@ export class Settlement {
   /** Resolves when an answer with these sights may leave; undefined if it may now. */
   wait(sights: readonly Sight[]): Promise<unknown> | undefined {
     const waits: Promise<void>[] = [];
-    for (const [prefix, { writes }] of this.zones) {
-      const wait = writes.first && writes.wait(sights, (sight) => sees(sight, prefix));
+    for (const [prefix, { writes, isRestored = false }] of this.zones) {
+      const wait = writes.first && writes.wait(sights, (it) => isRestored || sees(it, prefix));
       if (wait !== undefined) waits.push(wait);
     }
     return waits.length > 1 ? Promise.all(waits) : waits[0];
@@ -147,11 +155,9 @@ export class Settlement {
   /** The regions for which writes of this cluster have lately waited the whole `settleMs`. */
   get slowRegions(): readonly string[] {
     const { cluster, regions } = this.#member.tree;
-    const own = [...this.zones.values()].filter(({ local }) => local.owner === cluster);
     return regions.filter((region) => {
       const write = this.#missed.get(region);
-      if (write === undefined || !own.some(({ local }) => isReadIn(local.zone, region)))
-        return false;
+      if (write === undefined || !this.#isReader(region)) return false;
       return !this.#has(region, cluster, write) || this.#clock.nowMs() < write.dueAtMs + slowMs;
     });
   }
@@ -172,11 +178,18 @@ export class Settlement {
     const { incarnation, index, dueAtMs } = write;
     const isDue = this.#clock.nowMs() >= dueAtMs;
     if (owner !== cluster) return isDue || this.#has(zone.prefix, owner, write);
-    const lacking = regions.filter((it) => isReadIn(zone, it) && !this.#has(it, owner, write));
+    // A region may store only one part of a multi, which reveals the others.
+    const reads = (it: string): boolean => (write.isWide ? this.#isReader(it) : isReadIn(zone, it));
+    const lacking = regions.filter((it) => reads(it) && !this.#has(it, owner, write));
     if (isDue && !write.isWholeZone) {
       for (const region of lacking) this.#missed.set(region, { incarnation, index, dueAtMs });
     }
     return isDue || lacking.length === 0;
+  }
+
+  #isReader(region: string): boolean {
+    const { holding, cluster } = this.#member.tree;
+    return holding.zones.isReader(region, cluster);
   }
 
   #has(name: string, owner: string, { incarnation, index }: Place): boolean {
@@ -184,12 +197,17 @@ export class Settlement {
     return mark?.owner === owner && mark.incarnation === incarnation && mark.index >= index;
   }
 
-  #add(followed: FollowedZone, at: Place | undefined, changes?: UnsettledWrite["changes"]): void {
+  #add(
+    followed: FollowedZone,
+    at: Place | undefined,
+    changes?: UnsettledWrite["changes"],
+    isWide = true,
+  ): void {
     const [incarnation, index] = [at?.incarnation ?? 0, at?.index || Infinity];
     if (changes === undefined) followed.run = newRun();
     else followed.run.lastWrite = index;
     const { local, writes } = followed;
-    writes.add({ incarnation, index, changes, dueAtMs: this.#clock.nowMs() + settleMs });
+    writes.add({ incarnation, index, changes, isWide, dueAtMs: this.#clock.nowMs() + settleMs });
     // A member that lags may have had the marks for a long time.
     writes.settle((write) => this.#isSettled(local, write));
     this.isPending ||= writes.first !== undefined;

@@ -19,6 +19,8 @@ export interface UnsettledWrite {
   readonly index: number;
   /** When every lease that was granted without it has expired. */
   readonly dueAtMs: number;
+  /** Whether it may concern other zones too. */
+  readonly isWide: boolean;
   /** What it has changed. Undefined if that may be anything in the zone. */
   readonly changes:
     | readonly (Pick<PartResult, "path" | "stat"> & Partial<Pick<Change, "kind">>)[]
